@@ -5,8 +5,10 @@ import { dirname, join } from 'node:path';
 import { BEGINNING } from '../programs/machine/host.ts';
 import { lanIn } from '../programs/machine/lan-in.ts';
 import { keptFolder, OWN_CACHE } from '../servers/kept-folder.ts';
+import { EVENTS, THREAD } from '../sim/guard/thread-state.ts';
 import { Simulation } from '../sim/simulation.ts';
 import type { Lan } from '../sim/sockets/lan.ts';
+import { MINUTE } from '../world/nanos.ts';
 import { randomOf } from '../world/random.ts';
 import { lendCopy } from './disk/lent-copies.ts';
 import type { MachineFiles } from './kernel/files/machine-files.ts';
@@ -66,6 +68,9 @@ export function machineAlone(
   return { machine, sim, lan };
 }
 
+/** Virtual time that such a command may take. */
+const LONGEST = 10 * MINUTE;
+
 function make(folder: string, command: Omit<Command, 'folder'>, into: string): void {
   const place = newRunFolder();
   const { machine, sim } = machineAlone(place);
@@ -86,10 +91,11 @@ function make(folder: string, command: Omit<Command, 'folder'>, into: string): v
       },
     },
   );
-  while (ended === undefined && sim.step());
+  while (ended === undefined && sim.now < LONGEST && sim.step()) THREAD.signs[EVENTS]!++;
   const made = machine.files.real(folder);
   machine.close();
-  if (ended !== 0) throw new Error(`${command.args.join(' ')} ended with code ${ended}:\n${output}`);
+  const how = ended === undefined ? 'did not end' : `ended with code ${ended}`;
+  if (ended !== 0) throw new Error(`${command.args.join(' ')} ${how}:\n${output}`);
   copyFolder(made, join(into, 'made'));
   dateLate(into);
   removeRunFolder(place);
