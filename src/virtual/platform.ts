@@ -15,7 +15,9 @@ export function platformOf(programs: readonly ServerBinary[]): Record<string, st
     const version = versionOf(program);
     return version === '' ? [] : [[program.binary.replace(/^.*\//, ''), version] as const];
   });
-  return { kernel: release(), processor: cpus()[0]?.model ?? 'unknown', ...Object.fromEntries(versions) };
+  // Those of arm64 often have no name.
+  const processor = [...(process.arch === 'arm64' ? ['arm64'] : []), cpus()[0]?.model ?? 'unknown'].join(' ');
+  return { kernel: release(), processor, ...Object.fromEntries(versions) };
 }
 
 /** The version of a program of this machine; empty where it prints none. */

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { UsageError } from '../world/errors/usage-error.ts';
 import { withoutLibrary } from '../world/errors/without-library.ts';
+import { SHARED_AT } from './trace/shared-place.ts';
 
 /** On a busy machine a program may fail to start once, and the answer counts for all later runs of this process. */
 const TRIES = 3;
@@ -23,8 +24,8 @@ export async function refuseWithoutSupport(): Promise<void> {
 }
 
 async function examine(): Promise<true | string> {
-  if (process.platform !== 'linux' || process.arch !== 'x64')
-    return `programs are traced on x86-64 Linux only, and this is ${process.platform} on ${process.arch}`;
+  const obstacle = obstacleOn({ platform: process.platform, arch: process.arch, read });
+  if (obstacle !== null) return obstacle;
   try {
     const { launch } = await import('./trace/launch.ts');
     const { kill } = await import('./trace/libc.ts');
@@ -36,16 +37,40 @@ async function examine(): Promise<true | string> {
     const library = withoutLibrary(error);
     if (library !== null) return library;
     const why = (error as Error).message;
-    return ptraceScope() === '3'
+    return read('/proc/sys/kernel/yama/ptrace_scope') === '3'
       ? 'this kernel lets nobody trace another process (kernel.yama.ptrace_scope is 3 until the next boot)'
       : `a program can't be traced here, as in containers without ptrace: ${why}`;
   }
 }
 
-function ptraceScope(): string {
+/** Processors on which programs are traced: Node's names for them, and the kernel's. */
+const KERNELS: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };
+
+/** A machine, and the content of its files; empty where it has none. */
+interface Computer {
+  readonly platform: string;
+  readonly arch: string;
+  read(path: string): string;
+}
+
+/** The reason why no program can be traced on a machine, as far as that shows without trying; else null. */
+export function obstacleOn({ platform, arch, read }: Computer): string | null {
+  if (platform !== 'linux' || KERNELS[arch] === undefined)
+    return `programs are traced on Linux for x86-64 and arm64 only, and this is ${platform} on ${arch}`;
+  // Emulators answer `uname` themselves, but not this.
+  const kernel = read('/proc/sys/kernel/arch') || KERNELS[arch];
+  if (kernel !== KERNELS[arch])
+    return `this Node is for ${KERNELS[arch]}, and is emulated on ${kernel}, where nothing can be traced; use a Node or an image for ${kernel}, and unset DOCKER_DEFAULT_PLATFORM`;
+  const [, stack] = /^\w+-(\w+) .*\[stack\]$/m.exec(read('/proc/self/maps')) ?? [];
+  if (stack !== undefined && Number.parseInt(stack, 16) < SHARED_AT)
+    return 'this kernel gives programs too few addresses: 47 bits are needed (CONFIG_ARM64_VA_BITS)';
+  return null;
+}
+
+function read(path: string): string {
   try {
-    return readFileSync('/proc/sys/kernel/yama/ptrace_scope', 'latin1').trim();
+    return readFileSync(path, 'latin1').trim();
   } catch {
-    return '0';
+    return '';
   }
 }

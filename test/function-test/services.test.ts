@@ -12,6 +12,6 @@ test('a service whose packages are missing names them with the command that inst
     'node_modules/@electric-sql/pglite/main.js': '',
   });
   expect(missingFor(postgres, folder)).toBe(
-    "the simulator's postgres is not installed: npm install --save-dev @electric-sql/pglite-socket; on x86-64 Linux the real one runs if it is there (on Debian apt-get install postgresql)",
+    "the simulator's postgres is not installed: npm install --save-dev @electric-sql/pglite-socket; on Linux the real one runs if it is there (on Debian apt-get install postgresql)",
   );
 });

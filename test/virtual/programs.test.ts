@@ -98,7 +98,7 @@ test.runIf(can)(
 import ctypes, mmap, os
 file = os.memfd_create('code')
 os.ftruncate(file, 4096)
-os.write(file, bytes.fromhex('b82a000000c3'))
+os.write(file, bytes.fromhex('${process.arch === 'x64' ? 'b82a000000c3' : '40058052c0035fd6'}'))
 code = mmap.mmap(file, 4096, mmap.MAP_PRIVATE, mmap.PROT_READ | mmap.PROT_WRITE | mmap.PROT_EXEC)
 print(ctypes.CFUNCTYPE(ctypes.c_int)(ctypes.addressof(ctypes.c_char.from_buffer(code)))())`;
     expect(runProgram(1, '/usr/bin/python3', '-c', script).output).toBe('42\n');

@@ -1,7 +1,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { virtualSupport } from '../../src/virtual/support.ts';
-import { runCode } from './run-code.ts';
+import { runCode } from './code/run-code.ts';
 import { runProgram } from './run-program.ts';
 
 const can = (await virtualSupport()) === true;
@@ -15,13 +15,9 @@ test.runIf(can)('a relative path leads where it does on a machine of its own', (
   expect(runProgram(1, '/bin/sh', '-c', script).output).toBe('mine\nmine\nother\nn1\n');
 });
 
-// exit(-openat(999, "x", 0))
-const OPENS_FROM_NOTHING =
-  'bfe7030000 488d3514000000 31d2 b801010000 0f05 f7d8 89c7 b83c000000 0f05 7800'.replaceAll(' ', '');
-
 test.runIf(can)('a path from a descriptor that is none is refused to the program alone', () => {
   const EBADF = 9;
-  expect(runCode(1, OPENS_FROM_NOTHING).code).toBe(EBADF);
+  expect(runCode(1, 'opensFromNothing').code).toBe(EBADF);
 });
 
 test.runIf(can)('a path may leave the folders of a machine again', () => {

@@ -21,7 +21,7 @@ test.runIf(can)('an image is the whole world of its programs, and stays as it is
     (_, run) => {
       const shell = (script: string) => run('/bin/sh', '-c', script).output;
       expect(shell('ls /; cat /etc/hostname /proc/sys/kernel/hostname')).toBe(
-        'above\nbin\ndev\netc\nlib\nlib64\nout\nproc\nsys\ntmp\nusr\nbox\nbox\n',
+        `above\nbin\ndev\netc\nlib\n${process.arch === 'x64' ? 'lib64\n' : ''}out\nproc\nsys\ntmp\nusr\nbox\nbox\n`,
       );
       expect(shell(`cat /out /above/image /proc/self/root/etc/image; cat ${folder}/etc/image`)).toBe(
         `small\nsmall\nsmall\ncat: ${folder}/etc/image: No such file or directory\n`,
@@ -107,8 +107,8 @@ test.runIf(can)('a program for another processor is refused by name', () => {
   const folder = project({});
   const root = smallRoot(folder);
   const program = readFileSync(join(folder, 'usr/bin/cat'));
-  const ARM64 = 183;
-  program.writeUInt16LE(ARM64, 18);
+  const [number, other, own] = process.arch === 'arm64' ? [62, 'x86-64', 'arm64'] : [183, 'arm64', 'x86-64'];
+  program.writeUInt16LE(number, 18);
   mkdirSync(join(folder, 'opt'));
   writeFileSync(join(folder, 'opt/tool'), program, { mode: 0o755 });
   withMachine(
@@ -116,9 +116,9 @@ test.runIf(can)('a program for another processor is refused by name', () => {
     (_, run) => {
       expect(run('/opt/tool')).toMatchObject({
         code: 127,
-        output: "/opt/tool can't be run: it is a program for arm64, and this machine runs those for x86-64\n",
+        output: `/opt/tool can't be run: it is a program for ${other}, and this machine runs those for ${own}\n`,
       });
-      expect(run('/bin/sh', '-c', '/opt/tool').output).toContain('/opt/tool, a program for arm64');
+      expect(run('/bin/sh', '-c', '/opt/tool').output).toContain(`/opt/tool, a program for ${other}`);
     },
     { root },
   );

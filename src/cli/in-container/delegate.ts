@@ -77,7 +77,7 @@ async function withoutTracing(
   what: string,
   { needs, runner, computer, note }: Place,
 ): Promise<string[] | undefined> {
-  // On x86-64 the answer is nearly always yes, and Momus in the container checks for itself.
+  // On x86-64 the answer is nearly always yes, and Momus in the container checks for itself. On arm64 the image may be one for x86-64.
   if (!needs.traces || needs.reasons.length === 0 || runner.arch === 'x64') return undefined;
   const node = await nodeImage(runner.engine, nodeImageName(settingsFor(computer)), note);
   const support = await tracingSupport(runner, computer, node.name);

@@ -3,7 +3,7 @@ import type { History } from '../../../histories/history.ts';
 import { KEPT_APART, TOOK_TURNS } from '../virtual-time/simulated/services/transactions/database-watch.ts';
 
 /** Names the machines on which the database runs transactions at the same time. */
-const ELSEWHERE = 'the real one runs in its place on x86-64 Linux, where it is installed';
+const ELSEWHERE = 'the real one runs in its place on Linux, where it is installed';
 
 /**
  * Makes a pass `unknown` where a simulated database ran transactions one after another that might have conflicted: lost updates and write skew

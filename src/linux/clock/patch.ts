@@ -3,7 +3,7 @@ import { findVdso, type Mapping, ProcessMemory } from './process-memory.ts';
 import { BLOCKS, MAGIC, PATCH_BYTES, parametersOf, patchFor } from './routine.ts';
 import { BLOCK_BYTES } from './skew.ts';
 import { whileStopped } from './threads.ts';
-import { parseVdso } from './vdso.ts';
+import { parseVdso, type Vdso } from './vdso.ts';
 
 /**
  * A process whose functions for reading clocks are rewritten, so that it sees skewed ones until its next execve or its
@@ -41,11 +41,12 @@ export function patchProcess(
     const mapping = findVdso(pid);
     const image = mapping === null ? null : memory.read(mapping);
     if (mapping === null || image === null) return 'gone';
-    const { functions, tail, room } = parseVdso(image);
+    const vdso = parseVdso(image);
+    const { tail } = vdso;
     const skewed = skewedProcess(memory, mapping, tail);
     if (!isRewritten(image, tail)) {
-      requireRoom(image, tail, room);
-      const patch = patchFor(image, functions, tail, block);
+      requireRoom(image, vdso);
+      const patch = patchFor(image, vdso, block);
       let written = false;
       const stopped = whileStopped(pid, frozen, (counters) => {
         const stands = counters.some((counter) =>
@@ -89,8 +90,8 @@ function isRewritten(image: Uint8Array, tail: number): boolean {
   return MAGIC.every((byte, i) => image[magic + i] === byte);
 }
 
-function requireRoom(image: Uint8Array, tail: number, room: number): void {
+function requireRoom(image: Uint8Array, { tail, room, end }: Vdso): void {
   if (room < PATCH_BYTES) throw new Error(`its vDSO has ${room} free bytes, and ${PATCH_BYTES} are needed`);
-  if (image.subarray(tail, tail + PATCH_BYTES).some((byte) => byte !== 0))
+  if (image.subarray(Math.max(tail, end), tail + PATCH_BYTES).some((byte) => byte !== 0))
     throw new Error('the end of its vDSO is in use');
 }

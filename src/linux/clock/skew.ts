@@ -11,10 +11,16 @@ export interface Origin {
   readonly monotonic: bigint;
 }
 
+/** The wall clocks, a bit for each: REALTIME 0, REALTIME_COARSE 5, REALTIME_ALARM 8, TAI 11. */
+export const WALL_CLOCKS = 0x921;
+
+/** MONOTONIC 1, MONOTONIC_RAW 4, MONOTONIC_COARSE 6, BOOTTIME 7, BOOTTIME_ALARM 9. The clocks of CPU time are in neither mask, and stay true. */
+export const MONOTONIC_CLOCKS = 0x2d2;
+
 /** Bytes of one block of parameters: ten signed 64-bit words. */
 export const BLOCK_BYTES = 80;
 
-/** Where the words of a block stand; `src/linux/clock/routine.ts` reads them. All in nanoseconds but ppm. */
+/** Where the words of a block stand; each processor's `skew-code.ts` reads them. All in nanoseconds but ppm. */
 export const WALL = { offset: 0, since: 8, ppm: 16 } as const;
 export const MONOTONIC = { offset: 24, since: 32, ppm: 40 } as const;
 export const STROBE = { by: 48, from: 56, period: 64, until: 72 } as const;

@@ -9,7 +9,7 @@ export function processFields(program: ProgramToRun, pid: number): object {
   return {
     version: process.version,
     versions: { ...process.versions },
-    arch: 'x64',
+    arch: ARCH,
     platform: 'linux',
     release: process.release,
     argv: [NODE, ...main, ...args],
@@ -23,6 +23,12 @@ export function processFields(program: ProgramToRun, pid: number): object {
     debugPort: 9229,
   };
 }
+
+/**
+ * The processor that programs see: the same everywhere, so that runs are. But on arm64 Linux packages have to find their native addons by it: only a program that is refused one runs as a real
+ * process instead.
+ */
+export const ARCH = process.platform === 'linux' && process.arch === 'arm64' ? 'arm64' : 'x64';
 
 /** Path of `node` on simulated machines. */
 export const NODE = '/usr/bin/node';

@@ -1,6 +1,6 @@
 import { MILLISECOND, type Nanos } from '../../world/nanos.ts';
 import { type Description, eventsFor, INVALID, READABLE, WRITABLE } from '../descriptors/description.ts';
-import { Epoll } from '../descriptors/epoll.ts';
+import { Epoll, EVENT_BYTES, EVENT_DATA } from '../descriptors/epoll.ts';
 import { CallError } from '../kernel/call-error.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import type { Outcome, Thread } from '../kernel/kernel.ts';
@@ -56,7 +56,7 @@ const epollWait =
     const events = epoll.take(thread.int(2));
     if (events.length > 0) {
       thread.put(thread.argument(1), events);
-      return events.length / 12;
+      return events.length / EVENT_BYTES;
     }
     if (thread.isLate || (timeout === 0 && !thread.isInterrupted)) return 0;
     return thread.waitFor([epoll], within(thread, timeout));
@@ -131,9 +131,9 @@ export const POLL_CALLS: Answers = {
     const [ADD, REMOVE, MODIFY] = [1, 2, 3];
     if (![ADD, REMOVE, MODIFY].includes(thread.int(1))) return ERRNO.EINVAL;
     if (thread.int(1) === REMOVE) return epoll.remove(fd, description);
-    const event = thread.copy(thread.argument(3), 12);
+    const event = thread.copy(thread.argument(3), EVENT_BYTES);
     const act = thread.int(1) === ADD ? 'add' : 'modify';
-    return epoll[act](fd, description, event.readUInt32LE(0), event.subarray(4));
+    return epoll[act](fd, description, event.readUInt32LE(0), event.subarray(EVENT_DATA));
   },
   poll: (thread) => poll(thread, millis(thread.int(2))),
   ppoll(thread) {

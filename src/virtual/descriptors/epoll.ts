@@ -1,4 +1,5 @@
 import { ERRNO } from '../kernel/errno.ts';
+import { PROCESSOR } from '../processors/this-processor.ts';
 import { Description, eventsFor, READABLE } from './description.ts';
 
 const EXCLUSIVE = 0x1000_0000;
@@ -6,6 +7,10 @@ const ONE_SHOT = 0x4000_0000;
 const EDGE = 0x8000_0000;
 /** Sets that may watch each other in a row (EP_MAX_NESTS). */
 const DEEPEST = 5;
+
+/** Size of a `struct epoll_event`, and the offset of its data. */
+export const EVENT_BYTES = PROCESSOR.layout.epollEvent;
+export const EVENT_DATA = EVENT_BYTES - 8;
 
 interface Interest {
   readonly fd: number;
@@ -91,9 +96,9 @@ export class Epoll extends Description {
       const ready = eventsOf(interest);
       this.active.delete(interest);
       if (ready === 0) continue;
-      const event = Buffer.alloc(12);
+      const event = Buffer.alloc(EVENT_BYTES);
       event.writeUInt32LE(ready, 0);
-      interest.data.copy(event, 4);
+      interest.data.copy(event, EVENT_DATA);
       events.push(event);
       if ((interest.events & ONE_SHOT) !== 0) interest.wakes = false;
       // What is still ready the next time comes behind all others.

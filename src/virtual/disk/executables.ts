@@ -43,7 +43,7 @@ interface Program {
 export interface Executable {
   /** Ends with the path by which the program was called, which that then sees. */
   readonly path: string;
-  /** The processor for which it was made, if that is another than x86-64; else null. */
+  /** The processor for which it was made, if that is not the one of this machine; else null. */
   readonly foreign: string | null;
 }
 

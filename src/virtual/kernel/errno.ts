@@ -1,6 +1,6 @@
 import type { NetworkError } from '../../sim/sockets/errors.ts';
 
-/** Errors as a system call gives them (errno(3), x86-64). */
+/** Errors as a system call gives them (errno(3)). */
 export const ERRNO = {
   ...{
     EPERM: -1,

@@ -10,9 +10,10 @@ import type { DescriptorTable } from '../descriptors/table.ts';
 import type { UnixDatagrams } from '../descriptors/unix-datagrams.ts';
 import type { FileWatcher } from '../descriptors/watcher.ts';
 import type { VolatileFiles } from '../disk/volatile-files.ts';
+import type { Instruction } from '../processors/processor.ts';
 import type { Scheduler } from '../schedule/scheduler.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
-import type { CodeMapping, Instruction } from '../trace/instructions.ts';
+import type { CodeMapping } from '../trace/instructions.ts';
 import type { Equipment, Provision } from '../trace/launch.ts';
 import type { MapCode } from '../trace/own-call-code.ts';
 import type { Stop, Tracee } from '../trace/tracee.ts';
@@ -178,7 +179,7 @@ export interface Process {
   begin(thread: Thread): void;
   /** Changes code that the process has mapped, so that Momus answers its instructions for time and chance. `map` makes room for code of ours. */
   onCode(mapping: CodeMapping, map: MapCode): void;
-  /** Notes that a thread waits in a loop with the `pause` instruction at this address: threads stop there from now on. */
+  /** Notes that a thread waits in a loop with the instruction for a pause at this address: threads stop there from now on. */
   stopAt(pause: number): void;
   /** It has begun to listen for other machines. */
   listens(): void;

@@ -3,13 +3,14 @@ import { FREE_LOOKS } from '../../sim/free-looks.ts';
 import { outside } from '../../sim/guard/thread-state.ts';
 import { StartError } from '../../world/errors/start-error.ts';
 import { type Nanos, SECOND } from '../../world/nanos.ts';
+import { Registers } from '../processors/registers.ts';
+import { answerInstruction, skipPause } from '../trace/answer-instruction.ts';
 import { CALL, CALL_NAMES } from '../trace/calls.ts';
 import { equip } from '../trace/launch.ts';
 import { signalThread } from '../trace/libc.ts';
-import { answerInstruction, endStepping, skipPause } from '../trace/processor.ts';
-import { ORIG_RAX, RAX, Registers, RIP } from '../trace/registers.ts';
 import { blockedBy, changeMask } from '../trace/signal-mask.ts';
 import { followLoop, ROUNDS } from '../trace/spin-loop.ts';
+import { endStepping, step } from '../trace/stepping.ts';
 import { SIGXCPU, type Stop } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
 import { DONE_PARTLY, RESTARTED, UNINTERRUPTED } from './interruptions.ts';
@@ -50,9 +51,9 @@ export class LinuxThread extends WaitingThread implements Thread {
   private spins = 0;
   /** How often it has been switched away because it waits in a loop. */
   private waits = 0;
-  /** Its registers at the last `pause` that stopped it. */
+  /** Its registers at the last pause that stopped it. */
   private paused: Registers | null = null;
-  /** It was in a loop without a `pause` when it was switched away. */
+  /** It was in a loop without a pause when it was switched away. */
   private isInLoop = false;
   /** It was in a loop when it last ran outside of handlers, and may return there. */
   private looped = false;
@@ -71,10 +72,10 @@ export class LinuxThread extends WaitingThread implements Thread {
 
   /** Makes the call at which it stands, or goes on with one that waited. */
   perform(): void {
-    const { process, tracee } = this;
+    const { process } = this;
     this.isWaiting = false;
     this.stopWaking();
-    this.call = tracee.look().int(ORIG_RAX);
+    this.call = this.askedCall;
     const outcome = process.machine.answer(this);
     this.busy.count(this.call, outcome);
     if (outcome === TAKEN) return;
@@ -117,7 +118,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     }
     this.isInLoop = false;
     const instructions = isSignalled ? 0 : machine.scheduler.switchAfter();
-    const stop = instructions === 0 ? tracee.resume() : tracee.step(instructions);
+    const stop = instructions === 0 ? tracee.resume() : step(tracee, instructions);
     if (stop !== null) this.follow(stop, began);
     else this.sleep(this.ranFor(began) + this.wakeTime() + machine.scheduler.awayFor(), () => this.go());
   }
@@ -150,10 +151,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   }
 
   again(delay: Nanos): typeof TAKEN {
-    const registers = this.tracee.change();
-    registers.set(RIP, registers.get(RIP) - 2);
-    registers.set(RAX, this.call);
-    registers.set(ORIG_RAX, -1);
+    this.tracee.rewind(this.call);
     this.sleep(delay, () => this.go());
     return TAKEN;
   }
@@ -180,7 +178,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** Makes the call at which it stands if that changes nothing: then it goes on as if it had made none. */
   private look(): boolean {
     this.isMade = false;
-    this.call = this.tracee.look().int(ORIG_RAX);
+    this.call = this.askedCall;
     const outcome = this.looks < FREE_LOOKS ? this.process.machine.answerLook(this) : null;
     this.looks = outcome === null ? 0 : this.looks + 1;
     if (outcome === null) return false;
@@ -193,7 +191,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   follow(stopped: Stop, began: Nanos): void {
     const { process, tracee } = this;
     let seconds = 0;
-    /** How often its registers were the same at a `pause`. */
+    /** How often its registers were the same at a pause. */
     let rounds = 0;
     for (let stop = stopped; ; ) {
       if (stop === 'call' && this.look()) {
@@ -202,7 +200,7 @@ export class LinuxThread extends WaitingThread implements Thread {
       }
       process.stretch.end();
       if (stop === 'call') {
-        if (this.handlers > 0 && tracee.look().int(ORIG_RAX) === CALL.rt_sigreturn) {
+        if (this.handlers > 0 && this.askedCall === CALL.rt_sigreturn) {
           this.handlers--;
           stop = tracee.resume('syscall');
           if (stop !== 'syscall') continue;

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
+import { Registers } from '../processors/registers.ts';
+import { PROCESSOR } from '../processors/this-processor.ts';
+import { BEHIND_PLAIN } from '../trace/filter.ts';
 import { readMemory, writeMemory } from '../trace/libc.ts';
-import { addressBehind } from '../trace/plain-calls.ts';
-import { ARGUMENTS, ORIG_RAX, RAX, Registers, RIP } from '../trace/registers.ts';
-import { SHARED_AT } from '../trace/shared-place.ts';
 import type { Tracee } from '../trace/tracee.ts';
 import { badAddress, CallError } from './call-error.ts';
 import { ERRNO } from './errno.ts';
@@ -14,7 +14,8 @@ const LAST_RESTART = -512;
 
 const PAGE = 4096;
 
-const BEHIND_PLAIN = addressBehind(SHARED_AT);
+const PLACES = PROCESSOR.registers;
+const ARGUMENTS = PLACES.arguments;
 
 /** A thread that stands at a system call: what it asks for, its memory, and the real kernel's answer. */
 export class TracedThread {
@@ -24,6 +25,11 @@ export class TracedThread {
 
   constructor(tracee: Tracee) {
     this.tracee = tracee;
+  }
+
+  /** The number of the call at which it has stopped. */
+  protected get askedCall(): number {
+    return this.tracee.look().int(PLACES.call);
   }
 
   argument(i: number): number {
@@ -83,8 +89,8 @@ export class TracedThread {
 
   /** Sets the result of its call, for when it goes on. */
   protected result(result: number): void {
-    this.tracee.answer(result);
-    if (result >= FIRST_RESTART && result <= LAST_RESTART) this.tracee.change().set(ORIG_RAX, this.call);
+    if (result >= FIRST_RESTART && result <= LAST_RESTART) this.tracee.rewind(this.call);
+    else this.tracee.answer(result);
   }
 
   /** Has the real kernel make a call, up to its end. The registers are then what they were. */
@@ -100,14 +106,13 @@ export class TracedThread {
 
   /** It stands behind its call, which was made already: from there it makes another. */
   private askAgain(before: Registers, changed: Readonly<Record<number, number>>, call: number): number {
-    const SYSCALL_BYTES = 2;
     const args = ARGUMENTS.map((register, i) => changed[i] ?? before.get(register));
-    return this.tracee.inject(before.get(RIP) - SYSCALL_BYTES, call, ...args);
+    return this.tracee.inject(before.get(PLACES.counter) - PROCESSOR.instructions.call.length, call, ...args);
   }
 
-  /** Whether its program itself puts back the path of the call at which it stands (`last-question-code.ts`): the real kernel may get another one. */
+  /** Whether its program itself puts back the path of the call at which it stands (`x86-64/last-question-code.ts`): the real kernel may get another one. */
   get restoresPath(): boolean {
-    return !this.isMade && this.tracee.registers.get(RIP) === BEHIND_PLAIN;
+    return !this.isMade && this.tracee.registers.get(PLACES.counter) === BEHIND_PLAIN;
   }
 
   /** The real kernel is to make the call with other arguments, without a stop at its end. */
@@ -120,14 +125,14 @@ export class TracedThread {
   protected prepare(changed: Readonly<Record<number, number>>, call: number): void {
     const registers = this.tracee.change();
     for (const [i, value] of Object.entries(changed)) registers.set(ARGUMENTS[Number(i)]!, value);
-    registers.set(ORIG_RAX, call);
+    registers.set(PLACES.call, call);
   }
 
   /** It stands at the end of a call: gives its result, and the registers from before. */
   protected endCall(before: Registers): number {
     const { tracee } = this;
     this.isMade = true;
-    const result = tracee.look().long(RAX);
+    const result = tracee.look().long(PLACES.result);
     tracee.change().copy(before);
     return result;
   }

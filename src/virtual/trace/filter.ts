@@ -1,6 +1,6 @@
+import { PROCESSOR } from '../processors/this-processor.ts';
 import { CALL, type CallName } from './calls.ts';
-import { addressBehind } from './plain-calls.ts';
-import { SHARED_AT } from './shared-place.ts';
+import { PLAIN_CODE_AT } from './plain-calls.ts';
 
 /** Calls whose answer follows from the program alone and that nobody else can see: they are made without a stop. */
 export const FREE = [
@@ -20,14 +20,13 @@ const JUMP_IF_SET = 0x45;
 const RETURN = 0x06;
 const NUMBER_OF_CALL = 0;
 const ARCHITECTURE = 4;
-/** Both halves of the address behind the `syscall`. */
+/** Both halves of the address behind the system call. */
 const [PLACE, HIGH_PLACE] = [8, 12];
 /** The lower half of the second argument, and of the third one. */
 const REQUEST = 24;
 const PROTECTION = 32;
 /** The flag of mmap(2) for memory that may be run (PROT_EXEC). */
 const CODE = 4;
-const X86_64 = 0xc000003e;
 const ALLOW = 0x7fff0000;
 const TRACE = 0x7ff00000;
 /** SIGSYS: these are done in place of the kernel (`signal-mask.ts`), without a turn for others. */
@@ -48,13 +47,15 @@ const TERMINALS: readonly Line[] = [
   [LOAD, 0, 0, NUMBER_OF_CALL],
 ];
 
-/** Calls about real files, which programs in images make at a place of ours without a stop (`plain-call-code.ts`). */
-const PLACE_OF_PLAIN = addressBehind(SHARED_AT);
+/** The address behind the system call in the shared memory, as the kernel reports it. */
+export const BEHIND_PLAIN = PLAIN_CODE_AT + PROCESSOR.instructions.call.length;
+
+/** Calls about real files, which programs in images make there without a stop (`plain-calls.ts`). */
 const PLAIN: readonly Line[] = [
   [LOAD, 0, 0, PLACE],
-  [JUMP_IF_EQUAL, 0, 7, PLACE_OF_PLAIN % 2 ** 32],
+  [JUMP_IF_EQUAL, 0, 7, BEHIND_PLAIN % 2 ** 32],
   [LOAD, 0, 0, HIGH_PLACE],
-  [JUMP_IF_EQUAL, 0, 5, Math.floor(PLACE_OF_PLAIN / 2 ** 32)],
+  [JUMP_IF_EQUAL, 0, 5, Math.floor(BEHIND_PLAIN / 2 ** 32)],
   [LOAD, 0, 0, NUMBER_OF_CALL],
   [JUMP_IF_EQUAL, 2, 0, CALL.read],
   [JUMP_IF_EQUAL, 1, 0, CALL.close],
@@ -74,7 +75,7 @@ export function callFilter(stopsForTerminals: boolean): {
   const free = FREE.map((name) => CALL[name]);
   const lines: Line[] = [
     [LOAD, 0, 0, ARCHITECTURE],
-    [JUMP_IF_EQUAL, 1, 0, X86_64],
+    [JUMP_IF_EQUAL, 1, 0, PROCESSOR.inFilters],
     [RETURN, 0, 0, REFUSE],
     [LOAD, 0, 0, NUMBER_OF_CALL],
     ...(stopsForTerminals ? [] : [...PLAIN, ...TERMINALS]),

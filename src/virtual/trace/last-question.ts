@@ -1,18 +1,14 @@
-import type { CALL } from './calls.ts';
-
 /** Offset in the shared memory of the question about a path that a program has asked last, and the places of its parts from there. */
 export const QUESTION_AT = 61_440;
 export const PARTS = { times: 0, call: 4, flags: 8, length: 12, result: 16, path: 32, attributes: 512 };
-
-/** Bytes of a `struct stat`. */
-export const ATTRIBUTES_BYTES = 144;
 
 /** How often the program may answer it by itself before it stops again: it may wait for another one to change the answer. */
 const TIMES = 64;
 
 /** A question about a file, with its answer. */
 export interface PathQuestion {
-  readonly call: typeof CALL.openat | typeof CALL.newfstatat;
+  /** The number of `openat` or `newfstatat`. */
+  readonly call: number;
   readonly flags: number;
   /** From the root. */
   readonly path: string;
@@ -22,7 +18,7 @@ export interface PathQuestion {
   readonly attributes?: Uint8Array;
 }
 
-/** The question that a program may answer itself when it asks it again (`last-question-code.ts`): nothing can have changed since. The C library looks for the time zone whenever a local time is wanted. */
+/** The question that a program may answer itself when it asks it again: nothing can have changed since. The C library looks for the time zone whenever a local time is wanted. */
 export class LastQuestion {
   private readonly words: Int32Array;
   private readonly bytes: Buffer;

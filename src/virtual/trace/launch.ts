@@ -3,13 +3,14 @@ import { findVdso, ProcessMemory } from '../../linux/clock/process-memory.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { type Limits, UNLIMITED } from '../kernel/resource-limits.ts';
 import type { Credentials } from '../kernel/users/credentials.ts';
-import { CALL } from './calls.ts';
+import type { Instruction } from '../processors/processor.ts';
+import { PROCESSOR } from '../processors/this-processor.ts';
+import { CALL, WORKING_FOLDER } from './calls.ts';
 import { type ClockPatch, clockPatch } from './clock-page.ts';
 import { callFilter } from './filter.ts';
-import { codeOf, type Instruction, replaceInstructions } from './instructions.ts';
+import { codeOf, replaceInstructions } from './instructions.ts';
 import { limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
 import { answerOwnCalls, type MapCode } from './own-call-code.ts';
-import { ORIG_RAX, RAX, RDI, RDX, RIP, RSI, RSP } from './registers.ts';
 import { SHARED_AT, SHARED_BYTES } from './shared-place.ts';
 import { Tracee } from './tracee.ts';
 
@@ -115,9 +116,9 @@ function prepare(
   // Each second of processor time interrupts its process from now on, by SIGXCPU: so a thread that makes no calls is noticed.
   setLimit(PROCESSOR_TIME, 1n, UNLIMITED);
   call(CALL.chdir, text(folder));
-  const nothing = call(CALL.open, text('/dev/null'), 2, 0);
+  const nothing = call(CALL.openat, WORKING_FOLDER, text('/dev/null'), 2, 0);
   const ends = words(0);
-  call(CALL.pipe, ends);
+  call(CALL.pipe2, ends);
   const pipe = Buffer.from(readMemory(pid, ends, 8));
   // Programs look what these are: some print nothing to /dev/null.
   for (const [from, to] of [
@@ -125,27 +126,18 @@ function prepare(
     [pipe.readInt32LE(4), 1],
     [pipe.readInt32LE(4), 2],
   ] as const)
-    call(CALL.dup2, from, to);
+    if (from !== to) call(CALL.dup3, from, to);
   call(CALL.close_range, FIRST_TO_CLOSE, 0xffffffff, 0);
   const file = text(path);
   const argv = list(args);
   const envp = list(Object.entries(env).map((pair) => pair.join('=')));
   const filter = words(length, put(program));
   call(CALL.prctl, NO_NEW_PRIVILEGES, 1, 0, 0, 0);
-  // Late, since from here on each stop takes longer: on some virtual machines twice as long.
-  if (!open.has('processor')) call(CALL.prctl, SET_TSC, TSC_FAILS);
+  // Late, since from here on each stop takes longer: on some virtual machines twice as long. Older kernels for arm64 don't know it.
+  if (!open.has('processor')) tracee.inject(gadget, CALL.prctl, SET_TSC, TSC_FAILS);
   call(CALL.seccomp, 1, SPECULATION_ALLOWED, filter);
 
-  const registers = tracee.change();
-  for (const [register, value] of [
-    [RIP, gadget],
-    [RAX, CALL.execve],
-    [ORIG_RAX, -1],
-    [RDI, file],
-    [RSI, argv],
-    [RDX, envp],
-  ] as const)
-    registers.set(register, value);
+  tracee.aim(gadget, CALL.execve, file, argv, envp);
   const stop = tracee.resume();
   if (stop !== 'call') throw new Error(`the new process does not begin: ${stop}`);
 }
@@ -154,11 +146,14 @@ function least(a: bigint, b: bigint): bigint {
   return a < b ? a : b;
 }
 
-/** Where a `syscall` instruction stands in a process: each vDSO has some. */
+/** Where the instruction for a system call stands in a process: each vDSO has some. */
 function gadgetIn(pid: number): number {
   const mapping = findVdso(pid);
   if (mapping === null) throw new Error('this kernel gives processes no vDSO');
-  const at = Buffer.from(readMemory(pid, mapping.address, mapping.length)).indexOf('\x0f\x05', 0, 'latin1');
+  const { call, alignment } = PROCESSOR.instructions;
+  const image = readMemory(pid, mapping.address, mapping.length);
+  let at = image.indexOf(call);
+  while (at > 0 && at % alignment !== 0) at = image.indexOf(call, at + 1);
   if (at < 0) throw new Error('the vDSO of this kernel makes no system call');
   return mapping.address + at;
 }
@@ -192,7 +187,7 @@ export interface Provision {
 /** Gives a new program, which stands before its first instruction, its clocks, its random numbers and its name. */
 export function equip(tracee: Tracee, { page, look, random, seen, credentials, open }: Provision): Equipment {
   const pid = tracee.tid;
-  const stack = tracee.look().get(RSP);
+  const stack = tracee.look().get(PROCESSOR.registers.stack);
   const vector = auxiliaryVector(pid, stack);
   const RANDOM = 25;
   const VDSO = 33;
@@ -213,6 +208,7 @@ export function equip(tracee: Tracee, { page, look, random, seen, credentials, o
   const code = codeOf(pid);
   const taken = open.has('processor') ? [] : code.map((mapping) => replaceInstructions(mapping, write));
   const gadget = base + patch.gadget;
+  if (!open.has('processor')) for (const call of PROCESSOR.firstCalls) tracee.inject(gadget, ...call);
   const program = readlinkSync(`/proc/${pid}/exe`);
   const map: MapCode = (at, length, flags) => tracee.inject(gadget, CALL.mmap, at, length, 5, flags, -1, 0);
   const own = code.find(({ path }) => path === program);
@@ -221,7 +217,7 @@ export function equip(tracee: Tracee, { page, look, random, seen, credentials, o
   const path = stack - 4096;
   const before = Buffer.from(readMemory(pid, path, page.length + 1));
   writeMemory(pid, path, Buffer.from(`${page}\0`));
-  const fd = tracee.inject(gadget, CALL.open, path, 2, 0);
+  const fd = tracee.inject(gadget, CALL.openat, WORKING_FOLDER, path, 2, 0);
   const SHARED_FIXED = 0x11;
   // Programs in images run code there, too (`plain-calls.ts`).
   const access = credentials === null ? 3 : 7;

@@ -1,8 +1,8 @@
 import { openKoffi } from '../../world/koffi.ts';
 import type { ResourceLimit } from '../kernel/resource-limits.ts';
-import { CALL } from './calls.ts';
+import { CALL, WORKING_FOLDER } from './calls.ts';
 
-/** Errors by their numbers (errno(3), x86-64). */
+/** Errors by their numbers (errno(3)). */
 export const ESRCH = 3;
 
 const koffi = openKoffi();
@@ -23,14 +23,13 @@ const systemCall: (call: number, a: number, b: number, c: number, d: number) => 
   'int64_t syscall(int64_t call, int64_t a, int64_t b, int64_t c, int64_t d)',
 );
 
-const callWithPath: (call: number, path: string, mode: number, device: number) => number = libc.func(
-  'int64_t syscall(int64_t call, str path, int64_t mode, int64_t device)',
-);
+const callWithPath: (call: number, folder: number, path: string, mode: number, device: number) => number =
+  libc.func('int64_t syscall(int64_t call, int64_t folder, str path, int64_t mode, int64_t device)');
 
 /** Makes the file of a Unix socket. False if it can't be made. */
 export function makeSocket(path: string): boolean {
   const SOCKET = 0o140777;
-  return Number(callWithPath(CALL.mknod, path, SOCKET, 0)) === 0;
+  return Number(callWithPath(CALL.mknodat, WORKING_FOLDER, path, SOCKET, 0)) === 0;
 }
 
 const statPath: (call: number, folder: number, path: string, into: Uint8Array, flags: number) => number =
@@ -38,8 +37,8 @@ const statPath: (call: number, folder: number, path: string, into: Uint8Array, f
 
 /** Fills a `struct stat` with the attributes of a file. Gives 0, or an error as the kernel does: -2 for ENOENT. */
 export function attributesOf(path: string, followsLink: boolean, into: Uint8Array): number {
-  const [HERE, NO_LINK] = [-100, 0x100];
-  const result = Number(statPath(CALL.newfstatat, HERE, path, into, followsLink ? 0 : NO_LINK));
+  const NO_LINK = 0x100;
+  const result = Number(statPath(CALL.newfstatat, WORKING_FOLDER, path, into, followsLink ? 0 : NO_LINK));
   return result === 0 ? 0 : -koffi.errno();
 }
 
@@ -160,6 +159,13 @@ function iovec(address: number) {
   };
   set(0, address);
   return { bytes, set };
+}
+
+/** A `struct iovec` for a part of a buffer that lies outside of V8's heap. */
+export function rangeIn(buffer: Buffer, at: number, length: number): Uint8Array {
+  const { bytes, set } = iovec(Number(koffi.address(buffer)) + at);
+  set(2, length);
+  return bytes;
 }
 
 /** Reads the memory of a process; fewer bytes than asked for where it has no more. What is given is overwritten by the next call. */

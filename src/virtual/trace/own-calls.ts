@@ -13,6 +13,12 @@ export const OUTGOING_AT = INCOMING_AT + MOST_INCOMING;
 export const OUTGOING_BYTES = 24_576;
 export const HEADER = 8;
 
+/** The most bytes that a program writes by itself at once. */
+export const MOST_WRITTEN = 4_096;
+
+/** Time that a call takes which a program answers itself, ns. */
+export const TAKES = 600;
+
 /** In the place of a descriptor: none. Programs do ask for -1, where the real kernel refuses them. */
 export const NONE = -(2 ** 31);
 
@@ -22,7 +28,11 @@ export interface Waiting {
   copy(into: Uint8Array): void;
 }
 
-/** The calls that the programs of a machine answer themselves, of whom only one runs at a time. */
+/**
+ * The calls that the programs of a machine answer themselves, since a stop of the thread costs far more. Nobody else runs until the thread stops, so Momus leaves these answers in the shared memory
+ * beforehand: that there is nothing more to read, or no event, for which Go's scheduler asks again and again; the bytes that a connection has brought; that there is room for what is written. Each of the
+ * first three is given once, so that a program that asks again and again still stops.
+ */
 export class OwnCalls {
   private readonly words: Int32Array;
   private readonly incoming: Uint8Array;

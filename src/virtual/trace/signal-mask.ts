@@ -1,9 +1,11 @@
+import { PROCESSOR } from '../processors/this-processor.ts';
 import { CALL } from './calls.ts';
 import { ptraceWith, readMemory, writeMemory } from './libc.ts';
-import { R10, RAX, RDI, RDX, RSI } from './registers.ts';
 import { SIGXCPU, type Tracee } from './tracee.ts';
 
 const SIGSYS = 31;
+
+const PLACES = PROCESSOR.registers;
 
 // Requests of ptrace(2).
 const GET_MASK = 0x420a;
@@ -33,17 +35,18 @@ export function blockedBy({ tid, alsoBlocked }: Tracee): bigint {
 
 /** A thread stands behind a call that blocks signals (rt_sigprocmask(2)), which the filter refuses by SIGSYS: does it in its place. False: the signal has another reason. */
 export function changeMask(tracee: Tracee): boolean {
-  if (tracee.signal !== SIGSYS || tracee.look().int(RAX) !== CALL.rt_sigprocmask) return false;
+  if (tracee.signal !== SIGSYS || tracee.look().int(PLACES.nextCall) !== CALL.rt_sigprocmask) return false;
   const registers = tracee.change();
-  const [how, set, old] = [registers.int(RDI), registers.get(RSI), registers.get(RDX)];
-  if (registers.get(R10) !== BYTES) {
-    registers.set(RAX, EINVAL);
+  const argument = (i: number) => registers.get(PLACES.arguments[i]!);
+  const [how, set, old] = [registers.int(PLACES.arguments[0]!), argument(1), argument(2)];
+  if (argument(3) !== BYTES) {
+    registers.set(PLACES.result, EINVAL);
     return true;
   }
   const before = blockedBy(tracee);
   const given = set === 0 ? Buffer.alloc(BYTES) : Buffer.from(readMemory(tracee.tid, set, BYTES));
   if (given.length < BYTES) {
-    registers.set(RAX, EFAULT);
+    registers.set(PLACES.result, EFAULT);
     return true;
   }
   const signals = given.readBigUInt64LE(0);
@@ -58,6 +61,6 @@ export function changeMask(tracee: Tracee): boolean {
     mask.writeBigUInt64LE(before, 0);
     if (!writeMemory(tracee.tid, old, mask.subarray(0, BYTES))) result = EFAULT;
   }
-  registers.set(RAX, result);
+  registers.set(PLACES.result, result);
   return true;
 }

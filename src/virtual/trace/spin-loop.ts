@@ -1,10 +1,9 @@
-import { readMemory } from './libc.ts';
-import { Registers, RIP } from './registers.ts';
+import { Registers } from '../processors/registers.ts';
+import { PROCESSOR } from '../processors/this-processor.ts';
+import { codeAt, step } from './stepping.ts';
 import type { Stop, Tracee } from './tracee.ts';
 
-/** `pause`, by which a loop lets the processor know that it waits for another thread. */
-const PAUSE = 0xf390;
-const PAUSE_BYTES = 2;
+const { instructions, registers } = PROCESSOR;
 
 /** Instructions that are followed to see whether a thread comes back to where it was. */
 const MOST = 4_096;
@@ -14,7 +13,7 @@ export const ROUNDS = 8;
 
 /** A thread does the same again and again, and will until another one changes what it looks at. */
 export interface SpinLoop {
-  /** The address of its only `pause`; null where it has none, or several. */
+  /** The address of its only pause, the instruction by which it lets the processor know that it waits; null where it has none, or several. */
   readonly pause: number | null;
 }
 
@@ -26,23 +25,24 @@ export function followLoop(tracee: Tracee): SpinLoop | Stop | null {
   let before = registersOf(tracee);
   let length = 0;
   // Brent 1980: what it is compared with is taken anew after twice as many steps each time.
-  for (let step = 1, kept = 0; length === 0; step++) {
-    const stop = tracee.step(1);
+  for (let steps = 1, kept = 0; length === 0; steps++) {
+    const stop = step(tracee, 1);
     if (stop !== null) return stop;
-    if (step === MOST) return null;
-    if (areAlike(tracee.look(), before)) length = step - kept;
-    else if ((step & (step - 1)) === 0) {
+    if (steps === MOST) return null;
+    if (areAlike(tracee.look(), before)) length = steps - kept;
+    else if ((steps & (steps - 1)) === 0) {
       before = registersOf(tracee);
-      kept = step;
+      kept = steps;
     }
   }
   const round: Registers[] = [];
   const pauses: Registers[] = [];
-  for (let step = 0; step < ROUNDS * length; step++) {
-    const isPause = readMemory(tracee.tid, tracee.look().get(RIP), PAUSE_BYTES).readUInt16BE(0) === PAUSE;
-    const stop = tracee.step(1);
+  for (let steps = 0; steps < ROUNDS * length; steps++) {
+    const code = codeAt(tracee, instructions.pause.length);
+    const isPause = code !== null && instructions.isPause(code);
+    const stop = step(tracee, 1);
     if (stop !== null) return stop;
-    const first = round[step % length];
+    const first = round[steps % length];
     if (first !== undefined) {
       if (!areAlike(tracee.look(), first)) return null;
       continue;
@@ -53,11 +53,11 @@ export function followLoop(tracee: Tracee): SpinLoop | Stop | null {
   }
   const pause = pauses.length === 1 ? pauses[0]! : null;
   const place = pause ?? round.reduce((a, b) => (a.bytes.compare(b.bytes) < 0 ? a : b));
-  for (let step = 0; step < length && !areAlike(tracee.look(), place); step++) {
-    const stop = tracee.step(1);
+  for (let steps = 0; steps < length && !areAlike(tracee.look(), place); steps++) {
+    const stop = step(tracee, 1);
     if (stop !== null) return stop;
   }
-  return { pause: pause === null ? null : pause.get(RIP) - PAUSE_BYTES };
+  return { pause: pause === null ? null : pause.get(registers.counter) - instructions.pause.length };
 }
 
 function registersOf(tracee: Tracee): Registers {

@@ -1,15 +1,16 @@
-import { kill, ptrace, ptraceWith, waitpid } from './libc.ts';
-import { ARGUMENTS, ORIG_RAX, RAX, Registers, RIP } from './registers.ts';
+import { Registers } from '../processors/registers.ts';
+import { PROCESSOR } from '../processors/this-processor.ts';
+import { kill, ptrace, ptraceWith, rangeIn, waitpid } from './libc.ts';
 
 // Requests and options of ptrace(2).
 const CONT = 7;
-const GETREGS = 12;
-const SETREGS = 13;
 const SINGLESTEP = 9;
 const SYSCALL = 24;
 const GETEVENTMSG = 0x4201;
 const GETSIGINFO = 0x4202;
 const SETSIGINFO = 0x4203;
+const GETREGSET = 0x4204;
+const SETREGSET = 0x4205;
 const SEIZE = 0x4206;
 const INTERRUPT = 0x4207;
 
@@ -57,6 +58,8 @@ const EVENTS: Readonly<Record<number, Stop>> = {
   128: 'stop',
 };
 
+const PLACES = PROCESSOR.registers;
+
 const status = new Int32Array(new ArrayBuffer(128));
 const message = Buffer.allocUnsafeSlow(128);
 
@@ -64,6 +67,11 @@ const message = Buffer.allocUnsafeSlow(128);
 export class Tracee {
   readonly tid: number;
   readonly registers = new Registers();
+  /** The parts of `registers` that the kernel gives and takes. */
+  private readonly sets = PLACES.sets.map(({ kind, at, bytes }) => ({
+    kind,
+    range: rangeIn(this.registers.bytes, 8 * at, bytes),
+  }));
   /** With `signal`: which. */
   signal = 0;
   /** Once ended: its exit code, or the number of the signal that ended it plus 128. */
@@ -98,25 +106,21 @@ export class Tracee {
     return this.wait();
   }
 
-  /** Lets it go on for so many instructions. Gives null once they are done, or what stopped it before that. */
-  step(instructions: number): Stop | null {
-    if (this.changed) ptraceWith(SETREGS, this.tid, 0, this.registers.bytes);
-    this.changed = false;
-    for (let done = 0; done < instructions; done++) {
+  /** Lets it go on for one instruction. Gives null once that is done, or what stopped it before. */
+  step(): Stop | null {
+    this.putChanges();
+    for (;;) {
       ptrace(SINGLESTEP, this.tid, 0, 0);
       const stop = this.wait();
-      if (stop !== 'signal') return stop;
-      // A second of processor time is over, at whatever instruction; that one is still to come.
-      if (this.signal === SIGXCPU) done--;
-      else if (this.signal !== SIGTRAP) return stop;
+      // Where a second of processor time is over, the instruction is still to come.
+      if (stop !== 'signal' || this.signal !== SIGXCPU)
+        return stop === 'signal' && this.signal === SIGTRAP ? null : stop;
     }
-    return null;
   }
 
   /** Lets it go on without waiting for it. */
   letGo(until: 'call' | 'syscall' = 'call', signal = 0): void {
-    if (this.changed) ptraceWith(SETREGS, this.tid, 0, this.registers.bytes);
-    this.changed = false;
+    this.putChanges();
     ptrace(until === 'call' ? CONT : SYSCALL, this.tid, 0, signal);
   }
 
@@ -163,7 +167,7 @@ export class Tracee {
 
   /** Its registers, with what was changed there. */
   look(): Registers {
-    if (!this.changed && !this.isRead) ptraceWith(GETREGS, this.tid, 0, this.registers.bytes);
+    if (!this.changed && !this.isRead) this.transfer(GETREGSET);
     this.isRead = true;
     return this.registers;
   }
@@ -177,30 +181,48 @@ export class Tracee {
   /** At the beginning of a call: it is not made, and has this result. */
   answer(result: number): void {
     const registers = this.change();
-    registers.set(RAX, result);
-    registers.set(ORIG_RAX, -1);
+    registers.set(PLACES.result, result);
+    registers.set(PLACES.call, -1);
+  }
+
+  /** At the beginning or the end of a call, whose arguments it has: once it goes on, it makes this call from the beginning. */
+  rewind(call: number): void {
+    this.aim(this.registers.get(PLACES.counter) - PROCESSOR.instructions.call.length, call);
+  }
+
+  /** Once it goes on, it makes a call by the instruction at `gadget`, with these first arguments, and not the one at which it may stand. */
+  aim(gadget: number, call: number, ...args: readonly number[]): void {
+    const registers = this.change();
+    registers.set(PLACES.counter, gadget);
+    registers.set(PLACES.nextCall, call);
+    registers.set(PLACES.call, -1);
+    for (const [i, value] of args.entries()) registers.set(PLACES.arguments[i]!, value);
   }
 
   /**
-   * Has it make a call of ours, and gives the result. `gadget`: where a `syscall` instruction stands in its memory. It must not stand at the
+   * Has it make a call of ours, and gives the result. `gadget`: where the instruction for a system call stands in its memory. It must not stand at the
    * beginning of a call of its own.
    */
   inject(gadget: number, call: number, ...args: readonly number[]): number {
     const before = new Registers().copy(this.look());
-    const registers = this.change();
-    registers.set(RIP, gadget);
-    registers.set(RAX, call);
-    registers.set(ORIG_RAX, -1);
-    for (const [i, register] of ARGUMENTS.entries()) registers.set(register, args[i] ?? 0);
+    this.aim(gadget, call, ...PLACES.arguments.map((_, i) => args[i] ?? 0));
     for (let ends = 0; ends < 2; ) {
       const stop = this.resume('syscall');
       if (stop === 'ended') throw new Error('the program ended while it was prepared');
       if (stop === 'syscall') ends++;
     }
-    const result = this.look().long(RAX);
-    registers.copy(before);
-    this.change();
+    const result = this.look().long(PLACES.result);
+    this.change().copy(before);
     return result;
+  }
+
+  private putChanges(): void {
+    if (this.changed) this.transfer(SETREGSET);
+    this.changed = false;
+  }
+
+  private transfer(request: number): void {
+    for (const { kind, range } of this.sets) ptraceWith(request, this.tid, kind, range);
   }
 
   private read(state: number): Stop {

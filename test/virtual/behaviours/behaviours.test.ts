@@ -37,7 +37,7 @@ test.each(PROGRAMS)('all behaviours of %s are in its table', (name) => {
 });
 
 describe.runIf(support === true && canBuild)('the virtual world does what Linux does', () => {
-  test.each(PROGRAMS)('%s', (name) => {
+  test.each(PROGRAMS)('%s', async (name) => {
     const program = build(name, folder);
     const natively = (...behaviour: string[]) =>
       behavioursIn(execFileSync(program, behaviour, { cwd: folder, encoding: 'utf8' }));
@@ -56,6 +56,9 @@ describe.runIf(support === true && canBuild)('the virtual world does what Linux 
       for (let tries = 0; tries < 5 && native[behaviour] !== virtual[behaviour]; tries++)
         native[behaviour] = REFUSED[behaviour] ?? natively(behaviour)[behaviour]!;
     }
+    // The same on each processor.
+    const answers = Object.entries(virtual).map(([behaviour, seen]) => `${behaviour}: ${seen}\n`);
+    await expect.soft(answers.join('')).toMatchFileSnapshot(`answers/${name}.txt`);
     expect(virtual).toEqual(native);
   });
 });

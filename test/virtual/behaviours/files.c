@@ -428,7 +428,11 @@ static void time_at_the_end_of_memory(void) {
   char *memory = mmap(0, 8192, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
   munmap(memory + 4096, 4096);
   close(open("touched", O_RDWR | O_CREAT, 0644));
+#ifdef SYS_utime
   ok("utime", syscall(SYS_utime, "touched", memory + 4096 - 16));
+#else
+  ok("utime", syscall(SYS_utimensat, AT_FDCWD, "touched", memory + 4096 - 32, 0));
+#endif
   unlink("touched");
 }
 
@@ -516,6 +520,9 @@ static void back_in_a_folder(void) {
   rewinddir(d);
   for (rest = 0; readdir(d);) rest++;
   out("all=%d ", rest);
+#ifndef SYS_getdents
+#define SYS_getdents SYS_getdents64
+#endif
   char old[4096];
   int f = open("shelf", O_RDONLY);
   ok("old", syscall(SYS_getdents, f, old, sizeof old));

@@ -11,7 +11,7 @@ static void bad_addresses(void) {
   epoll_ctl(q, EPOLL_CTL_ADD, p[0], &event);
   ok("write", write(p[1], NOWHERE, 1));
   write(p[1], "x", 1);
-  ok("epoll_wait", syscall(SYS_epoll_wait, q, NOWHERE, 1, 0));
+  ok("epoll_wait", epoll_wait(q, NOWHERE, 1, 0));
   ok("read", read(p[0], NOWHERE, 1));
   ok("timerfd_settime", syscall(SYS_timerfd_settime, t, 0, NOWHERE, 0));
   ok("gettimeofday", syscall(SYS_gettimeofday, NOWHERE, 0));

@@ -102,7 +102,13 @@ static void ticks_refused(void) {
   out("may=%d ", may);
   if (!fork()) {
     prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
+#ifdef __aarch64__
+    long ticks;
+    __asm__ volatile("mrs %0, cntvct_el0" : "=r"(ticks));
+    _exit(ticks == 0);
+#else
     _exit(__builtin_ia32_rdtsc() == 0);
+#endif
   }
   wait(&status);
   out("signal=%d ", WTERMSIG(status));
@@ -171,7 +177,7 @@ static void run_by_descriptor(void) {
 }
 
 static void cloned_with_bad_addresses(void) {
-  pid_t p = syscall(SYS_clone, CLONE_PARENT_SETTID | CLONE_CHILD_SETTID | SIGCHLD, 0, 8, 8, 0);
+  pid_t p = syscall(SYS_clone, CLONE_PARENT_SETTID | CLONE_CHILD_SETTID | SIGCHLD, 0, 8, 8, 8);
   if (!p) _exit(0);
   out("child=%d ", p > 0 && wait(0) == p);
 }

@@ -4,7 +4,6 @@
 #include <alloca.h>
 #include <dirent.h>
 #include <fcntl.h>
-#include <immintrin.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -54,18 +53,34 @@ static void clocks(void) {
   printf("usage: %ld %ld\n", usage.ru_minflt, usage.ru_maxrss);
 }
 
+#ifdef __aarch64__
+static void processor(void) {
+  unsigned long ticks, frequency, drawn = 0;
+  // Programs may ask for the counter, and don't get it.
+  prctl(PR_SET_TSC, PR_TSC_ENABLE);
+  __asm__ volatile("mrs %0, cntvct_el0; mrs %1, cntfrq_el0" : "=r"(ticks), "=r"(frequency));
+  printf("ticks: %lu\nmore ticks: %f\n", ticks, 1e9 * ticks / frequency);
+  if (getauxval(AT_HWCAP2) & HWCAP2_RNG) __asm__ volatile("0: mrs %0, s3_3_c2_c4_0; b.eq 0b" : "=r"(drawn) : : "cc");
+  printf("drawn: %lx\n", drawn);
+  __asm__ volatile("mov x17, 8; mov x16, 0; hint 8; mov %0, x17" : "=r"(drawn) : : "x16", "x17");  // pacia1716
+  printf("signed: %lx\n", drawn);
+}
+#else
+#include <immintrin.h>
+
 __attribute__((target("rdrnd"))) static void processor(void) {
   unsigned low, high, core;
   unsigned long long drawn;
   // Programs may ask for the counter, and don't get it.
   prctl(PR_SET_TSC, PR_TSC_ENABLE);
-  printf("rdtsc: %llu\n", __rdtsc());
+  printf("ticks: %llu\n", __rdtsc());
   __asm__ volatile("rdtscp" : "=a"(low), "=d"(high), "=c"(core));
-  printf("rdtscp: %u %u\n", low, core);
+  printf("more ticks: %u %u\n", low, core);
   while (!_rdrand64_step(&drawn))
     ;
-  printf("rdrand: %llx\n", drawn);
+  printf("drawn: %llx\n", drawn);
 }
+#endif
 
 static void chance(void) {
   unsigned char drawn[16];

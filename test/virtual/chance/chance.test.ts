@@ -53,6 +53,12 @@ function linesOf({ output }: Finished): Readonly<Record<string, string>> {
   return Object.fromEntries(output.split('\n').map((line) => line.split(/: (.*)/, 2)));
 }
 
+/** Whether this processor doesn't have the source behind a line. */
+function isLacking(line: string): boolean {
+  const feature = { signed: /\bpaca\b/, drawn: /\b(rdrand|rng)\b/ }[line];
+  return can && feature !== undefined && !feature.test(readFileSync('/proc/cpuinfo', 'latin1'));
+}
+
 describe.runIf(can)('a program on a machine', () => {
   let closed: readonly [Finished, Finished];
   beforeAll(() => {
@@ -66,7 +72,7 @@ describe.runIf(can)('a program on a machine', () => {
   });
 
   const openings = SOURCES.flatMap(({ name, proof }) =>
-    typeof proof === 'string' ? [] : { name, ...proof },
+    typeof proof === 'string' || proof.lines.some(isLacking) ? [] : { name, ...proof },
   );
 
   test.each(openings)('would not if this were open: $name', ({ open, lines, isOfMachine }) => {

@@ -52,14 +52,19 @@ export const SOURCES: readonly Source[] = [
     proof: ofMachine(['getrusage'], 'usage'),
   },
   {
-    name: 'time-stamp counter (`rdtsc`, `rdtscp`)',
+    name: 'time-stamp counter (`rdtsc`, `rdtscp`; `cntvct_el0`)',
     closed: 'the instruction stops its thread, and is answered from the clock',
-    proof: differs(['processor'], 'rdtsc', 'rdtscp'),
+    proof: differs(['processor'], 'ticks', 'more ticks'),
   },
   {
-    name: 'random numbers of the processor (`rdrand`, `rdseed`)',
+    name: 'random numbers of the processor (`rdrand`, `rdseed`; `rndr`)',
     closed: 'the instruction stops its thread where a program file holds it, and the seed draws the number',
-    proof: differs(['processor'], 'rdrand'),
+    proof: differs(['processor'], 'drawn'),
+  },
+  {
+    name: 'keys with which arm64 signs the addresses on a stack',
+    closed: 'switched off for each program',
+    proof: differs(['processor'], 'signed'),
   },
   {
     name: '`getrandom`',
@@ -104,7 +109,7 @@ export const SOURCES: readonly Source[] = [
   {
     name: 'numbers of pipes and sockets in `/proc`',
     closed: 'numbers in the order in which programs see them',
-    proof: differs(['readlink'], 'pipe'),
+    proof: differs(['readlink', 'readlinkat'], 'pipe'),
   },
   {
     name: 'order of the entries of a folder',
@@ -147,7 +152,7 @@ export const SOURCES: readonly Source[] = [
     proof: 'nothing leads to the real one',
   },
   {
-    name: 'model of the processor, and the core of a thread (`cpuid`, `rdpid`, `lsl`)',
+    name: 'model of the processor, and the core of a thread (`cpuid`, `rdpid`, `lsl`; `midr_el1`)',
     closed: 'not closed: another model may give another run; who asks the kernel for the core gets 0',
     proof: 'few processors can refuse these instructions',
   },

@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import { USER } from '../../files/permissions.ts';
+import { ARCH } from '../../process/process-fields.ts';
 import type { Binding } from '../../realm/internals.ts';
 import { changed } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
@@ -19,7 +20,7 @@ export function os(owner: Owner, real: Binding): Binding {
     getCPUs: () => ['cpu', 2000, 0, 0, 0, 0, 0],
     getAvailableParallelism: () => 1,
     getHomeDirectory: () => '/home',
-    getOSInformation: () => ['Linux', '#1', '6.1.0', 'x86_64'],
+    getOSInformation: () => ['Linux', '#1', '6.1.0', ARCH === 'x64' ? 'x86_64' : 'aarch64'],
     getUserInfo: () => ({ uid: USER, gid: USER, username: USER_NAME, homedir: '/home', shell: '/bin/sh' }),
     getPriority: () => 0,
     setPriority: () => 0,

@@ -6,6 +6,7 @@ import { lookAt, lookBehind } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { USER } from '../../kernel/user.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';
 import type { TracedCall } from '../../trace/filter.ts';
 import { attributesOf } from '../../trace/libc.ts';
@@ -65,7 +66,7 @@ const byUsers =
   (thread) =>
     (thread.process.machine.files.owners === null ? one : many)(thread);
 
-const STAT_BYTES = 144;
+const STAT = PROCESSOR.layout.stat;
 
 /** Flags of newfstatat(2): the file is that of the descriptor; besides, others that are known. */
 const EMPTY_PATH = 0x1000;
@@ -76,7 +77,7 @@ const attributes =
   (into: number, place?: number): Handler =>
   (thread) => {
     const address = thread.argument(into);
-    const stat = Buffer.allocUnsafe(STAT_BYTES);
+    const stat = Buffer.allocUnsafe(STAT.bytes);
     const found = lookFor(thread, place, stat);
     const isAsked = found !== null && thread.call === CALL.newfstatat;
     if (found !== null && found < 0) {
@@ -86,7 +87,7 @@ const attributes =
     if (found === null) {
       const result = thread.native(realPaths(thread, ...(place === undefined ? [] : [place])));
       if (result !== 0) return result;
-      thread.copy(address, STAT_BYTES).copy(stat);
+      thread.copy(address, STAT.bytes).copy(stat);
     }
     maskAttributes(thread, stat, pathAt(thread, place));
     thread.put(address, stat);
@@ -183,11 +184,11 @@ const LATE = 1n << 40n;
 /** Devices below are the kernel's own (major number 0). */
 const OF_NO_DISK = 1n << 8n;
 
-/** Replaces the values of a `struct stat` that would differ from run to run (asm/stat.h, x86-64). */
+/** Replaces the values of a `struct stat` that would differ from run to run. */
 function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
   const { machine } = thread.process;
   const on = stat.readBigUInt64LE(0);
-  const type = stat.readUInt32LE(24) & TYPE_MASK;
+  const type = stat.readUInt32LE(STAT.mode) & TYPE_MASK;
   const isSocket = type === SOCKET && on < OF_NO_DISK;
   if (type === DIRECTORY) stat.writeBigInt64LE(FOLDER_SIZE, 48);
   // Links in /proc show a socket with the same number, as socket:[92].
@@ -195,19 +196,22 @@ function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
   const id = machine.files.inode(isSocket ? 0n : on, inode);
   stat.writeBigUInt64LE(BigInt(machine.files.deviceOf(path)), 0);
   stat.writeBigUInt64LE(BigInt(id), 8);
-  const [mode, uid, gid] = [24, 28, 32].map((at) => stat.readUInt32LE(at)) as [number, number, number];
+  const [mode, uid, gid] = [STAT.mode, STAT.user, STAT.group].map((at) => stat.readUInt32LE(at)) as [
+    number,
+    number,
+    number,
+  ];
   if (machine.files.owners !== null) {
     const owner = ownershipOf(machine, path, { dev: on, ino: inode, mode, uid, gid });
-    stat.writeUInt32LE((mode & TYPE_MASK) | owner.mode, 24);
-    stat.writeUInt32LE(owner.user, 28);
-    stat.writeUInt32LE(owner.group, 32);
+    stat.writeUInt32LE((mode & TYPE_MASK) | owner.mode, STAT.mode);
+    stat.writeUInt32LE(owner.user, STAT.user);
+    stat.writeUInt32LE(owner.group, STAT.group);
   } else if (uid === process.getuid!()) {
-    stat.writeUInt32LE(USER, 28);
-    stat.writeUInt32LE(USER, 32);
+    stat.writeUInt32LE(USER, STAT.user);
+    stat.writeUInt32LE(USER, STAT.group);
   }
   stat.writeBigInt64LE((stat.readBigInt64LE(48) + 511n) / 512n, 64);
-  const names = stat.readBigUInt64LE(16) - BigInt(machine.disk.removedNames(on, inode));
-  stat.writeBigUInt64LE(names, 16);
+  stat.writeUInt32LE(stat.readUInt32LE(STAT.links) - machine.disk.removedNames(on, inode), STAT.links);
   // Devices are those of the real machine, which has made them when it began.
   const isDevice = machine.files.hasRoot && type === CHARACTER_DEVICE;
   const times = machine.files.timesOf(on, inode, isDevice ? LATE : stat.readBigInt64LE(88));

@@ -4,8 +4,8 @@ import { isWritable, lookAt, lookBehind } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { ACCESS, CREATE, EMPTY, UNNAMED, WRITES } from '../../kernel/files/open-flags.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';
-import { ATTRIBUTES_BYTES } from '../../trace/last-question.ts';
 import { attributesOf } from '../../trace/libc.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { noteTimes, pathOf } from './file-names.ts';
@@ -13,7 +13,7 @@ import { noteMaker } from './owners.ts';
 import { change, meantFile, noteAnswer, realPaths } from './real-paths.ts';
 import { openSpecial } from './special-files.ts';
 
-const ATTRIBUTES = Buffer.allocUnsafeSlow(ATTRIBUTES_BYTES);
+const ATTRIBUTES = Buffer.allocUnsafeSlow(PROCESSOR.layout.stat.bytes);
 
 /** A call that opens a file. `place`: the argument with its path; `flags`: that with the flags, null for creat(2). */
 const open =

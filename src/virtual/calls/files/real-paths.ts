@@ -4,11 +4,8 @@ import type { ChangeOfFile } from '../../disk/copies.ts';
 import { CREATE, EXCLUSIVE, NO_LINK } from '../../kernel/files/open-flags.ts';
 import type { FoundPath } from '../../kernel/files/paths.ts';
 import type { Thread } from '../../kernel/kernel.ts';
-import { CALL, numbersOf } from '../../trace/calls.ts';
+import { CALL, numbersOf, WORKING_FOLDER } from '../../trace/calls.ts';
 import type { PathQuestion } from '../../trace/last-question.ts';
-
-/** The current folder, in the place of the descriptor of a folder (AT_FDCWD). */
-const HERE = -100;
 
 /** Calls whose paths each lead from the folder that the argument before them names. */
 const FROM_FOLDERS: ReadonlySet<number> = new Set([
@@ -67,8 +64,8 @@ export function isContent({ call }: Thread, place: number): boolean {
 
 /** The folder from which an argument leads that is a relative path, on the real disk. Null where the program has no such descriptor: the real kernel will refuse it. */
 function folderOf(thread: Thread, place: number): string | null {
-  const from = FROM_FOLDERS.has(thread.call) && place > 0 ? thread.int(place - 1) : HERE;
-  const link = `/proc/${thread.tracee.tid}/${from === HERE ? 'cwd' : `fd/${from}`}`;
+  const from = FROM_FOLDERS.has(thread.call) && place > 0 ? thread.int(place - 1) : WORKING_FOLDER;
+  const link = `/proc/${thread.tracee.tid}/${from === WORKING_FOLDER ? 'cwd' : `fd/${from}`}`;
   try {
     return outside(() => readlinkSync(link));
   } catch {

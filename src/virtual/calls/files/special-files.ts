@@ -17,7 +17,7 @@ import {
   WRITES,
 } from '../../kernel/files/open-flags.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
-import { CALL } from '../../trace/calls.ts';
+import { openReal } from '../open-descriptor.ts';
 import { Permissions } from './permissions.ts';
 import { seenPath } from './real-paths.ts';
 
@@ -54,7 +54,7 @@ export function openSpecial(thread: Thread, place: number, how: number): Outcome
 function standFor(thread: Thread, description: Description, how: number, path = '/dev/null'): number {
   const { process } = thread;
   const flags = READS_AND_WRITES | NONBLOCKING | (how & CLOSE_ON_EXEC);
-  const fd = thread.native({ 0: process.machine.page.say(path), 1: flags, 2: 0 }, CALL.open);
+  const fd = openReal(thread, path, flags);
   if (fd < 0) return fd;
   description.access ??= how & ACCESS;
   process.table.set(fd, description, (how & CLOSE_ON_EXEC) !== 0);

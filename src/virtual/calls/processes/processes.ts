@@ -6,9 +6,10 @@ import { type Outcome, PASS_THROUGH, type Process, TAKEN, type Thread } from '..
 import { LAST_SIGNAL } from '../../kernel/signals.ts';
 import { type Credentials, forProgram } from '../../kernel/users/credentials.ts';
 import { SET_GROUP, SET_USER } from '../../kernel/users/permissions.ts';
+import { Registers } from '../../processors/registers.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';
 import { NO_RANDOM_ADDRESSES } from '../../trace/launch.ts';
-import { RAX, RDI, Registers } from '../../trace/registers.ts';
 import { Tracee } from '../../trace/tracee.ts';
 import { controlCapabilities } from '../capabilities.ts';
 import { pathOf } from '../files/file-names.ts';
@@ -30,8 +31,10 @@ const UNTRACED = 0x800000;
 const clone: Handler = (thread) => {
   const { process, tracee } = thread;
   const flags = thread.call === CALL.clone ? thread.argument(0) : thread.call === CALL.vfork ? VFORK : 0;
+  const { registers, layout } = PROCESSOR;
+  const [inParent, inChild] = [thread.argument(2), thread.argument(layout.childId)];
   const before = new Registers().copy(tracee.registers);
-  if ((flags & UNTRACED) !== 0) tracee.change().set(RDI, flags - UNTRACED);
+  if ((flags & UNTRACED) !== 0) tracee.change().set(registers.arguments[0]!, flags - UNTRACED);
   process.machine.showClock();
   const stop = tracee.resume('syscall');
   const finish = (result: number): void => {
@@ -40,7 +43,7 @@ const clone: Handler = (thread) => {
     thread.finish(result);
   };
   if (stop !== 'clone' && stop !== 'fork' && stop !== 'vfork') {
-    finish(tracee.look().long(RAX));
+    finish(tracee.look().long(registers.result));
     return TAKEN;
   }
   const child = new Tracee(tracee.message);
@@ -52,9 +55,9 @@ const clone: Handler = (thread) => {
   const id = Buffer.alloc(4);
   id.writeInt32LE(began.id);
   // Where an address is bad, the kernel leaves that out.
-  if ((flags & SET_TID_IN_PARENT) !== 0) thread.write(before.get(12), id);
-  if ((flags & SET_TID_IN_CHILD) !== 0) began.write(before.get(7), id);
-  if ((flags & CLEAR_TID) !== 0) began.clearAddress = before.get(7);
+  if ((flags & SET_TID_IN_PARENT) !== 0) thread.write(inParent, id);
+  if ((flags & SET_TID_IN_CHILD) !== 0) began.write(inChild, id);
+  if ((flags & CLEAR_TID) !== 0) began.clearAddress = inChild;
   const goOn = () => {
     if (thread.hasEnded) return;
     tracee.resume('syscall');

@@ -7,6 +7,7 @@ import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { MachineFiles } from '../../kernel/files/machine-files.ts';
 import type { Thread } from '../../kernel/kernel.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
 import type { Command } from '../../trace/launch.ts';
 
 /** Bytes at the beginning of a script in which the kernel looks for its interpreter (BINPRM_BUF_SIZE). */
@@ -70,7 +71,7 @@ export function firstCommand(
   if (files.hasRoot) {
     const { foreign, before, ...found } = commandInRoot(program.path, name, files);
     if (foreign !== null)
-      return `${name} can't be run: it is a program for ${foreign}, and this machine runs those for x86-64\n`;
+      return `${name} can't be run: it is a program for ${foreign}, and this machine runs those for ${PROCESSOR.name}\n`;
     return { path: found.path, args: before === null ? args : [...before, ...args.slice(1)] };
   }
   const interpreter = interpreterOf(program.real, files);

@@ -8,6 +8,7 @@ import { has, identityOf } from '../../kernel/users/credentials.ts';
 import { grantedTo, READ, WRITE } from '../../kernel/users/permissions.ts';
 import { CALL } from '../../trace/calls.ts';
 import type { Answers } from '../handler.ts';
+import { openReal } from '../open-descriptor.ts';
 
 const PRIVATE = 0;
 // Flags of shmget(2).
@@ -80,7 +81,7 @@ export const SHARED_MEMORY_CALLS: Answers = {
     const [SHARED, FIXED, ONLY_IF_FREE] = [1, 0x10, 0x100000];
     const place = address === 0 ? 0 : (flags & REPLACE) !== 0 ? FIXED : ONLY_IF_FREE;
     const access = READS_AND_WRITES | CLOSE_ON_EXEC;
-    const fd = thread.native({ 0: machine.page.say(segment.path), 1: access, 2: 0 }, CALL.open);
+    const fd = openReal(thread, segment.path, access);
     if (fd < 0) return fd;
     const protection = isReadOnly ? 1 : 3;
     const at = thread.native(
@@ -139,7 +140,7 @@ export const SHARED_MEMORY_CALLS: Answers = {
 const STATUS_BYTES = 112;
 const MODE_AT = 20;
 
-/** `struct shmid_ds` (asm/shmbuf.h, x86-64). */
+/** `struct shmid_ds` (asm-generic/shmbuf.h). */
 function status(machine: Machine, segment: SharedSegment): Buffer {
   const bytes = Buffer.alloc(STATUS_BYTES);
   const { key, size, mode, creator, lastUser, times } = segment;

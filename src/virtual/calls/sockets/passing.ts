@@ -9,6 +9,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { CLOSE_ON_EXEC, CREATE, EMPTY, READS_AND_WRITES } from '../../kernel/files/open-flags.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
+import { openReal } from '../open-descriptor.ts';
 import { type Control, type ControlWriter, controlMessages } from './control-messages.ts';
 
 const SOL_SOCKET = 1;
@@ -64,18 +65,18 @@ function fileOf(thread: Thread, fd: number): PassedFile | null {
 
 /** The real kernel makes a stand-in, for sockets one of their kind, since programs ask it for that. */
 function newDescriptor(thread: Thread, description: Description, how: number): number {
-  const { table, machine } = thread.process;
+  const { table } = thread.process;
   if (description instanceof PassedFile) {
     const { path, flags, position } = description;
-    const open = { 0: machine.page.say(path), 1: (flags & ~CLOSE_ON_EXEC) | how, 2: 0 };
-    const file = outside(() => withPermission(path, () => thread.native(open, CALL.open)));
+    const open = () => openReal(thread, path, (flags & ~CLOSE_ON_EXEC) | how);
+    const file = outside(() => withPermission(path, open));
     if (file >= 0 && position > 0) thread.native({ 0: file, 1: position, 2: 0 }, CALL.lseek);
     return file;
   }
   const type = description instanceof DatagramDescription ? 2 : 1;
   const fd = isSocket(description)
     ? thread.native({ 0: description.family, 1: type | how, 2: 0 }, CALL.socket)
-    : thread.native({ 0: machine.page.say('/dev/null'), 1: READS_AND_WRITES | how, 2: 0 }, CALL.open);
+    : openReal(thread, '/dev/null', READS_AND_WRITES | how);
   if (fd >= 0) table.set(fd, description, how !== 0);
   return fd;
 }

@@ -13,7 +13,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { networkCards } from '../../kernel/interfaces.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { WRITE } from '../../kernel/users/permissions.ts';
-import { CALL } from '../../trace/calls.ts';
+import { CALL, WORKING_FOLDER } from '../../trace/calls.ts';
 import { standIn } from '../descriptors.ts';
 import { waitToRead, waitToWrite } from '../files/bytes.ts';
 import { checkPath } from '../files/guarded-calls.ts';
@@ -181,7 +181,7 @@ function makeSocketFile(thread: Thread, path: string): number {
   checkPath(thread, path, (permissions, file) => permissions.make(file));
   outside(() => files.change(path, 'made'));
   const real = files.real(path);
-  const result = thread.native({ 0: page.say(real), 1: SOCKET, 2: 0 }, CALL.mknod);
+  const result = thread.native({ 0: WORKING_FOLDER, 1: page.say(real), 2: SOCKET, 3: 0 }, CALL.mknodat);
   if (result === 0) {
     noteMaker(thread, real);
     mailboxes.madeFile(path);

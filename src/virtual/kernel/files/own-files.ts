@@ -1,5 +1,6 @@
 import { LINES_FILE } from '../../../linux/run-mark.ts';
 import { RESOLVER_SETTINGS } from '../../../programs/machine/system-files.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
 import { realAccounts } from './accounts.ts';
 import { SOCKET_TABLES } from './socket-tables.ts';
 
@@ -10,12 +11,6 @@ export const SHARED_MEMORY = '/proc/sysvipc/shm';
 
 const MEMORY =
   'MemTotal: 8388608 kB\nMemFree: 6291456 kB\nMemAvailable: 6291456 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n';
-const PROCESSOR = `${[
-  'processor\t: 0\nvendor_id\t: GenuineIntel\ncpu family\t: 6\nmodel\t\t: 85\nmodel name\t: Momus\nstepping\t: 1',
-  'cpu MHz\t\t: 2000.000\nphysical id\t: 0\nsiblings\t: 1\ncore id\t\t: 0\ncpu cores\t: 1\nfpu\t\t: yes',
-  'fpu_exception\t: yes\ncpuid level\t: 13\nwp\t\t: yes\nflags\t\t: fpu\nbogomips\t: 4000.00\nclflush size\t: 64',
-  'cache_alignment\t: 64\naddress sizes\t: 46 bits physical, 48 bits virtual\npower management:',
-].join('\n')}\n\n`;
 const STATISTICS =
   'cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nintr 0\nctxt 0\nbtime 1767603600\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n';
 
@@ -56,7 +51,7 @@ function filesOfHost(name: string, address: string): Readonly<Record<string, str
 function kernelFiles(name: string): Readonly<Record<string, string>> {
   return {
     '/proc/meminfo': MEMORY,
-    '/proc/cpuinfo': PROCESSOR,
+    '/proc/cpuinfo': PROCESSOR.description,
     '/proc/stat': STATISTICS,
     '/proc/loadavg': '0.00 0.00 0.00 1/1 1\n',
     '/proc/uptime': '10000.00 10000.00\n',

@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { PROCESSOR } from '../../processors/this-processor.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
 import type { ResourceLimits } from '../resource-limits.ts';
 import { type Credentials, type Ids, ONLY_USER } from '../users/credentials.ts';
@@ -31,8 +32,7 @@ export const INIT = 1;
 
 const STATES = { R: 'running', S: 'sleeping', T: 'stopped' } as const;
 
-const MEMORY =
-  '00400000-01400000 rw-p 00000000 00:00 0\nSize:              16384 kB\nRss:               16384 kB\nPss:               16384 kB\nPrivate_Dirty:     16384 kB\n';
+const MEMORY = `${PROCESSOR.mapping}Size:              16384 kB\nRss:               16384 kB\nPss:               16384 kB\nPrivate_Dirty:     16384 kB\n`;
 
 type FileMaker = (process: ShownProcess, name: string, thread: number) => string;
 

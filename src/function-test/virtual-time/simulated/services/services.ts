@@ -65,7 +65,7 @@ export function missingFor({ name, packages }: Service, folder: string): string 
     }
   });
   if (missing.length > 0)
-    return `the simulator's ${name} is not installed: npm install --save-dev ${missing.join(' ')}; on x86-64 Linux the real one runs if it is there (on Debian apt-get install ${SERVER_PROGRAMS[name]!.package})`;
+    return `the simulator's ${name} is not installed: npm install --save-dev ${missing.join(' ')}; on Linux the real one runs if it is there (on Debian apt-get install ${SERVER_PROGRAMS[name]!.package})`;
   for (const [one, oldest] of Object.entries(packages)) {
     const version = versionFrom(file, one);
     if (version !== null && isOlder(version, oldest))

@@ -1,9 +1,9 @@
-import { littleEndian as hex } from '../../linux/clock/assemble.ts';
-import { type CallSite, isJumpedTo, placesOf, TAKES } from './call-site.ts';
+import { littleEndian as hex } from '../../../linux/clock/x86-64/assemble.ts';
+import { OWN_CALLS_AT, TAKES } from '../../trace/own-calls.ts';
+import { FIRST_DESCRIPTORS, PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
+import { SHARED_AT } from '../../trace/shared-place.ts';
+import { type CallSite, isJumpedTo, placesOf } from './call-site.ts';
 import { CALL } from './calls.ts';
-import { OWN_CALLS_AT } from './own-calls.ts';
-import { FIRST_DESCRIPTORS, PLAIN_AT, PLAIN_PARTS } from './plain-calls.ts';
-import { SHARED_AT } from './shared-place.ts';
 
 /** Counted from r11, which leads to the words of `own-calls.ts`. */
 const part = (name: keyof typeof PLAIN_PARTS) => hex(PLAIN_AT - OWN_CALLS_AT + PLAIN_PARTS[name], 4);

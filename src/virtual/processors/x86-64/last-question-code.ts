@@ -1,9 +1,13 @@
-import { littleEndian as hex } from '../../linux/clock/assemble.ts';
-import { type CallSite, isJumpedTo, placesOf, TAKES } from './call-site.ts';
+import { littleEndian as hex } from '../../../linux/clock/x86-64/assemble.ts';
+import { PARTS, QUESTION_AT } from '../../trace/last-question.ts';
+import { TAKES } from '../../trace/own-calls.ts';
+import { PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
+import { SHARED_AT } from '../../trace/shared-place.ts';
+import { type CallSite, isJumpedTo, placesOf } from './call-site.ts';
 import { CALL } from './calls.ts';
-import { ATTRIBUTES_BYTES, PARTS, QUESTION_AT } from './last-question.ts';
-import { PLAIN_AT, PLAIN_PARTS } from './plain-calls.ts';
-import { SHARED_AT } from './shared-place.ts';
+import { LAYOUT } from './layout.ts';
+
+const ATTRIBUTES_BYTES = LAYOUT.stat.bytes;
 
 /** Offset at which registers are saved meanwhile. */
 const SAVED = PARTS.attributes + ATTRIBUTES_BYTES;

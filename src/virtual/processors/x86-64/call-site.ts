@@ -1,6 +1,3 @@
-/** Time that a call takes which a program answers itself, ns. */
-export const TAKES = 600;
-
 /** A place where a program makes system calls. */
 export interface CallSite {
   readonly at: number;

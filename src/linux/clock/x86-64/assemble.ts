@@ -1,5 +1,7 @@
+import type { MachineCode } from '../machine-code.ts';
+
 /**
- * Turns a listing into x86-64 machine code, for the few instructions that Momus writes into the vDSO of a running program so that it reads a skewed clock. A line is hexadecimal bytes, a bar, and what they say in words:
+ * Turns a listing into x86-64 machine code, for the few instructions that Momus writes into other programs. A line is hexadecimal bytes, a bar, and what they say in words:
  *
  *     loop:
  *       48 ff c8        | dec rax
@@ -9,10 +11,7 @@
  * `outside` gives the places of labels that are not in the listing, counted from its beginning. Throws a `RangeError`
  * when a label is unknown or too far for one byte.
  */
-export function assemble(
-  listing: string,
-  outside: Readonly<Record<string, number>> = {},
-): { readonly code: Uint8Array; readonly labels: Readonly<Record<string, number>> } {
+export function assemble(listing: string, outside: Readonly<Record<string, number>> = {}): MachineCode {
   const labels: Record<string, number> = { ...outside };
   const instructions: { readonly at: number; readonly tokens: readonly string[] }[] = [];
   let end = 0;
@@ -62,4 +61,11 @@ export function littleEndian(value: number, bytes: number): string {
   return Array.from({ length: bytes }, (_, i) =>
     (Math.floor(value / 2 ** (8 * i)) % 256).toString(16).padStart(2, '0'),
   ).join(' ');
+}
+
+export const JUMP_BYTES = 5;
+
+/** A jump that leads so far from its own beginning. */
+export function jump(distance: number): Uint8Array {
+  return assemble('e9 <<to>>', { to: distance }).code;
 }

@@ -3,17 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { assemble } from '../../../src/linux/clock/assemble.ts';
-import {
-  LISTING,
-  movablePrologue,
-  PATCH_BYTES,
-  parametersOf,
-  patchFor,
-} from '../../../src/linux/clock/routine.ts';
+import { PATCH_BYTES, parametersOf, patchFor } from '../../../src/linux/clock/routine.ts';
 import { BLOCK_BYTES } from '../../../src/linux/clock/skew.ts';
+import { assemble } from '../../../src/linux/clock/x86-64/assemble.ts';
+import { LISTING, movablePrologue, X86_64_SKEW } from '../../../src/linux/clock/x86-64/skew-code.ts';
 
-const hasObjdump = spawnSync('objdump', ['--version']).status === 0;
+const hasObjdump = process.arch === 'x64' && spawnSync('objdump', ['--version']).status === 0;
 const FUNCTIONS = { clock_gettime: 0x100, gettimeofday: 0x200, time: 0x300 };
 const TAIL = 0x400;
 const block = new Uint8Array(BLOCK_BYTES).fill(7);
@@ -41,7 +36,12 @@ test('only prologues that mean the same anywhere are moved', () => {
 test('a patch jumps from each function into the tail, and its own first instructions go on in the kernel code', () => {
   const image = new Uint8Array(0x1000);
   image.set([0x55, 0x48, 0x89, 0xe5, 0x41, 0x56], FUNCTIONS.clock_gettime);
-  const { at, bytes, heads, replaced } = patchFor(image, FUNCTIONS, TAIL, block);
+  const { at, bytes, heads, replaced } = patchFor(
+    image,
+    { offsets: FUNCTIONS, tail: TAIL },
+    block,
+    X86_64_SKEW,
+  );
   expect([at, bytes.length]).toEqual([TAIL, PATCH_BYTES]);
   for (const { at: head, bytes: jump } of heads) {
     expect(jump[0]).toBe(0xe9);
@@ -61,7 +61,7 @@ test('a patch jumps from each function into the tail, and its own first instruct
 });
 
 test('where the prologue cannot be moved, the routine makes the system call', () => {
-  const { bytes } = patchFor(new Uint8Array(0x1000), FUNCTIONS, TAIL, block);
+  const { bytes } = patchFor(new Uint8Array(0x1000), { offsets: FUNCTIONS, tail: TAIL }, block, X86_64_SKEW);
   expect(Buffer.from(bytes).includes(Buffer.from([0xb8, 0xe4, 0, 0, 0, 0x0f, 0x05, 0xc3]))).toBe(true);
 });
 

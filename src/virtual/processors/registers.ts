@@ -1,34 +1,10 @@
-/** Places in `struct user_regs_struct` (sys/user.h, x86-64), in words of 8 bytes. */
-export const R15 = 0;
-export const R14 = 1;
-export const R13 = 2;
-export const R12 = 3;
-export const RBP = 4;
-export const RBX = 5;
-export const R11 = 6;
-export const R10 = 7;
-export const R9 = 8;
-export const R8 = 9;
-export const RAX = 10;
-export const RCX = 11;
-export const RDX = 12;
-export const RSI = 13;
-export const RDI = 14;
-/** The number of the system call; -1: it is skipped. */
-export const ORIG_RAX = 15;
-export const RIP = 16;
-export const RFLAGS = 18;
-export const RSP = 19;
-
-const BYTES = 27 * 8;
+/** Words of 8 bytes that the registers of any processor have room in. */
+const WORDS = 35;
 const HALF = 2 ** 32;
 
-/** The arguments of a system call, in their order. */
-export const ARGUMENTS = [RDI, RSI, RDX, R10, R8, R9] as const;
-
-/** The registers of a stopped thread. */
+/** The registers of a stopped thread, each by its place among the words that the kernel gives. */
 export class Registers {
-  readonly bytes = Buffer.allocUnsafeSlow(BYTES);
+  readonly bytes = Buffer.allocUnsafeSlow(8 * WORDS).fill(0);
   private readonly halves = new Uint32Array(this.bytes.buffer);
   private readonly signed = new Int32Array(this.bytes.buffer);
 

@@ -1,0 +1,156 @@
+export const INSTRUCTION_BYTES = 4;
+
+/** Gives the bits of an instruction. `operands`: its words behind the name, with their brackets. */
+type Encoding = (operands: readonly string[], distanceTo: (label: string) => number) => number;
+
+/** Stands for the stack pointer or for zero, by the instruction. */
+const LAST_REGISTER = 31;
+
+function register(operand = ''): number {
+  const [, name, number] = /^\[?([xw](\d+)|sp|[xw]zr)\]?$/.exec(operand) ?? [];
+  if (name === undefined || Number(number) >= LAST_REGISTER) throw new RangeError(`no register ${operand}`);
+  return number === undefined ? LAST_REGISTER : Number(number);
+}
+
+/** The highest bit, for an instruction that works on all 64 bits of this register. */
+const wide = (operand = ''): number => (operand.startsWith('w') ? 0 : 1 << 31);
+
+const isNumber = (operand = ''): boolean => operand.startsWith('#');
+
+/** The number in `#16]!`; 0 where there is none. */
+const numberOf = (operand = '#0'): number => Number(operand.replaceAll(/[#\]!]/g, ''));
+
+function unsigned(value: number, bits: number): number {
+  if (!Number.isInteger(value) || value < 0 || value >= 2 ** bits) throw new RangeError('it does not fit');
+  return value;
+}
+
+function signed(value: number, bits: number): number {
+  return unsigned(value + 2 ** (bits - 1), bits) ^ (2 ** (bits - 1));
+}
+
+/** An instruction whose operands are all registers: the result, and up to three sources. */
+const onRegisters =
+  (bits: number): Encoding =>
+  (operands) =>
+    operands.reduce((all, one, i) => all | (register(one) << [0, 5, 16, 10][i]!), bits | wide(operands[0]));
+
+/** Adds or subtracts a register or a number; `kind`: the bits for subtraction and for setting the flags. */
+const arithmetic =
+  (kind: number): Encoding =>
+  (operands, distanceTo) => {
+    const [to, from, by, , shift] = operands;
+    if (!isNumber(by)) return onRegisters(0x0b000000 | kind)(operands, distanceTo);
+    const number = (unsigned(numberOf(shift) / 12, 1) << 22) | (unsigned(numberOf(by), 12) << 10);
+    return 0x11000000 | kind | number | onRegisters(0)([to!, from!], distanceTo);
+  };
+
+const [SUBTRACTS, SETS_FLAGS] = [1 << 30, 1 << 29];
+
+const moveWide =
+  (bits: number): Encoding =>
+  ([to, value, , shift]) =>
+    bits |
+    wide(to) |
+    (unsigned(numberOf(shift) / 16, 2) << 21) |
+    (unsigned(numberOf(value), 16) << 5) |
+    register(to);
+
+/** Loads or stores at `[base]`, `[base, #offset]` or `[base, register]`. `size`: the logarithm of the bytes; absent: those of the register. */
+const transfer =
+  (bits: number, size?: number): Encoding =>
+  ([data, base, offset]) => {
+    const scale = size ?? (wide(data) ? 3 : 2);
+    const common = bits | (scale << 30) | (register(base) << 5) | register(data);
+    if (offset !== undefined && !isNumber(offset)) return common | 0x38206800 | (register(offset) << 16);
+    return common | 0x39000000 | (unsigned(numberOf(offset) / 2 ** scale, 12) << 10);
+  };
+
+const LOADS = 1 << 22;
+
+/** Two registers at `[base, #offset]`; `[base, #offset]!` moves the base before, `[base], #offset` afterwards. */
+const pair =
+  (bits: number): Encoding =>
+  ([first, second, base, offset]) => {
+    const mode = offset?.endsWith('!') ? 3 : offset === undefined || offset.endsWith(']') ? 2 : 1;
+    const place = signed(numberOf(offset) / (wide(first) ? 8 : 4), 7);
+    const registers = (register(second) << 10) | (register(base) << 5) | register(first);
+    return 0x28000000 | bits | wide(first) | (mode << 23) | (place << 15) | registers;
+  };
+
+/** Goes to the label that is its last operand. `at`, `length`: the bits for the distance; `others`: all else. */
+const branch =
+  (at: number, length: number, others: (operands: readonly string[]) => number): Encoding =>
+  (operands, distanceTo) =>
+    others(operands) | (signed(distanceTo(operands.at(-1)!) / INSTRUCTION_BYTES, length) << at);
+
+const onZero = (bits: number) => branch(5, 19, ([tested]) => bits | wide(tested) | register(tested));
+
+const onBit = (bits: number) =>
+  branch(5, 14, ([tested, bit]) => bits | (unsigned(numberOf(bit), 5) << 19) | register(tested));
+
+/** In the order of their numbers. */
+const CONDITIONS = ['eq', 'ne', 'hs', 'lo', 'mi', 'pl', 'vs', 'vc', 'hi', 'ls', 'ge', 'lt', 'gt', 'le'];
+
+/** An instruction that has one form here, with these operands; `null` stands for a register. */
+const only =
+  (bits: number, ...form: readonly (string | null)[]): Encoding =>
+  (operands) => {
+    if (operands.length !== form.length || form.some((word, i) => word !== null && word !== operands[i]))
+      throw new RangeError('no such form');
+    return form.includes(null) ? bits | register(operands[form.indexOf(null)]) : bits;
+  };
+
+/** The instructions that listings may use (Arm Architecture Reference Manual for A-profile, chapter C4). */
+export const ENCODINGS: ReadonlyMap<string, Encoding> = new Map(
+  Object.entries<Encoding>({
+    '.inst': ([bits]) => unsigned(Number(bits), 32),
+    movz: moveWide(0x52800000),
+    movk: moveWide(0x72800000),
+    movn: moveWide(0x12800000),
+    // The stack pointer is copied by an addition.
+    mov: ([to, from], distanceTo) =>
+      to === 'sp' || from === 'sp'
+        ? arithmetic(0)([to!, from!, '#0'], distanceTo)
+        : onRegisters(0x2a000000)([to!, 'xzr', from!], distanceTo),
+    adr: ([to, label], distanceTo) => {
+      const distance = signed(distanceTo(label!), 21);
+      return 0x10000000 | ((distance & 3) << 29) | ((distance >> 2) << 5) | register(to);
+    },
+    add: arithmetic(0),
+    sub: arithmetic(SUBTRACTS),
+    subs: arithmetic(SUBTRACTS | SETS_FLAGS),
+    cmp: (operands, distanceTo) =>
+      arithmetic(SUBTRACTS | SETS_FLAGS)([`${operands[0]![0]}zr`, ...operands], distanceTo),
+    orr: onRegisters(0x2a000000),
+    lsr: onRegisters(0x1ac02400),
+    udiv: onRegisters(0x1ac00800),
+    sdiv: onRegisters(0x1ac00c00),
+    mul: onRegisters(0x1b007c00),
+    madd: onRegisters(0x1b000000),
+    msub: onRegisters(0x1b008000),
+    ldr: transfer(LOADS),
+    str: transfer(0),
+    ldrb: transfer(LOADS, 0),
+    strb: transfer(0, 0),
+    ldrsw: transfer(1 << 23, 2),
+    ldp: pair(LOADS),
+    stp: pair(0),
+    ldxr: ([data, base]) => 0x885f7c00 | (wide(data) >>> 1) | (register(base) << 5) | register(data),
+    stxr: ([status, data, base]) =>
+      0x88007c00 | (wide(data) >>> 1) | (register(status) << 16) | (register(base) << 5) | register(data),
+    b: branch(0, 26, () => 0x14000000),
+    bl: branch(0, 26, () => 0x94000000),
+    ...Object.fromEntries(CONDITIONS.map((name, i) => [`b.${name}`, branch(5, 19, () => 0x54000000 | i)])),
+    cbz: onZero(0x34000000),
+    cbnz: onZero(0x35000000),
+    tbz: onBit(0x36000000),
+    tbnz: onBit(0x37000000),
+    blr: ([to]) => 0xd63f0000 | (register(to) << 5),
+    ret: only(0xd65f03c0),
+    svc: only(0xd4000001, '#0'),
+    bti: only(0xd503245f, 'c'),
+    mrs: only(0xd53b4200, null, 'nzcv'),
+    msr: only(0xd51b4200, 'nzcv', null),
+  }),
+);

@@ -1,0 +1,28 @@
+import type { Layout, RegisterPlaces } from '../processor.ts';
+
+/** From asm/stat.h, linux/eventpoll.h and asm-generic/fcntl.h. */
+export const LAYOUT: Layout = {
+  stat: { bytes: 144, links: 16, mode: 24, user: 28, group: 32 },
+  epollEvent: 12,
+  folderOnly: 0o200000,
+  noLink: 0o400000,
+  childId: 3,
+};
+
+/** Places in `struct user_regs_struct` (sys/user.h), in words of 8 bytes. */
+const [R15, R14, R13, R12, RBP, RBX, R11, R10, R9, R8] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
+export const [RAX, RCX, RDX, RSI, RDI, ORIG_RAX, RIP, RFLAGS, RSP] = [10, 11, 12, 13, 14, 15, 16, 18, 19];
+
+/** Registers by their numbers in instructions. */
+export const BY_NUMBER = [RAX, RCX, RDX, RBX, RSP, RBP, RSI, RDI, R8, R9, R10, R11, R12, R13, R14, R15];
+
+export const REGISTERS: RegisterPlaces = {
+  // NT_PRSTATUS
+  sets: [{ kind: 1, at: 0, bytes: 27 * 8 }],
+  counter: RIP,
+  stack: RSP,
+  nextCall: RAX,
+  call: ORIG_RAX,
+  arguments: [RDI, RSI, RDX, R10, R8, R9],
+  result: RAX,
+};
