@@ -32,7 +32,7 @@ make_machine() {
   # What the packages' own scripts would have done.
   cp "$root/usr/share/base-passwd/passwd.master" "$root/etc/passwd"
   cp "$root/usr/share/base-passwd/group.master" "$root/etc/group"
-  cp "$root/usr/share/libc-bin/nsswitch.conf" "$root/etc"
+  printf '%s: files\n' passwd group hosts services protocols >"$root/etc/nsswitch.conf"
   echo '127.0.0.1 localhost arm64' >"$root/etc/hosts"
   ln -sf mawk "$root/usr/bin/awk"
   ln -sf gcc "$root/usr/bin/cc"
@@ -95,8 +95,9 @@ run_command() {
   touch "$own/copy/dist/.built"
   printf '%q ' "$@" >"$own/copy/.command"
   mke2fs -q -t ext4 -d "$own/copy" "$own/disk" 2G >/dev/null
+  # One core is several times as fast as two, which halt for each other whenever memory is mapped.
   # Pointers are signed by QEMU's own algorithm, which is far faster than that of the architecture. Apple's processors have no SVE either.
-  TMPDIR=$own qemu-system-aarch64 -machine virt -cpu "${CPU:-max,pauth-impdef=on,sve=off,sme=off}" -smp "$(nproc)" -m 6G \
+  TMPDIR=$own qemu-system-aarch64 -machine virt -cpu "${CPU:-max,pauth-impdef=on,sve=off,sme=off}" -smp 1 -m 6G \
     -nodefaults -nographic -no-reboot -serial file:/dev/stdout -kernel "$folder/kernel" -initrd "$folder/initrd" \
     -append 'console=ttyAMA0 quiet loglevel=0 panic=-1 mitigations=off' \
     -drive "file=$folder/disk,format=raw,if=virtio,snapshot=on" -drive "file=$own/disk,format=raw,if=virtio,cache=unsafe" | cat

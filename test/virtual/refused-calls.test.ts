@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { refusalTable } from '../../catalogue/refusals.ts';
 import { tablesOn } from '../../catalogue/table-places.ts';
 import { virtualSupport } from '../../src/virtual/support.ts';
+import { CALL } from '../../src/virtual/trace/calls.ts';
 import { ROOT } from '../source-files.ts';
 import { runProgram, withMachine } from './run-program.ts';
 
@@ -15,17 +16,17 @@ import ctypes
 libc = ctypes.CDLL(None, use_errno=True)
 room = ctypes.create_string_buffer(4096)
 for call in [
-    (206, 1, room),                  # io_setup
-    (240, b'queue', 0o102, 0o600, 0), # mq_open
-    (159, room),                     # adjtimex
-    (101, 16, 1, 0, 0),              # ptrace
+    (${CALL.io_setup}, 1, room),
+    (${CALL.mq_open}, b'queue', 0o102, 0o600, 0),
+    (${CALL.adjtimex}, room),
+    (${CALL.ptrace}, 16, 1, 0, 0),
 ]:
     libc.syscall(*call)
-    print(call[0], ctypes.get_errno())`;
+    print(ctypes.get_errno())`;
 
 test.runIf(can)('calls in which the real kernel would wait, or look at the real machine, are refused', () => {
   const { output } = runProgram(1, '/usr/bin/python3', '-c', CALLS);
-  expect(output).toBe('206 38\n240 38\n159 1\n101 1\n');
+  expect(output).toBe('38\n38\n1\n1\n');
 });
 
 test.runIf(can)('a system call that Momus does not know is refused and named', () => {

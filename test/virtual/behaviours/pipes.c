@@ -133,7 +133,9 @@ static void fifo_flags(void) {
   unlink("tube");
   mkfifo("tube", 0600);
   int r = open("tube", O_RDONLY | O_NONBLOCK), w = open("tube", O_WRONLY);
-  out("read=%x write=%x ", fcntl(r, F_GETFL), fcntl(w, F_GETFL));
+  // The kernel adds its O_LARGEFILE, which is another bit on each processor.
+  int large = fcntl(open("/bin/sh", O_RDONLY), F_GETFL);
+  out("read=%x write=%x ", fcntl(r, F_GETFL) ^ large, fcntl(w, F_GETFL) ^ large);
   unlink("tube");
 }
 
