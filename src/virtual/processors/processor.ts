@@ -59,6 +59,8 @@ export interface RegisterPlaces {
   readonly arguments: readonly number[];
   /** Its result. That may take the place of the first argument. */
   readonly result: number;
+  /** Makes a thread go on at another instruction. */
+  goTo(registers: Registers, address: number): void;
 }
 
 /** An instruction by which a program asks the processor for the time or for chance, or says that a loop waits for another thread. */

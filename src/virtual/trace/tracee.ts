@@ -193,7 +193,7 @@ export class Tracee {
   /** Once it goes on, it makes a call by the instruction at `gadget`, with these first arguments, and not the one at which it may stand. */
   aim(gadget: number, call: number, ...args: readonly number[]): void {
     const registers = this.change();
-    registers.set(PLACES.counter, gadget);
+    PLACES.goTo(registers, gadget);
     registers.set(PLACES.nextCall, call);
     registers.set(PLACES.call, -1);
     for (const [i, value] of args.entries()) registers.set(PLACES.arguments[i]!, value);

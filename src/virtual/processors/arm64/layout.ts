@@ -15,6 +15,9 @@ export const [SP, PC, PSTATE] = [31, 32, 33];
 /** The kernel keeps the number of a call that is under way in no register. */
 const CALL_NUMBER = 34;
 
+/** Bits of PSTATE in a thread that has just jumped through a pointer: in guarded code its next instruction must be one that expects that. */
+const BRANCH_TYPE = 0b11 << 10;
+
 /** In most instructions the number of the stack pointer stands for a register that is always zero. */
 export const ZERO = SP;
 
@@ -30,4 +33,8 @@ export const REGISTERS: RegisterPlaces = {
   call: CALL_NUMBER,
   arguments: [0, 1, 2, 3, 4, 5],
   result: 0,
+  goTo(registers, address) {
+    registers.set(PC, address);
+    registers.set(PSTATE, registers.get(PSTATE) - (registers.int(PSTATE) & BRANCH_TYPE));
+  },
 };

@@ -25,4 +25,5 @@ export const REGISTERS: RegisterPlaces = {
   call: ORIG_RAX,
   arguments: [RDI, RSI, RDX, R10, R8, R9],
   result: RAX,
+  goTo: (registers, address) => registers.set(RIP, address),
 };
