@@ -1,5 +1,5 @@
-# The simulator and the store on macOS and Windows. These runners have no Linux containers: .ci/run tests those on Linux.
-name: macOS and Windows
+# The simulator and the store on macOS and Windows, and the tracer on a real arm64 processor. The first two have no Linux containers: .ci/run tests those on Linux.
+name: macOS, Windows and arm64
 
 on:
   push:
@@ -11,6 +11,22 @@ permissions:
   contents: read
 
 jobs:
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - name: Install and build
+        run: node scripts/setup.mjs
+      - name: Programs in virtual time
+        run: npx vitest run test/virtual/ test/campaign/golden.test.ts
+      - name: Skewed clocks
+        run: sudo env "PATH=$PATH" npx vitest run test/linux/clock
+
   simulator:
     strategy:
       fail-fast: false

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ImageConfig, PackedImage } from '../../../src/compose/images/layers/unpack.ts';
+import { ARCHITECTURE } from '../../../src/compose/images/manifest.ts';
 
 /** A file of a layer: its text, a link, or a folder. */
 export interface File {
@@ -40,7 +41,7 @@ export function sha256(bytes: Uint8Array): string {
 
 export function configOf(layers: readonly Buffer[], config: ImageConfig = {}): Buffer {
   const rootfs = { type: 'layers', diff_ids: layers.map(sha256) };
-  return Buffer.from(JSON.stringify({ architecture: 'amd64', os: 'linux', config, rootfs }));
+  return Buffer.from(JSON.stringify({ architecture: ARCHITECTURE, os: 'linux', config, rootfs }));
 }
 
 /** An image of these layers, which are written into a folder. */
