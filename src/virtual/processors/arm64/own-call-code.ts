@@ -49,13 +49,13 @@ function sitesIn(code: Buffer, isInImage: boolean): CallSite[] {
 /** Code for one site. A call that gets no answer is made where it stands, if it still does: by that place C libraries decide whether a thread may be cancelled, and unwind its stack. */
 export const siteListing = (before: number | null) => `
   ${before === null ? '' : verbatim(before)}
-  stp x16, x30, [sp, #-16]!
+  stp x16, x30, [sp, #-32]!         // Go keeps a frame pointer just below the stack
   bl answer
   cbz x16, unanswered
-  ldp x16, x30, [sp], #16
+  ldp x16, x30, [sp], #32
   b behind
 unanswered:
-  ldp x16, x30, [sp], #16
+  ldp x16, x30, [sp], #32
   ${before === null ? 'svc #0\n b behind' : 'b call'}
 `;
 
