@@ -82,6 +82,8 @@ export interface Instructions {
   find(code: Buffer): ReadonlyMap<number, Instruction>;
   /** The instruction with which these bytes begin, if it is one that the kernel refuses (PR_SET_TSC). */
   refused(bytes: Buffer): Instruction | undefined;
+  /** Whether each kernel can refuse them: for arm64 only those since Linux 6.12 can. */
+  readonly isRefusedEverywhere: boolean;
   /** Any instruction by which a loop says that it waits, and whether bytes of its length are one. */
   readonly pause: Instruction;
   isPause(bytes: Buffer): boolean;

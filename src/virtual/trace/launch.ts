@@ -133,8 +133,11 @@ function prepare(
   const envp = list(Object.entries(env).map((pair) => pair.join('=')));
   const filter = words(length, put(program));
   call(CALL.prctl, NO_NEW_PRIVILEGES, 1, 0, 0, 0);
-  // Late, since from here on each stop takes longer: on some virtual machines twice as long. Older kernels for arm64 don't know it.
-  if (!open.has('processor')) tracee.inject(gadget, CALL.prctl, SET_TSC, TSC_FAILS);
+  // Late, since from here on each stop takes longer: on some virtual machines twice as long.
+  if (!open.has('processor')) {
+    if (PROCESSOR.instructions.isRefusedEverywhere) call(CALL.prctl, SET_TSC, TSC_FAILS);
+    else tracee.inject(gadget, CALL.prctl, SET_TSC, TSC_FAILS);
+  }
   call(CALL.seccomp, 1, SPECULATION_ALLOWED, filter);
 
   tracee.aim(gadget, CALL.execve, file, argv, envp);

@@ -68,6 +68,7 @@ export const INSTRUCTIONS: Instructions = {
     const reading = bytes.length < length ? undefined : readingAt(bytes, 0);
     return reading?.kind === 'ticks' ? reading : undefined;
   },
+  isRefusedEverywhere: false,
   pause: { kind: 'pause', length },
   isPause: (bytes) => PAUSES.includes(bytes.readUInt32LE(0)),
   // udf #0

@@ -92,6 +92,7 @@ export const INSTRUCTIONS: Instructions = {
     if (first === 0x0f && second === 0x31) return RDTSC;
     return first === 0x0f && second === 0x01 && third === 0xf9 ? RDTSCP : undefined;
   },
+  isRefusedEverywhere: true,
   pause: { kind: 'pause', length: 2 },
   isPause: (bytes) => bytes.readUInt16BE(0) === PAUSE,
   stop(length) {
