@@ -9,6 +9,7 @@ export const MEANS = {
   netem: 'late, reordered, duplicated packets',
   reset: 'broken connections',
   service: 'kills, pauses',
+  kill: 'kills that can be undone',
   clock: 'clocks that step and drift',
   disk: 'full disks',
 } as const;
@@ -76,7 +77,7 @@ done`;
 
 /** A script whose output `traitsIn` reads. */
 export function probeScript(remote: Remote): string {
-  const { address, isMachine, unfitService } = remote;
+  const { address, isMachine, unfitService, irreversibleKill } = remote;
   return [
     `(${address}) || exit`,
     'set -- $SSH_CONNECTION',
@@ -84,7 +85,16 @@ export function probeScript(remote: Remote): string {
     // Where its network is out of reach, its programs can still be hit.
     `if said=$( (${remote.inNetwork(NETWORK)}) 2>&1); then echo "$said"; else for means in network netem reset; do echo "$means $(echo "$said" | tail -n 1)"; done; fi`,
     ...(unfitService === undefined ? [] : [`(${unfitService}) 2>&1 | sed 's/^/service /'`]),
+    ...(irreversibleKill === undefined ? [] : [`(${refuseIrreversibleKill(remote)}) | sed 's/^/kill /'`]),
     ...(isMachine === true ? [MACHINE, ONLY_HERE] : []),
+  ].join('\n');
+}
+
+/** A script that prints the reason and fails unless a kill of the host is known to be reversible. */
+export function refuseIrreversibleKill({ irreversibleKill = ':' }: Remote): string {
+  return [
+    `why=$( (${irreversibleKill}\n) 2>/dev/null) || why='Momus could not verify that a kill can be undone'`,
+    '[ -z "$why" ] || { echo "$why"; exit 1; }',
   ].join('\n');
 }
 

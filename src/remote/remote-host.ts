@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { execa } from 'execa';
 import type { NodeId } from '../faults/fault.ts';
 import { UsageError } from '../world/errors/usage-error.ts';
-import { probeScript, type Traits, traitsIn } from './probe.ts';
+import { probeScript, refuseIrreversibleKill, type Traits, traitsIn } from './probe.ts';
 import { productionSign } from './production.ts';
 import type { Remote, ServiceChange } from './reach/remote.ts';
 import { quoted } from './reach/shell.ts';
@@ -58,8 +58,10 @@ export class RemoteHost {
     const undo = UNDONE_BY[change];
     const later = undo === undefined ? '' : `later ${undo} ${quoted(this.script(undo))}\n`;
     const done = UNDOES[change];
+    // The host may have been replaced since it was probed.
+    const guard = change === 'kill' ? `${refuseIrreversibleKill(this.remote)}\n` : '';
     await this.session.run(
-      `${later}(${this.script(change)})${done === undefined ? '' : ` && never ${done}`}`,
+      `${guard}${later}(${this.script(change)})${done === undefined ? '' : ` && never ${done}`}`,
     );
   }
 

@@ -13,6 +13,14 @@ test.each([
   ['ssh://db1/*', /no name of a service/],
   ['ssh://db1/--all', /no name of a service/],
   ['ssh://db1/system.slice', /no name of a service/],
+  ['ssh://db1/var-lib.mount', /no name of a service/],
+  ['kubectl://deployment/api', /only pods are supported/],
+  ['kubectl://statefulset.apps/db', /only pods are supported/],
+  ['kubectl://namespace/shop', /only pods are supported/],
+  ['kubectl://pod,deployment/api', /only pods are supported/],
+  ['kubectl://pod/--all', /not a valid pod name/],
+  ['kubectl://pod/db-0/x', /not a valid pod name/],
+  ['kubectl://deployment%2Fapi', /not a valid pod name/],
 ])('%s is refused', (address, why) => {
   expect(() => remoteAt(address)).toThrow(why);
 });

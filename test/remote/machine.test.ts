@@ -131,6 +131,7 @@ test('kubectl is asked for a pod in its namespace, and nothing else', async () =
     'kubectl',
     `case $* in
   *'config current-context') echo staging ;;
+  *ownerReferences*) echo StatefulSet ;;
   *jsonpath*) echo 10.1.2.3 ;;
   *' exec '*) echo 'network nft is missing there' ;;
 esac`,
@@ -146,8 +147,33 @@ esac`,
     '--namespace=shop config current-context',
     expect.stringMatching(/^--namespace=shop get pod\/db-0 --output=jsonpath/),
     expect.stringMatching(/^--namespace=shop exec pod\/db-0 -- sh -c/),
+    expect.stringContaining('ownerReferences'),
+    expect.stringContaining('ownerReferences'),
     '--namespace=shop delete pod/db-0 --grace-period=0 --force --wait=false',
     expect.stringMatching(/^--namespace=shop wait pod\/db-0 --for=condition=Ready/),
     expect.stringMatching(/^--namespace=shop get pod\/db-0 --output=jsonpath/),
   ]);
+});
+
+test.each([
+  ['a pod without a controller', 'kubectl://pod/db-0', '*ownerReferences*) ;;', /no controller/],
+  ['a pod of a Job', 'kubectl://pod/db-0', '*ownerReferences*) echo Job ;;', /a Job, may not recreate/],
+  ['a pod whose owner cannot be read', 'kubectl://pod/db-0', '*ownerReferences*) exit 1 ;;', /not verify/],
+  ['a container started with --rm', 'docker://api', '*AutoRemove*) echo true ;;', /started with --rm/],
+])('%s is never killed', async (_, address, answer, why) => {
+  const calls = standIn(
+    address.split(':')[0],
+    `case $* in ${answer} *IPAddress* | *podIP*) echo 10.1.2.3 ;; esac`,
+  );
+  const machines = await Machines.open({ api: address });
+  onTestFinished(() => machines.close());
+  expect(machines.can('process/kill')).toMatch(why);
+  await expect(machines.change('api', 'kill')).rejects.toThrow(why);
+  await machines.close();
+  expect(calls().filter((call) => /\b(delete|kill|start|wait) /.test(call))).toEqual([]);
+});
+
+test.runIf(noHosts === undefined)('a transient unit of systemd is never killed', async () => {
+  const hosts = await open('ssh://n1/once');
+  await expect(hosts.change('db', 'kill')).rejects.toThrow(/once is a transient unit/);
 });

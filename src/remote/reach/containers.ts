@@ -32,6 +32,10 @@ export function containerRemote(engine: 'docker' | 'podman'): (place: Place) => 
         pause: `${engine} pause ${name}`,
         resume: `${engine} unpause ${name}`,
       },
+      irreversibleKill: [
+        `removes=$(${inspect('{{.HostConfig.AutoRemove}}')}) || exit`,
+        `[ "$removes" != true ] || echo ${quoted(`${host} was started with --rm, so a kill would delete it and its anonymous volumes`)}`,
+      ].join('\n'),
       isMachine: 'a container has the clock and the disk of the machine below it',
     };
   };

@@ -1,13 +1,21 @@
+import { UsageError } from '../../world/errors/usage-error.ts';
+import { inQuotes } from '../../world/text/in-quotes.ts';
 import type { Place, Reached } from './remote.ts';
 import { fail, lineOf, quoted } from './shell.ts';
 
 /** Time that a pod may take to be there again, s. */
 const COMES_BACK_WITHIN = 100;
 
+/** The names that kubectl has for the resource type Pod. */
+const POD_TYPES: readonly string[] = ['pod', 'pods', 'po'];
+
+/** A DNS subdomain name (RFC 1123), which Kubernetes requires of pod names. */
+const POD_NAME = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
+
 /** A pod of Kubernetes, as `kubectl` names it: `kubectl://pod/db-0?namespace=shop&context=staging`. */
-export function podRemote({ host, path, parameters }: Place): Reached {
-  const { context, namespace, container, address } = parameters;
-  const pod = quoted(path === '' ? `pod/${host}` : `${host}/${path}`);
+export function podRemote(place: Place): Reached {
+  const { context, namespace, container, address } = place.parameters;
+  const pod = podIn(place);
   const asked = Object.entries({ context, namespace }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
@@ -31,6 +39,26 @@ export function podRemote({ host, path, parameters }: Place): Reached {
       pause: unable,
       resume: unable,
     },
+    // A Job counts a deleted pod as a failure, and may not replace it. Deleting the mirror of a static pod kills nothing.
+    irreversibleKill: [
+      `owner=$(${kubectl} get ${pod} --output=jsonpath='{.metadata.ownerReferences[?(@.controller==true)].kind}') || exit`,
+      'case $owner in',
+      `  '') echo "a kill deletes ${pod}, and it has no controller that would recreate it" ;;`,
+      `  Job | Node) echo "a kill deletes ${pod}, and its owner, a $owner, may not recreate it" ;;`,
+      'esac',
+    ].join('\n'),
     isMachine: 'a pod has the clock and the disk of the machine below it',
   };
+}
+
+/** Returns `pod/NAME`. Any other resource is rejected, because a kill deletes the resource that the address names. */
+function podIn({ url, host, path }: Place): string {
+  const [type, name] = path === '' ? ['pod', host] : [host.toLowerCase(), path];
+  if (!POD_TYPES.includes(type))
+    throw new UsageError(
+      `${inQuotes(url)}: only pods are supported, because a kill deletes the resource; name one of its pods, as in kubectl://pod/db-0`,
+    );
+  if (!POD_NAME.test(name))
+    throw new UsageError(`${inQuotes(url)}: ${inQuotes(name)} is not a valid pod name`);
+  return `pod/${name}`;
 }

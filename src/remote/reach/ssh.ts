@@ -21,10 +21,18 @@ state=$(shown LoadState) || exit
 parts=$(shown ConsistsOf)
 [ -z "$parts" ] && echo "the service $unit does not run there" || echo "the service $unit has no processes of its own; name one of its parts: $parts"`;
 
+/** Prints why `$unit` cannot be started again after a kill: systemd unloads a transient unit once it has stopped. */
+const TRANSIENT = `
+transient=$(systemctl show --value --property=Transient "$unit") || exit
+[ "$transient" != yes ] || echo "$unit is a transient unit (systemd-run), so a kill would delete it"`;
+
 /** A machine that runs sshd. Users, keys, ports and jump hosts are those of the user's configuration. The path names the service that faults hit. */
 export function sshRemote({ url, host, user, port, path, parameters }: Place): Reached {
   // systemctl takes patterns, too, and a slice holds the services of others.
-  if (!/^([\w:.@\\][\w:.@\\-]*)?$/.test(path) || /\.(slice|scope|target)$/.test(path))
+  if (
+    !/^([\w:.@\\][\w:.@\\-]*)?$/.test(path) ||
+    /\.(slice|scope|target|mount|automount|swap|device)$/.test(path)
+  )
     throw new UsageError(`${inQuotes(url)}: ${inQuotes(path)} is no name of a service`);
   const target = user === '' ? host : `${user}@${host}`;
   const systemctl = (...actions: string[]) =>
@@ -53,6 +61,7 @@ export function sshRemote({ url, host, user, port, path, parameters }: Place): R
       resume: systemctl('kill --signal=CONT'),
     },
     unfitService: path === '' ? undefined : `unit=${quoted(path)}${WITHOUT_PROCESSES}`,
+    irreversibleKill: path === '' ? undefined : `unit=${quoted(path)}${TRANSIENT}`,
     isMachine: true,
   };
 }

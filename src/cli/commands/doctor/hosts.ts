@@ -87,7 +87,7 @@ async function examine(
 ): Promise<Examined> {
   const { missing } = await findPrograms(session, requires);
   const asked = (Object.keys(MEANS) as Means[]).filter(
-    (means) => means !== 'service' || typeof remote.service.kill === 'string',
+    (means) => (means !== 'service' && means !== 'kill') || typeof remote.service.kill === 'string',
   );
   return {
     host: remote.url,

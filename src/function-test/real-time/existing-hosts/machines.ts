@@ -89,7 +89,8 @@ export class Machines {
       const script = service[change];
       if (typeof script !== 'string') return `${name}: ${script.why}`;
     }
-    return this.hosts.has('service');
+    const can = this.hosts.has('service');
+    return can === true && change === 'kill' ? this.hosts.has('kill') : can;
   }
 
   canShape(policy: Partial<LinkPolicy>): true | string {
