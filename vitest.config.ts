@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { defineConfig } from 'vitest/config';
 import { compiledModules } from './test/compiled-modules.ts';
-import { LeftOut, slowTests } from './test/slow-tests.ts';
+import { SkipReporter } from './test/skips/skip-reporter.ts';
+import { LeftOut, quickTests, slowTests } from './test/slow-tests.ts';
 
 /** Real servers, processes and browsers, and what dead runs have left: one at a time, so that they have the machine to themselves. */
 const REAL = [
@@ -29,14 +30,16 @@ const SHARED = {
 /** `--mode quick` leaves out the slow tests, but not those that are asked for by name. */
 const isQuick =
   process.argv.includes('quick') && !process.argv.slice(2).some((arg) => /^(\.\/)?test\//.test(arg));
-const SLOW = isQuick ? slowTests() : [];
+/** `--mode slow` runs exactly the files that `--mode quick` leaves out. */
+const isSlow = process.argv.includes('slow') && process.argv.includes('--mode');
+const LEFT_OUT = isQuick ? slowTests() : isSlow ? quickTests() : [];
 
 // Tests run what is built: see compiledModules.
 execFileSync(process.execPath, ['scripts/setup.mjs'], { cwd: import.meta.dirname, stdio: 'inherit' });
 
 export default defineConfig({
   test: {
-    ...(isQuick && { reporters: ['default', new LeftOut(SLOW)] }),
+    reporters: ['default', new SkipReporter(), ...(isQuick ? [new LeftOut(LEFT_OUT)] : [])],
     projects: [
       {
         plugins: [compiledModules],
@@ -44,7 +47,7 @@ export default defineConfig({
           ...SHARED,
           name: 'simulated',
           include: ['test/**/*.test.ts'],
-          exclude: [...REAL, ...PROGRAMS, ...SLOW],
+          exclude: [...REAL, ...PROGRAMS, ...LEFT_OUT],
           maxWorkers: '100%',
           sequence: { groupOrder: 0 },
         },
@@ -57,7 +60,7 @@ export default defineConfig({
           pool: 'forks',
           name: 'programs',
           include: PROGRAMS,
-          exclude: SLOW,
+          exclude: LEFT_OUT,
           // As in INTERNALS_FLAGS of src/programs/realm/internals.ts.
           execArgv: ['--expose-internals', '--no-warnings'],
           maxWorkers: '100%',
@@ -70,7 +73,7 @@ export default defineConfig({
           ...SHARED,
           name: 'real',
           include: REAL,
-          exclude: SLOW,
+          exclude: LEFT_OUT,
           maxWorkers: 1,
           sequence: { groupOrder: 1 },
         },

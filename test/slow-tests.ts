@@ -70,10 +70,22 @@ const QUICK = [
 
 /** The files that `npm test` leaves out. */
 export function slowTests(): string[] {
+  return testFiles().filter(isSlow);
+}
+
+/** The files that `npm test` runs. */
+export function quickTests(): string[] {
+  return testFiles().filter((path) => !isSlow(path));
+}
+
+function isSlow(path: string): boolean {
+  return SLOW.some((slow) => path.startsWith(slow)) && !QUICK.includes(path);
+}
+
+function testFiles(): string[] {
   return readdirSync(HERE, { recursive: true, encoding: 'utf8' })
     .map((path) => join('test', path).split(sep).join('/'))
-    .filter((path) => path.endsWith('.test.ts'))
-    .filter((path) => SLOW.some((slow) => path.startsWith(slow)) && !QUICK.includes(path));
+    .filter((path) => path.endsWith('.test.ts'));
 }
 
 /** Says at the end of a run which tests it left out. */
