@@ -197,6 +197,10 @@ function fcntl(thread: Thread): Outcome {
           process.waitsFor = null;
           return ERRNO.EDEADLK;
         }
+      thread.onInterrupt = () => {
+        process.waitsFor = null;
+        return null;
+      };
       return isTaken ? waitForLock(thread) : result;
     }
     default:

@@ -145,6 +145,8 @@ export const POLL_CALLS: Answers = {
     return result;
   },
   select(thread) {
+    thread.restAt = thread.argument(4);
+    thread.restUnit = 1_000;
     const result = select(thread, 1_000);
     if (typeof result === 'number') giveRest(thread, thread.argument(4), 1_000);
     return result;

@@ -23,7 +23,7 @@ export class Futexes implements FutexCalls {
     return this.waiters.some((waiter) => waiter.thread === thread);
   }
 
-  remove(thread: Thread): void {
+  remove(thread: Pick<Thread, 'id'>): void {
     this.waiters = this.waiters.filter((waiter) => waiter.thread !== thread);
   }
 

@@ -1,19 +1,53 @@
-import { numbersOf } from '../trace/calls.ts';
+import { CALL, numbersOf } from '../trace/calls.ts';
+import type { Thread } from './kernel.ts';
 
-/** Calls that go on after a signal, where its handler wants that (signal(7)), unless they wait for a limited time. */
-export const RESTARTED = numbersOf(
-  ...(['read', 'readv', 'recvfrom', 'recvmsg', 'recvmmsg', 'accept', 'accept4', 'connect'] as const),
-  ...(['write', 'writev', 'sendto', 'sendmsg', 'sendmmsg', 'wait4', 'waitid', 'futex'] as const),
-  ...(['open', 'openat', 'flock', 'fcntl'] as const),
+/**
+ * Effect of a signal on a blocked system call (signal(7)):
+ *
+ * - `fails`: EINTR after a handler, and also after SIGSTOP and SIGCONT;
+ * - `continues`: EINTR after a handler, even with SA_RESTART; the call continues after SIGSTOP and SIGCONT;
+ * - `restartable`: like `continues`, but a handler with SA_RESTART restarts the call;
+ * - `restarts`: the call restarts after any handler.
+ */
+export type Interruption = 'fails' | 'continues' | 'restartable' | 'restarts';
+
+const FAILING = numbersOf('epoll_wait', 'epoll_pwait', 'epoll_pwait2', 'rt_sigtimedwait');
+
+/** Restartable, except on a socket with SO_RCVTIMEO or SO_SNDTIMEO. */
+const TRANSFERS = numbersOf(
+  ...(['read', 'readv', 'preadv2', 'recvfrom', 'recvmsg', 'accept', 'accept4', 'connect'] as const),
+  ...(['write', 'writev', 'pwritev2', 'sendto', 'sendmsg', 'sendmmsg'] as const),
+  ...(['sendfile', 'splice', 'tee', 'vmsplice'] as const),
 );
 
-/** Calls that may have done a part of their work when a signal ends them: its size is their result then. */
+const RESTARTABLE = numbersOf('wait4', 'waitid', 'open', 'openat', 'creat', 'flock', 'fcntl', 'futex_waitv');
+
+/** FUTEX_LOCK_PI and FUTEX_LOCK_PI2. */
+const PRIORITY_LOCKS: ReadonlySet<number> = new Set([6, 13]);
+const FUTEX_OPERATION = 0x7f;
+
+/** Classifies the call in which a thread is blocked. */
+export function interruptionOf(
+  thread: Pick<Thread, 'call' | 'int' | 'description'>,
+  hasTimeout: boolean,
+): Interruption {
+  const { call } = thread;
+  if (FAILING.has(call)) return 'fails';
+  if (TRANSFERS.has(call)) return hasTimeout ? 'fails' : 'restartable';
+  // The timeout argument of recvmmsg(2) does not limit the wait.
+  if (call === CALL.recvmmsg) return thread.description?.readTimeout ? 'fails' : 'restartable';
+  if (call !== CALL.futex) return RESTARTABLE.has(call) ? 'restartable' : 'continues';
+  if (PRIORITY_LOCKS.has(thread.int(1) & FUTEX_OPERATION)) return 'restarts';
+  return hasTimeout ? 'continues' : 'restartable';
+}
+
+/** Calls that return how much they have transferred when a signal interrupts them halfway. */
 export const DONE_PARTLY = numbersOf(
-  ...(['write', 'writev', 'sendto', 'sendmsg', 'recvfrom', 'recvmsg', 'sendfile', 'splice'] as const),
-  'recvmmsg',
+  ...(['write', 'writev', 'pwritev2', 'sendto', 'sendmsg', 'sendmmsg', 'sendfile', 'splice'] as const),
+  ...(['recvfrom', 'recvmsg', 'recvmmsg'] as const),
 );
 
-/** Calls that no signal ends: they wait for a disk. */
-export const UNINTERRUPTED = numbersOf('fsync', 'fdatasync');
+/** Calls that restart with the remaining timeout after SIGCONT, so the time during which the process was stopped does not count. */
+export const TIMED_FROM_RESTART = numbersOf('select', 'pselect6', 'ppoll');
 
 export const WAITING_FOR_CHILDREN = numbersOf('wait4', 'waitid');

@@ -56,6 +56,12 @@ export interface Thread {
   mark: number;
   /** Where the call that waits writes how much time was left when a signal ended it; 0: nowhere. */
   restAt: number;
+  /** Nanoseconds in the smallest unit of that time: 1 for a `timespec`, 1,000 for a `timeval`. */
+  restUnit: 1 | 1_000;
+  /** Its call waits for the disk, which no signal interrupts. */
+  isSyncing: boolean;
+  /** Cleans up when a signal interrupts the waiting call. Returns the call's partial result, or null if it has none. */
+  onInterrupt: (() => number | null) | null;
   /** Signals that it waits for itself (sigtimedwait(2)), as a mask. */
   wanted: bigint;
   /** Where the kernel writes a zero when the thread ends (set_tid_address(2)); 0: nowhere. */
@@ -107,6 +113,8 @@ export interface Thread {
   readonly awaited: bigint;
   /** A signal that it doesn't block has come: it ends its waiting. */
   attend(signal: number): void;
+  /** A stop signal has stopped its process, which interrupts the call in which it waits. */
+  halt(): void;
   /** Lets it go on until its next call, and makes that once its time has come. */
   go(): void;
   /** The call is made anew once something may have changed about one of these, or when its time is up. */
@@ -331,7 +339,7 @@ export interface FutexCalls {
     readonly result: number;
   }): void;
   isWaiting(thread: Thread): boolean;
-  remove(thread: Thread): void;
+  remove(thread: Pick<Thread, 'id'>): void;
   /** Where an address lies that other processes may have, too. */
   placeOf(thread: Thread, address: number): FutexPlace;
   /** Ends the waiting of so many at the address, the longest waiting first; gives how many there were. */

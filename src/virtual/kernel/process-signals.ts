@@ -102,6 +102,7 @@ export class ProcessSignals implements Signals {
   private stop(signal: number): void {
     if (this.stoppedBy !== 0) return;
     this.stoppedBy = signal;
+    for (const thread of this.process.threads) thread.halt();
     this.report('stopped', CODE.stopped, signal);
   }
 

@@ -13,16 +13,11 @@ import { followLoop, ROUNDS } from '../trace/spin-loop.ts';
 import { endStepping, step } from '../trace/stepping.ts';
 import { SIGXCPU, type Stop } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
-import { DONE_PARTLY, RESTARTED, UNINTERRUPTED } from './interruptions.ts';
 import { type Outcome, type Process, TAKEN, type Thread, WAITS } from './kernel.ts';
 import { bitOf, FAULTS, type Signal } from './signals.ts';
 import { BusyTime } from './time/busy-time.ts';
-import { timespecOf } from './time/clock.ts';
 import type { Credentials } from './users/credentials.ts';
 import { MASK_BYTES, WaitingThread } from './waiting-thread.ts';
-
-/** Time until a call that a signal has interrupted is made anew (ns). */
-const WAKE = 2_000;
 
 /** A thread spins once it has used so many seconds of processor time without a call. */
 const SPINS_AFTER = 2;
@@ -73,6 +68,9 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** Makes the call at which it stands, or goes on with one that waited. */
   perform(): void {
     const { process } = this;
+    // A wake-up that a pause has postponed still arrives when the call has ended meanwhile.
+    if (!this.isInCall) return;
+    this.isInCall = false;
     this.isWaiting = false;
     this.stopWaking();
     this.call = this.askedCall;
@@ -80,6 +78,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.busy.count(this.call, outcome);
     if (outcome === TAKEN) return;
     if (outcome === WAITS) {
+      this.isInCall = true;
       this.isWaiting = true;
       const signal = process.signals.next(this);
       if (signal !== null) this.attend(signal.number);
@@ -91,22 +90,18 @@ export class LinuxThread extends WaitingThread implements Thread {
     else this.go();
   }
 
-  finish(result: number): void {
-    this.settle();
-    this.result(result);
-    this.after(this.wakeTime(), () => this.go());
-  }
-
   go(): void {
     const { process, tracee } = this;
     const { machine } = process;
     this.pause = null;
-    const isSignalled = this.raise();
+    // A pending stop signal takes effect before any handler.
+    process.signals.next(this);
     if (process.signals.stoppedBy !== 0) {
       process.stretch.forget();
       this.after(0, () => this.go());
       return;
     }
+    const isSignalled = this.raise();
     // Another thread has taken the signal that had ended its waiting.
     if (this.meanwhile !== null && !isSignalled) this.result(ERRNO.EINTR);
     this.settle();
@@ -150,12 +145,6 @@ export class LinuxThread extends WaitingThread implements Thread {
     return TAKEN;
   }
 
-  again(delay: Nanos): typeof TAKEN {
-    this.tracee.rewind(this.call);
-    this.sleep(delay, () => this.go());
-    return TAKEN;
-  }
-
   get isInterrupted(): boolean {
     return this.process.signals.next(this) !== null;
   }
@@ -164,9 +153,9 @@ export class LinuxThread extends WaitingThread implements Thread {
   attend(signal: number): void {
     if (this.pause !== null) {
       this.pause.wake = null;
-      this.pause = this.after(this.wakeTime(), () => this.endPause());
+      this.endPauseAfter(this.wakeTime(), false);
     }
-    if (!this.isWaiting || UNINTERRUPTED.has(this.call)) return;
+    if (!this.isWaiting || this.isSyncing) return;
     if ((this.wanted & bitOf(signal)) !== 0n) this.wake();
     else this.interrupt(this.process.signals.actions.restarts(signal));
   }
@@ -214,6 +203,7 @@ export class LinuxThread extends WaitingThread implements Thread {
         this.spins = 0;
         this.waits = 0;
         this.looped &&= this.handlers > 0;
+        this.isInCall = true;
         this.after(this.ranFor(began, this.busy.perCall), () => this.perform());
         return;
       }
@@ -316,22 +306,6 @@ export class LinuxThread extends WaitingThread implements Thread {
     return false;
   }
 
-  /** A signal ends its waiting. `restarts`: its handler wants the call to be made anew. */
-  private interrupt(restarts: boolean): void {
-    const { call, deadline, done, meanwhile, process, restAt } = this;
-    const { machine } = process;
-    machine.futexes.remove(this);
-    const hasRoom =
-      restAt === 0 || deadline === null || this.write(restAt, timespecOf(machine.trueTimeUntil(deadline)));
-    this.settle();
-    if (meanwhile !== null) {
-      this.meanwhile = meanwhile;
-      this.after(this.wakeTime(), () => this.go());
-    } else if (DONE_PARTLY.has(call) && done > 0) this.finish(done);
-    else if (restarts && deadline === null && RESTARTED.has(call)) this.again(WAKE);
-    else this.finish(hasRoom ? ERRNO.EINTR : ERRNO.EFAULT);
-  }
-
   /** It makes no call, and may wait for what another thread is to do: those get their turn. Where it stands now differs from run to run. */
   private spin(began: Nanos): void {
     const { process } = this;
@@ -368,7 +342,12 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** Lets it go on after a pause. */
   private pauseFor(ran: Nanos, pause: Nanos): void {
     this.computing = { since: this.process.machine.now + ran, most: pause };
-    this.pause = this.sleep(ran + pause, () => this.endPause());
+    this.endPauseAfter(ran + pause, true);
+  }
+
+  private endPauseAfter(delay: Nanos, sleeps: boolean): void {
+    const pause = this.after(delay, () => this.pause === pause && this.endPause(), sleeps);
+    this.pause = pause;
   }
 
   /** A pause counts as time that it has computed. Timers that run by this time don't shorten the pause: else hardly any would pass while they ring. */

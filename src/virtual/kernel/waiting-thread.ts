@@ -3,9 +3,11 @@ import type { Nanos } from '../../world/nanos.ts';
 import type { Description } from '../descriptors/description.ts';
 import { blockedBy } from '../trace/signal-mask.ts';
 import type { Tracee } from '../trace/tracee.ts';
-import { type Outcome, type Process, WAITS } from './kernel.ts';
+import { ERRNO } from './errno.ts';
+import { DONE_PARTLY, interruptionOf, TIMED_FROM_RESTART } from './interruptions.ts';
+import { type Outcome, type Process, TAKEN, WAITS } from './kernel.ts';
 import { PendingSignals } from './signals.ts';
-import type { Deadline } from './time/clock.ts';
+import { type Deadline, timespecOf } from './time/clock.ts';
 import { TracedThread } from './traced-thread.ts';
 import { ONLY_USER } from './users/credentials.ts';
 
@@ -29,9 +31,14 @@ export abstract class WaitingThread extends TracedThread {
   done = 0;
   mark = 0;
   restAt = 0;
+  restUnit: 1 | 1_000 = 1;
+  isSyncing = false;
+  onInterrupt: (() => number | null) | null = null;
   wanted = 0n;
   isLate = false;
   isWaiting = false;
+  /** It is stopped at a system call that has no result yet. */
+  protected isInCall = true;
   protected deadline: Deadline | null = null;
   /** Signals that it blocks while it waits, and where the program has that mask. */
   protected meanwhile: { readonly mask: bigint; readonly at: number } | null = null;
@@ -70,6 +77,58 @@ export abstract class WaitingThread extends TracedThread {
   protected answer(outcome: Outcome): void {
     if (typeof outcome === 'number') this.result(outcome);
     else if (this.isMade) this.result(this.native());
+  }
+
+  finish(result: number): void {
+    this.settle();
+    this.result(result);
+    this.after(this.wakeTime(), () => this.go());
+  }
+
+  again(delay: Nanos): typeof TAKEN {
+    this.tracee.rewind(this.call);
+    this.sleep(delay, () => this.go());
+    return TAKEN;
+  }
+
+  halt(): void {
+    if (!this.isWaiting || this.isSyncing) return;
+    const isPartial = this.done > 0 && DONE_PARTLY.has(this.call);
+    if (isPartial || interruptionOf(this, this.deadline !== null) === 'fails') this.interrupt(false);
+    else {
+      // The call starts over after SIGCONT. Until then it is in no wait queue.
+      this.process.machine.futexes.remove(this);
+      this.writeRest();
+      this.restAt = 0;
+      if (TIMED_FROM_RESTART.has(this.call)) {
+        this.deadline = null;
+        this.until(null);
+      }
+      this.wake();
+    }
+  }
+
+  /** A signal interrupts the call in which it waits. `restarts`: the handler has SA_RESTART. */
+  protected interrupt(restarts: boolean): void {
+    const { call, deadline, done, meanwhile } = this;
+    this.process.machine.futexes.remove(this);
+    const kind = interruptionOf(this, deadline !== null);
+    const hasRoom = this.writeRest();
+    const partial = this.onInterrupt?.() ?? (DONE_PARTLY.has(call) && done > 0 ? done : null);
+    this.settle();
+    if (meanwhile !== null) {
+      this.meanwhile = meanwhile;
+      this.after(this.wakeTime(), () => this.go());
+    } else if (partial !== null) this.finish(partial);
+    else if (kind === 'restarts' || (restarts && kind === 'restartable')) this.again(WAKE);
+    else this.finish(hasRoom ? ERRNO.EINTR : ERRNO.EFAULT);
+  }
+
+  /** Writes the remaining timeout where the call wants it. False: the address is invalid. */
+  private writeRest(): boolean {
+    const { deadline, restAt, restUnit } = this;
+    if (restAt === 0 || deadline === null) return true;
+    return this.write(restAt, timespecOf(this.process.machine.trueTimeUntil(deadline), restUnit));
   }
 
   waitFor(descriptions: readonly Description[], deadline: Deadline | null = null): typeof WAITS {
@@ -129,6 +188,10 @@ export abstract class WaitingThread extends TracedThread {
     this.isWaiting = false;
     this.done = 0;
     this.restAt = 0;
+    this.restUnit = 1;
+    this.isInCall = false;
+    this.isSyncing = false;
+    this.onInterrupt = null;
     this.wanted = 0n;
     this.target = undefined;
     if (this.kept.length > 0) this.keep([]);

@@ -15,6 +15,9 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const REFUSED: Readonly<Record<string, string>> = {
   unix_datagrams: 'dgram=ok nobody=ENOENT nobody=ENOENT file=ECONNREFUSED seqpacket=EOPNOTSUPP',
   out_of_band: 'oob=EOPNOTSUPP poll=1 read=2 oob=EINVAL',
+  // Linux returns the child here. POSIX allows EINTR, and stored runs of shell scripts depend on it.
+  wait4_with_sigchld:
+    'handler=EINTR! restart=>EINTR! ignored=>EINTR blocked=>EINTR stop=>EINTR stop+handler=EINTR! stop+restart=>EINTR! sigcont=EINTR!',
   holes: 'size=1048577 sparse=0 data=1 punch=ok alloc=ok size=2097152',
 };
 

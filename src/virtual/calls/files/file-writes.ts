@@ -5,7 +5,7 @@ import { outside } from '../../../sim/guard/thread-state.ts';
 import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { ACCESS, APPEND, DATA_SYNC, READS_AND_WRITES, SYNC, WRITES } from '../../kernel/files/open-flags.ts';
-import { type Outcome, PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
+import { type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { FILE_SIZE, UNLIMITED } from '../../kernel/resource-limits.ts';
 import { SIGXFSZ, signalFrom } from '../../kernel/signals.ts';
 import { identityOf } from '../../kernel/users/credentials.ts';
@@ -75,6 +75,8 @@ export function writeFile(thread: Thread, from: readonly Piece[], how: Write): O
     outside(() => disk.sync(file.path, thread.mark, syncs === 'data', file.about));
     return thread.done;
   }
+  // The bytes are written already.
+  if (thread.isSyncing) return WAITS;
   if (policy.full) return ERRNO.ENOSPC;
   if (policy.eio > 0 && schedule.chance(policy.eio)) return ERRNO.EIO;
   if (how.at !== null && how.at < 0) return ERRNO.EINVAL;
@@ -96,6 +98,7 @@ export function writeFile(thread: Thread, from: readonly Piece[], how: Write): O
   if (syncs === null || done === 0) return done;
   thread.done = done;
   thread.mark = disk.now;
+  thread.isSyncing = true;
   return thread.waitFor(
     [],
     thread.within(() => machine.after(syncDuration(policy, schedule))),

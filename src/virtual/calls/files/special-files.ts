@@ -17,6 +17,7 @@ import {
   WRITES,
 } from '../../kernel/files/open-flags.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
+import { CALL } from '../../trace/calls.ts';
 import { openReal } from '../open-descriptor.ts';
 import { Permissions } from './permissions.ts';
 import { seenPath } from './real-paths.ts';
@@ -73,6 +74,11 @@ function openPipe(thread: Thread, path: string, inode: string, how: number): Out
   const fd = standFor(thread, end, how, path);
   if (fd < 0 || !isPatient) return fd;
   thread.done = fd + 1;
+  thread.onInterrupt = () => {
+    thread.process.table.close(fd);
+    thread.native({ 0: fd }, CALL.close);
+    return null;
+  };
   return meetOther(thread, fd);
 }
 

@@ -21,6 +21,7 @@ const sync =
     }
     if (disk.policy.eio > 0 && schedule.chance(disk.policy.eio)) return ERRNO.EIO;
     thread.done = disk.now;
+    thread.isSyncing = true;
     return thread.waitFor(
       [],
       thread.within(() => machine.after(syncDuration(disk.policy, schedule))),

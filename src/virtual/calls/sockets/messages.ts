@@ -142,6 +142,11 @@ function sendMessages(thread: Thread, socket: Socket): Outcome {
   for (let i = 0; i < count; i++) {
     const at = vector + MESSAGE * i;
     const result = sendMessage(thread, socket, at, i === 0 ? flags : flags | AT_ONCE);
+    if (typeof result !== 'number' && thread.done > 0)
+      thread.onInterrupt = () => {
+        thread.putInt(at + LENGTH, thread.done);
+        return 1;
+      };
     if (typeof result !== 'number' || result < 0) return i === 0 ? result : i;
     thread.putInt(at + LENGTH, result);
     thread.done = 0;

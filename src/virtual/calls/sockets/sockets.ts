@@ -107,7 +107,9 @@ export const SOCKET_CALLS: Answers = {
       if (error !== 0) return error;
     } else if (!isWithin(socket.family, to.address)) return ERRNO.EAFNOSUPPORT;
     const result = socket.connect(to);
-    if (result !== ERRNO.EINPROGRESS || !socket.blocks) return result;
+    // A blocking call that is restarted after a signal waits for the attempt that it has begun.
+    const isPending = result === ERRNO.EINPROGRESS || result === ERRNO.EALREADY;
+    if (!isPending || !socket.blocks) return result;
     thread.done = 1;
     return waitToConnect(thread, socket);
   }),
