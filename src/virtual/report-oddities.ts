@@ -1,7 +1,7 @@
 import type { NodeId } from '../faults/fault.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { Observation } from '../world/world.ts';
-import type { MachineOptions } from './kernel/machine.ts';
+import type { MachineOptions } from './kernel/machine-options.ts';
 
 /** Notes in the history, once for each process, what limits the worth of its run: loops without system calls, which may end differently in each run, and calls that were refused. */
 export function reportOddities(

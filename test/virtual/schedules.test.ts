@@ -1,6 +1,10 @@
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { virtualSupport } from '../../src/virtual/support.ts';
-import { type Program, runCode } from './code/run-code.ts';
+import { type Program, runCode, writeCode } from './code/run-code.ts';
+import { runProgram } from './run-program.ts';
 
 const can = (await virtualSupport()) === true;
 
@@ -69,3 +73,13 @@ test.runIf(can)(
     expect(took).toBeLessThan(20e6);
   },
 );
+
+test.runIf(can)('a spin loop that one run has recognized does not change the next run', SLOW, () => {
+  const folder = mkdtempSync(join(tmpdir(), 'momus-spin-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'program');
+  writeCode(file, 'turns');
+  const first = runProgram(1, file);
+  expect(first.code).toBe(0);
+  expect(runProgram(1, file)).toEqual(first);
+});

@@ -2,7 +2,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClockState, driftClock, trueClock } from '../../faults/clock.ts';
 import { drawLatency, type Latency } from '../../faults/latency.ts';
-import type { SimCoverage } from '../../sim/coverage/sim-coverage.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { FREE_LOOKS } from '../../sim/free-looks.ts';
 import { outside } from '../../sim/guard/thread-state.ts';
@@ -22,20 +21,21 @@ import type { FileWatcher } from '../descriptors/watcher.ts';
 import { forgetOpenStates } from '../disk/open-state.ts';
 import { VolatileFiles } from '../disk/volatile-files.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
-import type { Scheduling } from '../schedule/scheduling.ts';
 import { SharedPage } from '../trace/clock-page.ts';
+import type { KnownWaits } from '../trace/instructions.ts';
 import { ALL_CLOSED, type Command, type Provision, type SourceOfChance } from '../trace/launch.ts';
 import { SHARED_BYTES } from '../trace/shared-place.ts';
 import { MachineFiles } from './files/machine-files.ts';
-import type { MachineRoot } from './files/machine-root.ts';
 import { INIT } from './files/process-files.ts';
 import { socketFiles } from './files/socket-files.ts';
 import { firstProcess } from './first-process.ts';
 import { Futexes } from './futexes.ts';
 import type { Outcome, Thread } from './kernel.ts';
+import type { MachineOptions, Pace, Surroundings } from './machine-options.ts';
 import { endAll } from './orphans.ts';
 import { CODE_OF_NOT_RUN, type Job, type LinuxProcess, type ProcessMachine } from './process.ts';
 import type { Limits } from './resource-limits.ts';
+import { runStateOf } from './run-state.ts';
 import { SharedSegments } from './shared-memory.ts';
 import { type Deadline, MachineClock } from './time/clock.ts';
 import { Repetition } from './time/repetition.ts';
@@ -43,16 +43,6 @@ import type { Credentials } from './users/credentials.ts';
 
 /** From the command to the first instruction of the program. */
 const START: Latency = { base: 1_000_000, tail: 2_000_000 };
-
-/** Virtual time that programs take, ns. */
-export interface Pace {
-  /** For a look at a clock. */
-  readonly look: Nanos;
-  /** From one system call to the next at least. */
-  readonly call: Nanos;
-  /** At most so much more. */
-  readonly jitter: Nanos;
-}
 
 const PACE: Pace = { look: 100, call: 400, jitter: 800 };
 
@@ -62,48 +52,6 @@ const LONG_STRETCH = 100_000;
 
 /** After so many calls Momus's own process deals with its events: traced calls take long, and a run must be able to report meanwhile. */
 const CALLS_A_BREATH = 1_000;
-
-/** The part of the simulation that a machine needs. */
-export interface Surroundings {
-  readonly now: Nanos;
-  /** True time 0 by wall clocks. */
-  readonly epoch: Nanos;
-  /** Set to let Momus's own process deal with its events, too. */
-  needsHost: boolean;
-  readonly looksTakeTime: boolean;
-  /** Null or absent unless the run is steered. */
-  readonly coverage?: SimCoverage | null;
-  at(time: Nanos, act: () => void): Alarm;
-}
-
-export interface MachineOptions extends Scheduling {
-  readonly name: string;
-  readonly network: NetworkStack;
-  readonly random: RandomStream;
-  /** The date when the run begins, ms since 1970. */
-  readonly date: number;
-  /** Folder of the real disk for all files of the machine. Empty at first. */
-  readonly folder: string;
-  /** Its file system; absent: that of the real machine. */
-  readonly root?: MachineRoot | undefined;
-  /** Starts again what ran on the machine. */
-  readonly restart: () => void;
-  /** Called when a fault has ended what ran. */
-  readonly onKill?: () => void;
-  /** Called when a thread of a process has used seconds of processor time without a call, so that the run may not repeat. */
-  readonly onSpin?: (process: string) => void;
-  /** Called when a process has asked for something that it may not be able to do without, and that is refused here. */
-  readonly onRefusal?: (process: string, what: string) => void;
-  readonly pace?: Pace;
-  /** Whether simulated programs have the same files. */
-  readonly sharesFiles?: boolean;
-  /** Gives processes and threads their numbers; default: the machine counts them alone. */
-  readonly newNumber?: () => number;
-  /** Sends signals to processes that are not traced. */
-  readonly signalOthers?: (to: number, signal: number) => boolean;
-  /** Sources of chance that are left to its programs, for tests; by default none. */
-  readonly open?: ReadonlySet<SourceOfChance>;
-}
 
 /** A simulated machine on which unmodified Linux programs run. Files are real, in a folder of its own; all that could differ from run to run is answered here. */
 export class LinuxMachine implements Machine, ProcessMachine {
@@ -115,6 +63,7 @@ export class LinuxMachine implements Machine, ProcessMachine {
   readonly page: SharedPage;
   readonly processes = new Map<number, LinuxProcess>();
   readonly futexes = new Futexes();
+  readonly waits: KnownWaits;
   readonly mailboxes = new Mailboxes<UnixDatagrams>(() => this.network.unix.files);
   readonly pipes = new Map<string, NamedPipe>();
   readonly watchers = new Set<FileWatcher>();
@@ -148,6 +97,7 @@ export class LinuxMachine implements Machine, ProcessMachine {
   constructor(sim: Surroundings, options: MachineOptions) {
     const { name, network, random, date, folder, root, restart, onKill, onSpin } = options;
     this.sim = sim;
+    this.waits = runStateOf(sim).waits;
     this.onSpin = onSpin ?? (() => {});
     this.onRefusal = options.onRefusal ?? (() => {});
     this.open = options.open ?? ALL_CLOSED;
@@ -242,6 +192,7 @@ export class LinuxMachine implements Machine, ProcessMachine {
       seen: (path) => files.seen(path),
       credentials: files.owners === null ? null : credentials,
       open,
+      waits: this.waits,
     };
   }
 

@@ -5,7 +5,7 @@ import type { SignalDescription } from '../descriptors/signals.ts';
 import { DescriptorTable } from '../descriptors/table.ts';
 import type { Instruction } from '../processors/processor.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
-import { type CodeMapping, noteWait, replaceInstructions } from '../trace/instructions.ts';
+import { type CodeMapping, type KnownWaits, noteWait, replaceInstructions } from '../trace/instructions.ts';
 import type { Equipment } from '../trace/launch.ts';
 import { giveWay, kill as sendSignal } from '../trace/libc.ts';
 import { answerOwnCalls, type MapCode } from '../trace/own-call-code.ts';
@@ -74,6 +74,7 @@ export interface Job {
 export interface ProcessMachine extends Machine {
   readonly processes: Map<number, LinuxProcess>;
   readonly futexes: Futexes;
+  readonly waits: KnownWaits;
   /** A number by which programs know a process or a thread. `isFirst`: that of the first process of a container. */
   newId(real: number, isFirst?: boolean): number;
   /** Limits with which its first processes begin, besides the usual ones. */
@@ -200,7 +201,7 @@ export class LinuxProcess implements Process {
   onCode(mapping: CodeMapping, map?: MapCode): void {
     const memory = new ProcessMemory(this.realId, null);
     const write = (address: number, bytes: Uint8Array) => void memory.write(address, bytes);
-    for (const [at, instruction] of replaceInstructions(mapping, write))
+    for (const [at, instruction] of replaceInstructions(mapping, write, this.machine.waits))
       this.instructions.set(at, instruction);
     const { hasRoot } = this.machine.files;
     if (map !== undefined && answerOwnCalls(mapping, map, write, hasRoot)) this.answersCalls = true;
@@ -209,7 +210,7 @@ export class LinuxProcess implements Process {
 
   stopAt(pause: number): void {
     outside(() => {
-      const mapping = noteWait(this.realId, pause);
+      const mapping = noteWait(this.realId, pause, this.machine.waits);
       if (mapping !== null) this.onCode(mapping);
     });
   }

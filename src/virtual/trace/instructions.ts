@@ -14,8 +14,11 @@ export interface CodeMapping {
 
 const known = new Map<string, unknown>();
 
-/** Where threads were seen to wait in a loop, by the files with that code, from their beginnings. */
-const waits = new Map<string, Set<number>>();
+/**
+ * File offsets of the pause instructions at which threads were seen to wait in a loop, by file version. A replaced pause changes how long such a wait takes, so
+ * each run starts without any.
+ */
+export type KnownWaits = Map<string, Set<number>>;
 
 function versionOf(path: string): string {
   const { mtimeMs, size } = statSync(path);
@@ -70,6 +73,7 @@ export function codeOf(pid: number): CodeMapping[] {
 export function replaceInstructions(
   mapping: CodeMapping,
   write: (address: number, bytes: Uint8Array) => void,
+  waits: KnownWaits,
 ): Map<number, Instruction> {
   const { find, pause, stop } = PROCESSOR.instructions;
   const taken = new Map<number, Instruction>();
@@ -88,7 +92,7 @@ export function replaceInstructions(
  * Notes that a thread waits in a loop at this pause, which `replaceInstructions` then replaces, too. Gives the mapped code around it, for which that is to be called again. Null: it
  * stands in no file.
  */
-export function noteWait(pid: number, pause: number): CodeMapping | null {
+export function noteWait(pid: number, pause: number, waits: KnownWaits): CodeMapping | null {
   const mapping = codeOf(pid).find(({ address, length }) => address <= pause && pause < address + length);
   if (mapping === undefined || !existsSync(mapping.path)) return null;
   const version = versionOf(mapping.path);

@@ -8,7 +8,7 @@ import { PROCESSOR } from '../processors/this-processor.ts';
 import { CALL, WORKING_FOLDER } from './calls.ts';
 import { type ClockPatch, clockPatch } from './clock-page.ts';
 import { callFilter } from './filter.ts';
-import { codeOf, replaceInstructions } from './instructions.ts';
+import { codeOf, type KnownWaits, replaceInstructions } from './instructions.ts';
 import { limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
 import { answerOwnCalls, type MapCode } from './own-call-code.ts';
 import { SHARED_AT, SHARED_BYTES } from './shared-place.ts';
@@ -185,10 +185,12 @@ export interface Provision {
   /** As whom it acts; null: as the only user. */
   readonly credentials: Credentials | null;
   readonly open: ReadonlySet<SourceOfChance>;
+  readonly waits: KnownWaits;
 }
 
 /** Gives a new program, which stands before its first instruction, its clocks, its random numbers and its name. */
-export function equip(tracee: Tracee, { page, look, random, seen, credentials, open }: Provision): Equipment {
+export function equip(tracee: Tracee, provision: Provision): Equipment {
+  const { page, look, random, seen, credentials, open, waits } = provision;
   const pid = tracee.tid;
   const stack = tracee.look().get(PROCESSOR.registers.stack);
   const vector = auxiliaryVector(pid, stack);
@@ -209,7 +211,9 @@ export function equip(tracee: Tracee, { page, look, random, seen, credentials, o
   for (const { at, bytes } of writes) memory.write(base + at, bytes);
   const write = (at: number, bytes: Uint8Array) => void memory.write(at, bytes);
   const code = codeOf(pid);
-  const taken = open.has('processor') ? [] : code.map((mapping) => replaceInstructions(mapping, write));
+  const taken = open.has('processor')
+    ? []
+    : code.map((mapping) => replaceInstructions(mapping, write, waits));
   const gadget = base + patch.gadget;
   if (!open.has('processor')) for (const call of PROCESSOR.firstCalls) tracee.inject(gadget, ...call);
   const program = readlinkSync(`/proc/${pid}/exe`);

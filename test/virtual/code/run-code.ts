@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import type { MachineOptions } from '../../../src/virtual/kernel/machine.ts';
+import type { MachineOptions } from '../../../src/virtual/kernel/machine-options.ts';
 import { PROCESSOR } from '../../../src/virtual/processors/this-processor.ts';
 import { type Finished, withMachine } from '../run-program.ts';
 import { ARM64 } from './arm64.ts';
@@ -45,6 +45,11 @@ function fileOf({ code, entry }: Code): Buffer {
   return bytes;
 }
 
+/** Writes machine code, or the program of this name, to an executable file. */
+export function writeCode(file: string, program: Program | Code): void {
+  writeFileSync(file, fileOf(typeof program === 'string' ? PROGRAMS[program] : program), { mode: 0o755 });
+}
+
 /** Runs machine code, or the program of this name, on a machine of its own. */
 export function runCode(
   seed: number,
@@ -55,7 +60,7 @@ export function runCode(
     seed,
     (machine, run) => {
       const file = machine.files.real('/node/program');
-      writeFileSync(file, fileOf(typeof program === 'string' ? PROGRAMS[program] : program), { mode: 0o755 });
+      writeCode(file, program);
       return run(file);
     },
     options,
