@@ -1,21 +1,24 @@
 // Makes a fresh or updated checkout ready to run: dependencies, then the build, each only when it is out of date.
 // --build builds anew, for packages. --prepare only builds: npm calls it after an installation in the checkout, and before it packs a copy for
 // a project that depends on the repository.
-// Nothing but Node's own modules may be imported here, because nothing else is installed yet.
+// No package may be imported here, because none is installed yet.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { whyUnsupported } from '../bin/node-version.mjs';
+import { commitOf } from './commit.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const SOURCES = ['src', 'checkers', 'histories', 'nemeses', 'workloads', 'bench', 'catalogue'];
 const BUILT = 'dist/.built';
+/** `src/version.ts` reads it. */
+const COMMIT = join(ROOT, 'dist/src/commit.txt');
 
 const TYPESCRIPT = 'node_modules/typescript/bin/tsc';
 
-const [major, minor] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 19) || (major === 22 && minor < 13))
-  fail(`Momus needs Node 20.19, 22.13 or newer; this is ${process.versions.node}`);
+const unsupported = whyUnsupported(process.versions.node);
+if (unsupported !== null) fail(unsupported);
 
 if (process.argv.includes('--prepare')) {
   if (!existsSync(join(ROOT, TYPESCRIPT))) {
@@ -31,13 +34,18 @@ const anew = process.argv.includes('--build');
 if (anew || modified(BUILT) < newestSource()) {
   console.error('building');
   if (anew) rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
-  for (const path of orphans()) rmSync(path, { force: true });
+  for (const path of [...orphans(), COMMIT]) rmSync(path, { force: true });
   run(process.execPath, [TYPESCRIPT, '-p', 'tsconfig.build.json']);
   run(process.execPath, ['scripts/build-packs.mjs']);
   run(process.execPath, ['scripts/build-page.mjs']);
   run(process.execPath, ['scripts/build-check.mjs']);
   writeFileSync(join(ROOT, BUILT), '');
 }
+
+// Also without a build: a commit changes no source.
+const commit = commitOf(ROOT, SOURCES);
+if (commit !== null && !(existsSync(COMMIT) && readFileSync(COMMIT, 'utf8') === commit))
+  writeFileSync(COMMIT, commit);
 
 /** Whether all packages are there in their locked versions. Those for other machines are optional. */
 function isInstalled() {

@@ -1,6 +1,14 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
 const require = createRequire(import.meta.url);
 
 /** Momus's own version. The compiled file lies one folder deeper than its source. */
 export const VERSION: string = require('../../package.json').version;
+
+const COMMIT_FILE = new URL('./commit.txt', import.meta.url);
+
+/** The commit from which Momus was built, with `-dirty` if sources had uncommitted changes. Undefined if it was built without Git. */
+export const COMMIT: string | undefined = existsSync(COMMIT_FILE)
+  ? readFileSync(COMMIT_FILE, 'utf8')
+  : undefined;

@@ -217,6 +217,11 @@ test('nothing waits for an abort that may have come already', () => {
   expect(listening.map(({ path }) => path)).toEqual(['src/world/on-abort.ts']);
 });
 
+test('files are removed by removeFile and removeTree, since rmSync follows links in some versions of Node', () => {
+  const removing = SOURCES.filter(({ code }) => /\brmSync\(/.test(code));
+  expect(removing.map(({ path }) => path)).toEqual(['src/world/remove.ts']);
+});
+
 test('no file imports itself by a detour, for a type alone either', () => {
   const files = new Map(ALL.map((file) => [file.path, file]));
   const state = new Map<string, 'open' | 'done'>();

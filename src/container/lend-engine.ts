@@ -1,8 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Engine, HeldImage } from '../compose/images/engines/engine.ts';
 import type { EngineAnswer, EngineRequest } from '../compose/images/engines/outside.ts';
+import { removeTree } from '../world/remove.ts';
 import type { Container } from './container.ts';
 import { withDriveLetters } from './paths.ts';
 
@@ -47,6 +48,6 @@ async function saveInto(container: Container, engine: Engine, image: HeldImage, 
     });
     if (failed) throw new Error(`it could not be copied into the container: ${stderr}`);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    removeTree(folder);
   }
 }

@@ -1,7 +1,8 @@
-import { closeSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../world/errors/usage-error.ts';
+import { removeFile } from '../world/remove.ts';
 import { lockFile } from './file-lock.ts';
 import { type Libc, loadLibc } from './libc.ts';
 import { cgroupRoot } from './process/cgroup-root.ts';
@@ -78,7 +79,7 @@ export function letGo({ id }: Named): void {
 
 /** Gives a lease back, after everything that it stands for was taken away. */
 export function release(lease: Named): void {
-  rmSync(leaseFile(lease), { force: true });
+  removeFile(leaseFile(lease));
   letGo(lease);
 }
 

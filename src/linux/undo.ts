@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Patience, stretched } from '../life/patience.ts';
+import { removeTree } from '../world/remove.ts';
 import { cgroupOf, deviceOf, folderOf, isOwn, type Lease, leases, markOf, prefix, release } from './lease.ts';
 import { describeProcess, processesInNetwork, processesMarked } from './process/process-table.ts';
 
@@ -36,7 +37,7 @@ function takeAway(lease: Lease): void {
   for (const namespace of namespacesOf(lease)) run('ip', 'netns', 'delete', namespace);
   if (existsSync(`/sys/class/net/${deviceOf(lease, 0)}`)) run('ip', 'link', 'delete', deviceOf(lease, 0));
   removeGroups(lease);
-  rmSync(folderOf(lease), { recursive: true, force: true });
+  removeTree(folderOf(lease));
   release(lease);
 }
 

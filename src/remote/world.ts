@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Fault, FaultKind, NodeId } from '../faults/fault.ts';
@@ -10,6 +10,7 @@ import { UsageError } from '../world/errors/usage-error.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { ProcessDeployment } from '../world/process-deployment.ts';
 import type { RandomStream } from '../world/random.ts';
+import { removeTree } from '../world/remove.ts';
 import type { World } from '../world/world.ts';
 import { findPrograms } from './machine-programs.ts';
 import { remoteAt } from './reach/addresses.ts';
@@ -65,7 +66,7 @@ export async function remoteWorld(options: RemoteOptions): Promise<World> {
     async stop() {
       timers.close();
       const counts = await run.stop();
-      if (options.folder === null) rmSync(folder, { recursive: true, force: true });
+      if (options.folder === null) removeTree(folder);
       return { counts };
     },
     observe: (listener) => run.observe(listener),

@@ -6,12 +6,12 @@ import {
   mkdtempSync,
   readdirSync,
   renameSync,
-  rmSync,
   statSync,
   utimesSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { removeTree } from '../world/remove.ts';
 
 /** Cache folder for projects whose packages can't be written to, as in many containers. */
 export const OWN_CACHE = join(tmpdir(), `momus-${process.getuid?.()}`);
@@ -24,7 +24,7 @@ export function keptFolder(path: string, make: (folder: string) => void): string
   try {
     make(draft);
   } catch (error) {
-    rmSync(draft, { recursive: true });
+    removeTree(draft);
     throw error;
   }
   keep(draft, path);
@@ -51,7 +51,7 @@ export function useKept(path: string, prefix: string, most: number): void {
         // In its own place half a folder would count as all of it after a kill.
         const gone = mkdtempSync(join(place, `${prefix}gone-`));
         renameSync(join(place, name), join(gone, name));
-        rmSync(gone, { recursive: true, force: true });
+        removeTree(gone);
       });
   } catch {
     // Another process does the same, or the folder can only be read.
@@ -73,7 +73,7 @@ function keep(draft: string, path: string): void {
   try {
     renameSync(draft, path);
   } catch (error) {
-    rmSync(draft, { recursive: true });
+    removeTree(draft);
     if (!existsSync(path)) throw error;
   }
 }

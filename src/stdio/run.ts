@@ -1,4 +1,4 @@
-import { createWriteStream, mkdtempSync, rmSync, type WriteStream } from 'node:fs';
+import { createWriteStream, mkdtempSync, type WriteStream } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Fault, NodeId } from '../faults/fault.ts';
@@ -14,6 +14,7 @@ import type { MessageDeployment } from '../world/message-deployment.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { NodeSite } from '../world/process-deployment.ts';
 import type { RandomStream } from '../world/random.ts';
+import { removeTree } from '../world/remove.ts';
 import type { Cancel, Observation } from '../world/world.ts';
 import { Greeter } from './greeter.ts';
 import { MessageNetwork } from './message-network.ts';
@@ -134,7 +135,7 @@ export class StdioRun {
     await Promise.all(this.cluster.all().map(({ processes }) => processes.kill()));
     await this.watchdog.close();
     await new Promise((resolve) => (this.journal === null ? resolve(null) : this.journal.end(resolve)));
-    if (this.temporary !== null) rmSync(this.temporary, { recursive: true, force: true });
+    if (this.temporary !== null) removeTree(this.temporary);
     const { sent, lost } = this.network;
     return { messages: sent, lost, exits: this.supervisor.exits, nanos: this.now() };
   }

@@ -1,4 +1,5 @@
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
+import { removeFile } from '../world/remove.ts';
 
 /** Writes a file so that a reader, or a process killed midway, finds either all of it or none. */
 export function writeAtomically(path: string, content: string): void {
@@ -7,7 +8,7 @@ export function writeAtomically(path: string, content: string): void {
     writeFileSync(unfinished, content);
     renamePatiently(unfinished, path);
   } catch (error) {
-    rmSync(unfinished, { force: true });
+    removeFile(unfinished);
     throw error;
   }
 }

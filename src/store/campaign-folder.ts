@@ -1,8 +1,9 @@
-import { appendFileSync, existsSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, statSync, truncateSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { versionOf, whyTooNew } from '../../histories/stored-version.ts';
 import { UsageError } from '../world/errors/usage-error.ts';
+import { removeFile } from '../world/remove.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { eachLine } from './each-line.ts';
 import { type FileLock, lockFile } from './file-lock.ts';
@@ -94,7 +95,7 @@ export class CampaignFolder {
         return 'enough';
       });
     }
-    storing(this.store, () => rmSync(file, { force: true }));
+    storing(this.store, () => removeFile(file));
   }
 
   /** Adds lines: all or, whatever goes wrong, none. */

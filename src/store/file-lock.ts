@@ -1,15 +1,7 @@
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  ftruncateSync,
-  openSync,
-  rmSync,
-  statSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, constants, fstatSync, ftruncateSync, openSync, statSync, writeSync } from 'node:fs';
 import { refuseWithoutLibrary } from '../world/errors/without-library.ts';
 import { openKoffi } from '../world/koffi.ts';
+import { removeFile } from '../world/remove.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 
@@ -55,7 +47,7 @@ function release(fd: number, path: string): void {
   // Windows deletes it only once it is closed, and refuses if another process has locked it since.
   if (IS_WINDOWS) closeSync(fd);
   try {
-    if (IS_WINDOWS || isSameFile(fd, path)) rmSync(path);
+    if (IS_WINDOWS || isSameFile(fd, path)) removeFile(path);
   } catch {
     // A file that can't be deleted stays, and says nothing.
   } finally {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { History } from '../../histories/history.ts';
 import { JsonlWriter } from '../../histories/json/jsonl-writer.ts';
@@ -11,7 +11,8 @@ import type { Inevitability } from '../spec/inevitability.ts';
 import type { Outcome } from '../spec/outcome.ts';
 import type { FailureRate } from '../spec/past-failure.ts';
 import type { TestSpec } from '../spec/test-spec.ts';
-import { VERSION } from '../version.ts';
+import { COMMIT, VERSION } from '../version.ts';
+import { removeTree } from '../world/remove.ts';
 import { renamePatiently, writeAtomically } from './atomic-write.ts';
 import { eachLine } from './each-line.ts';
 import { makeFolders } from './make-folders.ts';
@@ -31,6 +32,8 @@ export interface RunManifest {
   readonly id: string;
   readonly fingerprint: string;
   readonly momus: string;
+  /** The commit of Momus, where its build knew it. */
+  readonly commit?: string | undefined;
   readonly node: string;
   readonly platform?: Outcome['platform'];
   /** Programs need no time to print; absent in runs of the first releases, in which they did. */
@@ -140,7 +143,7 @@ function moveInto(
     renamePatiently(draft, path);
     return true;
   } catch (error) {
-    rmSync(draft, { recursive: true, force: true });
+    removeTree(draft);
     const { code = '', syscall } = error as NodeJS.ErrnoException;
     // POSIX allows both of the first, and Windows gives the last.
     if (syscall === 'rename' && ['ENOTEMPTY', 'EEXIST', 'EPERM'].includes(code) && existsSync(path))
@@ -158,7 +161,7 @@ export function sweepUnfinished(unfinished: string): void {
   for (const name of readdirSync(unfinished)) {
     const draft = join(unfinished, name);
     const touched = statSync(draft, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    if (Date.now() - touched > LEFT_FOR) rmSync(draft, { recursive: true, force: true });
+    if (Date.now() - touched > LEFT_FOR) removeTree(draft);
   }
 }
 
@@ -188,7 +191,7 @@ function makeFolder(runs: string, id: string): { path: string; id: string } {
 function writeOutcome(path: string, id: string, outcome: KeptOutcome): void {
   const { valid, verdicts, beyond, endedBy, output, ...others } = outcome;
   const { spec, fingerprint, platform, counts, replay, faults, servers } = others;
-  const versions = { momus: VERSION, node: process.version, platform };
+  const versions = { momus: VERSION, commit: COMMIT, node: process.version, platform };
   const looks = spec.looks === undefined && ({ looks: 'free' } as const);
   const record: RunManifest = { id, fingerprint, ...versions, ...looks, counts, replay, faults, servers };
   writeAtomically(join(path, VERDICT_FILE), asJson({ valid, beyond, endedBy, output, verdicts }));

@@ -123,7 +123,7 @@ export class Store {
       ...(isHere ? { run: basename(folder), store: this.named } : { run: folder, store: undefined }),
       ...{ folder, output: lastLogLines(folder) },
       ...(hasFile(report) ? { report } : {}),
-      ...(record && { versions: { momus: record.momus, node: record.node } }),
+      ...(record && { versions: { momus: record.momus, commit: record.commit, node: record.node } }),
       // Else its id will do.
       replay: record?.replay,
     };

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeTree } from '../world/remove.ts';
 
 /** Removes a folder once this process is gone, however it ended: then the pipe that is its input closes. */
 const CLEAN_UP = 'cat >/dev/null; sleep 0.1; chmod -R u+rwX "$0"; rm -rf "$0"';
@@ -20,11 +21,11 @@ export function newRunFolder(): string {
 
 export function removeRunFolder(folder: string): void {
   try {
-    rmSync(folder, { recursive: true, force: true });
+    removeTree(folder);
   } catch {
     // Programs have made folders that nobody may change.
     allowChanges(folder);
-    rmSync(folder, { recursive: true, force: true });
+    removeTree(folder);
   }
 }
 

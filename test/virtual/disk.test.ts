@@ -57,3 +57,13 @@ test.runIf(can)('programs can tell memory from a disk, which databases use in ot
     'import os; print([os.stat(path).st_dev for path in ["/node", "/dev/shm"]], os.fstat(os.open("/dev/shm/a", os.O_CREAT)).st_dev)';
   withMachine(1, (_, run) => expect(run('/usr/bin/python3', '-c', script).output).toBe('[1, 2] 2\n'));
 });
+
+test.runIf(can)('a power loss takes symbolic links, wherever they point', () => {
+  withMachine(1, (machine, run) => {
+    const shell = (script: string) => run('/bin/sh', '-c', `cd /node; ${script}`).output;
+    shell('mkdir v1; echo one > v1/a; sync; ln -s v1 current; ln -s nowhere dangling; ln -s loop loop');
+    machine.kill(false);
+    machine.disk.losePower('lost');
+    expect(shell('ls . v1')).toBe('.:\nv1\n\nv1:\na\n');
+  });
+});

@@ -6,7 +6,6 @@ import {
   readdirSync,
   readFileSync,
   renameSync,
-  rmSync,
   statSync,
   utimesSync,
   writeFileSync,
@@ -18,6 +17,7 @@ import { lockFile } from '../../linux/file-lock.ts';
 import { loadLibc, loadSetAttribute } from '../../linux/libc.ts';
 import { isRootAlone } from '../../linux/users.ts';
 import type { UsedImages } from '../../spec/test-spec.ts';
+import { removeFile, removeTree } from '../../world/remove.ts';
 import { type ImageConfig, type PackedImage, unpackImage } from './layers/unpack.ts';
 import { keptName, parseReference } from './reference.ts';
 
@@ -193,12 +193,12 @@ export class ImageCache {
     }
     const scratch = join(this.folder, 'unfinished');
     try {
-      rmSync(scratch, { recursive: true, force: true });
+      removeTree(scratch);
       this.discardOld(scratch);
       mkdirSync(scratch);
       return await run(scratch);
     } finally {
-      rmSync(scratch, { recursive: true, force: true });
+      removeTree(scratch);
       closeSync(lock);
     }
   }
@@ -211,11 +211,11 @@ export class ImageCache {
     for (const path of [...images, ...layers].filter(isOld)) {
       // In its own place half an image would count as all of it after a kill.
       renameSync(path, scratch);
-      rmSync(scratch, { recursive: true, force: true });
+      removeTree(scratch);
     }
     for (const [name, id] of this.names())
       if (!existsSync(join(this.folder, id)))
-        rmSync(join(this.folder, 'names', encodeURIComponent(name)), { force: true });
+        removeFile(join(this.folder, 'names', encodeURIComponent(name)));
   }
 }
 

@@ -1,4 +1,5 @@
-import { linkSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { linkSync, lstatSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { removeFile } from '../../world/remove.ts';
 
 /** The program that `invoke-rc.d` and `deb-systemd-invoke` ask whether a service may be started while a package is installed. */
 const POLICY = '/usr/sbin/policy-rc.d';
@@ -26,7 +27,7 @@ exit 104
 `;
   // One that was left behind has the former one beside it already.
   if (read(policy) !== text) {
-    rmSync(former, { force: true });
+    removeFile(former);
     if (isThere(policy)) linkSync(policy, former);
     const fresh = `${policy}.momus`;
     writeFileSync(fresh, text, { mode: 0o755 });
@@ -34,9 +35,9 @@ exit 104
   }
   return () => {
     // Somebody else's by now: a package that brings one.
-    if (read(policy) !== text) rmSync(former, { force: true });
+    if (read(policy) !== text) removeFile(former);
     else if (isThere(former)) renameSync(former, policy);
-    else rmSync(policy);
+    else removeFile(policy);
   };
 }
 

@@ -1,7 +1,8 @@
 // The process of one node's disk. It lives as long as its controller: when that ends, however it ends, the disk is
 // unmounted and the process ends too.
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeTree } from '../../world/remove.ts';
 import type { DiskCommand, DiskSetup, DiskTrouble, FromDisk, ToDisk } from './messages.ts';
 import { Session } from './session.ts';
 
@@ -19,7 +20,7 @@ let last: Promise<unknown> = Promise.resolve();
 process.on('SIGINT', () => {});
 process.on('SIGTERM', () => {});
 
-rmSync(objects, { recursive: true, force: true });
+removeTree(objects);
 mkdirSync(objects, { recursive: true });
 const session = new Session(mountPoint, source, { backing, objects, seed });
 const mounted = session.mount();
@@ -74,7 +75,7 @@ function end(): Promise<void> {
   ending ??= (async () => {
     await session.abort();
     await session.close();
-    rmSync(objects, { recursive: true, force: true });
+    removeTree(objects);
     // The answer to the last command goes out first.
     setImmediate(() => {
       if (process.connected) process.disconnect();

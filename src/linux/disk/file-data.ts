@@ -1,5 +1,6 @@
-import { closeSync, ftruncateSync, readSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, ftruncateSync, readSync, writeSync } from 'node:fs';
 import type { FileBytes } from '../../faults/file-bytes.ts';
+import { removeFile } from '../../world/remove.ts';
 import { openAnyway } from './open-anyway.ts';
 
 const NOTHING = Buffer.alloc(0);
@@ -82,7 +83,7 @@ export class FileData implements FileBytes {
   /** Deletes the real file, once nothing leads to this one. */
   remove(): void {
     this.close();
-    if (this.written) rmSync(this.path, { force: true });
+    if (this.written) removeFile(this.path);
   }
 
   private setSize(size: number): void {

@@ -1,6 +1,7 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { endOfProcess } from '../../world/errors/process-end.ts';
+import { removeFile } from '../../world/remove.ts';
 import type { Observation } from '../../world/world.ts';
 import type { NodeTask } from './task.ts';
 
@@ -13,7 +14,7 @@ const exit = process.exit.bind(process);
 export function keepEnd({ node, home }: Pick<NodeTask, 'node' | 'home'>): (thrown: unknown) => never {
   const file = fileIn(home);
   // That of an earlier life.
-  rmSync(file, { force: true });
+  removeFile(file);
   const end = (thrown: unknown): never => {
     const observation = endOfProcess(node, thrown);
     writeFileSync(file, JSON.stringify(observation));

@@ -20,7 +20,7 @@ export interface Internals {
   readonly builtins: Binding;
 }
 
-/** Supported major versions of Node, each with its oldest supported minor version: earlier ones link ES modules differently. */
+/** Supported major versions of Node, each with its oldest supported minor version: earlier ones link ES modules differently. A test holds this equal to `engines` in package.json. */
 const OLDEST_MINOR: Readonly<Record<number, number>> = { 20: 19, 22: 13, 24: 0, 26: 0 };
 
 /** Flags of `node` without which a thread has no access to Node's internals. */

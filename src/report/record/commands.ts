@@ -16,7 +16,9 @@ export interface Place {
   readonly store?: string | undefined;
   /** The command that repeats the run, where its id won't do. */
   readonly replay?: string | undefined;
-  readonly versions?: { readonly momus: string; readonly node: string } | undefined;
+  readonly versions?:
+    | { readonly momus: string; readonly commit?: string | undefined; readonly node: string }
+    | undefined;
   /** The last lines in the logs of its servers. */
   readonly output?: LastOutput | undefined;
 }

@@ -9,13 +9,13 @@ import {
   mkdirSync,
   readdirSync,
   readlinkSync,
-  rmSync,
   type Stats,
   symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { removeFile, removeTree } from '../../world/remove.ts';
 import { lookAt } from './look-at.ts';
 
 /**
@@ -78,7 +78,7 @@ export class Copies {
     this.own(dirname(path));
     this.standIns.delete(path);
     this.passages.delete(path);
-    rmSync(this.copyOf(path), { recursive: true, force: true });
+    removeTree(this.copyOf(path));
   }
 
   /** Lets a name that was made here lead to its original, which it did not have before. */
@@ -98,7 +98,7 @@ export class Copies {
     this.standIns.delete(path);
     if (about === null) return;
     if (about.isFile()) {
-      rmSync(copy);
+      removeFile(copy);
       copyFileSync(original, copy, constants.COPYFILE_FICLONE);
     }
     this.takeOver(path, about);

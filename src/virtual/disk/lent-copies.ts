@@ -9,7 +9,6 @@ import {
   readFileSync,
   readlinkSync,
   renameSync,
-  rmSync,
   type Stats,
   symlinkSync,
   truncateSync,
@@ -17,6 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { removeFile } from '../../world/remove.ts';
 import { newRunFolder, removeRunFolder } from '../run-folder.ts';
 import { lookAt } from './look-at.ts';
 
@@ -98,7 +98,7 @@ function stampOf({ ino, ctimeMs }: Stats): string {
 }
 
 function makeFolder(path: string, there: Stats | null): void {
-  if (there !== null) rmSync(path);
+  if (there !== null) removeFile(path);
   mkdirSync(path, { recursive: true });
 }
 

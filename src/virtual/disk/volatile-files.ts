@@ -6,7 +6,6 @@ import {
   readdirSync,
   renameSync,
   rmdirSync,
-  rmSync,
   type Stats,
   statSync,
 } from 'node:fs';
@@ -20,6 +19,7 @@ import { FileData } from '../../linux/disk/file-data.ts';
 import { outside } from '../../sim/guard/thread-state.ts';
 import type { MachineDisk } from '../../sim/machine.ts';
 import type { RandomStream } from '../../world/random.ts';
+import { removeFile, removeTree } from '../../world/remove.ts';
 import { lookAt, lookBehind } from './look-at.ts';
 
 /** Function to call once the real kernel has changed a name, or has failed to. */
@@ -125,7 +125,7 @@ export class VolatileFiles implements MachineDisk {
       if (!succeeded) return;
       const about = lstatSync(path);
       const isFolder = about.isDirectory();
-      this.addName(this.unsynced.stamp(), idOf(about), () => (isFolder ? rmdirSync(path) : rmSync(path)));
+      this.addName(this.unsynced.stamp(), idOf(about), () => (isFolder ? rmdirSync(path) : removeFile(path)));
     };
   }
 
@@ -162,7 +162,7 @@ export class VolatileFiles implements MachineDisk {
 
   losePower(fate: UnsyncedFate): PowerLoss {
     return outside(() => {
-      rmSync(this.memory, { recursive: true, force: true });
+      removeTree(this.memory);
       mkdirSync(this.memory);
       const loss = this.unsynced.losePower(fate, this.random);
       this.closeSafe();
@@ -213,7 +213,7 @@ export class VolatileFiles implements MachineDisk {
     const count = (more: number) => this.removedOf.set(key, (this.removedOf.get(key) ?? 0) + more);
     const forget = () => {
       if (this.kept.delete(kept)) count(-1);
-      rmSync(kept, { force: true });
+      removeFile(kept);
     };
     return (stamp) => {
       if (stamp === null) {

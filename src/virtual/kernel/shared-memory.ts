@@ -1,6 +1,7 @@
-import { mkdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { outside } from '../../sim/guard/thread-state.ts';
+import { removeFile } from '../../world/remove.ts';
 import type { Identity } from './users/credentials.ts';
 
 /** Bit in the mode of a segment: it is removed once no process has it attached. */
@@ -99,6 +100,6 @@ export class SharedSegments {
 
   private forget(id: number, { path }: SharedSegment): void {
     this.segments.delete(id);
-    outside(() => rmSync(path, { force: true }));
+    outside(() => removeFile(path));
   }
 }

@@ -1,6 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeTree } from '../../../world/remove.ts';
 import { type Engine, type HeldImage, runClient } from './engine.ts';
 
 /** Leaves out the notes on how an image was built: with the time in them an unchanged image would have another digest each time. */
@@ -35,6 +36,6 @@ async function inFile(text: string, use: (file: string) => Promise<unknown>): Pr
     writeFileSync(join(folder, 'Dockerfile'), text);
     await use(join(folder, 'Dockerfile'));
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    removeTree(folder);
   }
 }

@@ -8,13 +8,13 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
-  rmSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
+import { removeTree } from '../../../world/remove.ts';
 import { resolveWithin } from '../../host/image-files.ts';
 import { readTar, type TarEntry } from '../archives/tar.ts';
 
@@ -224,7 +224,7 @@ export class ImageFolder {
     if (path === '/') throw new Error('a layer replaces the root of the image');
     const found = this.find(path);
     if (found === undefined) return;
-    rmSync(join(this.root, path), { recursive: true });
+    removeTree(join(this.root, path));
     // Names may lead elsewhere now.
     if (!found.isFile()) this.folders.clear();
   }

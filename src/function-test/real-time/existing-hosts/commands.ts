@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stretched } from '../../../life/patience.ts';
+import { removeTree } from '../../../world/remove.ts';
 import type { Command } from './options.ts';
 
 /** Time limit of a command, ms: pods take their time. */
@@ -49,7 +50,7 @@ async function run(line: string): Promise<{ readonly how: string | null; readonl
     };
   } finally {
     closeSync(descriptor);
-    rmSync(folder, { recursive: true });
+    removeTree(folder);
   }
 }
 

@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import type { Nanos } from '../../../world/nanos.ts';
 import { onAbort } from '../../../world/on-abort.ts';
+import { removeTree } from '../../../world/remove.ts';
 import type { StagedRuns } from '../stage-runs.ts';
 
 /** How often a script showed the failure, and what it printed then. */
@@ -64,6 +65,6 @@ async function runOnce(file: string, most: number, signal: AbortSignal) {
   clearTimeout(timer);
   stopListening();
   process.off('exit', end);
-  rmSync(folder, { recursive: true, force: true });
+  removeTree(folder);
   return { exitCode, all, isLate };
 }

@@ -1,5 +1,6 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { removeTree } from '../../../world/remove.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { SHARED_AT } from '../../trace/shared-place.ts';
 import type { ResourceLimits } from '../resource-limits.ts';
@@ -145,7 +146,7 @@ export class ProcessFiles {
     const all = join(this.folder, String(id), 'task');
     const shown = join(all, thread, file);
     if (real === undefined) {
-      rmSync(all, { recursive: true, force: true });
+      removeTree(all);
       for (const known of threadIds.keys()) mkdirSync(join(all, String(known)), { recursive: true });
     } else if (STEADY.test(`/${file}`) && !file.startsWith('fdinfo/'))
       return join(`/proc/${realId}/task/${real}`, file);
@@ -195,7 +196,7 @@ export class ProcessFiles {
 
   private remove(id: number): void {
     this.said.delete(id);
-    rmSync(join(this.folder, String(id)), { recursive: true, force: true });
+    removeTree(join(this.folder, String(id)));
   }
 }
 

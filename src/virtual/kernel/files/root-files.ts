@@ -3,12 +3,12 @@ import {
   mkdirSync,
   readdirSync,
   realpathSync,
-  rmSync,
   type Stats,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { removeTree } from '../../../world/remove.ts';
 import { type ChangeOfFile, Copies } from '../../disk/copies.ts';
 import { lookAt } from '../../disk/look-at.ts';
 import { CallError } from '../call-error.ts';
@@ -210,7 +210,7 @@ export class RootFiles {
   /** Lets a path lead to what the machine has elsewhere. */
   private link(path: string, to: string): void {
     this.make(dirname(path), true);
-    if (this.mountAt(path)?.folder) rmSync(this.place(path), { recursive: true, force: true });
+    if (this.mountAt(path)?.folder) removeTree(this.place(path));
     else this.copies.clear(path);
     symlinkSync(to, this.place(path));
     this.noteNew(this.place(path));
