@@ -1,9 +1,10 @@
 import type { History } from '../histories/history.ts';
 import { undecided } from './compose.ts';
-import { linearizable } from './linearizable/linearizable.ts';
 import type { ModelName } from './linearizable/models/named.ts';
+import { linearizableFrom } from './suited/initial.ts';
 import { unrelatedKinds } from './suited/reads.ts';
-import { isOfAccounts, RULES, type Suited } from './suited/rules.ts';
+import { type Suited, suitedFrom } from './suited/rule.ts';
+import { isOfAccounts, RULES } from './suited/rules.ts';
 import { only, type Vocabulary, vocabularyOf } from './suited/vocabulary.ts';
 
 export { type Suited, vocabularyOf };
@@ -14,7 +15,7 @@ export function suitedTo(history: History): Suited | undefined {
   const rule = RULES.find(({ when }) => when(vocabulary, history));
   if (rule !== undefined) return orUnclear(rule.judges(history), history);
   const model = suitedModel(vocabulary);
-  return model && { what: inWords(model), checkers: [linearizable({ model })] };
+  return model && suitedFrom(inWords(model), (initial) => linearizableFrom(model, initial))(history);
 }
 
 /** Checkers that compare what was read with what was written. */

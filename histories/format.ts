@@ -67,6 +67,12 @@ const JSON_FIELD = /^[[\s]*\{\s*"[^"]*":/;
 export function formatOf(path: string, beginning: string): HistoryFormat | undefined {
   const byName = formatByName(path);
   const byContent = formatByContent(beginning);
-  if (byName === 'edn') return JSON_FIELD.test(beginning) ? byContent : byName;
+  const looksLikeJson = byContent === 'jsonl' || byContent === 'json';
+  // EDN may have strings as keys, and records of any name.
+  if (
+    byName === 'edn' &&
+    ((looksLikeJson && !JSON_FIELD.test(beginning)) || /^\s*(#|\[\s*\[\s*\])/.test(beginning))
+  )
+    return byName;
   return byContent ?? byName;
 }

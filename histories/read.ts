@@ -2,7 +2,7 @@ import { Calls } from './calls.ts';
 import { CopiedText } from './copied-text.ts';
 import type { Decoder, ReadWarning } from './decoder.ts';
 import { EdnDecoder } from './edn/decoder.ts';
-import { formatByName, formatOf, HISTORY_FORMATS, type HistoryFormat } from './format.ts';
+import { formatByContent, formatByName, formatOf, HISTORY_FORMATS, type HistoryFormat } from './format.ts';
 import { heapIsFull } from './heap.ts';
 import type { History } from './history.ts';
 import { HistoryFileError, HistoryTooLarge } from './history-file-error.ts';
@@ -52,13 +52,14 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
   let format = options.format;
   let decoder: Decoder | undefined;
   let characters = 0;
-  const isGuess = (format ?? formatByName(path)) === undefined;
+  /** Why the format was chosen, where name and content do not both show it. */
+  let doubt: string | undefined;
   const orNameGuess = <T>(decode: () => T): T => {
     try {
       return decode();
     } catch (error) {
-      if (!isGuess || !(error instanceof HistoryFileError)) throw error;
-      const guess = `its content looks like ${format}; if it is another format, name that with --format`;
+      if (doubt === undefined || !(error instanceof HistoryFileError)) throw error;
+      const guess = `${doubt}; if it is another format, name that with --format`;
       throw new HistoryFileError(name, error.line, `${error.problem} (${guess})`, { cause: error });
     }
   };
@@ -69,6 +70,7 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
     const text = copied.take(piece, format === undefined);
     if (decoder === undefined) {
       if (text.trim() === '') return;
+      if (format === undefined) doubt = doubtAbout(path, text);
       format ??= formatOf(path, text);
       if (format === undefined) throw unknownFormat(name);
       decoder = decoderOf(format, name, calls);
@@ -84,6 +86,13 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
   const { history, warnings } = withMeaning(read, format === 'porcupine-kv' ? false : tuples);
   const message = 'the gzip data ends early, so the events after the last one are missing';
   return { format, history, warnings: [...copied.warnings, ...warnings, ...(cutShort ? [{ message }] : [])] };
+}
+
+function doubtAbout(path: string, beginning: string): string | undefined {
+  const [byName, byContent] = [formatByName(path), formatByContent(beginning)];
+  const format = formatOf(path, beginning);
+  if (format !== byName) return `its content looks like ${format}`;
+  return format === byContent ? undefined : `it was read as ${format} because of its name`;
 }
 
 function decoderOf(format: HistoryFormat, path: string, calls?: Calls): Decoder {

@@ -28,6 +28,7 @@ const SLOW = [
   'test/checkers/broadcast/broadcast.test.ts',
   'test/checkers/causal/levels.test.ts',
   'test/checkers/fewer-clients.test.ts',
+  'test/checkers/plants/',
   'test/checkers/glossary/edges.test.ts',
   'test/checkers/linearizable/agreement.test.ts',
   'test/checkers/linearizable/models.test.ts',

@@ -1,10 +1,11 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { longFork as forks } from '../checkers/registers/long-fork.ts';
+import { rwRegister } from '../checkers/transactions/rw-register.ts';
 import type { Key } from '../histories/op.ts';
 import { operations } from '../src/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
 import { readTouchedKeys } from './shared/active-keys.ts';
-import { promisesSnapshots } from './shared/promises.ts';
+import { promisedModel, promisesSnapshots } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -51,5 +52,10 @@ export const longFork: Workload = {
     });
   },
   finale: readTouchedKeys,
-  checkers: ({ guarantees }) => (promisesSnapshots(guarantees) ? [forks(), stats()] : [stats()]),
+  checkers: ({ guarantees }) => [
+    ...(promisesSnapshots(guarantees) ? [forks()] : []),
+    // Lost and stale writes are not forks, but the system's model may forbid them.
+    rwRegister({ model: promisedModel(guarantees) }),
+    stats(),
+  ],
 };

@@ -40,6 +40,7 @@ export interface AtomicCommitOptions {
  *
  * *agreement*: somebody committed and somebody else aborted, the answer to the client counted as well. *reversed*: one node
  * decided first one and then the other. *commit-without-yes*: committed though a participant had not voted yes.
+ * *validity*: a node committed a transaction that no client requested.
  * *in-doubt* (as `termination` demands): a node voted yes and never learnt the decision, though every fault was over.
  *
  * `details.blockingTime` has how long nodes waited between their yes and the decision. `needlessAborts` counts what
@@ -71,6 +72,7 @@ function checkAtomicCommit(history: History, termination: Deadline | undefined):
   for (const [key, ops] of byKey(operations)) {
     const subject = { history, findings, key };
     const account = readAccount(history, ops, deadline.within);
+    const hasRequests = ops.some(isRequest);
     counts.logs += account.logs.size;
     for (const log of account.logs.values()) if (log.early) early++;
     for (const transaction of account.transactions) {
@@ -83,6 +85,7 @@ function checkAtomicCommit(history: History, termination: Deadline | undefined):
       reportDisagreement(subject, transaction);
       reportReversals(subject, transaction);
       if (commit !== undefined) reportMissingVotes(subject, transaction, commit, account);
+      if (commit !== undefined && hasRequests) reportUnrequested(subject, transaction, commit);
       for (const part of transaction.parts.values()) {
         if (isInDoubt(part)) counts.inDoubt++;
         if (isInDoubt(part) && demanded) reportInDoubt(subject, transaction, part);
@@ -167,6 +170,14 @@ function reportDisagreement(subject: Subject, transaction: Transaction): void {
       return;
     }
   }
+}
+
+function reportUnrequested(subject: Subject, { txn, request }: Transaction, commit: Decider): void {
+  if (request !== undefined) return;
+  const say = () =>
+    phrase`The transaction ${formatValue(txn)} was committed ${forWhom(commit)}, but no client had requested it: see
+      ${sourceText(subject.history, commit.op, txn)}.`;
+  report(subject, 'validity', txn, [commit.op], say);
 }
 
 function forWhom({ who }: Decider): string {

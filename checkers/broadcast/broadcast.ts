@@ -3,6 +3,7 @@ import type { Checker, LogEntry, Verdict } from '../checker.ts';
 import { AT_ONCE, type Deadline, tooEarly } from '../deadline.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
+import { steadiness } from '../history/log-consistency.ts';
 import { entriesAbout } from '../history/node-logs.ts';
 import { byKey, type Operation, operationsOf } from '../history/operations.ts';
 import {
@@ -13,6 +14,7 @@ import {
   checkSelfDelivery,
 } from './delivery.ts';
 import { BROADCAST_LEVELS, type BroadcastLevel, LEVELS } from './levels.ts';
+import { checkLogEntries } from './log-entries.ts';
 import { type Message, type Run, readRun } from './logs.ts';
 import { checkCausal, checkFifo, checkTotal } from './orders.ts';
 import type { Report } from './report.ts';
@@ -34,7 +36,8 @@ export interface BroadcastOptions {
  * others, if it lives), no *duplication*, no *creation*. Reliable: *delivery-agreement* (what one node delivers, all do, which implies
  * *delivery*). And *fifo-order* (of one sender), *causal-order* (of what the sender had delivered; with FIFO order),
  * *total-order* (the same everywhere). What must be delivered is of liveness, and judges the nodes whose log was read after every
- * broadcast and every fault were over; a node that crashed for good gives none and is blamed for nothing.
+ * broadcast and every fault were over; a node that crashed for good gives none and is blamed for nothing. At every level, earlier
+ * logs must be free of duplication and creation too, and the logs must be true accounts (*inconsistent-log*).
  *
  * `details.broken` counts what was broken of all properties, promised or not, and `details.levels` lists the levels that
  * the history allows.
@@ -77,6 +80,7 @@ function checkBroadcast(history: History, level: BroadcastLevel, deadline: Deadl
   const promised: readonly string[] = LEVELS[level];
   const operations = operationsOf(history).filter((op) => op.f === 'broadcast' || op.f === 'log');
   const counts = { broadcasts: 0, logs: 0, deliveries: 0 };
+  const isSteady = steadiness(history);
   const runs = [...byKey(operations)].map(([key, ops]) => {
     const run = readRun(history, ops, deadline.within);
     const report: Report = (kind, proof, about, words) => {
@@ -86,13 +90,16 @@ function checkBroadcast(history: History, level: BroadcastLevel, deadline: Deadl
       } else beyond[kind] = (beyond[kind] ?? 0) + 1;
     };
     for (const check of CHECKS) check(run, report);
+    checkLogEntries(run, findings, isSteady);
     counts.broadcasts += run.requests.length;
     counts.logs += run.logs.length;
     for (const { deliveredAt } of run.logs) counts.deliveries += deliveredAt.size;
     return run;
   });
   const broken = { ...findings.counts(), ...beyond };
-  const levels = BROADCAST_LEVELS.filter((each) => LEVELS[each].every((kind) => !(kind in broken)));
+  const levels = BROADCAST_LEVELS.filter((each) =>
+    [...LEVELS[each], 'inconsistent-log'].every((kind) => !(kind in broken)),
+  );
   const details = { broken, levels, silentNodes: [...new Set(runs.flatMap(({ silent }) => silent))].sort() };
   return findings.verdict(`${level}-broadcast`, {
     counts,

@@ -50,8 +50,8 @@ function* promises({ requests, messageOf, logs }: Run) {
 }
 
 /** *duplication*: a node delivered a message twice. */
-export function checkDuplication({ history, logs }: Run, report: Report): void {
-  for (const log of logs)
+export function checkDuplication({ history, logs, earlier }: Run, report: Report): void {
+  for (const log of [...logs, ...earlier])
     for (const [message, times] of log.repeated)
       report('duplication', [log.read], [message], () => {
         const often = times === 2 ? 'twice' : `${times} times`;
@@ -60,8 +60,8 @@ export function checkDuplication({ history, logs }: Run, report: Report): void {
 }
 
 /** *creation*: a node delivered what nobody had broadcast by then. */
-export function checkCreation({ history, logs }: Run, report: Report): void {
-  for (const log of logs) {
+export function checkCreation({ history, logs, earlier }: Run, report: Report): void {
+  for (const log of [...logs, ...earlier]) {
     for (const message of log.deliveredAt.keys()) {
       const { request } = message;
       if (request === undefined || request.begin > log.read.end)

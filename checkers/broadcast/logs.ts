@@ -3,6 +3,7 @@ import type { Nanos } from '../../histories/op.ts';
 import { formatTime, formatValue, list } from '../history/describe.ts';
 import { placeOf } from '../history/final-reads.ts';
 import { identity } from '../history/identity.ts';
+import { supersededLogs } from '../history/log-consistency.ts';
 import { MalformedOp, malformed } from '../history/malformed.ts';
 import { type LastLog, lastLogs } from '../history/node-logs.ts';
 import type { Operation } from '../history/operations.ts';
@@ -42,7 +43,12 @@ export interface Run {
   /** Every broadcast that may have had an effect, in order of invocation. */
   readonly requests: readonly Operation[];
   readonly messageOf: (value: unknown) => Message;
+  /** The last log of each node. */
   readonly logs: readonly NodeLog[];
+  /** Earlier logs that the last one of their node does not continue, each with that last log. */
+  readonly superseded: readonly (readonly [Operation, LastLog])[];
+  /** The earlier logs that may show more than the last ones: those that are superseded, and those with a message from the future. */
+  readonly earlier: readonly NodeLog[];
   /** Nodes that were asked to broadcast or for their log, and gave none in the end. */
   readonly silent: readonly string[];
 }
@@ -61,7 +67,17 @@ export function readRun(history: History, ops: readonly Operation[], within: Nan
   const logs = lastLogs(history, ops, within).map((log) => readLog(history, log, messageOf));
   const answered = new Set(logs.filter(({ final }) => final).map(({ node }) => node));
   const silent = [...new Set(ops.map(placeOf))].filter((node) => !answered.has(node)).sort();
-  return { history, requests, messageOf, logs, silent };
+  const superseded = supersededLogs(ops, logs);
+  const isEarly = (read: Operation) =>
+    Array.isArray(read.result) &&
+    read.result.some((entry) => (messageOf(entry?.[1]).request?.begin ?? 0) > read.end);
+  const others = ops.filter(
+    (op) => op.f === 'log' && op.outcome === 'ok' && !logs.some(({ read }) => read === op),
+  );
+  const earlier = [...new Set([...superseded.map(([read]) => read), ...others.filter(isEarly)])].map((read) =>
+    readLog(history, { node: placeOf(read), read, final: false, early: false }, messageOf),
+  );
+  return { history, requests, messageOf, logs, superseded, earlier, silent };
 }
 
 function noteRequest(message: Message, op: Operation): void {

@@ -3,6 +3,7 @@ import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { checkConverse } from './converse.ts';
 import { describeEvent, entriesOf, type LoggedEvent, loggedEvents } from './event-logs.ts';
+import { checkLogEntries } from './log-entries.ts';
 import { isLess } from './stamps.ts';
 
 export interface ClockConditionOptions {
@@ -14,7 +15,8 @@ export interface ClockConditionOptions {
  * The clock condition (Lamport 1978): if event a happened before b, a has the smaller timestamp. Strong (Mattern 1989):
  * if and only if. Operation `log`, on each node: → its events so far as `[event, message, timestamp]`, where the event is
  * `local`, `send` or `receive`. A timestamp is a number, or a list of numbers, which is less than another if it differs
- * and no number in it is greater. Other operations are not looked at.
+ * and no number in it is greater. The operations `local` and `send` may return their timestamp, which must then be in
+ * the log (*inconsistent-log*).
  *
  * *clock-condition*: of two events that follow each other on a node, or of a sending and its receipt, the second has not
  * the greater timestamp; all other cases follow from these. *false-causality*: an event has the smaller timestamp than
@@ -47,6 +49,7 @@ function checkClocks(history: History, name: string, strong: boolean): Verdict {
   }
   // Without the condition itself timestamps can't be searched for its converse, and enough is wrong already.
   if (strong && !findings.any) checkConverse(findings, logs);
+  checkLogEntries(history, findings, logs);
   const vacuous = counts.receipts === 0 ? ['no message was received: no event led to another node'] : [];
   return findings.verdict(name, { counts, vacuous });
 }

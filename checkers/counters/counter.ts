@@ -15,25 +15,30 @@ export const CHANGES: readonly string[] = Object.keys(SIGNS);
 
 const FUNCTIONS = [...CHANGES, 'read'];
 
+export interface CounterOptions {
+  /** The value before the first add. Default 0. */
+  readonly initial?: number | undefined;
+}
+
 /**
  * A counter, by bounds (Jepsen's `counter`). Operations: `add` (value: by how much, may be negative), or `inc` and `dec`, and `read` (completion
  * value: the sum); the key says which counter. A read must show every add that was acknowledged before it began, none that
  * surely failed or began after it ended, and may show any of the others: *out-of-bounds* if no choice of these explains
- * the value's size.
+ * the value's size. A read of null is a read of a counter that does not exist yet, and so of its initial value.
  */
-export function counter(): Checker {
+export function counter({ initial = 0 }: CounterOptions = {}): Checker {
   return {
     name: 'counter',
     about: 'reads of a counter lie between what must and what may have been added',
     looksAt: FUNCTIONS,
-    check: checkCounter,
+    check: (history) => checkCounter(history, initial),
     online() {
       return new Rechecking(this, 'key');
     },
   };
 }
 
-function checkCounter(history: History): Verdict {
+function checkCounter(history: History, initial: number): Verdict {
   const findings = new Findings(history);
   const counts = { adds: 0, reads: 0 };
   for (const [key, ops] of operationsByKey(history, FUNCTIONS)) {
@@ -41,7 +46,7 @@ function checkCounter(history: History): Verdict {
     const adds = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail');
     counts.reads += reads.length;
     counts.adds += adds.length;
-    checkReads(history, findings, key, adds, reads);
+    checkReads(history, findings, key, adds, reads, initial);
   }
   const vacuous = [];
   if (counts.reads === 0) vacuous.push('no read ever succeeded');
@@ -58,8 +63,9 @@ export function deltaOf(history: History, add: Operation): number {
 }
 
 /** The value that a read of a counter returned. */
-export function sumOf(history: History, read: Operation): number {
+export function sumOf(history: History, read: Operation, initial = 0): number {
   if (typeof read.result === 'number') return read.result;
+  if (read.result === null) return initial;
   throw malformed(history, read.event, 'a number');
 }
 
@@ -99,6 +105,7 @@ function checkReads(
   key: Key | undefined,
   adds: readonly Operation[],
   reads: readonly Operation[],
+  initial: number,
 ): void {
   const begun = new RunningSums(adds.map((add) => ({ at: add.begin, delta: deltaOf(history, add) })));
   const acknowledged = adds.filter((add) => add.outcome === 'ok').sort((a, b) => a.end - b.end);
@@ -107,9 +114,9 @@ function checkReads(
   for (const read of reads.slice().sort((a, b) => a.end - b.end)) {
     const must = certain.get(read)!;
     const may = begun.before(read.end);
-    const low = must.up + may.down;
-    const high = may.up + must.down;
-    const value = sumOf(history, read);
+    const low = initial + must.up + may.down;
+    const high = initial + may.up + must.down;
+    const value = sumOf(history, read, initial);
     if (value >= low && value <= high) continue;
     const bounds = low === high ? `exactly ${low}` : `between ${low} and ${high}`;
     const missed = value < low ? acknowledged.slice(Math.max(0, must.count - 3), must.count) : [];

@@ -8,7 +8,7 @@ import { finalReadsOf, healingOf, markedFinalReads, placeOf } from '../history/f
 import { groupBy, type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import { isSumOfSome } from '../structures/sums.ts';
-import { CHANGES, deltaOf, sumOf } from './counter.ts';
+import { CHANGES, type CounterOptions, deltaOf, sumOf } from './counter.ts';
 
 const FUNCTIONS = [...CHANGES, 'read'];
 
@@ -22,16 +22,16 @@ const FUNCTIONS = [...CHANGES, 'read'];
  * It must be the sum of all acknowledged adds and some of those of unknown outcome (*wrong-sum*), and the same on every
  * node (*unconverged*); reads that are marked may differ by adds of unknown outcome, as for Maelstrom.
  */
-export function pnCounter(deadline: Deadline = AT_ONCE): Checker {
+export function pnCounter(deadline: Deadline = AT_ONCE, { initial = 0 }: CounterOptions = {}): Checker {
   return {
     name: 'pn-counter',
     about: 'final reads of a counter agree and hold every acknowledged add',
     looksAt: FUNCTIONS,
-    check: (history) => checkCounter(history, deadline),
+    check: (history) => checkCounter(history, deadline, initial),
   };
 }
 
-function checkCounter(history: History, deadline: Deadline): Verdict {
+function checkCounter(history: History, deadline: Deadline, initial: number): Verdict {
   const findings = new Findings(history);
   const counts = { adds: 0, unknown: 0, finalReads: 0 };
   const healing = healingOf(history);
@@ -45,7 +45,7 @@ function checkCounter(history: History, deadline: Deadline): Verdict {
     if (marked !== undefined) {
       hasMarks = true;
       counts.finalReads += marked.length;
-      for (const read of marked) checkSum(history, findings, key, adds, read);
+      for (const read of marked) checkSum(history, findings, key, adds, read, initial);
       continue;
     }
     if (healing.faulty) continue;
@@ -53,8 +53,8 @@ function checkCounter(history: History, deadline: Deadline): Verdict {
     const reads = [...byNode.values()];
     counts.finalReads += reads.length;
     if (reads.length === 0) tooSoon += early;
-    for (const read of reads) checkSum(history, findings, key, adds, read);
-    checkAgreement(history, findings, key, reads);
+    for (const read of reads) checkSum(history, findings, key, adds, read, initial);
+    checkAgreement(history, findings, key, reads, initial);
   }
   const vacuous: string[] = [];
   if (healing.faulty && !hasMarks)
@@ -76,14 +76,15 @@ function checkSum(
   key: Key | undefined,
   adds: readonly Operation[],
   read: Operation,
+  initial: number,
 ): void {
-  let certain = 0;
+  let certain = initial;
   const possible: number[] = [];
   for (const add of adds) {
     if (add.outcome === 'ok') certain += deltaOf(history, add);
     else possible.push(deltaOf(history, add));
   }
-  const value = sumOf(history, read);
+  const value = sumOf(history, read, initial);
   if (isSumOfSome(possible, value - certain)) return;
   const say = () => {
     const some =
@@ -98,8 +99,9 @@ function checkAgreement(
   findings: Findings,
   key: Key | undefined,
   reads: readonly Operation[],
+  initial: number,
 ): void {
-  const groups = [...groupBy(reads, (read) => sumOf(history, read)).entries()];
+  const groups = [...groupBy(reads, (read) => sumOf(history, read, initial)).entries()];
   const [most, other] = groups.sort(([, a], [, b]) => b.length - a.length);
   if (most === undefined || other === undefined) return;
   const [a, b] = [most[1][0]!, other[1][0]!];

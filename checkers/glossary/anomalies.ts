@@ -125,6 +125,7 @@ const OTHERS = {
   'delivery-agreement': 'one node delivered a message, and another that lived never did',
   duplication: 'a message was delivered twice',
   creation: 'a message was delivered that nobody broadcast',
+  'inconsistent-log': "a node's log contradicts an earlier one, or the operations that the node was given",
   'fifo-order': "a node delivered one sender's messages out of their order",
   'causal-order': 'a node delivered a message before one that had led to it',
   'total-order': 'two nodes delivered two messages in opposite orders',

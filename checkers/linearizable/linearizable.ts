@@ -16,8 +16,10 @@ export interface LinearizableOptions<S = unknown> {
    * keys is one object.
    */
   readonly model?: ModelName | OwnModel<S>;
-  /** The first value of a register, `null` by default. */
+  /** The first value of a register, `null` by default, or of a counter, 0 by default. */
   readonly initial?: unknown;
+  /** The first values of single registers of a `multi-register`, by name. */
+  readonly initialKeys?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /**
@@ -31,8 +33,9 @@ export interface LinearizableOptions<S = unknown> {
 export function linearizable<S = unknown>({
   model = 'register',
   initial = null,
+  initialKeys,
 }: LinearizableOptions<S> = {}): Checker {
-  const chosen = typeof model === 'string' ? namedModel(model, initial) : model;
+  const chosen = typeof model === 'string' ? namedModel(model, initial, initialKeys) : model;
   const name = chosen?.name ?? 'register';
   return {
     name: 'linearizable',

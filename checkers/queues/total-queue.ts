@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import type { Key } from '../../histories/op.ts';
+import { EMPTY_MARKERS } from '../../histories/shapes/empty-queues.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { count, describeOp, formatValue, ofKey } from '../history/describe.ts';
@@ -15,7 +16,7 @@ export interface TotalQueueOptions {
 
 /**
  * Every element that goes into a queue comes out (Jepsen's `total-queue`). Operations as for `queue`. The queue must be seen empty at the
- * end: by a `drain`, a `dequeue` that returned null, or one that failed with the error `empty`, which began after the last
+ * end: by a `drain`, a `dequeue` that returned null, or one that failed with the error or value `empty` or `exhausted`, which began after the last
  * enqueue had its answer.
  *
  * *lost*: an acknowledged element that never came out, though the queue was empty in the end; as a dequeue of unknown outcome
@@ -77,7 +78,9 @@ function foundEmpty(history: History, op: Operation): boolean {
   if (op.f === 'drain') return op.outcome === 'ok';
   if (op.f !== 'dequeue') return false;
   if (op.outcome === 'ok') return taken(history, op).length === 0;
-  return op.outcome === 'fail' && history.error(op.event) === 'empty';
+  return (
+    op.outcome === 'fail' && [history.error(op.event), op.result].some((why) => EMPTY_MARKERS.includes(why))
+  );
 }
 
 function reportLost(

@@ -3,26 +3,29 @@ import type { Key } from '../../histories/op.ts';
 import type { Checker, Edge, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
+import { identity } from '../history/identity.ts';
 import { MalformedOp, malformed } from '../history/malformed.ts';
 import { edge, type Operation, operationsOf } from '../history/operations.ts';
 import { phrase, type Words } from '../history/phrase.ts';
 import { Rechecking } from '../online.ts';
+import { type InitialValues, isInitial } from '../transactions/input/initial-values.ts';
 
 /**
  * Long forks, which snapshot isolation forbids and parallel snapshot isolation allows (Sovran, Power, Aguilera and Li,
  * Transactional storage for geo-replicated systems, 2011; Jepsen's `long-fork`). Operations: `txn`, or `read` and `write` (value: an array of
  * `["w", key, value]` or of `["r", key, null]`, the reads with their values in the completion). Each key is written at
- * most once, and reads as null before.
+ * most once, and reads as null, or as its initial value, before.
  *
  * *long-fork*: of two writes, one read saw the first and not the second, and another the second and not the first, so that
- * no order of the two writes explains both.
+ * no order of the two writes explains both. A read also must not return a value that nobody wrote (*garbage-read*), that only a failed
+ * transaction wrote (*G1a*), or whose write began after the read had ended (*future-read*).
  */
-export function longFork(): Checker {
+export function longFork(initial: InitialValues = {}): Checker {
   return {
     name: 'long-fork',
     about: 'long forks: no two reads see two writes in opposite orders',
     looksAt: FUNCTIONS,
-    check: checkLongForks,
+    check: (history) => checkLongForks(history, initial),
     online() {
       return new Rechecking(this, 'history');
     },
@@ -41,11 +44,14 @@ interface Views {
   reported: boolean;
 }
 
-function checkLongForks(history: History): Verdict {
+function checkLongForks(history: History, initial: InitialValues): Verdict {
   const findings = new Findings(history);
   const counts = { reads: 0, writes: 0, split: 0 };
   const operations = operationsOf(history).filter(({ f }) => FUNCTIONS.includes(f));
   const writes = writesByKey(history, operations);
+  const failed = failedWrites(operations);
+  const isAbsent = ([, key, value]: Micro) =>
+    value === null || value === undefined || isInitial(initial, key, value);
   const views = new Map<string, Views>();
   for (const op of operations) {
     if (op.outcome !== 'ok') continue;
@@ -53,14 +59,14 @@ function checkLongForks(history: History): Verdict {
     const reads = microsOf(history, op.event, op.result).filter(
       ([f, key]) => f === 'r' && writes.get(key) !== op,
     );
-    const seen = reads.filter(([, , value]) => value !== null && value !== undefined);
+    const seen = reads.filter((read) => !isAbsent(read));
+    for (const read of seen) checkSource(history, findings, op, read, { writes, failed });
     if (reads.length > 0) counts.reads++;
     if (seen.length === 0 || seen.length === reads.length) continue;
     counts.split++;
     for (const [, has] of seen) {
-      for (const [, lacks, value] of reads) {
-        if (value === null || value === undefined)
-          noteView(history, findings, { views, writes, op, has, lacks });
+      for (const read of reads) {
+        if (isAbsent(read)) noteView(history, findings, { views, writes, op, has, lacks: read[1] });
       }
     }
   }
@@ -91,6 +97,53 @@ function writesByKey(history: History, operations: readonly Operation[]): Map<Ke
     }
   }
   return writes;
+}
+
+/** Failed transactions by the keys that they tried to write. */
+function failedWrites(operations: readonly Operation[]): Map<Key, Operation[]> {
+  const failed = new Map<Key, Operation[]>();
+  for (const op of operations) {
+    if (op.outcome !== 'fail' || !Array.isArray(op.argument)) continue;
+    for (const micro of op.argument as readonly (Micro | null)[])
+      if (micro?.[0] === 'w') failed.set(micro[1], [...(failed.get(micro[1]) ?? []), op]);
+  }
+  return failed;
+}
+
+interface Writers {
+  readonly writes: ReadonlyMap<Key, Operation>;
+  readonly failed: ReadonlyMap<Key, readonly Operation[]>;
+}
+
+/** Reports a read of a value that no write can have put there. */
+function checkSource(
+  history: History,
+  findings: Findings,
+  reader: Operation,
+  [, key, value]: Micro,
+  { writes, failed }: Writers,
+): void {
+  const wroteIt = ({ argument }: Operation) =>
+    (argument as readonly (Micro | null)[]).some(
+      (micro) => micro?.[0] === 'w' && micro[1] === key && identity(micro[2]) === identity(value),
+    );
+  const read = () =>
+    phrase`${describeOp(history, reader.event)} read ${formatValue(value)} from key ${formatValue(key)}`;
+  const writer = writes.get(key);
+  if (writer !== undefined && wroteIt(writer)) {
+    if (writer.begin < reader.end) return;
+    const say = () => phrase`${read()}, but ${describeOp(history, writer.event)} began only later.`;
+    findings.add('future-read', [reader.event, writer.event], say, key);
+    return;
+  }
+  const aborted = failed.get(key)?.find(wroteIt);
+  if (aborted === undefined) {
+    const say = () => phrase`${read()}, but nobody wrote ${formatValue(value)} to it.`;
+    findings.add('garbage-read', [reader.event], say, key);
+    return;
+  }
+  const say = () => phrase`${read()}, but ${describeOp(history, aborted.event)} failed.`;
+  findings.add('G1a', [aborted.event, reader.event], say, key);
 }
 
 interface View {

@@ -31,7 +31,7 @@ const REGISTER: Effect = {
  * A replicated set in which adds win (Shapiro et al. 2011, observed-remove set): `add` and `remove` (value: the element)
  * and `read`, whose state is the sorted array of elements. An element must be there if the replica has delivered an add of
  * it that none of the delivered removes knew of (*lost*), and must not be there otherwise (*resurrected*, or *thin-air* if
- * there was no add). Without removes this is a grow-only set.
+ * there was no add), nor twice (*duplicated*). Without removes this is a grow-only set.
  */
 export function replicatedSet(): Checker {
   return replicatedType(
@@ -74,6 +74,7 @@ function judge(object: Case, effect: Effect): void {
   });
   for (const sight of object.sights) {
     const shown = new Set(elementsOf(history, sight).map(identity));
+    if (shown.size < elementsOf(history, sight).length) reportDuplicated(object, sight);
     const maybe = unsure.length === 0 ? [] : object.maybe(sight);
     const may = (element: unknown, what: 'add' | 'clear') =>
       maybe.some((op) => touchesUnsure(op, element)[what]);
@@ -91,6 +92,15 @@ function judge(object: Case, effect: Effect): void {
     for (const element of elementsOf(history, sight))
       if (shown.has(identity(element)) && !may(element, 'add')) reportBack(object, sight, element, [], []);
   }
+}
+
+function reportDuplicated({ history, findings, key }: Case, sight: Sight): void {
+  const [element] = [...groupBy(elementsOf(history, sight), identity).values()].find(
+    ({ length }) => length > 1,
+  )!;
+  const say = () =>
+    phrase`${describeOp(history, sight.op.event)} shows ${formatValue(element)}${ofKey(key)} more than once.`;
+  findings.add('duplicated', [sight.op.event], say, key);
 }
 
 function reportLost(

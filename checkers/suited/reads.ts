@@ -58,6 +58,8 @@ export function unrelatedKinds(
     if (history.type[i] === INVOKE && WRITES.includes(f))
       written.add(kindOf(f === 'cas' && Array.isArray(value) ? value[1] : value));
     if (history.type[i] !== OK || !READS.includes(f) || value === null) continue;
+    // A drain that returns no list is malformed, which the checker reports.
+    if (f === 'drain' && !Array.isArray(value)) continue;
     read.add(kindOf(value));
     for (const element of Array.isArray(value) ? value : []) elements.add(kindOf(element));
     // Mostly the first answer shows it.

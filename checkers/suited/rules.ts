@@ -1,12 +1,9 @@
 import type { History } from '../../histories/history.ts';
 import { withKeysOfLocks } from '../../histories/shapes/keys.ts';
 import { namesLocks } from '../../histories/shapes/lock-names.ts';
-import { atomicCommit } from '../atomic-commit/atomic-commit.ts';
 import { bank } from '../bank.ts';
-import type { Checker } from '../checker.ts';
 import { consensus } from '../consensus.ts';
-import { CHANGES, counter } from '../counters/counter.ts';
-import { pnCounter } from '../counters/pn-counter.ts';
+import { CHANGES } from '../counters/counter.ts';
 import { echo } from '../echo.ts';
 import { kafka } from '../kafka/kafka.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
@@ -27,34 +24,15 @@ import { entryOf, ledger } from '../tables/ledger.ts';
 import { records } from '../tables/records.ts';
 import { strongReads } from '../tables/strong-reads.ts';
 import { versions } from '../tables/versions.ts';
-import type { InitialValues } from '../transactions/input/initial-values.ts';
 import { listAppend } from '../transactions/list-append.ts';
 import { rwRegister } from '../transactions/rw-register.ts';
 import { uniqueIds } from '../unique-ids.ts';
+import { ALGORITHM_RULES } from './algorithm-rules.ts';
 import { eitherWay, type Reading } from './either-way.ts';
+import { linearizableFrom, WITH_INITIAL } from './initial.ts';
 import { reentersLock, type Shown, shownByReads, writesKeysOnce } from './reads.ts';
-import { isObject, isPair, only, type Vocabulary } from './vocabulary.ts';
-
-/** A guess at the objects of a history, with the checkers for them. */
-export interface Suited {
-  readonly what: string;
-  readonly checkers: readonly Checker[];
-  /** Checkers for objects that held something at first; absent where that can't be. */
-  readonly from?: ((initial: InitialValues) => readonly Checker[]) | undefined;
-}
-
-interface Rule {
-  readonly when: (vocabulary: Vocabulary, history: History) => boolean;
-  readonly judges: (history: History) => Suited;
-}
-
-const suited = (what: string, ...create: (() => Checker)[]): Rule['judges'] => {
-  return () => ({ what, checkers: create.map((each) => each()) });
-};
-
-const suitedFrom = (what: string, create: (initial: InitialValues) => Checker): Rule['judges'] => {
-  return () => ({ what, checkers: [create({})], from: (initial) => [create(initial)] });
-};
+import { type Rule, type Suited, suited, suitedFrom } from './rule.ts';
+import { hasFields, isObject, isPair, only, type Vocabulary, vocabularyOf } from './vocabulary.ts';
 
 /** Accounts, of which maybe nobody did more than read the balances. */
 export function isOfAccounts({ functions, answers }: Vocabulary): boolean {
@@ -112,7 +90,17 @@ function writtenAndRead(history: History): Suited {
 
 const jepsensSet = () => setFull({ lastCallDecides: true });
 
-const registers = suitedFrom('registers', linearizable);
+const registers = suitedFrom('registers', (initial) => linearizableFrom('register', initial));
+
+const multiRegisters = suitedFrom('registers that are changed together', (initial) =>
+  linearizableFrom('multi-register', initial),
+);
+
+/** Whether the functions are those of a counter: reads return numbers, or nothing but null where no set has such updates. */
+function isOfCounter(all: Vocabulary): boolean {
+  if (!only(...CHANGES, 'read')(all)) return false;
+  return all.answers.has('read') ? typeof all.answers.get('read') === 'number' : !only('add', 'read')(all);
+}
 
 /** Locks of which the values say which one is meant, or one lock, where they may stand for something else. */
 function locks(history: History): Suited {
@@ -125,6 +113,24 @@ function locks(history: History): Suited {
     flags: '--tuples yes',
   };
   return { what: `${one.what}, or several`, checkers: [eitherWay(one, several)] };
+}
+
+/**
+ * Locks with fencing tokens. Two holders are a violation if grants state their lease. Otherwise a lease
+ * may have expired unnoticed, which fencing is meant to tolerate.
+ */
+function fencedLocks(history: History): Suited {
+  const what = 'a lock with fencing tokens';
+  const fencing = lock({ fencing: true });
+  const hasLeases = hasFields(vocabularyOf(history).answers.get('acquire'), 'lease');
+  if (hasLeases) return { what, checkers: [lock(), fencing] };
+  const exclusive = { what: 'a lock without leases', checker: lock(), flags: '--checker lock' };
+  const fenced = {
+    what: 'a lock whose leases may expire',
+    checker: fencing,
+    flags: '--checker lock-fencing',
+  };
+  return { what, checkers: [fencing, eitherWay(exclusive, fenced)] };
 }
 
 /** A lock that a process got while it held it: one that allows that, if it was released as often; otherwise it can't be said. */
@@ -148,11 +154,9 @@ function lockReading(history: History): Reading {
 /** Functions of Jepsen's `default-value`. */
 const SCHEMA_CHANGES = ['create-table', 'drop-table', 'add-column', 'drop-column'];
 
-const hasFields = (value: unknown, ...names: readonly string[]): boolean =>
-  isObject(value) && names.every((name) => name in value);
-
 /** Kinds of histories, each with its checkers; the first that fits decides. */
 export const RULES: readonly Rule[] = [
+  ...ALGORITHM_RULES,
   {
     when: (all) => only('transfer')(all) && entryOf(all.arguments.get('transfer')) !== undefined,
     judges: suited('accounts that are paid into and out of', ledger),
@@ -163,11 +167,11 @@ export const RULES: readonly Rule[] = [
   },
   {
     when: (all, history) => only('read', 'write')(all) && isOfGroups(all) && writesKeysOnce(history),
-    judges: suited('groups of keys that are read together', longFork),
+    judges: suitedFrom('groups of keys that are read together', longFork),
   },
   {
     when: (all) => only('read', 'write')(all) && isOfGroups(all),
-    judges: suited('registers that are changed together', () => linearizable({ model: 'multi-register' })),
+    judges: multiRegisters,
   },
   {
     when: (all) => only('read', 'write')(all) && hasFields(all.answers.get('read'), 'value', '_version'),
@@ -220,11 +224,11 @@ export const RULES: readonly Rule[] = [
     judges: suited('elements that are added in groups', groups),
   },
   {
-    when: (all) => only(...CHANGES, 'read')(all) && typeof all.answers.get('read') === 'number',
+    when: isOfCounter,
     judges: (history) =>
       history.columns.marks === undefined
-        ? { what: 'a counter', checkers: [counter()] }
-        : { what: 'a counter, of which the final reads count', checkers: [pnCounter()] },
+        ? suitedFrom('a counter', WITH_INITIAL.counter)(history)
+        : suitedFrom('a counter, of which the final reads count', WITH_INITIAL['pn-counter'])(history),
   },
   { when: only('add', 'read'), judges: suited('a set', jepsensSet) },
   { when: only('broadcast', 'read'), judges: suited('messages that every node is to have', jepsensSet) },
@@ -233,15 +237,12 @@ export const RULES: readonly Rule[] = [
     judges: suited('a queue', () => linearizable({ model: 'queue' }), totalQueue),
   },
   { when: only('enqueue', 'dequeue', 'drain'), judges: suited('a queue', totalQueue) },
-  { when: only('acquire', 'release'), judges: locks },
   {
-    when: only('acquire', 'release', 'write'),
-    judges: suited('a lock with fencing tokens', () => lock({ fencing: true })),
+    when: (all) =>
+      only('acquire', 'release')(all) && !hasFields(all.answers.get('acquire'), 'token', 'lease'),
+    judges: locks,
   },
-  {
-    when: only('transfer', 'read', 'log'),
-    judges: suited('transactions that commit or abort', atomicCommit),
-  },
+  { when: only('acquire', 'release', 'write'), judges: fencedLocks },
   { when: only('generate'), judges: suited('ids', uniqueIds) },
   { when: only('echo'), judges: suited('echoes', echo) },
   { when: only('propose'), judges: suited('decisions', consensus) },
@@ -257,7 +258,7 @@ export const RULES: readonly Rule[] = [
   },
   {
     when: (all) => only('txn')(all) && (all.micros.has('read') || all.micros.has('write')),
-    judges: suited('registers that are changed together', () => linearizable({ model: 'multi-register' })),
+    judges: multiRegisters,
   },
   { when: only('txn'), judges: suitedFrom('transactions on registers', rwRegister) },
 ];

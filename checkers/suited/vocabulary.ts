@@ -45,3 +45,8 @@ export function isPair(value: unknown): boolean {
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
+
+/** Whether a value is an object with all these fields. */
+export function hasFields(value: unknown, ...names: readonly string[]): boolean {
+  return isObject(value) && names.every((name) => name in value);
+}

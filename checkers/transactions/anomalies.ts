@@ -64,4 +64,12 @@ export function refutedBy(kind: AnomalyKind): ReadonlySet<ConsistencyModel> {
   return REFUTED.get(kind)!;
 }
 
+/**
+ * Whether a read of a transaction's write proves that the transaction committed. It does not in models that allow aborted reads:
+ * there an indeterminate transaction may have aborted after it was seen.
+ */
+export function readsProveCommits(model: ConsistencyModel): boolean {
+  return refutedBy('G1a').has(model);
+}
+
 const REFUTED = new Map(ANOMALY_KINDS.map((kind) => [kind, brokenWith(REFUTES[kind])]));

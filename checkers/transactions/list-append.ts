@@ -3,6 +3,7 @@ import type { Checker } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { Rechecking } from '../online.ts';
 import { analyse } from './analysis.ts';
+import { readsProveCommits } from './anomalies.ts';
 import type { Chains } from './graph/chains.ts';
 import type { Steps } from './graph/steps.ts';
 import { READ, readTransactions } from './input/micro-operations.ts';
@@ -34,7 +35,7 @@ export function listAppend(options: ListAppendOptions = {}): Checker {
     check(history, { budget }) {
       const txns = readTransactions(history, 'list-append');
       const writes = new WriteIndex(txns);
-      const versions = listVersions(txns, writes);
+      const versions = listVersions(txns, writes, readsProveCommits(model));
       const findings = new Findings(history);
       checkListReads(txns, writes, versions, findings);
       const sawSomething = txns.opKind.some((kind, o) => kind === READ && txns.opValue[o]! > 0);

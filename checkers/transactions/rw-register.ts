@@ -3,6 +3,7 @@ import type { Checker } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { Rechecking } from '../online.ts';
 import { analyse } from './analysis.ts';
+import { readsProveCommits } from './anomalies.ts';
 import type { Chains } from './graph/chains.ts';
 import type { Steps } from './graph/steps.ts';
 import type { InitialValues } from './input/initial-values.ts';
@@ -36,7 +37,7 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
       const txns = readTransactions(history, 'rw-register', options);
       const writes = new WriteIndex(txns);
       const findings = new Findings(history);
-      const readsFrom = registerReads(txns, writes, findings);
+      const readsFrom = registerReads(txns, writes, findings, readsProveCommits(model));
       registerLostUpdates(txns, readsFrom, findings);
       const order = registerOrder(txns, readsFrom, options, findings);
       const graph = registerDependencies(txns, readsFrom, order);

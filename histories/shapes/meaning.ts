@@ -1,4 +1,5 @@
 import type { Decoded } from '../decoder.ts';
+import { withEmptyQueues } from './empty-queues.ts';
 import { withUsualNames } from './functions.ts';
 import { withKeys } from './keys.ts';
 import { withNumbers } from './numbers.ts';
@@ -11,5 +12,5 @@ import { withRefusals } from './refusals.ts';
 export function withMeaning(read: Decoded, tuples?: boolean): Decoded {
   // In what Momus wrote nothing is guessed; keys stand in its values only if the user says so.
   if (read.byMomus) return tuples ? withKeys(read, tuples) : read;
-  return withNumbers(withRefusals(withKeys(withUsualNames(read), tuples)));
+  return withNumbers(withEmptyQueues(withRefusals(withKeys(withUsualNames(read), tuples))));
 }

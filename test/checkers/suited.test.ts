@@ -36,7 +36,7 @@ test.each<[string, readonly StoryOp[], string[]]>([
   ['a queue that is drained', [op('enqueue', 1), op('drain', null, [1])], ['total-queue']],
   ['a stack', [op('push', 1), op('pop', null, 1)], ['linearizable']],
   ['a lock', [op('acquire'), op('release')], ['lock']],
-  ['a lock that guards', [op('acquire', null, 1), op('write', { token: 1 })], ['lock-fencing']],
+  ['a lock that guards', [op('acquire', null, 1), op('write', { token: 1 })], ['lock-fencing', 'lock']],
   ['accounts', [op('transfer', { from: 0, to: 1, amount: 1 }), op('read', null, { 0: 1 })], ['bank']],
   ['accounts that were only read', [op('read', null, { 0: 10, 1: 10 })], ['bank']],
   ['a register that holds objects', [op('write', { a: 1 }), op('read', null, { a: 1 })], ['linearizable']],

@@ -33,8 +33,8 @@ test('in the end every node tells what it has delivered', () => {
 /** One log for all nodes, but for what `lacks` says of one. */
 function oneLog(lacks: (value: unknown, node: string) => boolean): (op: Planned) => SimulatedCompletion {
   const sent: { value: unknown; by: string }[] = [];
-  return ({ f, value, node = '', thread }) => {
-    if (f === 'broadcast') sent.push({ value, by: `n${(Number(thread) % 5) + 1}` });
+  return ({ f, value, thread, node = `n${(Number(thread) % 5) + 1}` }) => {
+    if (f === 'broadcast') sent.push({ value, by: node });
     const log = sent.flatMap(({ value: each, by }) => [
       ...(by === node ? [['broadcast', each]] : []),
       ...(lacks(each, node) ? [] : [['deliver', each]]),

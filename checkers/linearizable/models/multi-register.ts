@@ -10,12 +10,12 @@ const FUNCTIONS = ['txn', 'read', 'write'];
 
 /**
  * Many registers under one roof: `txn`, or `read` and `write`, with a list of `["read", name, value]` and `["write", name, value]`
- * (or `r` and `w`), all done at one instant. Registers never written hold `initial`.
+ * (or `r` and `w`), all done at one instant. Registers never written hold their value in `initialKeys`, or else `initial`.
  */
-export function multiRegisterModel(initial: unknown = null): Model<Registers> {
+export function multiRegisterModel(initial: unknown = null, initialKeys: Registers = {}): Model<Registers> {
   return {
     name: 'multi-register',
-    init: () => ({}),
+    init: () => initialKeys,
     step(state, { f, argument, result, outcome }) {
       if (!FUNCTIONS.includes(f)) throw unknownFunction('multi-register', f, FUNCTIONS);
       let after = state;

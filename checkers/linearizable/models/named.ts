@@ -1,7 +1,8 @@
+import type { InitialValues } from '../../transactions/input/initial-values.ts';
 import type { AnyModel } from '../model.ts';
 import { bankModel } from './bank.ts';
 import { queueModel, stackModel } from './containers.ts';
-import { counterModel } from './counter.ts';
+import { counterFrom, counterModel } from './counter.ts';
 import { keyValueModel } from './key-value.ts';
 import { mutexModel, ownedSemaphoreModel } from './lock.ts';
 import { multiRegisterModel } from './multi-register.ts';
@@ -28,17 +29,21 @@ export type ModelName = (typeof MODEL_NAMES)[number];
  * The model of this name; undefined for registers, which have their own encoding. A semaphore has
  * `initial` permits, one by default.
  */
-export function namedModel(name: ModelName, initial: unknown): AnyModel | undefined {
+export function namedModel(
+  name: ModelName,
+  initial: unknown,
+  initialKeys?: InitialValues['initialKeys'],
+): AnyModel | undefined {
   switch (name) {
     case 'register':
     case 'cas-register':
       return undefined;
     case 'multi-register':
-      return multiRegisterModel(initial);
+      return multiRegisterModel(initial, initialKeys);
     case 'key-value':
       return keyValueModel;
     case 'counter':
-      return counterModel;
+      return typeof initial === 'number' ? counterFrom(initial) : counterModel;
     case 'bank':
       return bankModel(initial);
     case 'set':

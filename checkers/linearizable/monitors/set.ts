@@ -69,6 +69,8 @@ function note(intervals: Intervals, element: Element, row: number, code: number)
   const { history, ret, outcome } = intervals;
   const done = outcome[row] === OK;
   const result = done ? history.value(ret[row]!) : undefined;
+  // The search rejects any other answer to `contains`.
+  if (code === CONTAINS && done && typeof result !== 'boolean') return false;
   if (code === ADD && result !== false) {
     if (element.insert >= 0) return false;
     element.insert = row;

@@ -12,6 +12,8 @@ import type { Cycle } from './cycles.ts';
 export interface Reason {
   readonly text: Words;
   readonly shownBy: readonly number[];
+  /** Replaces the common name of a cycle of writes that contains this dependency. */
+  readonly lead?: string;
 }
 
 /** Words for the dependencies of a workload. */
@@ -66,7 +68,8 @@ export function explainCycle(txns: Transactions, { kind, edges }: Cycle, reasons
     ' ',
   );
   const close = phrase`So ${first} must come before itself: no order of these transactions works.`;
-  return cycleStory(txns, phrase`${leadOf(kind)}. ${text} ${close}`, steps, shownBy);
+  const lead = (kind.startsWith('G0') && steps.find((step) => step.lead)?.lead) || leadOf(kind);
+  return cycleStory(txns, phrase`${lead}. ${text} ${close}`, steps, shownBy);
 }
 
 /** A story whose proof is a cycle; `shownBy`: transactions that show some of its edges. */

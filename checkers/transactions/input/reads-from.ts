@@ -1,4 +1,3 @@
-import { FAIL } from '../../../histories/op.ts';
 import { elementWrite, externalLength, type ListVersions } from '../lists/versions.ts';
 import { READ, type Transactions } from './micro-operations.ts';
 import type { WriteIndex } from './write-index.ts';
@@ -25,7 +24,7 @@ export function listReadsFrom(txns: Transactions, writes: WriteIndex, versions: 
     if (length === 0) source[o] = INITIAL;
     else {
       const write = elementWrite(txns, writes, versions, o, length - 1);
-      if (write >= 0 && txns.status[txns.opTxn[write]!] !== FAIL) source[o] = write;
+      if (write >= 0 && versions.committed[txns.opTxn[write]!] === 1) source[o] = write;
     }
   }
   return { source, committed: versions.committed };

@@ -1,3 +1,4 @@
+import { OK } from '../../../histories/op.ts';
 import { phrase, type Words } from '../../history/phrase.ts';
 import type { Reason, Reasons } from '../cycles/cycle-story.ts';
 import type { CycleEdge } from '../graph/path-search.ts';
@@ -17,10 +18,23 @@ export function listReasons(txns: Transactions, writes: WriteIndex, versions: Li
     const { witness } = edge;
     const shownBy = txns.lists[witness] === undefined ? longest[txns.opKey[witness]!]! : witness;
     const [early, late] = neighbours(edge, shownBy);
+    if (isUnseen(late, shownBy)) return missing(edge, early, late, shownBy);
     return {
       text: phrase`${name(edge.to)} appended ${valueText(txns, late)} to ${keyText(txns, late)} after ${name(edge.from)}
           appended ${valueText(txns, early)}, as ${name(txns.opTxn[shownBy]!)} shows, which ${readText(txns, shownBy)}.`,
       shownBy: [txns.opTxn[shownBy]!],
+    };
+  }
+
+  /** The dependency of an append that the read does not show: lists only grow, so it is lost or it came after all that was read. */
+  function missing({ from, to }: CycleEdge, early: number, late: number, read: number): Reason {
+    const reader = txns.opTxn[read]!;
+    const acknowledged = txns.status[to] === OK ? 'acknowledged ' : '';
+    return {
+      text: phrase`${name(to)}'s ${acknowledged}append of ${valueText(txns, late)} to ${keyText(txns, late)} is missing:
+          ${name(reader)} ${readText(txns, read)}. Unless it was lost, it came after ${name(from)} appended ${valueText(txns, early)}.`,
+      shownBy: [reader],
+      lead: 'An append is lost or out of order',
     };
   }
 

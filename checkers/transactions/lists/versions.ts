@@ -22,7 +22,8 @@ export interface ListVersions {
   readonly committed: Uint8Array;
 }
 
-export function listVersions(txns: Transactions, writes: WriteIndex): ListVersions {
+/** `readsProveCommits`: whether an indeterminate transaction counts as committed once a read shows its writes. */
+export function listVersions(txns: Transactions, writes: WriteIndex, readsProveCommits = true): ListVersions {
   const longest = longestReads(txns);
   const ordered = new Uint8Array(txns.keyNames.length).fill(1);
   const { first, writer, position } = orders(txns, writes, longest, ordered);
@@ -43,7 +44,8 @@ export function listVersions(txns: Transactions, writes: WriteIndex): ListVersio
   return { first, writer, position, longest, compatible, ordered, committed };
 
   function witness(write: number): void {
-    if (write >= 0 && txns.status[txns.opTxn[write]!] === INFO) committed[txns.opTxn[write]!] = 1;
+    if (readsProveCommits && write >= 0 && txns.status[txns.opTxn[write]!] === INFO)
+      committed[txns.opTxn[write]!] = 1;
   }
 }
 

@@ -16,7 +16,12 @@ import type { WriteIndex } from '../input/write-index.ts';
 import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
 
 /** Finds the writer of each value read from a register, and everything that single reads show to be wrong. */
-export function registerReads(txns: Transactions, writes: WriteIndex, findings: Findings): ReadsFrom {
+export function registerReads(
+  txns: Transactions,
+  writes: WriteIndex,
+  findings: Findings,
+  readsProveCommits = true,
+): ReadsFrom {
   const { opKind, opKey, opValue, opTxn, status } = txns;
   const source = new Int32Array(opKind.length).fill(NONE);
   const committed = new Uint8Array(txns.size);
@@ -46,7 +51,7 @@ export function registerReads(txns: Transactions, writes: WriteIndex, findings: 
         o,
         () => phrase`which ${txnName(txns, writer)} wrote, which failed and so should have left no trace.`,
       );
-    } else {
+    } else if (readsProveCommits || status[opTxn[write]!] === OK) {
       source[o] = write;
       if (status[opTxn[write]!] === INFO) committed[opTxn[write]!] = 1;
       if (!isFinalWrite(txns, write)) intermediate(txns, write, o, findings);

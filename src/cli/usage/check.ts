@@ -6,7 +6,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 const EXAMPLES = `
 Without --checker and --model, the functions in the history decide: registers, sets, counters, queues, stacks, locks,
 accounts, ids, logs, decisions and transactions are known. --model is an object's, and then it is about linearizability, or
-one of transactions.
+one of transactions. A run that Momus stored is checked by the checkers of its test.
 
 Examples:
   momus check history.jsonl

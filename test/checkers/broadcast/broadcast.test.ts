@@ -266,6 +266,8 @@ test('agrees with the definitions of the properties on small runs', () => {
     fc.property(smallRuns, (history) => {
       const { broken } = check(broadcast(), history).details as { broken: Record<string, number> };
       const kinds = new Set(Object.keys(broken));
+      // Random logs are rarely true accounts, which is no property of broadcast.
+      kinds.delete('inconsistent-log');
       const expected = brokenByDefinition(history);
       // Causal order is FIFO order and this checker's `causal-order` together.
       const causal = kinds.has('causal-order') || kinds.has('fifo-order');

@@ -14,6 +14,7 @@ import type { CheckTask } from './check-task.ts';
 import { copyOfStream } from './copy-of-stream.ts';
 import { historiesIn } from './histories-in.ts';
 import { judgeFile } from './judge-file.ts';
+import { storedRunOf } from './stored-run.ts';
 
 /** `momus check`: judges a history file, or those of a folder. Returns the exit code of the worst verdict. */
 export async function check(path: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
@@ -42,7 +43,11 @@ async function checkFile(task: Omit<CheckTask, 'from'>, terminal: Terminal): Pro
   const { file, flags } = task;
   const writePage =
     flags.report === undefined ? async () => {} : (await import('./check-page.ts')).checkPage(task, terminal);
-  const judged = await judgeFile(task);
+  const run = task.path === file ? storedRunOf(file, flags) : undefined;
+  const judged =
+    run === undefined
+      ? await judgeFile(task)
+      : await (await import('./judge-stored-run.ts')).judgeStoredRun(run, task.budget);
   if (judged.state === 'unread') {
     if (flags.json) terminal.out(jsonOutput({ file, valid: 'unknown', verdicts: [], reason: judged.reason }));
     else terminal.err(terminal.paintErr.yellow(`? unknown: ${judged.reason}`));

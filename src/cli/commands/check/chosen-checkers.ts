@@ -1,8 +1,8 @@
 import { crashes } from '../../../../checkers/any-run/crashes.ts';
 import { CATALOGUE } from '../../../../checkers/catalogue.ts';
 import type { Checker } from '../../../../checkers/checker.ts';
-import { linearizable } from '../../../../checkers/linearizable/linearizable.ts';
 import { MODEL_NAMES, type ModelName } from '../../../../checkers/linearizable/models/named.ts';
+import { linearizableFrom, WITH_INITIAL } from '../../../../checkers/suited/initial.ts';
 import { inWords, suitedModel, suitedTo, vocabularyOf } from '../../../../checkers/suited.ts';
 import type { InitialValues } from '../../../../checkers/transactions/input/initial-values.ts';
 import { listAppend } from '../../../../checkers/transactions/list-append.ts';
@@ -17,6 +17,7 @@ import type { History } from '../../../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../../../histories/op.ts';
 import { printable } from '../../../../histories/text/printable.ts';
 import { UsageError } from '../../../world/errors/usage-error.ts';
+import { own } from '../../../world/own.ts';
 import { inQuotes } from '../../../world/text/in-quotes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
@@ -38,12 +39,6 @@ const BY_MODEL: Readonly<
   Record<string, (options: InitialValues & { readonly model?: ConsistencyModel }) => Checker>
 > = { 'list-append': listAppend, 'rw-register': rwRegister };
 
-/** Checkers that take the initial values of registers. */
-const WITH_INITIAL: Readonly<Record<string, (initial: InitialValues) => Checker>> = {
-  'rw-register': rwRegister,
-  serializable,
-};
-
 /** Reads the flags that choose checkers. Throws a `UsageError` for wrong values, and for flags that exclude each other. */
 export function choice({ checker, model, initial, initialKeys }: CheckFlags): Choice {
   const name = checker === undefined ? undefined : choose(checker, Object.keys(CATALOGUE), '--checker');
@@ -51,7 +46,6 @@ export function choice({ checker, model, initial, initialKeys }: CheckFlags): Ch
     ...(initial === undefined ? {} : { initial: readJson('--initial', initial) }),
     ...(initialKeys === undefined ? {} : { initialKeys: readKeys(initialKeys) }),
   };
-  if (initialKeys !== undefined && (name === LINEARIZABLE || isModelOfObjects(model))) throw noTransactions();
   if (model !== undefined) {
     const asked = ofModel(name, model, first);
     return () => ({ checkers: [asked] });
@@ -59,21 +53,26 @@ export function choice({ checker, model, initial, initialKeys }: CheckFlags): Ch
   if (name === LINEARIZABLE) return (history, file) => linearizableOf(history, file, first);
   const hasInitial = Object.keys(first).length > 0;
   if (name === undefined) return (history, file) => suitedOf(history, file, hasInitial ? first : undefined);
-  const asked = hasInitial ? WITH_INITIAL[name]?.(first) : CATALOGUE[name]!.create();
-  if (asked === undefined) throw noRegisters(`--checker ${name}`);
+  const asked = hasInitial ? own(WITH_INITIAL, name)?.(first) : CATALOGUE[name]!.create();
+  if (asked === undefined) throw unsupported(`--checker ${name}`, first);
   return () => ({ checkers: [asked] });
 }
 
-function noTransactions(): UsageError {
+/** The error for initial values that a checker would ignore. */
+function unsupported(what: string, { initial, initialKeys }: InitialValues): UsageError {
+  if (initialKeys !== undefined)
+    return new UsageError(
+      `--initial-keys: is about transactions on registers, and ${what} does not take it; --initial gives one value for all registers or counters`,
+    );
   return new UsageError(
-    '--initial-keys: is about transactions; linearizable takes --initial, one value for all registers',
+    `--initial: ${what} cannot start with ${printable(JSON.stringify(initial))}; registers take any initial value, counters and semaphores a number, --model bank the balances`,
   );
 }
 
-function noRegisters(what: string): UsageError {
-  return new UsageError(
-    `--initial: ${what} is not about registers; linearizable, ${Object.keys(WITH_INITIAL).join(' and ')} are`,
-  );
+function linearizableWith(model: ModelName, first: InitialValues): Checker {
+  const checker = linearizableFrom(model, first);
+  if (checker === undefined) throw unsupported(inWords(model), first);
+  return checker;
 }
 
 /** Creates the checker for `--model`: of linearizability for a kind of object (`queue`), else of transactions (`snapshot-isolation`). */
@@ -81,14 +80,14 @@ function ofModel(checker: string | undefined, model: string, first: InitialValue
   const transactions = checker === undefined ? undefined : BY_MODEL[checker];
   if (transactions !== undefined) {
     if (Object.keys(first).length > 0 && !(checker! in WITH_INITIAL))
-      throw noRegisters(`--checker ${checker}`);
+      throw unsupported(`--checker ${checker}`, first);
     return transactions({ ...first, model: consistencyModel(choose(model, CONSISTENCY, '--model')) });
   }
   if (checker !== undefined && checker !== LINEARIZABLE)
     throw new UsageError(
       `--checker ${checker} takes no --model; linearizable, ${Object.keys(BY_MODEL).join(' and ')} do`,
     );
-  if (isModelOfObjects(model)) return linearizable({ model, ...first });
+  if (isModelOfObjects(model)) return linearizableWith(model, first);
   const all = checker === LINEARIZABLE ? MODEL_NAMES : [...MODEL_NAMES, ...CONSISTENCY];
   return serializable({ ...first, model: consistencyModel(choose(model, all, '--model')) });
 }
@@ -105,16 +104,14 @@ function linearizableOf(history: History, file: string, first: InitialValues): C
   const model = suitedModel(vocabularyOf(history));
   if (model === undefined)
     throw new UsageError(`${file}: say what the objects are with --model; ${functionsOf(history)}`);
-  return { checkers: [linearizable({ model, ...first })], takenFor: inWords(model) };
+  return { checkers: [linearizableWith(model, first)], takenFor: inWords(model) };
 }
 
 function suitedOf(history: History, file: string, initial?: InitialValues): Chosen {
   const suited = suitedTo(history);
   if (suited !== undefined) {
     const checkers = initial === undefined ? suited.checkers : suited.from?.(initial);
-    if (checkers === undefined) throw noRegisters(`what ${file} is taken for`);
-    if (initial?.initialKeys !== undefined && checkers.some((each) => each.name === LINEARIZABLE))
-      throw noTransactions();
+    if (checkers === undefined) throw unsupported(`what ${file} is taken for (${suited.what})`, initial!);
     return { checkers: [...checkers, crashes()], takenFor: suited.what };
   }
   if (vocabularyOf(history).functions.size === 0)

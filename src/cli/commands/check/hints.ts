@@ -2,10 +2,12 @@ import type { Verdict } from '../../../../checkers/checker.ts';
 import { identity } from '../../../../checkers/history/identity.ts';
 import type { History } from '../../../../histories/history.ts';
 import { INVOKE, type Key, NEMESIS, OK } from '../../../../histories/op.ts';
+import { UsageError } from '../../../world/errors/usage-error.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
+import { choice } from './chosen-checkers.ts';
 
-/** Checkers of registers, which hold null at first, unless --initial says otherwise. */
-const OF_REGISTERS = ['linearizable', 'rw-register'];
+/** Checkers of registers and counters, which hold null or 0 at first, unless --initial says otherwise. */
+const OF_REGISTERS = ['linearizable', 'rw-register', 'counter', 'long-fork'];
 
 /** The verdict with flags that may explain its violation otherwise: what registers held at first, how many permits a semaphore has. */
 export function withHints(verdict: Verdict, history: History, flags: CheckFlags): Verdict {
@@ -15,19 +17,30 @@ export function withHints(verdict: Verdict, history: History, flags: CheckFlags)
 
 function hintOf({ checker, anomalies }: Verdict, history: History, flags: CheckFlags): string | undefined {
   const kinds = anomalies.map(({ kind }) => kind);
-  if (checker === 'lock' && kinds.includes('mutual-exclusion'))
+  if (checker === 'lock' && kinds.includes('mutual-exclusion') && history.fCode('write') < 0)
     return 'if it is a semaphore, say how many permits it has: --model semaphore --initial 2';
   if (kinds.length === 0 || !OF_REGISTERS.includes(checker)) return undefined;
   if (flags.initial !== undefined || flags.initialKeys !== undefined) return undefined;
   const first = firstValues(history);
   const [value] = first.values();
-  if (value === undefined) return undefined;
+  if (value === undefined || (checker === 'counter' && value === 0)) return undefined;
+  if (!isAccepted({ ...flags, initial: JSON.stringify(value) }, history)) return undefined;
   const isOne = [...first.values()].every((other) => identity(other) === identity(value));
   const flag =
     isOne || checker !== 'rw-register'
       ? `--initial '${JSON.stringify(value)}'`
       : `--initial-keys '${JSON.stringify(Object.fromEntries(first))}'`;
   return `if that was there before the history begins, say so: ${flag}`;
+}
+
+function isAccepted(flags: CheckFlags, history: History): boolean {
+  try {
+    choice(flags)(history, '');
+    return true;
+  } catch (error) {
+    if (error instanceof UsageError) return false;
+    throw error;
+  }
 }
 
 /** Values that were read before anybody began to write them, or had written anything else to their key. */

@@ -1,0 +1,43 @@
+import type { Findings } from '../findings.ts';
+import { formatValue } from '../history/describe.ts';
+import { checkLogged, checkLogsGrow, type IsSteady } from '../history/log-consistency.ts';
+import { entriesAbout } from '../history/node-logs.ts';
+import { type Message, type NodeLog, type Run, seeLogs } from './logs.ts';
+
+/**
+ * *inconsistent-log*: the logs must be true accounts, since FIFO and causal order are read from them. A log continues the earlier logs of its node,
+ * and lists each broadcast that the node acknowledged, once, and none that nobody requested.
+ */
+export function checkLogEntries(run: Run, findings: Findings, isSteady: IsSteady): void {
+  const { history, logs, earlier, superseded, requests, messageOf } = run;
+  checkLogsGrow(findings, superseded, isSteady);
+  for (const log of [...logs, ...earlier]) checkSent(run, findings, log, isSteady);
+  // Some programs log only their deliveries.
+  if (logs.every(({ sent }) => sent.length === 0)) return;
+  for (const log of logs) {
+    const sent = new Set(log.sent.map(({ message }) => message));
+    const missing = requests.filter(({ argument }) => !sent.has(messageOf(argument)));
+    checkLogged(history, findings, log, missing, isSteady);
+  }
+}
+
+function checkSent({ history, messageOf }: Run, findings: Findings, log: NodeLog, isSteady: IsSteady): void {
+  const { node, read } = log;
+  const seen = new Set<Message>();
+  for (const { message } of log.sent) {
+    const { request, value } = message;
+    const isRequested = request !== undefined && request.begin < read.end;
+    // After a restart a node may broadcast again what it had not finished.
+    const isRepeated = seen.has(message) && isSteady(node, 0, read.end);
+    seen.add(message);
+    if (isRequested && !isRepeated) continue;
+    const how = isRequested ? ' twice' : ', which no client had asked for';
+    const say = () => `${node} broadcast ${formatValue(value)}${how}: ${seeLogs(history, log)}.`;
+    findings.add('inconsistent-log', [read.event], say, read.key, () => ({
+      entries: entriesAbout(
+        [read],
+        ([what, logged]) => what === 'broadcast' && messageOf(logged) === message,
+      ),
+    }));
+  }
+}

@@ -1,0 +1,41 @@
+import type { History } from '../../histories/history.ts';
+import type { Findings } from '../findings.ts';
+import { placeOf } from '../history/final-reads.ts';
+import { identity } from '../history/identity.ts';
+import { checkLogged, checkLogsGrow, steadiness, supersededLogs } from '../history/log-consistency.ts';
+import { lastLogs } from '../history/node-logs.ts';
+import { operationsOf } from '../history/operations.ts';
+import { describeEvent, entriesOf, type LoggedEvent } from './event-logs.ts';
+
+/**
+ * *inconsistent-log*: the logs must be true accounts, since causality is read from them. A log continues the earlier logs of its node, has the
+ * timestamps that the node returned to clients, and receives only messages that were sent.
+ */
+export function checkLogEntries(
+  history: History,
+  findings: Findings,
+  events: ReadonlyMap<string, readonly LoggedEvent[]>,
+): void {
+  const ops = operationsOf(history);
+  const logs = lastLogs(history, ops);
+  const isSteady = steadiness(history);
+  checkLogsGrow(findings, supersededLogs(ops, logs), isSteady);
+  const stamped = ops.filter(
+    ({ f, result }) =>
+      (f === 'local' || f === 'send') && (typeof result === 'number' || Array.isArray(result)),
+  );
+  for (const log of logs) {
+    const stamps = new Set(events.get(log.node)!.map(({ stamp }) => identity(stamp)));
+    const missing = stamped.filter(({ result }) => !stamps.has(identity(result)));
+    checkLogged(history, findings, log, missing, isSteady);
+  }
+  const isComplete = (node: string) =>
+    logs.some((log) => log.node === node && log.final) && isSteady(node, 0, history.length);
+  // Without sending operations the history does not show which nodes there are.
+  if (!ops.some(({ f }) => f === 'send') || ![...new Set(ops.map(placeOf))].every(isComplete)) return;
+  for (const event of [...events.values()].flat()) {
+    if (event.what !== 'receive' || event.sending !== null) continue;
+    const say = () => `${describeEvent(event)} received a message that no node sent.`;
+    findings.add('inconsistent-log', [event.read], say, undefined, () => ({ entries: entriesOf(event) }));
+  }
+}

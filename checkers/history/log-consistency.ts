@@ -1,0 +1,99 @@
+import type { History } from '../../histories/history.ts';
+import { NEMESIS } from '../../histories/op.ts';
+import type { Findings } from '../findings.ts';
+import { describeOp, formatTime, formatValue } from './describe.ts';
+import { placeOf } from './final-reads.ts';
+import { identity } from './identity.ts';
+import type { LastLog } from './node-logs.ts';
+import { groupBy, type Operation } from './operations.ts';
+import { phrase } from './phrase.ts';
+
+/** Nemesis events after which every node still knows all that it did. */
+const HARMLESS = /^(network\/|clock\/|process\/(pause|resume)$|heal$)/;
+
+/** Whether a node surely kept its memory between two events: nothing killed it, damaged its disk or made it lie. */
+export type IsSteady = (node: string, from: number, to: number) => boolean;
+
+/** Reads the nemesis events of a history. Any event of an unknown kind may have erased the memory of its node, or of all if it names none. */
+export function steadiness(history: History): IsSteady {
+  const upsets: { readonly at: number; readonly node: unknown; readonly lasts: boolean }[] = [];
+  for (let at = 0; at < history.length; at++) {
+    if (history.process[at] !== NEMESIS || HARMLESS.test(history.fName(at))) continue;
+    const named = (history.value(at) as { readonly node?: unknown } | null)?.node;
+    upsets.push({ at, node: named ?? history.node(at), lasts: !history.fName(at).startsWith('process/') });
+  }
+  const concerns = (named: unknown, node: string) =>
+    named === undefined || named === node || node.startsWith('process ');
+  return (node, from, to) =>
+    !upsets.some(
+      (upset) => concerns(upset.node, node) && upset.at <= to && (upset.lasts || upset.at >= from),
+    );
+}
+
+/** The successful `log` operations that are no prefix of the last log of their node, and so show something that it does not. */
+export function supersededLogs(ops: readonly Operation[], logs: readonly LastLog[]): [Operation, LastLog][] {
+  const reads = groupBy(
+    ops.filter(({ f, outcome }) => f === 'log' && outcome === 'ok'),
+    placeOf,
+  );
+  return logs.flatMap((last) =>
+    reads
+      .get(last.node)!
+      .filter((read) => read !== last.read && firstDifference(read, last.read) >= 0)
+      .map((read): [Operation, LastLog] => [read, last]),
+  );
+}
+
+/** The first position at which `later` does not continue the log `earlier`; -1 if there is none. */
+function firstDifference({ result: earlier }: Operation, { result: later }: Operation): number {
+  if (!Array.isArray(earlier) || !Array.isArray(later)) return 0;
+  return earlier.findIndex((entry, i) => !isSame(entry, later[i]));
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((x, i) => isSame(x, b[i]));
+  return identity(a) === identity(b);
+}
+
+/** *inconsistent-log*: a node that kept its memory returned a log that does not continue one that it had returned before. */
+export function checkLogsGrow(
+  findings: Findings,
+  superseded: readonly (readonly [Operation, LastLog])[],
+  isSteady: IsSteady,
+): void {
+  for (const [earlier, { node, read }] of superseded) {
+    const [before, after] = [earlier.result, read.result];
+    if (!Array.isArray(before) || !Array.isArray(after)) continue;
+    if (earlier.end > read.begin || !isSteady(node, earlier.begin, read.end)) continue;
+    const place = firstDifference(earlier, read);
+    const say = () => {
+      const now = place < after.length ? `is ${formatValue(after[place])}` : 'is missing';
+      return (
+        `Entry ${place + 1} of ${node}'s log was ${formatValue(before[place])} at ${formatTime(earlier.endTime)} and ${now} at ` +
+        `${formatTime(read.endTime)}, though ${node} did not restart in between.`
+      );
+    };
+    const entries = [earlier, ...(place < after.length ? [read] : [])].map(({ event }) => ({ event, place }));
+    findings.add('inconsistent-log', [earlier.event, read.event], say, read.key, () => ({ entries }));
+  }
+}
+
+/** *inconsistent-log*: the log of a node that kept its memory lacks an operation that the node had acknowledged before. */
+export function checkLogged(
+  history: History,
+  findings: Findings,
+  { node, read }: LastLog,
+  missing: readonly Operation[],
+  isSteady: IsSteady,
+): void {
+  for (const op of missing) {
+    if (op.outcome !== 'ok' || placeOf(op) !== node || op.end > read.begin) continue;
+    if (!isSteady(node, op.begin, read.end)) continue;
+    const say = () =>
+      phrase`${describeOp(history, op.event)} was acknowledged, but is not in ${node}'s log at ${formatTime(read.endTime)},
+        though ${node} did not restart in between.`;
+    findings.add('inconsistent-log', [op.event, read.event], say, read.key, () => ({ entries: [] }));
+  }
+}

@@ -1,0 +1,54 @@
+import type { Checker } from '../checker.ts';
+import { type CounterOptions, counter } from '../counters/counter.ts';
+import { pnCounter } from '../counters/pn-counter.ts';
+import { AT_ONCE } from '../deadline.ts';
+import { linearizable } from '../linearizable/linearizable.ts';
+import type { ModelName } from '../linearizable/models/named.ts';
+import { longFork } from '../registers/long-fork.ts';
+import type { InitialValues } from '../transactions/input/initial-values.ts';
+import { rwRegister } from '../transactions/rw-register.ts';
+import { serializable } from '../transactions/serializable.ts';
+import { isObject } from './vocabulary.ts';
+
+/** Creates a checker for objects with these initial values; undefined where it does not support them. */
+type WithInitial = (initial: InitialValues) => Checker | undefined;
+
+function ofCounters(create: (options: CounterOptions) => Checker): WithInitial {
+  return ({ initial = null, initialKeys }) =>
+    initialKeys === undefined && (initial === null || typeof initial === 'number')
+      ? create({ initial: initial ?? 0 })
+      : undefined;
+}
+
+/** Checkers that take initial values, by name. */
+export const WITH_INITIAL = {
+  'rw-register': rwRegister,
+  serializable,
+  'long-fork': longFork,
+  counter: ofCounters(counter),
+  'pn-counter': ofCounters((options) => pnCounter(AT_ONCE, options)),
+} as const satisfies Readonly<Record<string, WithInitial>>;
+
+const isEmpty = (value: unknown): boolean => value === '' || (Array.isArray(value) && value.length === 0);
+
+/** The initial values other than null that each model of linearizability supports. */
+const SUPPORTS: Readonly<Record<ModelName, (initial: unknown) => boolean>> = {
+  register: () => true,
+  'cas-register': () => true,
+  'multi-register': () => true,
+  counter: (initial) => typeof initial === 'number',
+  semaphore: (initial) => typeof initial === 'number',
+  bank: (initial) => isObject(initial) || Array.isArray(initial),
+  'key-value': isEmpty,
+  set: isEmpty,
+  queue: isEmpty,
+  stack: isEmpty,
+  mutex: () => false,
+};
+
+/** The linearizability checker for a model with these initial values; undefined where the model would ignore them. */
+export function linearizableFrom(model: ModelName, values: InitialValues): Checker | undefined {
+  const { initial = null, initialKeys } = values;
+  if (initialKeys !== undefined && model !== 'multi-register') return undefined;
+  return initial === null || SUPPORTS[model](initial) ? linearizable({ model, ...values }) : undefined;
+}

@@ -1,0 +1,35 @@
+import type { History } from '../../histories/history.ts';
+import type { Checker } from '../checker.ts';
+import type { InitialValues } from '../transactions/input/initial-values.ts';
+import type { Vocabulary } from './vocabulary.ts';
+
+/** A guess at the objects of a history, with the checkers for them. */
+export interface Suited {
+  readonly what: string;
+  readonly checkers: readonly Checker[];
+  /** Checkers for objects with these initial values; absent, or returning undefined, where the objects cannot have them. */
+  readonly from?: ((initial: InitialValues) => readonly Checker[] | undefined) | undefined;
+}
+
+/** Recognizes one kind of history. */
+export interface Rule {
+  readonly when: (vocabulary: Vocabulary, history: History) => boolean;
+  readonly judges: (history: History) => Suited;
+}
+
+/** Fixed checkers for a kind of history. */
+export function suited(what: string, ...create: (() => Checker)[]): Rule['judges'] {
+  return () => ({ what, checkers: create.map((each) => each()) });
+}
+
+/** A checker that takes initial values; `create` returns undefined for values that it does not support. */
+export function suitedFrom(
+  what: string,
+  create: (initial: InitialValues) => Checker | undefined,
+): Rule['judges'] {
+  const from = (initial: InitialValues) => {
+    const checker = create(initial);
+    return checker && [checker];
+  };
+  return () => ({ what, checkers: from({})!, from });
+}

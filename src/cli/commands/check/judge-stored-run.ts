@@ -1,0 +1,116 @@
+import { type Budget, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
+import { runCheckers, together } from '../../../../checkers/compose.ts';
+import { fingerprint } from '../../../../histories/fingerprint.ts';
+import type { History } from '../../../../histories/history.ts';
+import { judgeFunctionTest } from '../../../function-test/judging/judge.ts';
+import { judgedOf } from '../../../report/record/judged.ts';
+import { checkersOf, outcomeOf } from '../../../run/judging/judge.ts';
+import { judgeInThread } from '../../../run/judging/judge-in-thread.ts';
+import { isUsage } from '../../../run/perform/describe-error.ts';
+import { registryWith } from '../../../run/user-files/registry-with.ts';
+import { resolveSpec } from '../../../spec/resolve.ts';
+import { isFunctionTest, type TestSpec } from '../../../spec/test-spec.ts';
+import { openRun, type RecordedRun } from '../../../store/recorded-run.ts';
+import type { JudgedFile } from './judge-file.ts';
+
+/** New verdicts on a stored history; none, and the reason, where its test cannot be loaded. */
+interface Rechecked {
+  readonly verdicts: readonly Verdict[];
+  readonly obstacle?: string;
+}
+
+/**
+ * Judges a stored run as `momus test` did. Verdicts that the history alone cannot give, such as those of the checkers that a function test called,
+ * are taken from the store. They count only while the history is the one that was judged.
+ */
+export async function judgeStoredRun(folder: string, budget: Budget): Promise<JudgedFile> {
+  const run = openRun(folder);
+  const spec = run.spec();
+  const history = await run.history();
+  const isIntact = run.record?.fingerprint === fingerprint(history);
+  const { verdicts: fresh, obstacle } = isFunctionTest(spec)
+    ? recheckFunctionTest(spec, history, run)
+    : await recheckSystem(spec, history, run, budget);
+  const verdicts = isIntact
+    ? merged(fresh, run.verdicts, isFunctionTest(spec))
+    : [...fresh, ...unverified(run, fresh)];
+  const valid = together(verdicts.map((verdict) => verdict.valid));
+  const warnings = [
+    ...(obstacle === undefined ? [] : [`the checkers of this run cannot be run again: ${obstacle}`]),
+    ...(obstacle !== undefined && isIntact ? ['the stored verdict is shown'] : []),
+    ...(run.record !== undefined && !isIntact ? ['the history has changed since the run was stored'] : []),
+    ...(run.record !== undefined && run.valid !== undefined && run.valid !== valid
+      ? [
+          `the stored verdict is ${run.valid === true ? 'valid' : run.valid === false ? 'invalid' : 'unknown'}`,
+        ]
+      : []),
+  ];
+  const takenFor = `a run of ${spec.system}, ${isFunctionTest(spec) ? 'test' : 'workload'} ${JSON.stringify(spec.workload)}`;
+  const judged = { ...judgedOf(verdicts, history), ...(run.output && { output: run.output }) };
+  return { state: 'judged', events: history.length, warnings, takenFor, verdicts, judged };
+}
+
+function recheckFunctionTest(spec: TestSpec, history: History, { record }: RecordedRun): Rechecked {
+  const traced = typeof spec.traced === 'object' ? spec.traced : [];
+  return judgeFunctionTest(spec, { history, counts: record?.counts ?? {}, faults: record?.faults, traced });
+}
+
+async function recheckSystem(
+  spec: TestSpec,
+  history: History,
+  run: RecordedRun,
+  budget: Budget,
+): Promise<Rechecked> {
+  if (run.record?.replay !== undefined)
+    return { verdicts: [], obstacle: 'its system is an object in a test file' };
+  try {
+    const resolved = resolveSpec(spec, await registryWith(spec));
+    if (resolved.kind !== 'system')
+      return { verdicts: [], obstacle: `${spec.system} no longer exports a system` };
+    const performed = { history, counts: run.record?.counts ?? {}, endedBy: run.endedBy };
+    if (budget.steps === DEFAULT_BUDGET.steps) return await judgeInThread(resolved, performed);
+    return outcomeOf(resolved, performed, runCheckers(checkersOf(resolved), history, { budget }));
+  } catch (error) {
+    if (!isUsage(error)) throw error;
+    return { verdicts: [], obstacle: (error as Error).message.split('\n')[0]! };
+  }
+}
+
+/** Pairs each fresh verdict with a stored one of the same checker, preferably one that agrees. `unpaired`: the other stored verdicts. */
+function paired(
+  fresh: readonly Verdict[],
+  stored: readonly Verdict[],
+): { readonly pairs: readonly (readonly [Verdict, Verdict | undefined])[]; readonly unpaired: Verdict[] } {
+  const unpaired = [...stored];
+  const pairs = fresh.map((verdict) => {
+    const same = unpaired.filter(({ checker }) => checker === verdict.checker);
+    const old = same.findLast(({ valid }) => valid === verdict.valid) ?? same.at(-1);
+    if (old !== undefined) unpaired.splice(unpaired.indexOf(old), 1);
+    return [verdict, old] as const;
+  });
+  return { pairs, unpaired };
+}
+
+/**
+ * Fresh and stored verdicts on the same history. A stored verdict that agrees is preferred, since it may also know the world of the run.
+ * `isPartial`: the history is only a part of the evidence, so a fresh verdict counts only if it finds a violation where there was a pass.
+ */
+function merged(fresh: readonly Verdict[], stored: readonly Verdict[], isPartial: boolean): Verdict[] {
+  const { pairs, unpaired } = paired(fresh, stored);
+  const chosen = pairs.flatMap(([verdict, old]) => {
+    const isNewViolation = verdict.valid === false && (old?.valid ?? true) === true;
+    return (isPartial ? isNewViolation : verdict.valid !== old?.valid) ? verdict : (old ?? []);
+  });
+  return isPartial ? [...unpaired, ...chosen] : [...chosen, ...unpaired];
+}
+
+/** The verdict `unknown` where a run did not finish, or where stored verdicts are about another history and could not be computed again. */
+function unverified(run: RecordedRun, fresh: readonly Verdict[]): Verdict[] {
+  const stale = [...new Set(paired(fresh, run.verdicts).unpaired.map(({ checker }) => checker))];
+  if (run.record !== undefined && stale.length === 0 && fresh.length > 0) return [];
+  const reason =
+    run.record === undefined
+      ? `the run did not finish, so only a part of it was checked${run.reason === undefined ? '' : `: ${run.reason}`}`
+      : `the stored verdicts of ${stale.join(', ')} are about another history, and cannot be computed again`;
+  return [{ checker: 'run', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason }];
+}

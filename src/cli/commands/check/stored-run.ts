@@ -1,0 +1,15 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { CheckFlags } from '../../flags/flags.ts';
+
+/** The directory of the run that Momus stored this history in; undefined for any other file, and where the flags say how to check it. */
+export function storedRunOf(file: string, flags: CheckFlags): string | undefined {
+  const { checker, model, initial, initialKeys, format, tuples, concurrentProcesses } = flags;
+  const choices = [checker, model, initial, initialKeys, format, tuples, concurrentProcesses];
+  if (choices.some((choice) => choice !== undefined) || !existsSync(file)) return undefined;
+  // The store's names are not imported: that would load the spec parser for every history of another tool.
+  const stored = [file, realpathSync(file)].find(
+    (path) => basename(path) === 'history.jsonl' && existsSync(join(dirname(path), 'spec.yaml')),
+  );
+  return stored && dirname(stored);
+}
