@@ -1,6 +1,7 @@
 import type { History } from '../histories/history.ts';
 import { INVOKE, NEMESIS } from '../histories/op.ts';
 import { printable } from '../histories/text/printable.ts';
+import { withoutUnsupportedEffects } from './any-run/unsupported.ts';
 import type { Checker, CheckOptions, Validity, Verdict } from './checker.ts';
 import { formatValue, list } from './history/describe.ts';
 import type { Part } from './history/phrase.ts';
@@ -17,7 +18,7 @@ export function together(validities: Iterable<Validity>): Validity {
 
 /** The checker's verdict; `unknown` when it throws, the error as its reason and where it was thrown in `details`. */
 export function runChecker(checker: Checker, history: History, options: CheckOptions): Verdict {
-  return inPrint(verdictOf(checker, history, options));
+  return inPrint(withoutUnsupportedEffects(verdictOf(checker, history, options), history));
 }
 
 function verdictOf(checker: Checker, history: History, options: CheckOptions): Verdict {

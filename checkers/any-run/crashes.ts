@@ -2,6 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { type Explanation, explained } from './explained.ts';
+import { firstUnsupportedEnd, isUnsupportedEnd } from './unsupported.ts';
 
 /** The functions by which a world reports that a process ended though no fault had ended it. */
 const CRASH = 'process/crash';
@@ -14,9 +15,9 @@ const CLIENT = 'client/crash';
 export interface Ends {
   /**
    * `mistake`: an uncaught exception or an unexpected exit; `purpose`: the program stopped itself; `fault`: an
-   * injected fault explains it.
+   * injected fault explains it; `unsupported`: it used a feature that Momus does not support.
    */
-  readonly why: 'mistake' | 'purpose' | 'fault';
+  readonly why: 'mistake' | 'purpose' | 'fault' | 'unsupported';
   /** The message and the place of the first of these crashes. */
   readonly error: string;
   readonly stack: readonly string[];
@@ -30,6 +31,7 @@ export interface Ends {
 /**
  * Finds programs that an exception ended, and servers that exited by themselves: `crashed`, one anomaly for each mistake, the
  * most frequent first. Programs that stopped on purpose are named in the notes; those that an injected fault ended are only counted.
+ * A program that died of a feature that Momus does not support makes the verdict `unknown`.
  */
 export function crashes({ stop }: CrashesOptions = {}): Checker {
   return {
@@ -56,9 +58,12 @@ function checkCrashes(history: History, stop: string | undefined): Verdict {
   const isThrown = of('mistake').some(({ error }) => !ENGINE_ERROR.test(error));
   const hint =
     stop === undefined || !isThrown ? [] : [`a program that ends on purpose calls ${stop}: that is no crash`];
+  const unsupported =
+    anomalies.length === 0 && total('unsupported') > 0 ? firstUnsupportedEnd(history) : null;
   return {
     checker: 'crashes',
-    valid: anomalies.length === 0,
+    valid: unsupported === null ? anomalies.length === 0 : 'unknown',
+    ...(unsupported && { reason: unsupported.reason }),
     anomalies,
     counts: { crashed: total('mistake'), stopped: total('purpose'), expected: total('fault') },
     vacuous: [],
@@ -100,7 +105,7 @@ function endOf(f: string, value: unknown, error = 'an unknown error'): End | und
   if (f !== CRASH && f !== EXIT && f !== CLIENT) return undefined;
   const end = (value ?? {}) as EndValue;
   const { at, stack = [], expected, log = [], process = 'a server' } = end;
-  const why = expected === undefined ? 'mistake' : 'fault';
+  const why = isUnsupportedEnd(f, error) ? 'unsupported' : expected === undefined ? 'mistake' : 'fault';
   const said = explained(error, end);
   if (f === EXIT) return { why, error: `${process}: ${said}`, stack: log };
   return { why, error: at ? `${said} at ${at}` : said, stack: stack.map((frame) => `at ${frame}`) };

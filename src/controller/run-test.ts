@@ -7,6 +7,7 @@ import { sleep, stagger } from '../generator/pace.ts';
 import { phases } from '../generator/sequence.ts';
 import { onClients, onNemesis } from '../generator/threads.ts';
 import { map, withRandom } from '../generator/transform.ts';
+import { UnsupportedStartError } from '../world/errors/start-error.ts';
 import { type Nanos, SECOND } from '../world/nanos.ts';
 import type { RandomStream } from '../world/random.ts';
 import type { TracedArtifacts, World } from '../world/world.ts';
@@ -58,8 +59,8 @@ export async function runTest(plan: TestPlan): Promise<TestRun> {
   const interpreter = new Interpreter(plan);
   try {
     await world.run(async () => {
-      await world.start();
-      await playAll(plan, interpreter);
+      if (await starts(world)) await playAll(plan, interpreter);
+      else interpreter.close();
     });
   } catch (error) {
     // The first error is the cause; a world in such a state may fail to stop as well.
@@ -68,6 +69,17 @@ export async function runTest(plan: TestPlan): Promise<TestRun> {
   }
   const { trace = [], ...artifacts } = await world.stop();
   return { history: interpreter.history(), artifacts: { ...artifacts, trace } };
+}
+
+/** False if the system can't start in this world, and the history says why. */
+async function starts(world: World): Promise<boolean> {
+  try {
+    await world.start();
+    return true;
+  } catch (error) {
+    if (error instanceof UnsupportedStartError) return false;
+    throw error;
+  }
 }
 
 async function playAll(plan: TestPlan, interpreter: Interpreter): Promise<void> {

@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import { lastLines, lastWords } from './last-words.ts';
+import { diagnosisIn } from './unsupported-features.ts';
 
 /** How one of a node's processes ended though nobody had asked for it. */
 export interface UnexpectedExit {
@@ -27,6 +28,9 @@ export function unexpectedExit(
 ): UnexpectedExit {
   const absent = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(printed)?.[1];
   if (absent !== undefined) return { ...end, error: `cannot execute ${absent}`, log: [] };
+  const diagnosis = diagnosisIn(printed);
+  if (diagnosis !== undefined)
+    return { ...end, error: diagnosis, log: lastLines(printed, LAST_LINES + 1).slice(0, -1) };
   const words = lastWords(printed);
   const signal = signalOf(end);
   if (words !== undefined && (words.fatal || !SILENT.includes(signal ?? '')))

@@ -3,6 +3,7 @@ import { findProgram } from '../linux/programs/search-path.ts';
 import { ServerLog } from '../programs/servers/server-log.ts';
 import { lastLines } from '../servers/last-words.ts';
 import { unexpectedExit } from '../servers/unexpected-exit.ts';
+import { diagnosisIn } from '../servers/unsupported-features.ts';
 import { outside } from '../sim/guard/thread-state.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { NetworkStack } from '../sim/sockets/network-stack.ts';
@@ -13,8 +14,8 @@ import { SECOND } from '../world/nanos.ts';
 import type { NodeSite } from '../world/process-deployment.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { ENVIRONMENT } from './environment.ts';
+import type { Job } from './kernel/job.ts';
 import { LinuxMachine } from './kernel/machine.ts';
-import type { Job } from './kernel/process.ts';
 import { reportOddities } from './report-oddities.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 
@@ -47,6 +48,8 @@ const NODE = 'node';
 
 /** A simulated machine with a traced program that reads messages from stdin and writes them to stdout. */
 export class MessageNode {
+  /** Whether its program has ever died of a feature that virtual time does not support. */
+  diedOfUnsupported = false;
   private readonly options: MessageNodeOptions;
   private readonly machine: LinuxMachine;
   private readonly log: ServerLog;
@@ -121,6 +124,7 @@ export class MessageNode {
   private exited(code: number): void {
     const { sim, site } = this.options;
     this.ended();
+    this.diedOfUnsupported ||= diagnosisIn(this.log.of(NODE)) !== undefined;
     const { error, ...end } = unexpectedExit({ process: NODE, code, signal: null }, this.log.of(NODE));
     sim.wakeAt(sim.now, () => sim.observer({ f: 'process/exit', node: site.id, value: end, error }));
     sim.at(sim.now + SUPERVISOR_DELAY, () => this.machine.start());

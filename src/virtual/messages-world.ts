@@ -10,13 +10,14 @@ import { worldOf } from '../sim/world.ts';
 import { Greeter } from '../stdio/greeter.ts';
 import { MessageNetwork } from '../stdio/message-network.ts';
 import { Post } from '../stdio/post.ts';
-import { StartError } from '../world/errors/start-error.ts';
+import { StartError, UnsupportedStartError } from '../world/errors/start-error.ts';
 import type { HappeningListener } from '../world/happening.ts';
 import type { MessageDeployment } from '../world/message-deployment.ts';
 import { formatDuration, MILLISECOND } from '../world/nanos.ts';
 import type { NodeSite } from '../world/process-deployment.ts';
 import type { RandomStream } from '../world/random.ts';
 import type { World } from '../world/world.ts';
+import { runStateOf } from './kernel/run-state.ts';
 import { MessageNode } from './message-node.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
@@ -135,13 +136,17 @@ export function virtualMessagesWorld(options: MessagesOptions): World {
       const late = await greeted();
       if (late.length === 0) return;
       const within = formatDuration(deployment.startsWithin);
-      throw new StartError(`the nodes did not come up within ${within}: ${late.join('; ')}`);
+      const message = `the nodes did not come up within ${within}: ${late.join('; ')}`;
+      const isUnsupported = [...nodes.values()].some((node) => node.diedOfUnsupported);
+      throw isUnsupported ? new UnsupportedStartError(message) : new StartError(message);
     },
     run: (body) => world.run(() => Promise.race([body(), failure])),
     async stop() {
       try {
         const { counts } = await world.stop();
-        return { counts: { ...counts, messages: network.sent, lost: network.lost } };
+        return {
+          counts: { ...counts, ...runStateOf(sim).counts, messages: network.sent, lost: network.lost },
+        };
       } finally {
         for (const node of nodes.values()) node.close();
         leaveCore();

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { commandsWith } from '../linux/programs/required.ts';
 import { type ServersOptions, serversWorld } from '../programs/servers/servers-world.ts';
 import type { World } from '../world/world.ts';
+import { type RunState, runStateOf } from './kernel/run-state.ts';
 import { refuseOutOfSight } from './out-of-sight.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
@@ -20,17 +21,21 @@ export function virtualWorld({ scheduling, ...options }: VirtualOptions): World 
   const findCommand = commandsWith(options.deployment.requires);
   ignoreStops();
   const leaveCore = stayOnCore();
+  let state: RunState | undefined;
   const world = serversWorld({
     ...options,
-    machine: (one) =>
-      new TracedMachine(one, { folder: join(folder, one.site.id), ...scheduling }, findCommand),
+    machine(one) {
+      state = runStateOf(one.sim);
+      return new TracedMachine(one, { folder: join(folder, one.site.id), ...scheduling }, findCommand);
+    },
   });
   return {
     ...world,
     kind: 'virtual',
     async stop() {
       try {
-        return await world.stop();
+        const { counts } = await world.stop();
+        return { counts: { ...counts, ...state?.counts } };
       } finally {
         leaveCore();
         removeRunFolder(folder);

@@ -1,6 +1,6 @@
 import { chmodSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { Job } from '../../src/virtual/kernel/process.ts';
+import type { Job } from '../../src/virtual/kernel/job.ts';
 import { limitsBy } from '../../src/virtual/kernel/resource-limits.ts';
 import { virtualSupport } from '../../src/virtual/support.ts';
 import { project } from '../programs/project.ts';

@@ -28,7 +28,7 @@ test.runIf(can)(
     expect(new Set(ends.map(({ code }) => code)).size).toBeGreaterThan(1);
     expect(runCode(1, 'chance')).toEqual(ends[0]);
     expect(ends[0]!.output).toBe(
-      'it had asked for io_uring_setup, which programs are refused in virtual time\n',
+      'momus: it ended because io_uring_setup is not supported in virtual time\n',
     );
   },
 );

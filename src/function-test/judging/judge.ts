@@ -1,7 +1,7 @@
 import { crashes } from '../../../checkers/any-run/crashes.ts';
 import { failures } from '../../../checkers/any-run/failures.ts';
 import { promises } from '../../../checkers/any-run/promises.ts';
-import { repetition } from '../../../checkers/any-run/repetition.ts';
+import { repetition, tracingLimits } from '../../../checkers/any-run/repetition.ts';
 import { setUpNotes, setup } from '../../../checkers/any-run/setup.ts';
 import { DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runCheckers, together } from '../../../checkers/compose.ts';
@@ -77,6 +77,7 @@ export function judgeFunctionTest(
     ...asked,
     ...runCheckers(checkers, history, { budget: DEFAULT_BUDGET }),
     ...unreadLines(history),
+    ...tracingLimits(counts, spec.switches),
   ];
   const valid = together(verdicts.map((verdict) => verdict.valid));
   return {

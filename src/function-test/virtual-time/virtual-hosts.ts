@@ -14,6 +14,7 @@ import { worldOf } from '../../sim/world.ts';
 import type { Servers } from '../../spec/outcome.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
 import { lookBehind } from '../../virtual/disk/look-at.ts';
+import { runStateOf } from '../../virtual/kernel/run-state.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
 import { coverHappenings } from '../../world/coverage/happenings.ts';
 import { thrownBy } from '../../world/errors/thrown.ts';
@@ -204,7 +205,14 @@ export class VirtualHosts implements Hosts {
     this.machines.close();
     const { events, now, network } = this.sim;
     const { sent, lost } = network;
-    return { events, sent, lost, nanos: now, hosts: this.machines.names.length - 1 };
+    return {
+      events,
+      sent,
+      lost,
+      nanos: now,
+      hosts: this.machines.names.length - 1,
+      ...runStateOf(this.sim).counts,
+    };
   }
 
   async findPlace(): Promise<Partial<Place>> {

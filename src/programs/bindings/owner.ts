@@ -69,9 +69,9 @@ export interface Owner {
   listening(): void;
   /**
    * Reports that the simulator has refused it something. Many programs only try whether that is there: `isMissed` is asked once the event is over, and
-   * says whether this one can't do without.
+   * says whether this one can't do without. `what`: the feature, or null if a child process used it.
    */
-  refused(isMissed?: () => boolean): void;
+  refused(what: string | null, isMissed?: () => boolean): void;
   /** Handles an uncaught exception or an unhandled rejection, which ends the process unless it has a handler. */
   fail(error: unknown, isRejection?: boolean): void;
   /** Ends the process. Throws, so that its running code is left. */

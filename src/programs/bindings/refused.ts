@@ -9,7 +9,7 @@ export const ONLY_TRIED = () => true;
 
 /** Error for a program that uses something which would reach outside the simulation. Reports it to its process; `isMissed`: see there. */
 export function refusal(owner: Refusing, what: string, isMissed?: () => boolean): Error {
-  owner.refused(isMissed);
+  owner.refused(what, isMissed);
   return new owner.realm.global.Error(
     `${what} can't be used in a simulation; programs on hosts have it in the virtual world (--world virtual)`,
   );

@@ -26,7 +26,7 @@ export interface ProcessEnd {
   readonly how?: Unhandled | undefined;
   /** Machine on whose behalf its code ran then. */
   readonly on?: string;
-  /** Reason found in its output; only for real programs, whose exceptions are not seen. */
+  /** Reason found in its output, where no exception was seen. */
   readonly printed?: { readonly error: string; readonly log: readonly string[] };
   /** Why this is no mistake of the program. */
   readonly expected?: string;

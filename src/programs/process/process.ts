@@ -75,7 +75,7 @@ export class Process implements Owner, Runner {
   constructor(kernel: Kernel, pid: number, program: ProgramToRun, listener: ProcessListener) {
     this.kernel = kernel;
     this.pid = pid;
-    this.refusals = new Refusals(listener);
+    this.refusals = new Refusals(listener, () => kernel.now);
     this.listener = this.refusals.listener;
     this.program = program;
     const { thread } = program;
@@ -191,8 +191,8 @@ export class Process implements Owner, Runner {
     this.listener.onListening();
   }
 
-  refused(isMissed?: () => boolean): void {
-    this.refusals.add(isMissed);
+  refused(what: string | null, isMissed?: () => boolean): void {
+    this.refusals.add(what, isMissed);
   }
 
   fail(error: unknown, isRejection = false): void {

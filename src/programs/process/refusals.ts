@@ -1,4 +1,7 @@
+import { unexpectedExit } from '../../servers/unexpected-exit.ts';
+import { diagnosisLine, FinalOutput, UnsupportedUses } from '../../servers/unsupported-features.ts';
 import { thrownBy } from '../../world/errors/thrown.ts';
+import type { Nanos } from '../../world/nanos.ts';
 import type { ProcessEnd, ProcessListener } from './process-end.ts';
 
 /** Errors that may come of a missing addon: they name it, or find something undefined. */
@@ -13,27 +16,39 @@ export class Refusals {
   /** Asked about what was refused in the present event. */
   private fresh: (() => boolean)[] = [];
   private hasTried = false;
+  private readonly uses = new UnsupportedUses();
+  private readonly output = new FinalOutput();
+  private readonly now: () => Nanos;
 
-  constructor(listener: ProcessListener) {
+  constructor(listener: ProcessListener, now: () => Nanos) {
+    this.now = now;
     this.listener = {
       ...listener,
+      onOutput: (stream, text) => {
+        if (!this.uses.isEmpty) this.output.add(text, now());
+        listener.onOutput(stream, text);
+      },
       onLoaded: () => {
         this.hasBegun = true;
         listener.onLoaded();
       },
       onListening: () => {
         this.hasBegun = true;
+        this.uses.tolerate();
         listener.onListening();
       },
       onExit: (end) => {
         if (this.hasTried && this.mayLackIt(end)) listener.onRefused?.();
-        listener.onExit(end);
+        listener.onExit(this.diagnosed(end));
       },
     };
   }
 
-  /** `isMissed`: asked once the event is over, where programs may do without. */
-  add(isMissed?: () => boolean): void {
+  /** `what`: the feature, or null if a child process used it. `isMissed`: asked once the event is over, where programs may do without. */
+  add(what: string | null, isMissed?: () => boolean): void {
+    const isReportedIn = (output: string) => output.includes("can't be used in a simulation");
+    if (what !== null)
+      this.uses.add({ what, isEssential: isMissed === undefined, isReportedIn }, { time: this.now() });
     if (isMissed === undefined) {
       this.listener.onRefused?.();
       return;
@@ -48,6 +63,17 @@ export class Refusals {
     const asked = this.fresh;
     this.fresh = [];
     if (asked.some((isMissed) => isMissed())) this.listener.onRefused?.();
+  }
+
+  /** Adds the diagnosis if a program caught the error of an unsupported feature and then gave up. An uncaught error speaks for itself. */
+  private diagnosed(end: ProcessEnd): ProcessEnd {
+    const { code, signal, error } = end;
+    if (code === 0 || signal !== undefined || error !== undefined) return end;
+    const cause = this.uses.causeOfDeath({ time: this.now() }, this.output, true);
+    if (cause === null) return end;
+    this.listener.onOutput('stderr', diagnosisLine(cause, 'the simulator'));
+    const exit = unexpectedExit({ process: '', code, signal: null }, this.output.since(0));
+    return { ...end, printed: { error: exit.error, log: exit.log } };
   }
 
   /**

@@ -3,12 +3,13 @@ import { CLIENTS, type NodeId } from '../../faults/fault.ts';
 import { alsoBeside } from '../../faults/other-links.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { TroubleMet } from '../../servers/trouble-met.ts';
+import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
 import { type Halt, type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
 import { healAll } from '../../sim/perform.ts';
 import { Simulation } from '../../sim/simulation.ts';
 import { worldOf } from '../../sim/world.ts';
 import type { Coverage } from '../../world/coverage/coverage.ts';
-import { StartError } from '../../world/errors/start-error.ts';
+import { StartError, UnsupportedStartError } from '../../world/errors/start-error.ts';
 import type { HappeningListener } from '../../world/happening.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { nodeScript } from '../../world/node-script.ts';
@@ -176,7 +177,10 @@ class ServersRun {
     await this.control
       .ask((remote, done) => remote.bootstrap(done))
       .catch((error: Error) => {
-        throw new StartError(error.message, { cause: error });
+        const unsupported = unsupportedStartIn(error.message);
+        if (unsupported === undefined) throw new StartError(error.message, { cause: error });
+        this.sim.observer(unsupported);
+        throw new UnsupportedStartError(error.message, { cause: error });
       });
   }
 

@@ -1,7 +1,7 @@
 import { availability } from '../../../checkers/any-run/availability.ts';
 import { crashes } from '../../../checkers/any-run/crashes.ts';
 import { progress } from '../../../checkers/any-run/progress.ts';
-import { repetition } from '../../../checkers/any-run/repetition.ts';
+import { repetition, tracingLimits } from '../../../checkers/any-run/repetition.ts';
 import { LEAST_SHARE, LEAST_SHARE_OF_SERVERS, successes } from '../../../checkers/any-run/successes.ts';
 import { vacuity } from '../../../checkers/any-run/vacuity.ts';
 import { type Checker, DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
@@ -87,7 +87,9 @@ export function outcomeOf(
   { history, counts, endedBy, images }: Performed,
   given: readonly Verdict[],
 ): Outcome {
-  const verdicts = given.map((verdict) => withoutImpatience(verdict, history, resolved.spec.timeout));
+  const verdicts = [...given, ...tracingLimits(counts, resolved.spec.switches)].map((verdict) =>
+    withoutImpatience(verdict, history, resolved.spec.timeout),
+  );
   return {
     spec: images === undefined ? resolved.spec : inStoredOrder({ ...resolved.spec, images }),
     valid: together(verdicts.map(({ valid }) => valid)),

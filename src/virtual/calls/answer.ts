@@ -1,4 +1,5 @@
 import { CallError } from '../kernel/call-error.ts';
+import { ERRNO } from '../kernel/errno.ts';
 import type { Outcome, Thread } from '../kernel/kernel.ts';
 import { CALL, type CallName } from '../trace/calls.ts';
 import { CAPABILITY_CALLS } from './capabilities.ts';
@@ -28,7 +29,7 @@ import { TIMER_CALLS } from './processes/timers.ts';
 import { USAGE_CALLS } from './processes/usage.ts';
 import { WAIT_CALLS } from './processes/waits.ts';
 import { REAL_CALLS } from './real.ts';
-import { missed } from './refusals.ts';
+import { missed, nameOfCall, refusalBy, unsupported } from './refusals.ts';
 import { MESSAGE_CALLS } from './sockets/messages.ts';
 import { SOCKET_OPTION_CALLS } from './sockets/options.ts';
 import { SOCKET_CALLS } from './sockets/sockets.ts';
@@ -76,11 +77,23 @@ for (const [name, handler] of TABLES.flatMap((table) => Object.entries(table))) 
 
 /** Answers the call at which a thread stands. One without a handler is refused: the real kernel might wait in it, and with that the whole run. */
 export function answerCall(thread: Thread): Outcome {
+  thread.process.unsupported.onCall(thread);
   try {
     checkPermissions(thread);
-    return withWatchers(thread, HANDLERS.get(thread.call) ?? missed);
+    const handler = HANDLERS.get(thread.call) ?? missed;
+    const outcome = withWatchers(thread, handler);
+    if (isOptionalRefusal(thread, handler, outcome))
+      thread.process.unsupported.add(thread, nameOfCall(thread), outcome, false);
+    return outcome;
   } catch (error) {
-    if (error instanceof CallError) return error.errno;
-    throw error;
+    if (!(error instanceof CallError)) throw error;
+    if (error.errno !== ERRNO.EILSEQ) return error.errno;
+    return unsupported(thread, 'a file name that is not UTF-8', error.errno);
   }
+}
+
+/** Whether a call was refused that most programs can do without. Only the C library calls rseq(2), at every start. */
+function isOptionalRefusal({ call }: Thread, handler: Handler, outcome: Outcome): outcome is number {
+  if (outcome !== ERRNO.ENOSYS && outcome !== ERRNO.EPERM && outcome !== ERRNO.EOPNOTSUPP) return false;
+  return call !== CALL.rseq && (refusalBy(handler) ?? 'missed') !== 'missed';
 }

@@ -26,11 +26,25 @@ export function refusalBy(handler: Handler): Refusal | null {
   return REFUSALS.get(handler) ?? null;
 }
 
-const missedWith = (error: number) =>
-  refusing('missed', (thread) => {
-    thread.process.miss(CALL_NAMES.get(thread.call) ?? `system call ${thread.call}`);
-    return error;
-  });
+/** The name of the call that a thread makes. */
+export function nameOfCall({ call }: Thread): string {
+  return CALL_NAMES.get(call) ?? `system call ${call}`;
+}
+
+/** Fails a call with `errno`, and records the unsupported feature in the history. */
+export function miss(thread: Thread, what: string, errno: number): number {
+  thread.process.miss(what);
+  return thread.process.unsupported.add(thread, what, errno, true);
+}
+
+/** Like `miss`, but without an event, which would change the fingerprints of stored runs. Use it for new cases. */
+export function unsupported(thread: Thread, what: string, errno: number): number {
+  const { process } = thread;
+  process.machine.runState.noteUnsupported(process, what);
+  return process.unsupported.add(thread, what, errno, true);
+}
+
+const missedWith = (error: number) => refusing('missed', (thread) => miss(thread, nameOfCall(thread), error));
 
 /** Refuses what Momus doesn't know, too. */
 export const missed = missedWith(ERRNO.ENOSYS);
@@ -46,6 +60,5 @@ export const REFUSED_PARTS = {
 
 /** Refuses a part of a call. */
 export function missPart(thread: Thread, part: keyof typeof REFUSED_PARTS): number {
-  thread.process.miss(REFUSED_PARTS[part]);
-  return ERRNO.EOPNOTSUPP;
+  return miss(thread, REFUSED_PARTS[part], ERRNO.EOPNOTSUPP);
 }

@@ -1,7 +1,9 @@
+import { FinalOutput } from '../../servers/unsupported-features.ts';
 import { firstCommand } from '../calls/processes/scripts.ts';
 import { Output } from '../descriptors/small.ts';
 import { type Command, launch, type SourceOfChance } from '../trace/launch.ts';
-import { type Job, LinuxProcess, type ProcessMachine } from './process.ts';
+import type { Job } from './job.ts';
+import { LinuxProcess, type ProcessMachine } from './process.ts';
 import { enforcedBy } from './resource-limits.ts';
 import { accountOn } from './users/accounts.ts';
 import { credentialsOf } from './users/credentials.ts';
@@ -25,8 +27,14 @@ export function firstProcess(
   const process = new LinuxProcess(machine, launch({ ...command, ...begun, ...how }, open), job);
   const { table, firstThread } = process;
   if (job.input !== undefined) table.set(0, job.input, false);
-  table.set(1, new Output((text) => job.onOutput('stdout', text), job.input !== undefined), false);
-  table.set(2, new Output((text) => job.onOutput('stderr', text)), false);
+  const output = new FinalOutput();
+  job.finalOutput = output;
+  const printTo = (stream: 'stdout' | 'stderr') => (text: string) => {
+    output.add(text, machine.now);
+    job.onOutput(stream, text);
+  };
+  table.set(1, new Output(printTo('stdout'), job.input !== undefined), false);
+  table.set(2, new Output(printTo('stderr')), false);
   if (account === null) return process;
   const credentials = credentialsOf(account.uid, account.gid, [...account.groups, ...machine.groups]);
   firstThread.credentials = credentials;

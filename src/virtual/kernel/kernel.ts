@@ -19,6 +19,7 @@ import type { MapCode } from '../trace/own-call-code.ts';
 import type { Stop, Tracee } from '../trace/tracee.ts';
 import type { MachineFiles } from './files/machine-files.ts';
 import type { ResourceLimits } from './resource-limits.ts';
+import type { RunState } from './run-state.ts';
 import type { Attachments, SharedSegments } from './shared-memory.ts';
 import type { PendingSignals, Signal, SignalActions } from './signals.ts';
 import type { Stretch } from './stretch.ts';
@@ -125,6 +126,16 @@ export interface Thread {
   finish(result: number): void;
 }
 
+/** Attempts of a process to use features that Momus does not support. */
+export interface UnsupportedLog {
+  /** Notes an attempt, and returns `errno`. `isEssential`: false if programs usually probe for the feature and have a fallback. */
+  add(thread: Thread, what: string, errno: number, isEssential: boolean): number;
+  /** Called before each system call. */
+  onCall(thread: Thread): void;
+  /** `cause`: the unsupported feature of which the child died, or null. */
+  onChildFailed(cause: string | null): void;
+}
+
 /** A traced process: threads with one memory and one table of descriptors. */
 export interface Process {
   readonly machine: Machine;
@@ -133,6 +144,9 @@ export interface Process {
   /** Its number for the real kernel. */
   readonly realId: number;
   readonly name: string;
+  /** The file name of its executable. */
+  readonly program: string;
+  readonly unsupported: UnsupportedLog;
   /** The credentials of its first thread, which count for others. */
   readonly credentials: Credentials;
   parent: Process | null;
@@ -312,6 +326,7 @@ export interface Machine {
   /** How long until then by true time; 0 when it is over. */
   trueTimeUntil(deadline: Deadline): Nanos;
   readonly futexes: FutexCalls;
+  readonly runState: RunState;
   /** Unix sockets for datagrams, by their names. */
   readonly mailboxes: Mailboxes<UnixDatagrams>;
   /** Pipes with names, by the inodes of their files. */

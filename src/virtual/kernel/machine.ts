@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClockState, driftClock, trueClock } from '../../faults/clock.ts';
 import { drawLatency, type Latency } from '../../faults/latency.ts';
+import { diagnosisLine } from '../../servers/unsupported-features.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { FREE_LOOKS } from '../../sim/free-looks.ts';
 import { outside } from '../../sim/guard/thread-state.ts';
@@ -22,7 +23,6 @@ import { forgetOpenStates } from '../disk/open-state.ts';
 import { VolatileFiles } from '../disk/volatile-files.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
 import { SharedPage } from '../trace/clock-page.ts';
-import type { KnownWaits } from '../trace/instructions.ts';
 import { ALL_CLOSED, type Command, type Provision, type SourceOfChance } from '../trace/launch.ts';
 import { SHARED_BYTES } from '../trace/shared-place.ts';
 import { MachineFiles } from './files/machine-files.ts';
@@ -30,12 +30,13 @@ import { INIT } from './files/process-files.ts';
 import { socketFiles } from './files/socket-files.ts';
 import { firstProcess } from './first-process.ts';
 import { Futexes } from './futexes.ts';
+import type { Job } from './job.ts';
 import type { Outcome, Thread } from './kernel.ts';
 import type { MachineOptions, Pace, Surroundings } from './machine-options.ts';
 import { endAll } from './orphans.ts';
-import { CODE_OF_NOT_RUN, type Job, type LinuxProcess, type ProcessMachine } from './process.ts';
+import { CODE_OF_NOT_RUN, type LinuxProcess, type ProcessMachine } from './process.ts';
 import type { Limits } from './resource-limits.ts';
-import { runStateOf } from './run-state.ts';
+import { type RunState, runStateOf } from './run-state.ts';
 import { SharedSegments } from './shared-memory.ts';
 import { type Deadline, MachineClock } from './time/clock.ts';
 import { Repetition } from './time/repetition.ts';
@@ -63,7 +64,7 @@ export class LinuxMachine implements Machine, ProcessMachine {
   readonly page: SharedPage;
   readonly processes = new Map<number, LinuxProcess>();
   readonly futexes = new Futexes();
-  readonly waits: KnownWaits;
+  readonly runState: RunState;
   readonly mailboxes = new Mailboxes<UnixDatagrams>(() => this.network.unix.files);
   readonly pipes = new Map<string, NamedPipe>();
   readonly watchers = new Set<FileWatcher>();
@@ -97,7 +98,7 @@ export class LinuxMachine implements Machine, ProcessMachine {
   constructor(sim: Surroundings, options: MachineOptions) {
     const { name, network, random, date, folder, root, restart, onKill, onSpin } = options;
     this.sim = sim;
-    this.waits = runStateOf(sim).waits;
+    this.runState = runStateOf(sim);
     this.onSpin = onSpin ?? (() => {});
     this.onRefusal = options.onRefusal ?? (() => {});
     this.open = options.open ?? ALL_CLOSED;
@@ -192,7 +193,7 @@ export class LinuxMachine implements Machine, ProcessMachine {
       seen: (path) => files.seen(path),
       credentials: files.owners === null ? null : credentials,
       open,
-      waits: this.waits,
+      waits: this.runState.waits,
     };
   }
 
@@ -208,7 +209,7 @@ export class LinuxMachine implements Machine, ProcessMachine {
     const process = firstProcess(this, command, job, this.open);
     if (typeof process === 'string') {
       job.onOutput('stderr', process);
-      this.jobEnded(job, CODE_OF_NOT_RUN);
+      this.jobEnded(job, CODE_OF_NOT_RUN, null);
       return;
     }
     job.process = process;
@@ -216,11 +217,12 @@ export class LinuxMachine implements Machine, ProcessMachine {
     this.at(this.now, () => thread.hasEnded || thread.perform());
   }
 
-  jobEnded(job: Job, code: number): void {
+  jobEnded(job: Job, code: number, cause: string | null): void {
     if (job.isOver) return;
     job.isOver = true;
     this.jobs.delete(job);
-    if (code !== 0 && job.missed !== undefined)
+    if (cause !== null) job.onOutput('stderr', diagnosisLine(cause, 'virtual time'));
+    else if (code !== 0 && job.missed !== undefined)
       job.onOutput(
         'stderr',
         `it had asked for ${[...job.missed].join(', ')}, which programs are refused in virtual time\n`,

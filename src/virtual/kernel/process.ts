@@ -1,11 +1,12 @@
+import { readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
 import { ProcessMemory } from '../../linux/clock/process-memory.ts';
 import { outside } from '../../sim/guard/thread-state.ts';
-import type { Description } from '../descriptors/description.ts';
 import type { SignalDescription } from '../descriptors/signals.ts';
 import { DescriptorTable } from '../descriptors/table.ts';
 import type { Instruction } from '../processors/processor.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
-import { type CodeMapping, type KnownWaits, noteWait, replaceInstructions } from '../trace/instructions.ts';
+import { type CodeMapping, noteWait, replaceInstructions } from '../trace/instructions.ts';
 import type { Equipment } from '../trace/launch.ts';
 import { giveWay, kill as sendSignal } from '../trace/libc.ts';
 import { answerOwnCalls, type MapCode } from '../trace/own-call-code.ts';
@@ -14,6 +15,7 @@ import { ERRNO } from './errno.ts';
 import { INIT } from './files/process-files.ts';
 import type { Futexes } from './futexes.ts';
 import { WAITING_FOR_CHILDREN } from './interruptions.ts';
+import type { Job } from './job.ts';
 import {
   type Machine,
   type Outcome,
@@ -34,6 +36,7 @@ import { LinuxThread } from './thread.ts';
 import { enforceProcessorLimit } from './time/processor-limit.ts';
 import { ProcessorTime } from './time/processor-time.ts';
 import { IntervalTimer } from './time/timers.ts';
+import { UnsupportedCalls } from './unsupported-calls.ts';
 import { type Credentials, identityOf } from './users/credentials.ts';
 
 // Clocks of timers (clock_gettime(2)).
@@ -48,41 +51,18 @@ const NOT_RUN: Readonly<Record<number, string>> = {
 /** The exit code that shells give then. */
 export const CODE_OF_NOT_RUN = 127;
 
-/** A command that runs on a machine: its processes, and functions that get their output and their end. */
-export interface Job {
-  readonly name: string;
-  /** Where its stdin comes from; absent: from nowhere. */
-  readonly input?: Description;
-  /** It is the program of a container: its first process is number 1 there, and all others end with it. */
-  readonly isFirst?: boolean;
-  /** Its first process, once that has begun. */
-  process?: LinuxProcess;
-  /** It has ended, or a fault has ended it. */
-  isOver?: boolean;
-  /** Names of calls that were refused to it, though it may not be able to do without. */
-  missed?: Set<string>;
-  onOutput(stream: 'stdout' | 'stderr', text: string): void;
-  /** One of its processes has begun to listen for other machines. */
-  onListening?(): void;
-  /** One of its processes has written a line for the test that has started it. */
-  onLine?(line: string): void;
-  /** It has ended by itself. */
-  onEnd(code: number): void;
-}
-
 /** A machine with the parts that only its processes need, when they begin and end. */
 export interface ProcessMachine extends Machine {
   readonly processes: Map<number, LinuxProcess>;
   readonly futexes: Futexes;
-  readonly waits: KnownWaits;
   /** A number by which programs know a process or a thread. `isFirst`: that of the first process of a container. */
   newId(real: number, isFirst?: boolean): number;
   /** Limits with which its first processes begin, besides the usual ones. */
   readonly limits: Limits;
   /** Groups of which these are members, besides those of their users. */
   readonly groups: readonly number[];
-  /** The first process of a job has ended. */
-  jobEnded(job: Job, code: number): void;
+  /** The first process of a job has ended. `cause`: the unsupported feature of which it died. */
+  jobEnded(job: Job, code: number, cause: string | null): void;
 }
 
 /** A traced process. */
@@ -116,6 +96,7 @@ export class LinuxProcess implements Process {
     new IntervalTimer(this, CLOCK.processor, SIGPROF),
   ];
   readonly timers = new Map<number, ProcessTimer>();
+  readonly unsupported: UnsupportedCalls = new UnsupportedCalls(this);
   hasEnded = false;
   hasExecuted = false;
   isNew: boolean;
@@ -201,7 +182,7 @@ export class LinuxProcess implements Process {
   onCode(mapping: CodeMapping, map?: MapCode): void {
     const memory = new ProcessMemory(this.realId, null);
     const write = (address: number, bytes: Uint8Array) => void memory.write(address, bytes);
-    for (const [at, instruction] of replaceInstructions(mapping, write, this.machine.waits))
+    for (const [at, instruction] of replaceInstructions(mapping, write, this.machine.runState.waits))
       this.instructions.set(at, instruction);
     const { hasRoot } = this.machine.files;
     if (map !== undefined && answerOwnCalls(mapping, map, write, hasRoot)) this.answersCalls = true;
@@ -210,13 +191,22 @@ export class LinuxProcess implements Process {
 
   stopAt(pause: number): void {
     outside(() => {
-      const mapping = noteWait(this.realId, pause, this.machine.waits);
+      const mapping = noteWait(this.realId, pause, this.machine.runState.waits);
       if (mapping !== null) this.onCode(mapping);
     });
   }
 
   get name(): string {
     return this.job.name;
+  }
+
+  /** The file name of its executable. */
+  get program(): string {
+    const [thread = this.leader] = this.threads;
+    return basename(outside(() => readlinkSync(`/proc/${thread.tracee.tid}/exe`))).replace(
+      / \(deleted\)$/,
+      '',
+    );
   }
 
   get firstThread(): LinuxThread {
@@ -226,6 +216,7 @@ export class LinuxProcess implements Process {
   newThread(tracee: Tracee): LinuxThread {
     const thread = new LinuxThread(this, this.machine.newId(tracee.tid), tracee);
     this.threads.add(thread);
+    if (this.threads.size === 2) this.machine.runState.noteThreads(this);
     thread.begin();
     return thread;
   }
@@ -342,8 +333,10 @@ export class LinuxProcess implements Process {
     this.release();
     if (this.id === INIT) endAll([...machine.processes.values()]);
     leaveChildren(this);
-    if (this.job.process === this) machine.jobEnded(this.job, code);
+    const cause = this.unsupported.causeOfDeath(code, this.job.finalOutput);
+    if (this.job.process === this) machine.jobEnded(this.job, code, cause);
     if (parent === null) return;
+    if (code !== 0) parent.unsupported.onChildFailed(cause);
     const dumps = this.limits.dumps(leader.tracee.status & 0x7f);
     const status = leader.tracee.status | (dumps ? DUMPED : 0);
     reportEnd(parent, this.id, {

@@ -1,15 +1,39 @@
 import type { KnownWaits } from '../trace/instructions.ts';
 
+/** A process, as far as blind spots name it. */
+interface Named {
+  readonly program: string;
+}
+
 /** State that the machines of one run share. Anything that can influence a run belongs here and not in a module, where the next run in the same process would see it. */
-export interface RunState {
-  readonly waits: KnownWaits;
+export class RunState {
+  readonly waits: KnownWaits = new Map();
+  /**
+   * Limits of the simulation that the run has met, which `checkers/any-run/repetition.ts` turns into blind spots. They are counts of the run and not
+   * events, so that they leave its fingerprint alone.
+   */
+  readonly counts: Record<string, number> = {};
+
+  /** A process has started a second thread. */
+  noteThreads({ program }: Named): void {
+    this.count(`threads: ${program}`);
+  }
+
+  /** A process has used an unsupported feature for which the history has no event. */
+  noteUnsupported({ program }: Named, what: string): void {
+    this.count(`unsupported: ${what}, for which ${program} asked`);
+  }
+
+  private count(name: string): void {
+    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
 }
 
 const STATES = new WeakMap<object, RunState>();
 
 /** The state of the run that this simulation performs. */
 export function runStateOf(sim: object): RunState {
-  const state = STATES.get(sim) ?? { waits: new Map() };
+  const state = STATES.get(sim) ?? new RunState();
   STATES.set(sim, state);
   return state;
 }

@@ -2,3 +2,6 @@
 export class StartError extends Error {
   override readonly name = 'StartError';
 }
+
+/** The servers did not come up because of a feature that Momus does not support. The world has recorded that in the history, so the run is judged `unknown`. */
+export class UnsupportedStartError extends StartError {}

@@ -1,7 +1,7 @@
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import { STARTS_WITHIN } from '../../../compose/stack.ts';
 import { isLoopback } from '../../../sim/sockets/address.ts';
-import type { Job } from '../../../virtual/kernel/process.ts';
+import type { Job } from '../../../virtual/kernel/job.ts';
 import { SIGKILL, signalFrom } from '../../../virtual/kernel/signals.ts';
 import type { ProgramStart, Readiness } from '../../../virtual/readiness-watch.ts';
 import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../../world/nanos.ts';

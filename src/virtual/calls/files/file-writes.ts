@@ -162,7 +162,8 @@ export const FILE_WRITE_CALLS: Answers = {
     const mode = thread.int(1);
     const [begin, length] = [thread.long(2), thread.long(3)];
     if (begin < 0 || length <= 0) return ERRNO.EINVAL;
-    if ((mode & ~(KEEPS_SIZE | PUNCHES)) !== 0) return ERRNO.EOPNOTSUPP;
+    if ((mode & ~(KEEPS_SIZE | PUNCHES)) !== 0)
+      return thread.process.unsupported.add(thread, `fallocate mode ${mode}`, ERRNO.EOPNOTSUPP, false);
     if (begin + length > LONGEST_FILE) return ERRNO.EFBIG;
     const file = outside(() => openFile(thread, thread.int(0)));
     if (file === null) return PASS_THROUGH;

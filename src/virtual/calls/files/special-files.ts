@@ -19,6 +19,7 @@ import {
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
 import { openReal } from '../open-descriptor.ts';
+import { unsupported } from '../refusals.ts';
 import { Permissions } from './permissions.ts';
 import { seenPath } from './real-paths.ts';
 
@@ -48,7 +49,9 @@ export function openSpecial(thread: Thread, place: number, how: number): Outcome
   if (about?.isFIFO()) return openPipe(thread, machine.files.real(path), `${about.dev}/${about.ino}`, how);
   // Where root runs Momus, the real disks would open.
   const isDevice = about?.isCharacterDevice() || about?.isBlockDevice();
-  return isDevice && !DEVICES.includes(path) ? ERRNO.ENXIO : null;
+  if (!isDevice || DEVICES.includes(path)) return null;
+  // Linux answers the same to a process without a controlling terminal.
+  return path === '/dev/tty' ? ERRNO.ENXIO : unsupported(thread, `the device ${path}`, ERRNO.ENXIO);
 }
 
 /** A descriptor more for it; the real kernel has a stand-in, of which programs may ask what it is. */

@@ -3,6 +3,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { durationOf, isTime } from '../../kernel/time/clock.ts';
 import type { Answers } from '../handler.ts';
+import { unsupported } from '../refusals.ts';
 
 const PRIVATE = 128;
 const BY_WALL_CLOCK = 256;
@@ -63,7 +64,7 @@ export const FUTEX_CALLS: Answers = {
       case UNLOCK:
         return unlock(thread, isPrivate);
       default:
-        return ERRNO.ENOSYS;
+        return unsupported(thread, `futex operation ${operation}`, ERRNO.ENOSYS);
     }
   },
   futex_waitv: waitForAny,

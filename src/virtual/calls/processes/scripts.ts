@@ -9,6 +9,7 @@ import type { MachineFiles } from '../../kernel/files/machine-files.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import type { Command } from '../../trace/launch.ts';
+import { miss } from '../refusals.ts';
 
 /** Bytes at the beginning of a script in which the kernel looks for its interpreter (BINPRM_BUF_SIZE). */
 const LINE = 256;
@@ -86,8 +87,7 @@ export function inRoot(thread: Thread, place: number, path: string): Record<numb
   const given = place === 0 ? thread.text(thread.argument(place)) : path;
   const { foreign, before, ...command } = outside(() => commandInRoot(path, given, machine.files));
   if (foreign !== null) {
-    thread.process.miss(`${path}, a program for ${foreign}`);
-    throw new CallError(ERRNO.ENOEXEC);
+    throw new CallError(miss(thread, `${path}, a program for ${foreign}`, ERRNO.ENOEXEC));
   }
   if (before === null) return { [place]: machine.page.say(command.path) };
   return withArguments(thread, place, command.path, before);

@@ -19,7 +19,7 @@ import { waitToRead, waitToWrite } from '../files/bytes.ts';
 import { checkPath } from '../files/guarded-calls.ts';
 import { noteMaker } from '../files/owners.ts';
 import type { Answers, Handler } from '../handler.ts';
-import { missPart } from '../refusals.ts';
+import { missPart, unsupported } from '../refusals.ts';
 import { giveAddress, neededAddress } from './addresses.ts';
 import { makerOf, ofSocket } from './of-socket.ts';
 
@@ -61,7 +61,10 @@ export const SOCKET_CALLS: Answers = {
         type,
       );
     }
-    if (![UNIX, INET, INET6].includes(family)) return ERRNO.EAFNOSUPPORT;
+    if (![UNIX, INET, INET6].includes(family)) {
+      const what = family === NETLINK ? `netlink protocol ${protocol}` : `socket family ${family}`;
+      return unsupported(thread, what, ERRNO.EAFNOSUPPORT);
+    }
     const kind = type & TYPE;
     if (kind === PACKETS && family === UNIX) missPart(thread, 'packets');
     const fd = thread.native();
@@ -69,7 +72,8 @@ export const SOCKET_CALLS: Answers = {
     if (kind === STREAM || kind === DATAGRAM)
       return standIn(thread, fd, newSocket(thread, kind, family), type);
     thread.native({ 0: fd }, CALL.close);
-    return ERRNO.EOPNOTSUPP;
+    if (kind === PACKETS && family === UNIX) return ERRNO.EOPNOTSUPP;
+    return unsupported(thread, `socket type ${kind}`, ERRNO.EOPNOTSUPP);
   },
   bind: ofSocket((thread, socket) => {
     if (socket instanceof NetlinkSocket) return 0;

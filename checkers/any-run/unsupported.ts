@@ -1,0 +1,67 @@
+import type { History } from '../../histories/history.ts';
+import { NEMESIS } from '../../histories/op.ts';
+import type { Anomaly, Verdict } from '../checker.ts';
+
+/** The error of a program that Momus saw die of an unsupported feature (`src/servers/unsupported-features.ts`). */
+const DIAGNOSIS = /^it (ended because .+ is not supported in (virtual time|the simulator))$/;
+
+/** The exception that the simulator throws for a Node.js API that it does not support. */
+const EXCEPTION = /can't be used in a simulation; programs on hosts have it in the virtual world/;
+
+/** Errors of a program whose peer has gone. */
+const LOST_PEER =
+  /ECONN|EPIPE|ETIMEDOUT|connect|broken pipe|\bEOF\b|fetch failed|hang up|closed|terminated|timed? ?out|unavailable/i;
+
+/** Whether this event reports that a program or a test died of a feature that Momus does not support. */
+export function isUnsupportedEnd(f: string, error: string | undefined): boolean {
+  if (error === undefined) return false;
+  if (f === 'process/exit') return DIAGNOSIS.test(error);
+  return (f === 'process/crash' || f === 'client/crash' || f === 'test/failed') && EXCEPTION.test(error);
+}
+
+/** The first death by an unsupported feature: its index, and a sentence with the cause and the remedy. */
+export function firstUnsupportedEnd(
+  history: History,
+): { readonly index: number; readonly reason: string } | null {
+  for (let index = 0; index < history.length; index++)
+    if (history.process[index] === NEMESIS && isUnsupportedEnd(history.fName(index), history.error(index)))
+      return { index, reason: reasonAt(history, index) };
+  return null;
+}
+
+function reasonAt(history: History, index: number): string {
+  const { process = 'a program', at } = (history.value(index) ?? {}) as {
+    process?: string;
+    at?: string | null;
+  };
+  const [node, error] = [history.node(index), history.error(index)!];
+  const who = history.fName(index) === 'test/failed' ? 'the test' : node ? `${process} on ${node}` : process;
+  const [, ended, where] = DIAGNOSIS.exec(error) ?? [];
+  if (ended === undefined)
+    return `${who} ended because Momus does not support what it used${at ? ` at ${at}` : ''}: ${error}`;
+  return `${who} ${ended}; try --world ${where === 'virtual time' ? 'linux' : 'virtual'}`;
+}
+
+/**
+ * Turns violations into `unknown` that may be the consequence of a program's death by an unsupported feature: Momus caused that death, and the test
+ * did not ask for it. Violations that were complete before it stay, and so do other programs' crashes unless they report a lost peer.
+ */
+export function withoutUnsupportedEffects(verdict: Verdict, history: History): Verdict {
+  const end = verdict.valid === false ? firstUnsupportedEnd(history) : null;
+  if (end === null) return verdict;
+  const isOwnFault = ({ kind, message, ops }: Anomaly): boolean =>
+    (ops.length > 0 && ops.every((op) => Math.max(op, history.pair[op] ?? op) < end.index)) ||
+    (kind === 'crashed' && !LOST_PEER.test(message));
+  const anomalies = verdict.anomalies.filter(isOwnFault);
+  if (anomalies.length > 0) return { ...verdict, anomalies };
+  const notes = verdict.anomalies
+    .slice(0, 1)
+    .map(({ message }) => `not counted as a violation, since it may be a consequence: ${message}`);
+  return {
+    ...verdict,
+    valid: 'unknown',
+    anomalies,
+    reason: end.reason,
+    notes: [...(verdict.notes ?? []), ...notes],
+  };
+}

@@ -1,0 +1,84 @@
+import { FinalOutput, type Progress, UnsupportedUses } from '../../servers/unsupported-features.ts';
+import { numbersOf } from '../trace/calls.ts';
+import { ERRNO } from './errno.ts';
+import type { Process, Thread, UnsupportedLog } from './kernel.ts';
+import { bitOf, FAULTS, LAST_SIGNAL } from './signals.ts';
+
+/** Names and messages by which runtimes report the errors of unsupported calls, in lower case. */
+const WORDS: Readonly<Record<number, readonly string[]>> = {
+  [ERRNO.ENOSYS]: ['enosys', 'function not implemented'],
+  [ERRNO.EPERM]: ['eperm', 'operation not permitted'],
+  [ERRNO.EOPNOTSUPP]: ['eopnotsupp', 'enotsup', 'operation not supported'],
+  [ERRNO.EAFNOSUPPORT]: ['eafnosupport', 'address family not supported'],
+  [ERRNO.ENXIO]: ['enxio', 'no such device or address'],
+  [ERRNO.EILSEQ]: ['eilseq', 'incomplete multibyte', 'illegal byte sequence'],
+  [ERRNO.ENOEXEC]: ['enoexec', 'exec format error'],
+};
+
+/** Calls by which a thread shows that it went on with its work. */
+const PROGRESS = numbersOf('listen', 'accept', 'accept4');
+
+/** Calls that only belong to an error message or to abort(3). */
+const PRINTS = numbersOf('write', 'writev');
+const IDENTITY = numbersOf('getpid', 'gettid');
+
+const SIGABRT = 6;
+const CRASHES = FAULTS | bitOf(SIGABRT);
+
+/** Keeps the unsupported system calls of a traced process, to decide at its end whether it died of one. */
+export class UnsupportedCalls implements UnsupportedLog {
+  private readonly process: Pick<Process, 'machine'>;
+  private readonly uses = new UnsupportedUses();
+  /** Calls since its first unsupported one. */
+  private calls = 0;
+  /** The cause of death of the child that failed last. A shell or a supervisor may fail in turn. */
+  private ofChild = new UnsupportedUses();
+
+  constructor(process: Pick<Process, 'machine'>) {
+    this.process = process;
+  }
+
+  add(thread: Thread, what: string, errno: number, isEssential: boolean): number {
+    const isReportedIn = (output: string): boolean => {
+      const text = output.toLowerCase();
+      const number = new RegExp(`(errno\\W{0,3}|os error )${-errno}\\b`);
+      return (
+        number.test(text) ||
+        text.split(/\W+/).includes(what) ||
+        (WORDS[errno] ?? []).some((word) => text.includes(word))
+      );
+    };
+    this.uses.add({ what, isEssential, isReportedIn, thread: thread.id }, this.now);
+    return errno;
+  }
+
+  onCall(thread: Thread): void {
+    if (this.uses.isEmpty) return;
+    const { call } = thread;
+    if (PROGRESS.has(call)) this.uses.tolerate(thread.id);
+    if (!IDENTITY.has(call) && !(PRINTS.has(call) && thread.int(0) <= 2)) this.calls++;
+  }
+
+  onChildFailed(cause: string | null): void {
+    this.ofChild = new UnsupportedUses();
+    if (cause !== null)
+      this.ofChild.add(
+        { what: cause, isEssential: true, isReportedIn: () => false },
+        { time: this.now.time },
+      );
+  }
+
+  /** The unsupported feature of which the process died with this exit code, or null. */
+  causeOfDeath(code: number, output: FinalOutput = new FinalOutput()): string | null {
+    const signal = code > 128 && code <= 128 + LAST_SIGNAL ? code - 128 : 0;
+    if (code === 0 || (signal !== 0 && (bitOf(signal) & CRASHES) === 0n)) return null;
+    return (
+      this.ofChild.causeOfDeath({ time: this.now.time }, output, signal === 0) ??
+      this.uses.causeOfDeath(this.now, output, signal === 0)
+    );
+  }
+
+  private get now(): Progress {
+    return { time: this.process.machine.now, calls: this.calls };
+  }
+}
