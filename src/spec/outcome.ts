@@ -1,6 +1,7 @@
 import type { Validity, Verdict } from '../../checkers/checker.ts';
 import type { EarlyEnd } from '../../checkers/fail-fast.ts';
 import type { Nanos } from '../world/nanos.ts';
+import type { UsedProgram } from '../world/used-program.ts';
 import type { ScriptedFault } from './script.ts';
 import type { TestSpec } from './test-spec.ts';
 
@@ -69,6 +70,8 @@ export interface Outcome {
   readonly servers?: Servers | undefined;
   /** Versions of servers and kernel, and the processor, on which a run of real programs in virtual time depends besides its spec. */
   readonly platform?: Readonly<Record<string, string>> | undefined;
+  /** The programs of this machine that the run started. */
+  readonly programs?: readonly UsedProgram[] | undefined;
   /** Faults that were drawn for a test that is a function; its history also holds those that it injected itself. */
   readonly faults?: readonly ScriptedFault[] | undefined;
   /** A hash over the history. */

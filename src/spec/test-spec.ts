@@ -41,7 +41,7 @@ export interface TestSpec extends RunSettings, Choices {
   readonly hosts?: readonly string[];
   /** Container images that the run uses; absent: those for which their names stand now. */
   readonly images?: UsedImages;
-  /** Variables that compose files of the run read from its environment; absent: those that are set now. */
+  /** Variables that a function test and its compose files read from the shell; absent: those that are set now. */
   readonly variables?: UsedVariables;
   /** Only in the linux world. */
   readonly linux?: LinuxSettings;

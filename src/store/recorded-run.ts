@@ -11,6 +11,7 @@ import { functionTestSpec } from '../spec/resolve-function-test.ts';
 import type { SpecInput } from '../spec/schema.ts';
 import type { TestSpec } from '../spec/test-spec.ts';
 import { UsageError } from '../world/errors/usage-error.ts';
+import { isSimulated } from '../world/world.ts';
 import { ensureFile, textIn } from './plain-file.ts';
 import { HISTORY_FILE, RUN_FILE, type RunManifest, SPEC_FILE, VERDICT_FILE, WHY_FILE } from './run-folder.ts';
 
@@ -81,8 +82,12 @@ export function readStoredSpec(file: string): YamlFile<SpecInput> {
   const { data, ...rest } = readSpecFile(file);
   const isFunctionTest = data.nodes === undefined;
   const record = isFunctionTest && basename(file) === SPEC_FILE ? manifestIn(dirname(file)) : undefined;
-  if (record === undefined || record.looks === 'free' || data.looks !== undefined) return { data, ...rest };
-  return { data: { ...data, looks: 'timed' }, ...rest };
+  if (record === undefined) return { data, ...rest };
+  const former: SpecInput = {
+    ...(record.looks !== 'free' && { looks: 'timed' }),
+    ...(/^0\.[12]\./.test(record.momus) && isSimulated(data.world ?? 'sim') && { shell: 'ignored' }),
+  };
+  return { data: { ...former, ...data }, ...rest };
 }
 
 /** Reads the manifest of a run; undefined when the run was cut short. */

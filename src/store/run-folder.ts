@@ -45,6 +45,8 @@ export interface RunManifest {
   readonly faults?: Outcome['faults'];
   /** As in the outcome. */
   readonly servers?: Outcome['servers'];
+  /** As in the outcome. */
+  readonly programs?: Outcome['programs'];
   /** How many of the runs failed that were started together with this one. */
   readonly rate?: FailureRate | undefined;
 }
@@ -190,8 +192,8 @@ function makeFolder(runs: string, id: string): { path: string; id: string } {
 
 function writeOutcome(path: string, id: string, outcome: KeptOutcome): void {
   const { valid, verdicts, beyond, endedBy, output, ...others } = outcome;
-  const { spec, fingerprint, platform, counts, replay, faults, servers } = others;
-  const versions = { momus: VERSION, commit: COMMIT, node: process.version, platform };
+  const { spec, fingerprint, platform, counts, replay, faults, servers, programs } = others;
+  const versions = { momus: VERSION, commit: COMMIT, node: process.version, platform, programs };
   const looks = spec.looks === undefined && ({ looks: 'free' } as const);
   const record: RunManifest = { id, fingerprint, ...versions, ...looks, counts, replay, faults, servers };
   writeAtomically(join(path, VERDICT_FILE), asJson({ valid, beyond, endedBy, output, verdicts }));

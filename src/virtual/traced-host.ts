@@ -63,7 +63,7 @@ const PACE: Pace = { look: 1_000, call: 2_000, jitter: 6_000 };
 
 type OwnOptions = Pick<
   MachineOptions,
-  'date' | 'folder' | 'root' | keyof Scheduling | 'onSpin' | 'onRefusal'
+  'date' | 'folder' | 'root' | keyof Scheduling | 'onSpin' | 'onRefusal' | 'onExecute'
 >;
 
 /**

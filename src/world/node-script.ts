@@ -12,9 +12,14 @@ export interface NodeScript {
 }
 
 /** Whether everything that a deployment starts is run by Node, as far as its first start shows. */
-export function runsOnNode({ processes }: ProcessDeployment): boolean {
+export function runsOnNode(deployment: ProcessDeployment): boolean {
+  return firstCommands(deployment).every((command) => nodeScript(command) !== null);
+}
+
+/** The commands with which a deployment starts its first node. */
+export function firstCommands({ processes }: Pick<ProcessDeployment, 'processes'>): (readonly string[])[] {
   const site = { id: 'n1', number: 1, address: '10.0.0.1', data: '/data', home: '/home' };
-  return processes(site, [site], { bootstrap: true }).every(({ command }) => nodeScript(command) !== null);
+  return processes(site, [site], { bootstrap: true }).map(({ command }) => command);
 }
 
 /** Programs that run the file that is named next. */

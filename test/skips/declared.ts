@@ -39,6 +39,7 @@ export const DECLARED: readonly Declaration[] = [
   { path: 'test/checkers/', needs: [CORPUS] },
   { path: 'test/cli/', needs: [TRACING] },
   { path: 'test/cli/doctor.test.ts', needs: [SUPERUSER] },
+  { path: 'test/cli/programs-on-path.test.ts', name: /linux/, needs: LINUX_WORLD },
   { path: 'test/compose/', needs: [TRACING] },
   { path: 'test/compose/images/docker-registry.test.ts', needs: [program('docker-registry')] },
   { path: 'test/compose/images/registry.test.ts', needs: [program('zstd')] },

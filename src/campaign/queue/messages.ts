@@ -126,7 +126,10 @@ export function readWhole(data: unknown, line: RunLine, chunk: Chunk): WholeRun 
   // As it came, not as the schema gives it: keys keep their order, so that files are the same byte for byte.
   const { outcome, history } = data as WholeRun;
   const asked = JSON.parse(JSON.stringify({ ...chunk.spec, seed: line.seed }));
-  if (!isDeepStrictEqual(outcome.spec, asked)) throw foreign('a run of another test');
+  // A run adds to its spec what it found on its machine.
+  const found = { traced: undefined, images: undefined, variables: undefined };
+  if (!isDeepStrictEqual({ ...outcome.spec, ...found }, { ...asked, ...found }))
+    throw foreign('a run of another test');
   return { outcome, history };
 }
 

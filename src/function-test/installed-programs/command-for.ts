@@ -15,14 +15,20 @@ export interface Command {
 
 /**
  * Finds the command for `start(...)` where that names no server: a file beside the test, or any program of this machine. A text says why there is none,
- * and what to do.
+ * and what to do. `path`: the directories to search.
  */
-export function commandFor(name: string, args: readonly string[], folder: string): Command | string {
+export function commandFor(
+  name: string,
+  args: readonly string[],
+  folder: string,
+  path: readonly string[] = pathOfTests(folder),
+): Command | string {
   const file = fileAt(resolve(folder, name));
   if (file === null) {
     const missing = `there is no file ${resolve(folder, name)}`;
     if (name.includes('/') || SCRIPT.test(name) || TYPESCRIPT.test(name)) return missing;
-    const found = inFolders(name, pathOfTests());
+    // The simulator can run no other Node, and a program must not change with the way in which it runs.
+    const found = name === 'node' ? process.execPath : inFolders(name, path);
     return found === null
       ? `${missing}, and no program "${name}" on this machine`
       : { file: name, command: [found, ...args] };

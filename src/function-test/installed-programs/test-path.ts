@@ -1,15 +1,21 @@
 import { statSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import { searchPath } from '../../linux/programs/search-path.ts';
+import { SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
+
+/** Directories in which a test in `folder` finds programs, in order. They are also the PATH of these programs. */
+export function pathOfTests(folder?: string): string[] {
+  return [...new Set([...searchPath(folder), dirname(process.execPath)])];
+}
 
 /**
- * Folders in which programs of tests are looked for. That of this very Node comes before all but those of an environment of Python or conda
- * that is activated: Node often lies beside the machine's own Python.
+ * These directories as releases up to 0.2.0 ordered them: Node's came before the PATH. Each step of a search takes virtual time, so the runs that
+ * they stored replay only with this order.
  */
-export function pathOfTests(): string[] {
-  const { VIRTUAL_ENV, CONDA_PREFIX } = process.env;
-  const folders = searchPath();
+export function formerPathOfTests(): string[] {
+  const { VIRTUAL_ENV, CONDA_PREFIX, PATH = '' } = process.env;
+  const folders = [...PATH.split(delimiter).filter((folder) => isAbsolute(folder)), ...SYSTEM_FOLDERS];
   const activated = [VIRTUAL_ENV, CONDA_PREFIX].flatMap((prefix) => (prefix ? [join(prefix, 'bin')] : []));
   const first = folders.filter((folder) => activated.includes(folder));
   return [...new Set([...first, dirname(process.execPath), ...folders])];

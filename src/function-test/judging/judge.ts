@@ -32,6 +32,7 @@ interface Performed {
   readonly refused?: string | undefined;
   readonly traced?: readonly string[] | undefined;
   readonly servers?: Outcome['servers'];
+  readonly programs?: Outcome['programs'];
   readonly images?: TestSpec['images'] | undefined;
   readonly variables?: TestSpec['variables'] | undefined;
   /** Notes on this machine, which the history has not. */
@@ -56,6 +57,7 @@ export function judgeFunctionTest(
     refused,
     traced = [],
     servers,
+    programs,
     images,
     variables,
     notes = [],
@@ -71,7 +73,7 @@ export function judgeFunctionTest(
     turns(),
     attempts(refused),
     ...(hasTraced ? [repetition()] : []),
-    ...(spec.world === 'linux' || images !== undefined ? [setup(notesOf)] : []),
+    ...(spec.world === 'linux' || images !== undefined || notes.length > 0 ? [setup(notesOf)] : []),
   ];
   const verdicts = [
     ...asked,
@@ -91,6 +93,7 @@ export function judgeFunctionTest(
     output,
     faults,
     servers,
+    programs,
     platform: hasTraced ? platformOf([]) : undefined,
     fingerprint: fingerprint(history),
     counts: { ...activity(history), ...counts },

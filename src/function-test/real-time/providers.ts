@@ -1,13 +1,14 @@
 import { UsageError } from '../../world/errors/usage-error.ts';
 import type { WorldKind } from '../../world/world.ts';
+import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import type { Declared } from '../test-file/declared-tests.ts';
 import type { OpenProvider } from './host-provider.ts';
 
 /** Providers of hosts by the worlds in real time, as a test that names such a world gets them. */
 const PROVIDERS = {
-  linux: () => async (listener, random) => {
+  linux: (_, started) => async (listener, random) => {
     const { openLinuxHosts } = await import('./linux/open-linux-hosts.ts');
-    return openLinuxHosts(listener, random);
+    return openLinuxHosts(listener, random, started);
   },
   running:
     ({ running = {} }) =>
@@ -15,7 +16,9 @@ const PROVIDERS = {
       const { RunningHosts } = await import('./existing-hosts/running-hosts.ts');
       return RunningHosts.open(running, listener);
     },
-} as const satisfies Readonly<Partial<Record<WorldKind, (test: Declared) => OpenProvider>>>;
+} as const satisfies Readonly<
+  Partial<Record<WorldKind, (test: Declared, started: StartedPrograms) => OpenProvider>>
+>;
 
 export type RealWorld = keyof typeof PROVIDERS;
 
@@ -23,8 +26,9 @@ export function isReal(world: WorldKind | undefined): world is RealWorld {
   return world !== undefined && Object.hasOwn(PROVIDERS, world);
 }
 
-export function providerFor(world: RealWorld, test: Declared): OpenProvider {
+/** `started` receives the programs that the hosts start. */
+export function providerFor(world: RealWorld, test: Declared, started = new StartedPrograms()): OpenProvider {
   if (test.date !== undefined)
     throw new UsageError(`test "${test.name}" has a date of its own, and in the ${world} world time is real`);
-  return PROVIDERS[world](test);
+  return PROVIDERS[world](test, started);
 }

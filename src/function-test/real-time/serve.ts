@@ -2,10 +2,12 @@
 import type { Op } from '../../../histories/op.ts';
 import { EVENTS, THREAD } from '../../sim/guard/thread-state.ts';
 import { UsageError } from '../../world/errors/usage-error.ts';
+import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import { failureOf, mistakeIn, uncaughtIn } from '../run/failure.ts';
 import { Outputs } from '../run/outputs.ts';
 import { TestRun } from '../run/test-run.ts';
 import { TESTER } from '../run/tester.ts';
+import { recordEnvironment } from '../shell/real-environment.ts';
 import type { Declared } from '../test-file/declared-tests.ts';
 import { answering, failedBy, watchProcess } from '../worker-process/answering.ts';
 import type { Answer, News } from '../worker-process/messages.ts';
@@ -77,13 +79,21 @@ function leave(): void {
 
 async function answer(question: RealQuestion): Promise<Answer> {
   file = 'run' in question ? question.run.file : question.declaredIn;
+  const shell = recordEnvironment(file, 'run' in question ? question.run.variables : undefined);
   const tests = await loadTests(file).catch((error) => {
     throw new UsageError(mistakeIn(file, failureOf(error)));
   });
   if (!('run' in question)) return { declared: tests.map(({ act, text, running, ...declared }) => declared) };
   const { run, world } = question;
   const test = tests.find(({ name }) => name === run.test) as Declared;
-  const options = { test, open: providerFor(world, test), signal: stopping.signal, ownsProcess: true };
+  const started = new StartedPrograms();
+  started.add(file);
+  const options = {
+    test,
+    open: providerFor(world, test, started),
+    signal: stopping.signal,
+    ownsProcess: true,
+  };
   const testRun = new TestRun(
     { ...run, onEvent: (event: Op) => report({ events: [event] }) },
     (of) => new RealHosts(of, options),
@@ -92,5 +102,6 @@ async function answer(question: RealQuestion): Promise<Answer> {
   fail = (...failure) => testRun.fail(...failure);
   for (const failure of failures) fail(...failure);
   const { history: _, ...result } = await testRun.perform();
-  return result;
+  const mistake = shell.mistake() ?? started.mistakeBehind(testRun.failure?.error);
+  return { ...result, programs: started.describe(), variables: shell.toStore(), mistake };
 }

@@ -12,6 +12,7 @@ import type { HappeningListener } from '../../world/happening.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { Branch, Seed } from '../../world/random.ts';
 import type { Steering } from '../../world/steering.ts';
+import type { UsedProgram } from '../../world/used-program.ts';
 import type { ThrownInside } from './failure.ts';
 
 /** A test that is to be run, and how. Plain data. */
@@ -26,7 +27,9 @@ export interface TestTask {
   readonly traced?: TestSpec['traced'];
   /** Images that services of compose files use; default: those for which their names stand now. */
   readonly images?: TestSpec['images'] | undefined;
-  /** Variables that compose files read in place of those of this process. */
+  /** `ignored`: the test sees neither the shell's variables nor the order of its PATH, as up to 0.2.0. */
+  readonly shell?: 'ignored' | undefined;
+  /** Variables that the test and its compose files read in place of those of this process. */
   readonly variables?: TestSpec['variables'] | undefined;
   /** Also switches threads of real programs between two system calls. */
   readonly switches?: 'instructions' | undefined;
@@ -76,9 +79,13 @@ export interface TestResult {
   readonly traced?: readonly string[] | undefined;
   /** The programs that ran where the test named a server, by host: `PostgreSQL 15.18`. */
   readonly servers?: Servers | undefined;
+  /** The programs of this machine that the run started. */
+  readonly programs?: readonly UsedProgram[] | undefined;
+  /** A usage error that makes the run worthless, such as a missing program. */
+  readonly mistake?: string | undefined;
   /** The images that services of compose files used, as the spec of the run names them. */
   readonly images?: TestSpec['images'] | undefined;
-  /** Variables that compose files read from the environment. */
+  /** Variables that the test and its compose files read from the shell. */
   readonly variables?: TestSpec['variables'] | undefined;
   /** Notes on this machine, which the history has not. */
   readonly notes?: readonly string[] | undefined;

@@ -20,7 +20,7 @@ import { TESTER } from '../run/tester.ts';
 import type { Done } from '../tools/backend.ts';
 import { Commands, type OutputListener } from './commands.ts';
 import { NetworkHints } from './network-hints.ts';
-import type { MakeContainer, MakePrograms, Programs, StartedServer } from './programs.ts';
+import type { MakeContainer, MakePrograms, Programs, RunOfPrograms, StartedServer } from './programs.ts';
 
 /** Time after which a program that has run to its end and doesn't listen counts as started. */
 const LISTENS_WITHIN: Nanos = SECOND;
@@ -39,7 +39,7 @@ export interface MachinesOptions {
   readonly date: number;
   readonly fileSystem?: FileSystemName | undefined;
   readonly listener: MachinesListener;
-  readonly programs: MakePrograms;
+  readonly programs: MakePrograms<RunOfPrograms>;
   readonly recording: Recording;
 }
 

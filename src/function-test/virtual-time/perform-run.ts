@@ -1,6 +1,7 @@
 import type { Place } from '../run/failure.ts';
 import type { TestListeners, TestResult, TestTask } from '../run/task.ts';
 import { TestRun } from '../run/test-run.ts';
+import { MachineInputs } from './machine-inputs.ts';
 import type { MakePrograms } from './programs.ts';
 import { VirtualHosts } from './virtual-hosts.ts';
 
@@ -12,12 +13,14 @@ export async function performRun(
 ): Promise<TestResult> {
   const findPlace = async (): Promise<Place> => {
     const { onEvent: _, onHappening: __, halt: ___, ...same } = task;
-    const again = new TestRun(same, (run) => new VirtualHosts(run, { programs, isWatched: true }));
+    const options = { ...new MachineInputs(task).forHosts(programs), isWatched: true };
+    const again = new TestRun(same, (run) => new VirtualHosts(run, options));
     await again.perform();
     const { at = null, stack = [] } = again.failure ?? {};
     return { at, stack };
   };
-  const run = new TestRun(task, (of) => new VirtualHosts(of, { programs, findPlace }));
+  const inputs = new MachineInputs(task);
+  const run = new TestRun(task, (of) => new VirtualHosts(of, { ...inputs.forHosts(programs), findPlace }));
   onBegin(() => run.end());
-  return run.perform();
+  return inputs.addTo(await run.perform(), run.failure?.error);
 }

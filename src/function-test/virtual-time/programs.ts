@@ -4,6 +4,7 @@ import type { Simulation } from '../../sim/simulation.ts';
 import type { MachineRoot } from '../../virtual/kernel/files/machine-root.ts';
 import type { TracedHost } from '../../virtual/traced-host.ts';
 import type { ServerBinary } from '../../world/process-deployment.ts';
+import type { StartedPrograms } from '../installed-programs/started-programs.ts';
 import type { Recording } from '../run/recording.ts';
 
 /** The program that runs where a test named a server: one of this machine, or a description of its stand-in. */
@@ -53,11 +54,18 @@ export interface Surroundings {
   readonly folder: string;
 }
 
-export interface ProgramsOptions {
+/** The parts of a run that its programs need. */
+export interface RunOfPrograms {
   /** The date at which the run begins, ms since 1970. */
   readonly date: number;
   readonly listener: HostListener;
   readonly recording: Recording;
 }
 
-export type MakePrograms = (sim: Simulation, options: ProgramsOptions) => Programs;
+export interface ProgramsOptions extends RunOfPrograms {
+  /** Directories in which programs are searched. */
+  readonly path: readonly string[];
+  readonly started: StartedPrograms;
+}
+
+export type MakePrograms<Options = ProgramsOptions> = (sim: Simulation, options: Options) => Programs;

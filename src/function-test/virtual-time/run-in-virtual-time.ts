@@ -5,6 +5,7 @@ import type { DeclaredTest, TestWorld } from '../../world/function-tests.ts';
 import { mistakeIn } from '../run/failure.ts';
 import type { TestListeners, TestResult, TestTask } from '../run/task.ts';
 import { TestRun } from '../run/test-run.ts';
+import { MachineInputs } from './machine-inputs.ts';
 import { runMixed } from './mixed/run-mixed.ts';
 import { performRun } from './perform-run.ts';
 import type { MakePrograms } from './programs.ts';
@@ -13,7 +14,7 @@ import { VirtualHosts } from './virtual-hosts.ts';
 
 /** Ways to start programs by the worlds in virtual time. They reject with a `UsageError` where this machine can't run any there. */
 const PROGRAMS: Partial<Record<TestWorld, (task: ThreadSettings) => Promise<MakePrograms>>> = {
-  sim: async () => (sim) => new SimulatedPrograms(sim),
+  sim: async () => (sim, options) => new SimulatedPrograms(sim, options),
   async virtual(task) {
     await refuseWithoutSupport();
     const { TracedPrograms } = await import('./traced/traced-programs.ts');
@@ -28,12 +29,16 @@ export async function runInVirtualTime(task: TestTask & TestListeners): Promise<
   return performRun(task, await PROGRAMS[world]!(task));
 }
 
-/** Reads which tests a file declares; none is run. Rejects with a `UsageError` if it can't be loaded. */
-export async function declaredIn(file: string): Promise<readonly DeclaredTest[]> {
+/** Reads which tests a file declares; none is run. Rejects with a `UsageError` if it can't be loaded. `variables`: those of a recorded run. */
+export async function declaredIn(
+  file: string,
+  variables?: TestTask['variables'],
+): Promise<readonly DeclaredTest[]> {
   const programs = await PROGRAMS.sim!({});
+  const options = { ...new MachineInputs({ file, variables }).forHosts(programs), onlyLoads: true };
   let hosts!: VirtualHosts;
   const run = new TestRun({ file, test: '', seed: 1 }, (of) => {
-    hosts = new VirtualHosts(of, { programs, onlyLoads: true });
+    hosts = new VirtualHosts(of, options);
     return hosts;
   });
   await run.perform();

@@ -30,14 +30,16 @@ import type { Done } from '../tools/backend.ts';
 import { Machines, type MachinesListener } from './machines.ts';
 import type { NetworkHints } from './network-hints.ts';
 import { processCaller } from './process-caller.ts';
-import type { MakePrograms } from './programs.ts';
+import type { MakePrograms, RunOfPrograms } from './programs.ts';
 import { provideModules, provideTestModules, type TestFile } from './provide-modules.ts';
 import { serverText } from './server-text.ts';
 import { DatabaseWatch, KEPT_APART } from './simulated/services/transactions/database-watch.ts';
 import { StuckTest } from './stuck-test.ts';
 
 export interface VirtualHostsOptions {
-  readonly programs: MakePrograms;
+  readonly programs: MakePrograms<RunOfPrograms>;
+  /** Called with the process of the test before its file is loaded. */
+  readonly onTester: (process: Process) => void;
   /** Whether the file of the test is loaded, to know its tests, and none is run. */
   readonly onlyLoads?: boolean;
   /** Whether the lines at which the test waits are noted from its beginning. */
@@ -294,6 +296,7 @@ export class VirtualHosts implements Hosts {
       return;
     }
     this.tester = process;
+    this.options.onTester(process);
     process.handles.add(this.stays);
     provideTestModules(process, backend, run.task.file, (testFile) => {
       this.testFile = testFile;

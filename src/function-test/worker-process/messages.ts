@@ -14,7 +14,11 @@ export const PIPE_OF_LIFE = 4;
  * A question to such a process: whether files that it has read have changed, which tests a file declares, or how the run of a test ends. One at a
  * time.
  */
-export type Question = 'is outdated' | { readonly declaredIn: string } | RunQuestion | SpecQuestion;
+export type Question =
+  | 'is outdated'
+  | { readonly declaredIn: string; readonly variables?: TestTask['variables'] }
+  | RunQuestion
+  | SpecQuestion;
 
 /** Wishes for a run, besides its history. */
 export interface Extras {

@@ -129,9 +129,12 @@ function follow(
 }
 
 /** Reads which tests a file declares; none is run. Rejects with a `UsageError` if it can't be loaded. */
-export function declaredInWorker(file: string): Promise<readonly DeclaredTest[]> {
+export function declaredInWorker(
+  file: string,
+  variables?: TestTask['variables'],
+): Promise<readonly DeclaredTest[]> {
   return inProcess(UTC, async (process) => {
-    const answer = await process.ask({ declaredIn: file });
+    const answer = await process.ask({ declaredIn: file, variables });
     return 'declared' in answer ? answer.declared : [];
   });
 }

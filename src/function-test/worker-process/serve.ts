@@ -21,7 +21,8 @@ process.on('message', (question: Question | Reply) => {
 
 async function answer(question: Question): Promise<void> {
   if (question === 'is outdated') return report({ isOutdated: projectsHaveChanged() });
-  if ('declaredIn' in question) return report({ declared: await declaredIn(question.declaredIn) });
+  if ('declaredIn' in question)
+    return report({ declared: await declaredIn(question.declaredIn, question.variables) });
   const events = inBatches((some) => report({ events: some }));
   const all = inBatches((some) => report({ happenings: some }));
   sayAfter(events.flush);

@@ -1,7 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { endOfProcess } from '../../world/errors/process-end.ts';
-import { removeFile } from '../../world/remove.ts';
 import type { Observation } from '../../world/world.ts';
 import type { NodeTask } from './task.ts';
 
@@ -13,8 +12,8 @@ const exit = process.exit.bind(process);
  */
 export function keepEnd({ node, home }: Pick<NodeTask, 'node' | 'home'>): (thrown: unknown) => never {
   const file = fileIn(home);
-  // That of an earlier life.
-  removeFile(file);
+  // That of an earlier life. This also runs in the simulator, where other calls would change the timing of stored runs.
+  rmSync(file, { force: true });
   const end = (thrown: unknown): never => {
     const observation = endOfProcess(node, thrown);
     writeFileSync(file, JSON.stringify(observation));

@@ -1,5 +1,5 @@
-import { accessSync, constants, readdirSync, realpathSync, statSync } from 'node:fs';
-import { delimiter, dirname, isAbsolute, join } from 'node:path';
+import { accessSync, constants, existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import {
   DISTRIBUTION,
   KEPT_APART,
@@ -7,10 +7,21 @@ import {
   SYSTEM_FOLDERS,
 } from '../../servers/program-folders.ts';
 
-/** Where programs are looked for: as in the shell that Momus was called from, and then in the machine's own folders. */
-export function searchPath(): string[] {
-  const given = (process.env.PATH ?? '').split(delimiter).filter((folder) => folder.startsWith('/'));
-  return [...new Set([...given, ...SYSTEM_FOLDERS])];
+/**
+ * Directories in which programs are searched, in order: the PATH, with relative entries resolved as a shell does; the system's directories; and each
+ * `node_modules/.bin` from `project` upwards.
+ */
+export function searchPath(project = '.'): string[] {
+  const { PATH } = process.env;
+  const given = PATH
+    ? PATH.split(delimiter).map((folder) => (isAbsolute(folder) ? folder : resolve(folder)))
+    : [];
+  return [...new Set([...given, ...SYSTEM_FOLDERS, ...packageCommands(resolve(project))])];
+}
+
+function packageCommands(folder: string): string[] {
+  const own = [join(folder, 'node_modules/.bin')].filter((path) => existsSync(path));
+  return folder === dirname(folder) ? own : [...own, ...packageCommands(dirname(folder))];
 }
 
 /**

@@ -33,6 +33,8 @@ export interface RunRecord extends Judged {
   readonly counts: Readonly<Record<string, number>>;
   /** Programs that ran where a test that is a function named a server, by host: `PostgreSQL 15.18`. */
   readonly servers?: Outcome['servers'];
+  /** The programs of this machine that the run started, each with its path, and its version or hash. */
+  readonly programs?: Outcome['programs'];
   /** A hash over the history: the same run has the same. */
   readonly fingerprint?: string | undefined;
   /** Its id in the store, where it was kept. */
@@ -49,7 +51,10 @@ export interface RunRecord extends Judged {
 }
 
 /** The known facts of a run. One that was cut short has no verdicts, and a reason. */
-export type Known = Pick<Outcome, 'spec' | 'beyond' | 'endedBy' | 'output' | 'counts' | 'servers'> & {
+export type Known = Pick<
+  Outcome,
+  'spec' | 'beyond' | 'endedBy' | 'output' | 'counts' | 'servers' | 'programs'
+> & {
   readonly fingerprint?: string | undefined;
   readonly reason?: string | undefined;
   readonly why?: Inevitability | undefined;
@@ -80,6 +85,7 @@ export function recordOf(known: Known, judged: Judged, place: Place): RunRecord 
     ...(endedBy && { endedBy: { ...endedBy, timeLimit: spec.timeLimit } }),
     counts,
     ...(servers && { servers }),
+    ...(known.programs && { programs: known.programs }),
     ...(fingerprint === undefined ? {} : { fingerprint }),
     ...(versions && { versions }),
     spec: plainSpec(spec),

@@ -21,6 +21,7 @@ import { deploy } from '../../world/deploy.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { ServerBinary } from '../../world/process-deployment.ts';
 import { withoutImpatience } from './impatient-clients.ts';
+import { usedProgramsOf } from './programs-of.ts';
 
 /** Results of a run that is not yet judged. */
 export interface Performed {
@@ -44,6 +45,7 @@ export interface Performed {
   /** Programs that ran traced in the simulator, and what ran where such a test named a server. */
   readonly traced?: readonly string[] | undefined;
   readonly servers?: Outcome['servers'];
+  readonly programs?: Outcome['programs'];
   /** Images that services of compose files used. */
   readonly images?: TestSpec['images'] | undefined;
   /** Notes on this machine, which the history of a function test has not. */
@@ -97,6 +99,7 @@ export function outcomeOf(
     beyond: beyondAssumptions(resolved),
     endedBy,
     platform: resolved.spec.world === 'virtual' ? platformOf(programsOf(resolved)) : undefined,
+    programs: usedProgramsOf(resolved),
     fingerprint: fingerprint(history),
     counts,
   };

@@ -2,11 +2,12 @@ import { isReal } from '../../function-test/real-time/providers.ts';
 import { runInRealTime } from '../../function-test/real-time/run-in-real-time.ts';
 import { runInWorker, type WorkerListeners } from '../../function-test/worker-process/run-in-worker.ts';
 import type { FunctionTest } from '../../spec/resolve-function-test.ts';
+import { UsageError } from '../../world/errors/usage-error.ts';
 import type { Counts, TestWorld } from '../../world/function-tests.ts';
 import type { Performed } from '../judging/judge.ts';
 
 /** Performs a function test in a process of its own, as its spec says. */
-export function performFunctionTest(
+export async function performFunctionTest(
   { spec, declared, file }: FunctionTest,
   listeners: WorkerListeners,
 ): Promise<Performed> {
@@ -24,6 +25,7 @@ export function performFunctionTest(
     images,
     variables,
     looks,
+    shell,
     failFast,
   } = spec;
   const { date, timeZone, fileSystem } = declared;
@@ -31,8 +33,11 @@ export function performFunctionTest(
   const parameters = systemParameters as Counts;
   const task = {
     ...{ file: file.file, test, seed, world, parameters, script, switches, traced, images, failFast },
-    ...{ schedule, variables, looks, branch, steering, timeLimit, date, fileSystem },
+    ...{ schedule, variables, looks, shell, branch, steering, timeLimit, date, fileSystem },
   };
-  if (isReal(world)) return runInRealTime(task, world, listeners, timeZone);
-  return runInWorker(task, listeners, timeZone);
+  const result = await (isReal(world)
+    ? runInRealTime(task, world, listeners, timeZone)
+    : runInWorker(task, listeners, timeZone));
+  if (result.mistake !== undefined) throw new UsageError(result.mistake);
+  return result;
 }

@@ -16,7 +16,18 @@ export async function storedRecord(store: Store, run: string, momus: string): Pr
   const { record: manifest, beyond, endedBy, output, verdicts, why } = recorded;
   const reason = recorded.reason ?? (recorded.valid === undefined ? CUT_SHORT : undefined);
   const history = await recorded.history();
-  const { fingerprint, servers, counts = activity(history) } = manifest ?? {};
-  const known = { spec: recorded.spec(), beyond, endedBy, output, counts, servers, fingerprint, reason, why };
+  const { fingerprint, servers, programs, counts = activity(history) } = manifest ?? {};
+  const known = {
+    spec: recorded.spec(),
+    beyond,
+    endedBy,
+    output,
+    counts,
+    servers,
+    programs,
+    fingerprint,
+    reason,
+    why,
+  };
   return recordOf(known, judgedOf(verdicts, history), { momus, ...place });
 }

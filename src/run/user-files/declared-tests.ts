@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { isReal } from '../../function-test/real-time/providers.ts';
 import { declaredInRealTime } from '../../function-test/real-time/run-in-real-time.ts';
 import { declaredInWorker, prepareProcess } from '../../function-test/worker-process/run-in-worker.ts';
+import type { UsedVariables } from '../../spec/test-spec.ts';
 import { UsageError } from '../../world/errors/usage-error.ts';
 import type { FunctionTests } from '../../world/function-tests.ts';
 import { stampOf } from './follow-imports.ts';
@@ -20,16 +21,19 @@ export function prepareFor(path: string): void {
 
 /**
  * The function tests that a file declares by `momus/test`; undefined for any other file. Rejects with a `UsageError` when the file can't be
- * loaded, or declares none.
+ * loaded, or declares none. `variables`: those of a recorded run, on which the tests may depend.
  */
-export async function declaredTests(path: string): Promise<FunctionTests | undefined> {
+export async function declaredTests(
+  path: string,
+  variables?: UsedVariables,
+): Promise<FunctionTests | undefined> {
   const file = resolve(path);
-  const stamp = stampOf(file);
+  const stamp = `${stampOf(file)} ${JSON.stringify(variables)}`;
   const before = known.get(file);
   if (before?.stamp === stamp) return before.tests;
   if (!hasFunctionTests(file)) return undefined;
   // A test that only runs in real time may import what no simulator can load.
-  const tests = await declaredInWorker(file).catch(async (error) => {
+  const tests = await declaredInWorker(file, variables).catch(async (error) => {
     const really = await declaredInRealTime(file).catch(() => []);
     if (really.some(({ world }) => isReal(world))) return really;
     throw error;

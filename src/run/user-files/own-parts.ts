@@ -4,6 +4,7 @@ import type { Workload } from '../../../workloads/shared/workload.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { guardThread } from '../../sim/guard/guard-thread.ts';
 import type { TestRegistry } from '../../spec/registry.ts';
+import type { UsedVariables } from '../../spec/test-spec.ts';
 import { thrownBy } from '../../world/errors/thrown.ts';
 import { UsageError } from '../../world/errors/usage-error.ts';
 import { own } from '../../world/own.ts';
@@ -17,6 +18,8 @@ export interface Named {
   readonly workload?: string | undefined;
   readonly nemeses?: readonly { readonly name: string }[] | undefined;
   readonly checkers?: readonly string[] | undefined;
+  /** Variables with which a file of function tests is loaded. */
+  readonly variables?: UsedVariables | undefined;
 }
 
 /** A workload as a user writes it, for a system that serves the functions of a built-in workload. */

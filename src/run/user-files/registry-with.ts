@@ -17,17 +17,17 @@ const BUILT_IN: TestRegistry = { ...registry, functionTests: {} };
  * The registry with everything that a spec names by paths. Rejects with a `UsageError` for a file that doesn't export what it should.
  */
 export async function registryWith(named: Named): Promise<TestRegistry> {
-  return withOwnParts(await registryWithSystem(named.system), named);
+  return withOwnParts(await registryWithSystem(named), named);
 }
 
 /** The registry with the file that `system` names, if it is a path: it exports a system, or declares function tests. */
-async function registryWithSystem(system: string | undefined): Promise<TestRegistry> {
+async function registryWithSystem({ system, variables }: Named): Promise<TestRegistry> {
   if (system !== undefined && /\.ya?ml$/.test(system))
     throw new UsageError(
       `${system}: this file does not say what clients do: of a compose file, momus init ${system} writes a test; --spec reads one from YAML`,
     );
   if (system === undefined || !isPath(system)) return BUILT_IN;
-  const tests = await declaredTests(system);
+  const tests = await declaredTests(system, variables);
   if (tests !== undefined) return { ...BUILT_IN, functionTests: { [system]: tests } };
   guardThread();
   const exported = (await exportedBy(system)) as UserSystem;
@@ -55,7 +55,7 @@ export async function registryWithAll(tests: readonly Named[]): Promise<TestRegi
   for (const test of tests) {
     // A system may be extended by several workloads, one after another.
     const known = test.system !== undefined && Object.hasOwn(all.systems, test.system);
-    const { systems, functionTests } = known ? all : await registryWithSystem(test.system);
+    const { systems, functionTests } = known ? all : await registryWithSystem(test);
     const more = {
       systems: { ...systems, ...all.systems },
       functionTests: { ...functionTests, ...all.functionTests },

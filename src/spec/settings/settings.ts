@@ -269,6 +269,8 @@ export const SETTINGS = {
   },
   /** Whether the programs of a function test need time to print and to look at a clock. They did in the first releases, so the runs that those have stored still do. */
   looks: { type: ({ oneOf }) => oneOf(['free', 'timed']), default: 'free', inFunctions: true },
+  /** Whether a function test in virtual time sees the shell's variables and the order of its PATH. Up to 0.2.0 it did not, so the runs of those releases still do not. */
+  shell: { type: ({ oneOf }) => oneOf(['used', 'ignored']), default: 'used', inFunctions: true },
   /**
    * Programs of a test that is a function which run traced, beside those that the simulator runs: none, these, or as many as it takes to run each as
    * it is. A stored spec has their names, so that its run stays the same on other machines.
@@ -283,7 +285,7 @@ export const SETTINGS = {
    * registry has it. A stored spec has them, so that its run uses the same ones though a name has moved on.
    */
   images: { type: ({ z }) => z.record(z.string(), z.string()).readonly(), inFunctions: true },
-  /** Variables that compose files read from the environment of their run, secrets apart. A stored spec has them, so that its run reads the same in any other shell. */
+  /** Variables that a function test and its compose files read from the shell, secrets apart. A stored spec has them, so that its run reads the same in any other shell. */
   variables: { type: ({ z }) => z.record(z.string(), z.string().nullable()).readonly(), inFunctions: true },
   /** Whether network faults between nodes hit the links of clients too; `healthy`, as with Jepsen's control node: never. */
   'linux.clientNetwork': {

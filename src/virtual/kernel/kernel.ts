@@ -315,6 +315,8 @@ export interface Machine {
   onSpin(process: string): void;
   /** Something was refused to a process of this name. */
   onRefusal(process: string, what: string): void;
+  /** A process is about to execute this file of the real disk, which may not exist. */
+  readonly onExecute: ((path: string) => void) | undefined;
   /** How long a thread has run that began when the monotonic clock showed `began`. */
   ranFor(began: Nanos): Nanos;
   /** The time of a clock, as a `struct timespec`. */

@@ -48,6 +48,8 @@ export interface MachineOptions extends Scheduling {
   readonly onSpin?: (process: string) => void;
   /** Called when a process has asked for something that it may not be able to do without, and that is refused here. */
   readonly onRefusal?: (process: string, what: string) => void;
+  /** Called with the real path of each file that a process tries to execute, unless the machine has a root of its own. */
+  readonly onExecute?: (path: string) => void;
   readonly pace?: Pace;
   /** Whether simulated programs have the same files. */
   readonly sharesFiles?: boolean;

@@ -89,6 +89,7 @@ export class LinuxMachine implements Machine, ProcessMachine {
   private readonly onKill: () => void;
   readonly onSpin: (process: string) => void;
   readonly onRefusal: (process: string, what: string) => void;
+  readonly onExecute: MachineOptions['onExecute'];
   private readonly open: ReadonlySet<SourceOfChance>;
   private readonly pace: Pace;
   private readonly newNumber: () => number;
@@ -101,6 +102,7 @@ export class LinuxMachine implements Machine, ProcessMachine {
     this.runState = runStateOf(sim);
     this.onSpin = onSpin ?? (() => {});
     this.onRefusal = options.onRefusal ?? (() => {});
+    this.onExecute = options.onExecute;
     this.open = options.open ?? ALL_CLOSED;
     this.pace = options.pace ?? PACE;
     let last = 100;

@@ -112,8 +112,13 @@ const situations = {
       () => fs.cpSync('from', 'x'),
       () => fs.cpSync('from/in/file', 'other'),
       () => fs.cpSync('from/in/file', 'from/in/file'),
-      () => fs.cpSync('from', 'from/in/file', { recursive: true }),
     );
+    try {
+      fs.cpSync('from', 'from/in/file', { recursive: true });
+    } catch ({ code }) {
+      // Early releases of Node 24 swap the two paths in the message.
+      log.push(code);
+    }
     fs.rmSync('from', { recursive: true });
     await fs.promises.rm('to', { recursive: true });
     log.push(fs.readdirSync('.'));

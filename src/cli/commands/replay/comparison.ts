@@ -5,11 +5,12 @@ import type { Outcome } from '../../../spec/outcome.ts';
 import { quoted } from '../../../spec/quoted.ts';
 import type { ResolvedSpec } from '../../../spec/resolve.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
-import { VERSION } from '../../../version.ts';
+import { COMMIT, VERSION } from '../../../version.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { whatChanged } from './what-changed.ts';
 
 /** Results of the replay that the comparison needs. */
-interface Replayed extends Pick<Outcome, 'platform' | 'servers' | 'fingerprint'> {
+interface Replayed extends Pick<Outcome, 'platform' | 'servers' | 'programs' | 'fingerprint'> {
   /** Whether two runs of the program as it is now are alike. */
   readonly repeats: boolean;
 }
@@ -19,7 +20,7 @@ export function comparisonText(
   compared: Comparison,
   { record, specFile }: RecordedRun,
   resolved: ResolvedSpec,
-  { repeats, platform, servers, fingerprint }: Replayed,
+  { repeats, platform, servers, programs, fingerprint }: Replayed,
   { momus, paint, width }: Terminal,
 ): string {
   if (compared.same && compared.events === 0)
@@ -33,8 +34,9 @@ export function comparisonText(
   }
   const { index, recorded = 'has ended', replayed = 'has ended' } = compared.difference;
   const [before, now] = cutToDifference(recorded, replayed, width - 14);
+  const used = { momus: VERSION, commit: COMMIT, node: process.version, platform, servers, programs };
   const why = repeats
-    ? `${paint.yellow.bold('! not the same run')}: ${whatChanged(record, resolved, { ...platform, ...servers })}`
+    ? `${paint.yellow.bold('! not the same run')}: ${whatChanged(record, used, resolved.kind === 'function' || resolved.servers)}`
     : `${paint.red.bold('✗ not deterministic')}: two runs of the program as it is now differ as well; ${momus} test --spec ${quoted(specFile)} --verify-determinism shows where`;
   return [
     `  ${why}`,
@@ -42,32 +44,4 @@ export function comparisonText(
     `    ${paint.dim('recorded')}  ${before}`,
     `    ${paint.dim('replayed')}  ${now}`,
   ].join('\n');
-}
-
-function whatChanged(
-  record: RecordedRun['record'],
-  resolved: ResolvedSpec,
-  versions: Readonly<Record<string, string>>,
-): string {
-  if (record !== undefined && record.momus !== VERSION)
-    return `it was recorded by momus ${record.momus}, and this is ${VERSION}, which may record other events`;
-  const isUnmodified = resolved.kind === 'function' || resolved.servers;
-  if (record !== undefined && isUnmodified && majorOf(record.node) !== majorOf(process.version))
-    return `it was recorded on Node ${record.node.slice(1)}, and this is ${process.versions.node}: unmodified programs run alike only on the same major version`;
-  const others = changes({ ...record?.platform, ...record?.servers }, versions);
-  if (others !== '') return `it was recorded with ${others}`;
-  return 'the program, a package or Momus has changed since it was recorded';
-}
-
-/** `etcd 3.4.23, and this is 3.5.16`, for each that is another now. */
-function changes(before: Readonly<Record<string, string>>, now: Readonly<Record<string, string>>): string {
-  return Object.entries(now)
-    .filter(([name, version]) => before[name] !== undefined && before[name] !== version)
-    .map(([name, version]) => `${name} ${before[name]}, and this is ${version}`)
-    .join('; ');
-}
-
-/** 20 of `v20.20.2` */
-function majorOf(version: string): string | undefined {
-  return /\d+/.exec(version)?.[0];
 }

@@ -1,15 +1,22 @@
 import { linuxHosts } from '../../../linux/hosts/linux-hosts.ts';
 import type { TestSpec } from '../../../spec/test-spec.ts';
 import type { RandomStream } from '../../../world/random.ts';
+import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
+import type { ProgramToStart } from '../../run/hosts.ts';
 import { TESTER } from '../../run/tester.ts';
 import { currentRun } from '../current-run.ts';
 import type { HostProvider, HostsListener } from '../host-provider.ts';
 import { programFor } from './program-for.ts';
 
 /** Makes hosts on this machine, which can also be the services of compose files. */
-export async function openLinuxHosts(listener: HostsListener, random: RandomStream): Promise<HostProvider> {
+export async function openLinuxHosts(
+  listener: HostsListener,
+  random: RandomStream,
+  started: StartedPrograms,
+): Promise<HostProvider> {
   const here = () => currentRun.getStore()?.here();
-  const hosts = await linuxHosts({ ...listener, random, self: TESTER, here, folder: null, programFor });
+  const find = (asked: ProgramToStart) => programFor(asked, started);
+  const hosts = await linuxHosts({ ...listener, random, self: TESTER, here, folder: null, programFor: find });
   let images: TestSpec['images'];
   const services = new Set<string>();
   const compose: HostProvider['compose'] = async (files, options, asked) => {
@@ -20,7 +27,7 @@ export async function openLinuxHosts(listener: HostsListener, random: RandomStre
     return composed.names;
   };
   const execute: HostProvider['execute'] = async (host, program) => {
-    if (!services.has(host)) return hosts.runToEnd(host, programFor(program));
+    if (!services.has(host)) return hosts.runToEnd(host, find(program));
     const { commandIn } = await import('./compose.ts');
     return hosts.runToEnd(host, commandIn(program));
   };

@@ -4,20 +4,34 @@ import type { HostProgram } from '../../../linux/hosts/program.ts';
 import { UsageError } from '../../../world/errors/usage-error.ts';
 import { own } from '../../../world/own.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
+import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
 import { pathOfTests } from '../../installed-programs/test-path.ts';
 import type { ProgramToStart } from '../../run/hosts.ts';
 import { SERVERS } from './servers.ts';
 
 /** Finds the program for `start(...)`: a file beside the test, a server by its name, or any program of this machine. */
-export function programFor(asked: ProgramToStart): HostProgram {
+export function programFor(asked: ProgramToStart, started: StartedPrograms): HostProgram {
+  try {
+    return find(asked, started);
+  } catch (error) {
+    if (error instanceof UsageError) started.cannotStart(error.message, asked.folder);
+    throw error;
+  }
+}
+
+function find(asked: ProgramToStart, started: StartedPrograms): HostProgram {
   const { file, args, env, folder } = asked;
   const server = own(SERVERS, file);
-  if (server !== undefined) return server(asked);
+  if (server !== undefined) {
+    started.addCommand(file, [], folder);
+    return server(asked);
+  }
   const found = commandFor(file, args, folder);
   if (typeof found === 'string') throw new UsageError(found);
+  started.addCommand(file, found.command, folder);
   return {
     name: basename(file),
-    env: { PATH: pathOfTests().join(delimiter), ...env },
+    env: { PATH: pathOfTests(folder).join(delimiter), ...env },
     project: { root: projectOf(folder), folder },
     command: () => found.command,
   };

@@ -2,6 +2,7 @@ import type { ComposeProject } from '../../../compose/project.ts';
 import { readCompose } from '../../../compose/read/read-compose.ts';
 import { prepareStack, type Stack } from '../../../compose/stack.ts';
 import { errorMessage } from '../../../controller/settle.ts';
+import { isSecret, NOT_STORED } from '../../../spec/secrets.ts';
 import type { UsedImages, UsedVariables } from '../../../spec/test-spec.ts';
 import { UsageError } from '../../../world/errors/usage-error.ts';
 import { fromFolder } from '../../../world/text/place.ts';
@@ -9,9 +10,6 @@ import { TESTER } from '../../run/tester.ts';
 import type { Backend } from '../../tools/backend.ts';
 import type { ComposeOptions } from '../../tools/test-tools.ts';
 import { type RunOfServices, startServices } from './start-services.ts';
-
-/** Names of variables whose values are not to be stored. */
-const SECRET = /pass|pwd|secret|token|key|credential|auth|dsn|_url$/i;
 
 export interface ComposeRequest {
   /** Images that an earlier run used. */
@@ -58,7 +56,7 @@ async function stackOf(
     notes: [...read.notes.map((note) => fromFolder(note, read.folder)), ...idleNotes(read)],
     variables: Object.fromEntries(
       Object.entries(read.variables).filter(
-        ([name]) => !Object.hasOwn(options.env ?? {}, name) && !SECRET.test(name),
+        ([name, value]) => !Object.hasOwn(options.env ?? {}, name) && !isSecret(name, value ?? ''),
       ),
     ),
   };
@@ -78,5 +76,6 @@ function idleNotes({ services }: ComposeProject): string[] {
 }
 
 function valuesOf(variables: UsedVariables): Readonly<Record<string, string | undefined>> {
-  return Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, value ?? undefined]));
+  const stored = Object.entries(variables).filter(([, value]) => value !== NOT_STORED);
+  return Object.fromEntries(stored.map(([name, value]) => [name, value ?? undefined]));
 }

@@ -1,7 +1,6 @@
 import type { Host, Running } from '../../../programs/machine/host.ts';
 import type { ProgramToRun } from '../../../programs/process/program.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
-import { pathOfTests } from '../../installed-programs/test-path.ts';
 import type { MakeContainer, MakePrograms, Programs, ProgramsOptions, StartListener } from '../programs.ts';
 import { SimulatedPrograms } from '../simulated/simulated-programs.ts';
 import { type Choice, nameOf } from './choice.ts';
@@ -35,12 +34,12 @@ export class MixedPrograms implements Programs {
     this.sim = sim;
     this.common = common;
     this.options = options;
-    this.simulated = new SimulatedPrograms(sim);
+    this.simulated = new SimulatedPrograms(sim, common);
   }
 
   addHost(host: Host): void {
     this.hosts.push(host);
-    if (this.options.choice.mayTrace) host.installedIn = pathOfTests();
+    if (this.options.choice.mayTrace) host.installedIn = this.common.path;
     this.traced?.addHost(host);
   }
 

@@ -27,9 +27,18 @@ export function nodeProgram(program: ProgramToRun): ProgramToRun | string {
   if (isMissing && RUNS_NODE.test(name)) {
     const command = commandOf(FILES, name, args, { cwd, env });
     if (command !== 'ENOENT' && !('refused' in command)) return { ...program, ...command };
-  } else if (!isOther(name, file))
+  } else if (!isOther(name, file, cwd))
     return env.NODE_OPTIONS === undefined ? { ...program, file } : withFlags(program, ['--', file, ...args]);
   return `${[name, ...args].join(' ')} runs no Node program, and the simulator runs only those; --world virtual runs any program of this machine`;
+}
+
+/** Finds the command of an npm package, such as one in `node_modules/.bin`, if it is a Node program; null otherwise. */
+export function packageProgram(program: ProgramToRun, path: readonly string[]): ProgramToRun | string | null {
+  const found =
+    program.file.includes('/') || RUNS_NODE.test(program.file) ? null : inFolders(program.file, path);
+  if (found === null || !found.includes('/node_modules/.bin/') || !/^#!.*\bnode\b/.test(beginningOf(found)))
+    return null;
+  return nodeProgram({ ...program, file: realpathSync(found) });
 }
 
 /** The program that `node` runs with these arguments. A text says what the simulator can't honour. */
@@ -41,9 +50,9 @@ function withFlags(program: ProgramToRun, args: readonly string[]): ProgramToRun
 }
 
 /** Says whether this machine has such a program, but none for Node: a binary, a script in another language, or a command. */
-function isOther(name: string, path: string): boolean {
+function isOther(name: string, path: string, cwd: string): boolean {
   const file = fileAt(path);
-  if (file === null) return !name.includes('/') && inFolders(name, pathOfTests()) !== null;
+  if (file === null) return !name.includes('/') && inFolders(name, pathOfTests(cwd)) !== null;
   const begin = beginningOf(file);
   return (
     begin.startsWith('\x7fELF') || (begin.startsWith('#!') && !/\b(node|tsx|ts-node|bun|deno)\b/.test(begin))

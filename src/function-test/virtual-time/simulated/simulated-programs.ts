@@ -2,16 +2,20 @@ import type { Host, Running } from '../../../programs/machine/host.ts';
 import type { ProgramToRun } from '../../../programs/process/program.ts';
 import { outside } from '../../../sim/guard/thread-state.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
-import type { Programs, StartListener } from '../programs.ts';
-import { nodeProgram } from './node-program.ts';
+import { commandFor } from '../../installed-programs/command-for.ts';
+import { fileAt } from '../../installed-programs/test-path.ts';
+import type { Programs, ProgramsOptions, StartListener } from '../programs.ts';
+import { nodeProgram, packageProgram } from './node-program.ts';
 import { missingFor, type Service, serviceCalled } from './services/services.ts';
 
 /** Node programs as simulated processes, and services that are such programs. */
 export class SimulatedPrograms implements Programs {
   private readonly sim: Simulation;
+  private readonly options: ProgramsOptions;
 
-  constructor(sim: Simulation) {
+  constructor(sim: Simulation, options: ProgramsOptions) {
     this.sim = sim;
+    this.options = options;
   }
 
   addHost(): void {}
@@ -22,7 +26,7 @@ export class SimulatedPrograms implements Programs {
       this.startService(host, service, program, listener);
       return;
     }
-    const found = outside(() => nodeProgram(program));
+    const found = outside(() => this.find(program));
     if (typeof found === 'string') listener.refused(found);
     else listener.begun(host.run(found));
   }
@@ -36,6 +40,26 @@ export class SimulatedPrograms implements Programs {
   }
 
   close(): void {}
+
+  private find(program: ProgramToRun): ProgramToRun | string {
+    const { path, started } = this.options;
+    const own = nodeProgram(program);
+    const found = typeof own === 'string' ? (packageProgram(program, path) ?? own) : own;
+    if (typeof found === 'string' || found.text !== undefined) return found;
+    const file = fileAt(found.file);
+    if (file !== null) started.add(file);
+    else {
+      // It is started all the same, since the test may have written it to the host's disk.
+      const why = commandFor(program.file, [], program.cwd, path);
+      const error = `Cannot find module '${found.file}'`;
+      started.cannotStart(
+        error,
+        program.cwd,
+        typeof why === 'string' ? why : `there is no file ${found.file}`,
+      );
+    }
+    return found;
+  }
 
   private startService(
     host: Host,

@@ -8,7 +8,6 @@ import type { MachineFiles } from '../../../virtual/kernel/files/machine-files.t
 import { HOME, SHARED_HOME, type TracedProgram } from '../../../virtual/traced-host.ts';
 import { own } from '../../../world/own.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
-import { pathOfTests } from '../../installed-programs/test-path.ts';
 import { SERVERS } from './servers.ts';
 
 /**
@@ -19,12 +18,13 @@ export function programFor(
   asked: ProgramToRun,
   files: MachineFiles,
   sharesHosts: boolean,
+  path: readonly string[],
 ): TracedProgram | string {
   const { file, args, env, cwd } = asked;
   const home = sharesHosts ? SHARED_HOME : HOME;
   const surroundings = {
     ...{ LANG: 'C.UTF-8', TZ: process.env.TZ ?? 'UTC', PYTHONDONTWRITEBYTECODE: '1' },
-    ...{ PATH: pathOfTests().join(delimiter), HOME: home, TMPDIR: '/tmp', [MESSAGES_TO]: '', ...env },
+    ...{ PATH: path.join(delimiter), HOME: home, TMPDIR: '/tmp', [MESSAGES_TO]: '', ...env },
   };
   const server = own(SERVERS, file);
   if (server !== undefined) {
@@ -34,7 +34,7 @@ export function programFor(
     const started = server.prepare(binary, [...settings, ...args], env, files);
     return { file, args, cwd: home, env: surroundings, command: [binary, ...started], ready: server.ready };
   }
-  const found = commandFor(file, args, cwd);
+  const found = commandFor(file, args, cwd, path);
   if (typeof found === 'string') return found;
   return { args, cwd, env: { ...LINE_VARIABLES, ...surroundings }, ...found };
 }

@@ -69,11 +69,13 @@ export class TracedPrograms implements Programs {
       const root = this.roots.get(host);
       const found = outside(() =>
         root === undefined
-          ? programFor(program, files, this.options.sharesHosts ?? false)
+          ? programFor(program, files, this.options.sharesHosts ?? false, this.options.path)
           : programInRoot(program, files, root, this.surroundings.get(host)),
       );
       if (typeof found === 'string') listener.refused(found);
       else {
+        if (root === undefined)
+          outside(() => this.options.started.addCommand(program.file, found.command, program.cwd));
         const server =
           root === undefined ? own(SERVER_PROGRAMS, program.file) : outside(() => programText(found, files));
         listener.begun(machine.run({ ...found, isCommand: program.isCommand, input: program.input }), server);
@@ -130,6 +132,8 @@ export class TracedPrograms implements Programs {
     const own = {
       ...{ folder, date: options.date, ...options.scheduling },
       root: this.roots.get(host),
+      // Files in the folder of the run were made by its own programs.
+      onExecute: (path: string) => path.startsWith(this.folder) || options.started.add(path),
       ...reportOddities(sim, host.name, (oddity) => recording.observe(oddity)),
     };
     const machine = new TracedHost(sim, host, withoutMessages(listener, recording), own, options.sharesHosts);

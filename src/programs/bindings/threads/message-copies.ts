@@ -3,6 +3,7 @@ import { type Binding, internals, type Untyped } from '../../realm/internals.ts'
 import type { Message, MessagePart, PortEnd } from '../../threads/port-end.ts';
 import { adopt } from '../adopt.ts';
 import type { Owner } from '../owner.ts';
+import { plainCopyOf } from './plain-proxies.ts';
 
 /** Key of the objects that stand for the parts of a message in its copy. */
 const MARK = '\0part';
@@ -52,7 +53,7 @@ export class MessageCopies {
     // Ports that are only in the list arrive in `event.ports`.
     for (const object of transfer) if (isObject(object) && !isMemory(object)) marked(object);
     const data = this.copied(
-      mapped(value, (object) => taken.get(object) ?? marked(object)),
+      mapped(value, (object) => plainCopyOf(object) ?? taken.get(object) ?? marked(object)),
       transfer.filter(isMemory),
     );
     for (const act of gone) act();

@@ -90,6 +90,7 @@ function execute(thread: Thread, place: number): Outcome {
   }
   const real = outside(() => pathOf(thread, place));
   outside(() => disk.running(real));
+  thread.process.machine.onExecute?.(real);
   const script = interpreted(thread, place, real);
   const credentials = credentialsFrom(thread, script === null ? real : null);
   return thread.execute(script ?? realPaths(thread, place), credentials);

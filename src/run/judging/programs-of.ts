@@ -1,0 +1,30 @@
+import { isAbsolute } from 'node:path';
+import { describePrograms } from '../../linux/programs/describe-program.ts';
+import { commandsWith, placeOf } from '../../linux/programs/required.ts';
+import type { SystemTest } from '../../spec/resolve.ts';
+import { versionOf } from '../../virtual/platform.ts';
+import { deploy } from '../../world/deploy.ts';
+import { firstCommands, nodeScript } from '../../world/node-script.ts';
+import type { UsedProgram } from '../../world/used-program.ts';
+
+/** The programs of this machine that a system runs: those that it requires, and those of its first start. Undefined for actors and on remote hosts. */
+export function usedProgramsOf({ spec, system, systemParameters }: SystemTest): UsedProgram[] | undefined {
+  const options = { workload: spec.workload, bugs: new Set(spec.bugs), parameters: systemParameters };
+  const { kind, deployment } = deploy(system, options);
+  if (kind === 'programs' || spec.world === 'running') return undefined;
+  const { requires = [] } = deployment;
+  const find = commandsWith(requires);
+  const versions = new Map<string, string | undefined>();
+  for (const command of firstCommands(deployment)) {
+    const [program = '', first] = command;
+    // The simulator runs Node.js programs with the Node that runs Momus.
+    const file = spec.world === 'sim' ? process.execPath : find(program).file;
+    for (const path of [file, nodeScript(command)?.file ?? first])
+      if (path && isAbsolute(path)) versions.set(path, undefined);
+  }
+  for (const required of spec.world === 'sim' ? [] : requires) {
+    const path = placeOf(required);
+    if (path !== null) versions.set(path, versionOf(required));
+  }
+  return describePrograms(versions);
+}

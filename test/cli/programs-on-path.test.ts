@@ -1,0 +1,124 @@
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { expect, type TestContext, test } from 'vitest';
+import { whatChanged } from '../../src/cli/commands/replay/what-changed.ts';
+import { linuxSupport } from '../../src/linux/support.ts';
+import { COMMIT, VERSION } from '../../src/version.ts';
+import { virtualSupport } from '../../src/virtual/support.ts';
+import { projectWith } from '../function-test/project-with.ts';
+import { inShell, storedRun } from './in-shell.ts';
+
+const tracing = await virtualSupport();
+const SUPPORT = { default: tracing, sim: true, virtual: tracing, linux: linuxSupport() } as const;
+type World = keyof typeof SUPPORT;
+
+/** Skips where the machine lacks the world, and returns the arguments that run the test file in it. */
+function testIn(world: World, { skip }: TestContext): string[] {
+  skip(SUPPORT[world] !== true, String(SUPPORT[world]));
+  return ['test', './it.test.mjs', ...(world === 'default' ? [] : ['--world', world])];
+}
+
+function projectOf(body: string): string {
+  const text = `
+import assert from 'node:assert/strict';
+import { test } from 'momus/test';
+test('it', async ({ host, record }) => { const box = host('box'); ${body} });`;
+  const folder = projectWith([], { 'it.test.mjs': text });
+  const tool = join(folder, 'node_modules/tool');
+  script(join(tool, 'cli.js'), "#!/usr/bin/env node\nconsole.log('tool');");
+  writeFileSync(join(tool, 'package.json'), '{ "version": "1.2.3" }');
+  mkdirSync(join(folder, 'node_modules/.bin'));
+  symlinkSync('../tool/cli.js', join(folder, 'node_modules/.bin/momus-tool'));
+  return folder;
+}
+
+function script(path: string, text: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, `${text}\n`);
+  chmodSync(path, 0o755);
+}
+
+const first = (folder: string) => ({ PATH: [folder, process.env.PATH].join(delimiter) });
+
+test.for(['default', 'virtual', 'linux'] as const)(
+  'in the %s world the first program on the PATH runs, also for a shell, and is recorded',
+  async (world, context) => {
+    // Both names are in /usr/bin, which often has Node, too.
+    const folder = projectOf(`
+assert.equal((await box.run('uname')).stdout, 'mine\\n');
+assert.equal((await box.run('sh', '-c', 'id; momus-tool')).stdout, 'mine\\ntool\\n');`);
+    for (const name of ['uname', 'id']) script(join(folder, 'bin', name), '#!/bin/sh\necho mine');
+    const { code, text } = await inShell(folder, first('bin'), ...testIn(world, context));
+    expect(code, text).toBe(0);
+    const { programs, momus, commit } = storedRun(folder).manifest;
+    expect({ momus, commit }).toEqual({ momus: VERSION, commit: COMMIT });
+    expect(programs).toContainEqual({
+      name: 'uname',
+      path: join(folder, 'bin/uname'),
+      hash: expect.any(String),
+    });
+    if (world !== 'linux')
+      expect(programs).toContainEqual(expect.objectContaining({ name: 'cli.js', version: '1.2.3' }));
+  },
+);
+
+test.for(['sim', 'default'] as const)(
+  'in the %s world a command of node_modules/.bin runs',
+  async (world, context) => {
+    const folder = projectOf("assert.equal((await box.run('momus-tool')).stdout, 'tool\\n');");
+    const { code, text } = await inShell(folder, {}, ...testIn(world, context), '--json');
+    expect(code, text).toBe(0);
+    expect(JSON.parse(text).programs).toContainEqual(expect.objectContaining({ version: '1.2.3' }));
+  },
+);
+
+test.for([
+  ['default', 'run'],
+  ['default', 'start'],
+  ['sim', 'run'],
+  ['virtual', 'start'],
+  ['linux', 'start'],
+] as const)('in the %s world, %s of a missing program is a usage error', async ([world, call], context) => {
+  const folder = projectOf(`await box.${call}('no-such-program');`);
+  const { code, text } = await inShell(folder, first('/opt/mine'), ...testIn(world, context));
+  expect(text).toMatch(/no program "no-such-program" on this machine; Momus searched .*: \/opt\/mine, /);
+  expect(text).toContain(join(folder, 'node_modules/.bin'));
+  expect(code).toBe(64);
+});
+
+test('a test that handles a missing program still fails for its own reasons', async (context) => {
+  const folder = projectOf(
+    "await assert.rejects(box.run('no-such-program')); assert.fail('a real violation');",
+  );
+  expect(await inShell(folder, {}, ...testIn('sim', context))).toMatchObject({
+    code: 1,
+    text: expect.stringContaining('a real violation'),
+  });
+});
+
+test('a diverging replay names the program that changed', async (context) => {
+  const folder = projectOf(
+    "await record('ask', null, async () => (await box.run('sh', '-c', 'greet')).stdout);",
+  );
+  for (const word of ['old', 'new']) script(join(folder, word, 'greet'), `#!/bin/sh\necho ${word}`);
+  await inShell(folder, first('old'), ...testIn('default', context));
+  const { text } = await inShell(folder, first('new'), 'replay', storedRun(folder).id);
+  expect(text).toMatch(
+    /not the same run: greet has changed: it was sha256:\w+ \(\S+old\/greet\), and is now .*new\/greet\) the histories/,
+  );
+});
+
+test('a replay names other versions of servers and other commits of Momus', () => {
+  const etcd = (version: string) => ({
+    ...{ momus: '0.3.0', node: 'v20.20.2', platform: { etcd: version } },
+    programs: [{ name: 'etcd', path: '/bin/etcd', version, hash: version }],
+  });
+  expect(whatChanged(etcd('3.4'), etcd('3.5'), true)).toBe(
+    'etcd has changed: it was 3.4 (/bin/etcd), and is now 3.5 (/bin/etcd)',
+  );
+  const built = (commit?: string) => ({ ...etcd('3.4'), commit });
+  expect(whatChanged(built('a'.repeat(40)), built(`${'b'.repeat(40)}-dirty`), true)).toBe(
+    'Momus has changed: it was recorded by 0.3.0 (commit aaaaaaaa), and this is 0.3.0 (commit bbbbbbbb-dirty)',
+  );
+  expect(whatChanged(built(), built('b'.repeat(40)), true)).toMatch(/^the program, a package or Momus/);
+});
