@@ -39,6 +39,7 @@ const SLOW = [
   'test/nemeses/schedules.test.ts',
   'test/releases/newer.test.ts',
   'test/releases/stores.test.ts',
+  'test/releases/traced.test.ts',
   'test/sim/chance.test.ts',
   'test/sim/sockets/',
   'test/spec/odd-files.test.ts',

@@ -3,8 +3,17 @@
 //     node test/releases/make-store.mjs RELEASE/dist/src/cli/main.js FOLDER
 //
 // FOLDER is outside of this repository, with RELEASE as `momus` in its node_modules, and holds the `written.test.mjs` of the release.
-import { spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+// For traced runs it also holds `traced.test.mjs` and `append.c`; these need gcc and etcd.
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const [momus, folder] = process.argv.slice(2).map((path) => resolve(path));
@@ -61,6 +70,19 @@ if (existsSync(join(folder, 'written.test.mjs'))) {
   const written = 'written.test-no_line_is_lost_with_the_power-1';
   run(undefined, 'save', written, 'saved', ...STORE);
   run(undefined, 'shrink', written, '--to', 'saved/written-shrunk.yaml', ...STORE);
+}
+
+if (existsSync(join(folder, 'traced.test.mjs'))) {
+  execFileSync('gcc', ['-static', '-nostdlib', '-fno-stack-protector', '-o', 'append', 'append.c'], {
+    cwd: folder,
+  });
+  const traced = ['test', './traced.test.mjs', ...STORE];
+  run(undefined, ...traced, '--test', 'lines', '--seed', '1');
+  run(undefined, ...traced, '--test', 'lines', '--seed', '2', '--world', 'virtual');
+  run(undefined, ...traced, '--test', 'cluster', '--seed', '1');
+  rmSync(join(folder, 'append'));
+  const etcd = ['etcd', '--world', 'virtual', '--nemesis', 'none', ...SMALL, '--rate', '10'];
+  run(undefined, 'test', ...etcd, '--seed', '1', ...STORE);
 }
 
 // What was cut short has neither a verdict nor a record, and its last line may be torn.

@@ -4,6 +4,7 @@ import { momus } from '../cli/momus.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import * as first from './programs/0.1.0.ts';
 import * as second from './programs/0.2.0.ts';
+import * as third from './programs/0.2.0-7107256.ts';
 
 // Each release has a program that uses its functions with their arguments, and a list of its exports. The type check compiles both.
 
@@ -53,7 +54,15 @@ test('a program for 0.2.0 hears what happens, with the same outcome as then', as
   expect(second.ownCrash().map(({ valid }) => valid)).toEqual([false, 'unknown']);
 });
 
-describe.each(['0.1.0', '0.2.0'])('what %s offered', (release) => {
+test('a program for 7107256 runs a spec under faults with the same outcome as then', async () => {
+  expect(await third.ownSpec()).toEqual({
+    valid: [true, true],
+    fingerprint: '62280f50b32aaea7',
+    events: 428,
+  });
+});
+
+describe.each(['0.1.0', '0.2.0', '0.2.0-7107256'])('what %s offered', (release) => {
   test('is still exported', async () => {
     const exported = await import(`./programs/exports-${release}.ts`);
     expect(Object.entries(exported).filter(([, value]) => value === undefined)).toEqual([]);

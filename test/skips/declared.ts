@@ -74,7 +74,7 @@ export const DECLARED: readonly Declaration[] = [
   { path: 'test/linux/world.test.ts', needs: [ETCD] },
   { path: 'test/page/browser/', needs: [CHROMIUM] },
   { path: 'test/programs/', needs: [TRACING] },
-  { path: 'test/releases/', needs: [TRACING] },
+  { path: 'test/releases/', needs: [TRACING, GCC] },
   { path: 'test/remote/', needs: [SUPERUSER] },
   { path: 'test/remote/virtual-machines.test.ts', needs: [EMULATED_MACHINES] },
   { path: 'test/stdio/', needs: [TRACING, PYTHON] },

@@ -1,0 +1,14 @@
+# formatVersion: 1
+system: ./written.test.mjs
+workload: no line is lost with the power
+systemParameters:
+  lines: 1
+seed: 1
+timeLimit: 1h
+world: sim
+script:
+  steady: true
+  until: 0.001s
+  faults: []
+anomalies:
+  - every line is there

@@ -1,0 +1,6 @@
+# formatVersion: 1
+system: ./traced.test.mjs
+workload: lines
+seed: 2
+timeLimit: 1h
+world: virtual

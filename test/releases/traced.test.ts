@@ -1,0 +1,53 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { openRun } from '../../src/store/recorded-run.ts';
+import { virtualSupport } from '../../src/virtual/support.ts';
+import { inShell } from '../cli/in-shell.ts';
+import { momus } from '../cli/momus.ts';
+import { projectWith } from '../function-test/project-with.ts';
+import { canBuild } from '../virtual/behaviours/build.ts';
+
+const RELEASE = join(import.meta.dirname, 'stores/0.2.0-7107256');
+
+const canTrace = (await virtualSupport()) === true && canBuild;
+
+function copyOfRelease(): string {
+  const folder = projectWith([], {});
+  cpSync(RELEASE, folder, { recursive: true });
+  return folder;
+}
+
+async function expectSameRun(folder: string, id: string): Promise<void> {
+  // The release hid this variable from the test, so a replay must, too.
+  const { text } = await inShell(folder, { LINES_LABEL: 'set' }, 'replay', id, '--json', '--store', 'store');
+  const { fingerprint, node } = openRun(join(RELEASE, 'store/runs', id)).record!;
+  const replayed = JSON.parse(text);
+  expect(replayed).toMatchObject({ valid: true, repeats: true });
+  // The test itself is a Node.js program, and these replay on the same major version only.
+  if (node.split('.')[0] === process.version.split('.')[0])
+    expect(replayed).toMatchObject({ same: true, fingerprint });
+}
+
+test.runIf(canTrace).each([
+  ['beside simulated ones', 'traced.test-lines-1'],
+  ['with --world virtual', 'traced.test-lines-2'],
+])('a run of 7107256 with a program traced %s replays with its fingerprint', async (_, id) => {
+  const folder = copyOfRelease();
+  execFileSync('gcc', ['-static', '-nostdlib', '-fno-stack-protector', '-o', 'append', 'append.c'], {
+    cwd: folder,
+  });
+  await expectSameRun(folder, id);
+});
+
+test('a run of 7107256 with a built-in cluster replays with its fingerprint', async () => {
+  await expectSameRun(copyOfRelease(), 'traced.test-cluster-1');
+});
+
+// Its replay depends on the build of etcd.
+test('a run of 7107256 with servers in the virtual world is shown', async () => {
+  const { code, out } = await momus('show', 'etcd-1', '--json', '--store', join(copyOfRelease(), 'store'));
+  expect(code).toBe(0);
+  expect(JSON.parse(out)).toMatchObject({ valid: true, spec: { system: 'etcd', world: 'virtual' } });
+});
