@@ -1,7 +1,7 @@
 import type { RunPool } from '../src/run/pool/run-pool.ts';
 import type { JudgedRun, RunResult } from '../src/run/pool/run-task.ts';
 import { registry } from '../src/run/registry.ts';
-import { doubtsOf } from '../src/spec/outcome.ts';
+import { evidenceOf } from '../src/spec/blind-spots.ts';
 import { resolveSpec } from '../src/spec/resolve.ts';
 import { shortNemesis } from '../src/spec/short-form.ts';
 import type { Nanos } from '../src/world/nanos.ts';
@@ -120,7 +120,7 @@ async function proveRight(
   }
   const judged = results.filter(isJudged);
   const vacuous: Record<string, number> = {};
-  for (const reason of judged.flatMap(({ outcome }) => doubtsOf(outcome)))
+  for (const reason of judged.flatMap(({ outcome }) => evidenceOf(outcome.verdicts).doubts))
     vacuous[reason] = (vacuous[reason] ?? 0) + 1;
   const sum = (count: string) => judged.reduce((all, { outcome }) => all + (outcome.counts[count] ?? 0), 0);
   return {
@@ -177,7 +177,11 @@ function isJudged(result: RunResult): result is JudgedRun {
 
 /** Whether a run was valid, and not only because something was missing. */
 function isProof(result: RunResult): boolean {
-  return isJudged(result) && result.outcome.valid === true && doubtsOf(result.outcome).length === 0;
+  return (
+    isJudged(result) &&
+    result.outcome.valid === true &&
+    evidenceOf(result.outcome.verdicts).doubts.length === 0
+  );
 }
 
 function secondsSince(start: number): number {

@@ -64,7 +64,7 @@ export interface Verdict {
   /** Smallest proof first. */
   readonly anomalies: readonly Anomaly[];
   readonly counts: Readonly<Record<string, number>>;
-  /** Why a pass may mean little: no read saw a value, a function never succeeded ... */
+  /** Blind spots, which are the reasons why a pass may mean little: no read saw a value, a function never succeeded ... */
   readonly vacuous: readonly string[];
   /**
    * Goals that some run of a test should reach: for each the sentence that is true as long as none has, and whether this run did. A pass of many
@@ -98,6 +98,8 @@ export interface Checker {
   readonly about: string;
   /** The functions whose operations it needs to see. A history of clients that did none of them can't be judged. Absent: any will do. */
   readonly looksAt?: readonly string[] | undefined;
+  /** The functions whose operations it verifies, if these differ from `looksAt`; `*` stands for all. Any other operation is a blind spot. */
+  readonly covers?: readonly string[] | undefined;
   check(history: History, options: CheckOptions): Verdict;
   /** Judges a test while it runs. Absent where it takes the whole history with its final reads. */
   online?(): OnlineChecker;

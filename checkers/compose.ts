@@ -52,7 +52,7 @@ function overlooked({ looksAt }: Checker, history: History): string[] {
 }
 
 /** A verdict whose sentences can be shown anywhere, though names and values of the history stand in them. */
-function inPrint(verdict: Verdict): Verdict {
+export function inPrint(verdict: Verdict): Verdict {
   const { anomalies, vacuous, reason, notes } = verdict;
   return {
     ...verdict,
@@ -91,6 +91,7 @@ export function compose(name: string, checkers: readonly Checker[]): Checker {
   return {
     name,
     about: `all of ${checkers.map((checker) => checker.name).join(', ')}`,
+    covers: checkers.flatMap(({ covers, looksAt }) => covers ?? looksAt ?? ['*']),
     check: (history, options) => merged(name, runCheckers(checkers, history, options)),
   };
 }

@@ -35,6 +35,7 @@ export function consensus(options: ConsensusOptions = {}): Checker {
     name: 'consensus',
     about: 'consensus: one decision for each key, the same everywhere, and somebody proposed it',
     looksAt: FUNCTIONS,
+    covers: ['*'],
     check: (history) => checkConsensus(history, termination),
     // With a deadline, a node that has not answered yet may still do so.
     ...(termination === undefined ? { online: rechecked } : {}),

@@ -40,6 +40,7 @@ export function apart(checker: Checker, property: string, deadline: Deadline): r
     name: checker.name === property ? `${property} (safety)` : checker.name,
     about: checker.about,
     looksAt: checker.looksAt,
+    covers: checker.covers,
     check(history, options) {
       return { ...half(judged(history, options), 'safety'), checker: safety.name };
     },
@@ -49,6 +50,7 @@ export function apart(checker: Checker, property: string, deadline: Deadline): r
     name: property,
     about: `${property} within ${formatTime(deadline.within)}`,
     looksAt: checker.looksAt,
+    covers: checker.covers,
     check(history, options) {
       const { valid, anomalies, counts, vacuous, reason } = half(judged(history, options), 'liveness');
       return livenessVerdict(history, property, deadline, { valid, anomalies, counts, vacuous, reason });

@@ -23,6 +23,7 @@ const SLOW = [
   'test/stdio/',
   'test/systems/',
   'test/function-test/',
+  'test/verdicts/',
   'test/virtual/',
   'test/vitest/',
   'test/checkers/broadcast/broadcast.test.ts',

@@ -26,6 +26,7 @@ export function availability({ demanded = false }: AvailabilityOptions = {}): Ch
     name: 'availability',
     about:
       'which share of the operations succeeded on each side of a partition; all must where that is promised',
+    covers: [],
     check: (history) => checkAvailability(history, demanded),
   };
 }

@@ -37,6 +37,7 @@ export function crashes({ stop }: CrashesOptions = {}): Checker {
   return {
     name: 'crashes',
     about: 'finds programs that an uncaught exception ended, and servers that exited by themselves',
+    covers: [],
     check: (history) => checkCrashes(history, stop),
     online: watchCrashes,
   };

@@ -30,6 +30,7 @@ export function errors(): Checker {
   return {
     name: 'errors',
     about: 'groups the errors that clients met, and names the unexpected ones; always valid',
+    covers: [],
     check: checkErrors,
   };
 }

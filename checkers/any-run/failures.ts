@@ -36,6 +36,7 @@ export function failures({ ofCheckers = true }: FailuresOptions = {}): Checker {
   return {
     name: 'failures',
     about: 'finds a test that is a function and threw: an assertion that does not hold, or any other error',
+    covers: [],
     check: (history) => checkFailures(history, ofCheckers),
   };
 }

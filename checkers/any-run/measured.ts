@@ -7,6 +7,7 @@ export function measured(checker: Checker): Checker {
   return {
     name,
     about: `${checker.about}; only measured`,
+    covers: [],
     check(history, options) {
       const verdict = checker.check(history, options);
       const { anomalies, counts, valid, reason } = verdict;

@@ -56,6 +56,7 @@ export function performance(): Checker {
   return {
     name: 'performance',
     about: 'latencies, rates, availability by second and by fault, and time to recover; always valid',
+    covers: [],
     check: checkPerformance,
   };
 }

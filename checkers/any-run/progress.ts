@@ -19,7 +19,7 @@ export interface ProgressOptions extends Deadline {
  * Errors that depend on the data, and so are answers as a success is. Any other error means that the system could not
  * serve.
  */
-const ANSWERS: ReadonlySet<string> = new Set([
+export const ANSWERS: ReadonlySet<string> = new Set([
   ...['mismatch', 'insufficient', 'empty', 'fenced', 'lease-over', 'not-held'],
   // A decision of atomic commitment is one also when it is to abort.
   ...['aborted', 'vote-no'],
@@ -28,7 +28,7 @@ const ANSWERS: ReadonlySet<string> = new Set([
 ]);
 
 /** Refusals because somebody else has what was asked for; they are answers as long as anybody ever gets it. */
-const YIELDED: ReadonlySet<string> = new Set(['held']);
+export const YIELDED: ReadonlySet<string> = new Set(['held']);
 
 /** If so many tries in a row, and no other, had to yield, then none of them makes progress. */
 const MOST_YIELDS = 20;
@@ -42,6 +42,7 @@ export function progress(options: ProgressOptions): Checker {
   return {
     name: 'progress',
     about: 'every operation is answered that begins long enough after the last fault, at a node that lives',
+    covers: [],
     check: (history) => checkProgress(history, options),
   };
 }

@@ -50,6 +50,7 @@ export function promises(): Checker {
   return {
     name: 'promises',
     about: 'finds what a test or its programs have promised by always and eventually, and did not hold',
+    covers: [],
     check: checkPromises,
     online: watchPromises,
   };

@@ -16,6 +16,7 @@ export function setup(notesOf: (history: History) => readonly string[]): Checker
   return {
     name: 'setup',
     about: 'repeats what is odd in how the hosts of a test were set up',
+    covers: [],
     check: (history) => ({
       checker: 'setup',
       valid: true,

@@ -14,7 +14,7 @@ interface Tally {
  * operations, a function never once succeeded, or no successful read saw a value. Reads are `read` and the `r` of `txn`.
  */
 export function stats(): Checker {
-  return { name: 'stats', about: 'counts operations by function and outcome', check: checkStats };
+  return { name: 'stats', about: 'counts operations by function and outcome', covers: [], check: checkStats };
 }
 
 function checkStats(history: History): Verdict {

@@ -2,6 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { killedForGood } from '../history/faulty-nodes.ts';
+import { CommonErrors } from './common-errors.ts';
 import { isSomething, valuesRead, writes } from './reads.ts';
 
 /**
@@ -15,24 +16,34 @@ export const LEAST_SHARE_OF_SERVERS = 0.05;
 
 /**
  * Answers `unknown` where hardly any operation succeeded, or no read ever saw a write: whatever other checkers find
- * in the rest, a pass proves nothing.
+ * in the rest, a pass proves nothing. A share between `least` and `LEAST_SHARE` is a blind spot.
  * What fails after a node was killed for ever does not count: nobody can say how much the others may still serve.
  */
-export function successes({ least = LEAST_SHARE }: SuccessesOptions = {}): Checker {
+export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOptions = {}): Checker {
   return {
     name: 'successes',
     about: 'answers unknown where hardly any operation succeeded, since a pass would prove nothing',
-    check: (history) => checkSuccesses(history, least),
+    covers: [],
+    check(history) {
+      const verdict = checkSuccesses(history, least);
+      if (!lenient || verdict.valid === true) return verdict;
+      const { reason, ...rest } = verdict;
+      return { ...rest, valid: true, vacuous: [reason!.replace(PROVES_NOTHING, '')] };
+    },
   };
 }
 
 export interface SuccessesOptions {
   /** The share of operations that must succeed, from 0 to 1; one must in any case. With 0 there may be no operation at all. */
   readonly least?: number;
+  /** Reports a blind spot in place of `unknown`. */
+  readonly lenient?: boolean;
 }
 
+const PROVES_NOTHING = ', so this run proves nothing';
+
 function checkSuccesses(history: History, least: number): Verdict {
-  const errors = new Map<string, number>();
+  const errors = new CommonErrors();
   let ok = 0;
   let failed = 0;
   /** Of those, what failed after a node was gone for good. */
@@ -48,8 +59,7 @@ function checkSuccesses(history: History, least: number): Verdict {
     }
     failed++;
     if (isCrippled) excused++;
-    const error = (end < 0 ? undefined : history.error(end)) ?? 'no answer';
-    errors.set(error, (errors.get(error) ?? 0) + 1);
+    errors.add(history, i);
   }
   const operations = ok + failed;
   const verdict = { checker: 'successes', anomalies: [], counts: { operations, ok }, vacuous: [] };
@@ -57,16 +67,18 @@ function checkSuccesses(history: History, least: number): Verdict {
     return least === 0
       ? { ...verdict, valid: true }
       : { ...verdict, valid: 'unknown', reason: 'no client performed an operation' };
-  if (ok > 0 && ok >= least * (operations - excused)) {
-    const blind = least === 0 ? undefined : blindReads(history);
-    return blind === undefined
-      ? { ...verdict, valid: true }
-      : { ...verdict, valid: 'unknown', reason: blind };
-  }
-  const [[most]] = [...errors].sort((a, b) => b[1] - a[1]) as [[string, number]];
   const how = ok === 0 ? `none of ${operations} operations ever` : `only ${ok} of ${operations} operations`;
-  const reason = `${how} succeeded, so this run proves nothing; most often the error was "${most}"`;
-  return { ...verdict, valid: 'unknown', reason };
+  if (ok === 0 || ok < least * (operations - excused))
+    return {
+      ...verdict,
+      valid: 'unknown',
+      reason: `${how} succeeded${PROVES_NOTHING}; ${errors.describe()}`,
+    };
+  const blind = least === 0 ? undefined : blindReads(history);
+  if (blind !== undefined) return { ...verdict, valid: 'unknown', reason: blind };
+  const isFew = ok < LEAST_SHARE * (operations - excused);
+  const vacuous = isFew ? [`${how} succeeded; most often the error was "${errors.sorted[0]![0]}"`] : [];
+  return { ...verdict, valid: true, vacuous };
 }
 
 /** So many reads and writes must have succeeded before it means anything that no read saw a write. */
@@ -89,5 +101,5 @@ function blindReads(history: History): string | undefined {
     read += values.length;
   }
   if (written < ENOUGH || read < ENOUGH) return undefined;
-  return `none of ${read} reads ever saw a value, though ${written} writes were acknowledged, so this run proves nothing`;
+  return `none of ${read} reads ever saw a value, though ${written} writes were acknowledged${PROVES_NOTHING}`;
 }

@@ -14,24 +14,30 @@ import { setUpNotes } from './setup.ts';
  * - keys were changed, but after the healing nobody read them: a loss would go unseen. Only where there were reads
  *   before, and where the history has a healing (`heal`), which ends every run of Momus.
  */
-export function vacuity(): Checker {
+export function vacuity({ hasCheckers = true }: VacuityOptions = {}): Checker {
   return {
     name: 'vacuity',
     about: 'says why a pass may mean little: nothing read, nothing succeeded, no fault felt; always valid',
-    check: checkVacuity,
+    covers: [],
+    check: (history) => checkVacuity(history, hasCheckers),
   };
 }
 
-function checkVacuity(history: History): Verdict {
+export interface VacuityOptions {
+  /** False if no checker examines the operations, as in a test that uses assertions: then it needs no operations at all. */
+  readonly hasCheckers?: boolean;
+}
+
+function checkVacuity(history: History, hasCheckers: boolean): Verdict {
   const harm = harmDone(history);
   const faults = faultsOf(history);
   const vacuous = [
-    ...unsuccessful(history),
-    ...blind(history),
-    ...unfelt(history, faults),
+    ...unsuccessful(history, hasCheckers),
+    ...(hasCheckers ? [...blind(history), ...unfelt(history, faults)] : []),
+    ...neverInjected(faults),
     ...(sumOf(harm.lostToCuts) === 0 ? ['nobody sent anything over a link while it was cut'] : []),
     ...(sumOf(harm.changes) === 0 ? ['nothing was written to the disks that lost power'] : []),
-    ...unread(history, faults),
+    ...(hasCheckers ? unread(history, faults) : []),
   ];
   const notes = [
     ...setUpNotes(history),
@@ -49,14 +55,14 @@ function checkVacuity(history: History): Verdict {
   };
 }
 
-function unsuccessful(history: History): string[] {
+function unsuccessful(history: History, needsOperations: boolean): string[] {
   const successes = new Map<string, number>();
   for (let i = 0; i < history.length; i++) {
     if (!isOperation(history, i)) continue;
     const f = history.fName(i);
     successes.set(f, (successes.get(f) ?? 0) + (succeeded(history, i) ? 1 : 0));
   }
-  if (successes.size === 0) return ['no client performed an operation'];
+  if (successes.size === 0 && needsOperations) return ['no client performed an operation'];
   return [...successes].flatMap(([f, n]) => (n === 0 ? [`no ${f} ever succeeded`] : []));
 }
 
@@ -93,16 +99,29 @@ function isNothing(value: unknown): boolean {
   return typeof value === 'object' && Object.keys(value).length === 0;
 }
 
-function unfelt(history: History, { spans, refused }: Faults): string[] {
+function unfelt(history: History, { spans }: Faults): string[] {
   const lastEnd = lastEndUpTo(history);
   const felt = new Map<string, boolean>();
-  for (const span of spans)
-    felt.set(span.kind, felt.get(span.kind) === true || overlapsOperation(span, lastEnd));
-  const out = [...felt].flatMap(([kind, was]) =>
-    was ? [] : [`no operation was under way during any ${kind}`],
-  );
-  for (const [kind, error] of refused) if (!felt.has(kind)) out.push(`${kind} never took effect: ${error}`);
-  return out;
+  for (const span of spans) {
+    const isFelt = LASTING.has(span.kind)
+      ? isBetweenOperations(span, lastEnd)
+      : overlapsOperation(span, lastEnd);
+    felt.set(span.kind, felt.get(span.kind) === true || isFelt);
+  }
+  return [...felt].flatMap(([kind, was]) => (was ? [] : [`no operation was under way during any ${kind}`]));
+}
+
+/** Faults that destroy state, so that later operations test their effect too. */
+const LASTING: ReadonlySet<string> = new Set(['process/kill', 'disk/lose-unsynced']);
+
+function isBetweenOperations(span: FaultSpan, lastEnd: Int32Array): boolean {
+  return overlapsOperation(span, lastEnd) || (lastEnd[span.from]! >= 0 && lastEnd.at(-1)! > span.from);
+}
+
+function neverInjected({ spans, refused }: Faults): string[] {
+  return [...refused]
+    .filter(([kind]) => !spans.some((span) => span.kind === kind))
+    .map(([kind, error]) => `${kind} never took effect: ${error}`);
 }
 
 /** Kinds of faults that took effect, but not each time. */

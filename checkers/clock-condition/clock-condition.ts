@@ -32,6 +32,7 @@ export function clockCondition(options: ClockConditionOptions = {}): Checker {
       ? 'logical clocks: an event has the smaller timestamp if and only if it led to the other'
       : 'logical clocks: an event that led to another has the smaller timestamp',
     looksAt: ['log'],
+    covers: ['*'],
     check: (history) => checkClocks(history, name, strong),
   };
 }

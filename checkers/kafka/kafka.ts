@@ -36,6 +36,7 @@ export function kafka(options: KafkaOptions = {}): Checker {
     name: 'kafka',
     about: 'append-only logs: nothing lost, doubled or skipped, offsets that agree and grow',
     looksAt: ['send', 'poll', 'txn'],
+    covers: ['*'],
     check: (history) => checkLogs(history, isolatedWrites),
   };
 }

@@ -24,6 +24,7 @@ export function regular(): Checker {
     name: 'regular',
     about: 'regular registers: each read returns the last complete write or one that overlaps or follows it',
     looksAt: ['read'],
+    covers: FUNCTIONS,
     check: checkRegular,
     online() {
       return new Rechecking(this, 'key');

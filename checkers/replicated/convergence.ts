@@ -27,6 +27,7 @@ export function convergence(deadline: Deadline = AT_ONCE): Checker {
     name: 'convergence',
     about: 'eventual consistency: final reads agree on every node and no acknowledged update is lost',
     looksAt: ['read'],
+    covers: ['*'],
     check: (history) => checkConvergence(history, deadline),
   };
 }

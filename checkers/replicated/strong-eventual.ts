@@ -28,6 +28,7 @@ export function strongEventual(deadline: Deadline = AT_ONCE): Checker {
     name: 'strong-eventual',
     about: 'strong eventual consistency: replicas with the same updates have the same state, at all times',
     looksAt: ['read'],
+    covers: ['*'],
     check: (history) => checkStrongEventual(history, deadline),
   };
 }

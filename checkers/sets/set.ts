@@ -24,6 +24,7 @@ export function set(): Checker {
     name: 'set',
     about: 'the last read of a set holds every acknowledged element and no other',
     looksAt: [...ADDS, 'read'],
+    covers: [...ADDS, 'remove', 'read'],
     check: checkSet,
   };
 }

@@ -13,6 +13,7 @@ export function spreading(): Checker {
   return {
     name: 'spreading',
     about: 'how long reads miss an element after it was added; always valid',
+    covers: [],
     check: measureSpreading,
   };
 }

@@ -18,6 +18,7 @@ export function exclusiveInserts(): Checker {
     name: 'exclusive-inserts',
     about: 'of inserts that exclude each other at most one succeeds (G2)',
     looksAt: ['insert', 'upsert'],
+    covers: FUNCTIONS,
     check: checkInserts,
   };
 }

@@ -21,6 +21,7 @@ export function ledger(): Checker {
     name: 'ledger',
     about: 'no more is taken out of an account than was put in',
     looksAt: FUNCTIONS,
+    covers: ['*'],
     check: checkLedger,
   };
 }

@@ -19,6 +19,7 @@ export function records(): Checker {
     name: 'records',
     about: 'every record that is read is whole, and the only one of its key',
     looksAt: ['read'],
+    covers: ['*'],
     check: checkRecords,
   };
 }

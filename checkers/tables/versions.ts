@@ -20,6 +20,7 @@ export function versions(): Checker {
     name: 'versions',
     about: 'each version of a row has one value',
     looksAt: ['read'],
+    covers: FUNCTIONS,
     check: checkVersions,
   };
 }

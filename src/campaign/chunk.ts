@@ -1,6 +1,7 @@
 import type { Validity } from '../../checkers/checker.ts';
 import type { Seen } from '../run/explore/seen.ts';
-import type { Outcome, Reached } from '../spec/outcome.ts';
+import type { Reached } from '../spec/blind-spots.ts';
+import type { Outcome } from '../spec/outcome.ts';
 import type { TestSpec } from '../spec/test-spec.ts';
 import type { Seed } from '../world/random.ts';
 
@@ -36,7 +37,7 @@ export interface RunLine {
   readonly kinds?: readonly string[] | undefined;
   /** Whether the run crashed through a mistake of the user's, which the error names. */
   readonly mistake?: true | undefined;
-  /** Reasons why a pass proves little. */
+  /** Blind spots of the run. */
   readonly doubts?: readonly string[] | undefined;
   /** States that some run of the test should reach, and whether this one did. */
   readonly reached?: Reached | undefined;

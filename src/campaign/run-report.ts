@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { JudgedRun, RunResult } from '../run/pool/run-task.ts';
-import { doubtsOf, reachedBy } from '../spec/outcome.ts';
+import { evidenceOf } from '../spec/blind-spots.ts';
 import { StoreError } from '../store/store-error.ts';
 import type { Chunk, RunLine, RunReport } from './chunk.ts';
 
@@ -30,8 +30,7 @@ export function crashLine({ cell, trial }: Origin, seed: RunLine['seed'], error:
 
 function judged({ cell, trial }: Origin, { seed, outcome, history, took, seen }: JudgedRun): RunReport {
   const { valid, fingerprint, counts } = outcome;
-  const doubts = valid === true ? doubtsOf(outcome) : [];
-  const reached = reachedBy(outcome);
+  const { doubts, reached } = evidenceOf(outcome.verdicts);
   const line: RunLine = {
     cell,
     seed,

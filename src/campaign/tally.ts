@@ -1,4 +1,4 @@
-import { Unreached } from '../spec/outcome.ts';
+import { BlindSpots } from '../spec/blind-spots.ts';
 import type { TestSpec } from '../spec/test-spec.ts';
 import type { RunLine } from './chunk.ts';
 
@@ -14,6 +14,7 @@ export interface Counts {
 /** Counts of one cell, with the number of runs for each kind of failure. */
 export interface CellCounts extends Counts {
   readonly kinds: Map<string, number>;
+  readonly blindSpots: BlindSpots<RunLine>;
 }
 
 /** Failures that most likely have the same cause. */
@@ -33,17 +34,16 @@ export class Tally {
   readonly total = { ...noCounts(), operations: 0, faults: 0, nanos: 0 };
   /** By cell id. */
   readonly cells = new Map<string, CellCounts>();
-  /** Reasons to doubt a pass, with how many passes each concerns and the first such run. */
-  readonly doubts = new Map<string, { count: number; first: RunLine }>();
-  /** States that some run should have reached. */
-  readonly unreached = new Unreached();
+  /** Blind spots of single runs, aggregated over all cells. Unreached states belong to their cells. */
+  readonly blindSpots = new BlindSpots<RunLine>();
   private readonly distinct = new Map<string, DistinctFailure>();
   private readonly specs: ReadonlyMap<string, TestSpec>;
 
   /** `specs` by cell id. */
   constructor(specs: ReadonlyMap<string, TestSpec>) {
     this.specs = specs;
-    for (const id of specs.keys()) this.cells.set(id, { ...noCounts(), kinds: new Map() });
+    for (const id of specs.keys())
+      this.cells.set(id, { ...noCounts(), kinds: new Map(), blindSpots: new BlindSpots() });
   }
 
   /** Distinct failures: violations first, then the one that is replayed fastest. */
@@ -69,12 +69,8 @@ export class Tally {
     total.operations += line.operations;
     total.faults += line.faults;
     total.nanos += line.nanos;
-    this.unreached.add(line.reached ?? {});
-    for (const doubt of line.doubts ?? []) {
-      const known = this.doubts.get(doubt);
-      if (known === undefined) this.doubts.set(doubt, { count: 1, first: line });
-      else known.count++;
-    }
+    cell.blindSpots.add(line, line);
+    this.blindSpots.add({ doubts: line.doubts }, line);
     return line.valid === true ? undefined : this.addFailure(line);
   }
 

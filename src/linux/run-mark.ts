@@ -13,14 +13,5 @@ export function runMark(run: string): string {
 /** Distinguishes a program of a test, with all its processes, from the others of the run. */
 export const PROGRAM_MARK = 'MOMUS_PROGRAM';
 
-/** Names the file to which a program of a test writes its messages, a line of JSON each. Empty: they go to its standard error. */
+/** Names the file to which a program of a test writes its messages, a line of JSON each. Empty: they go to `MOMUS_OUTPUT`. */
 export const MESSAGES_TO = 'MOMUS_TELLS_TO';
-
-/** Names the file to which programs in any language write lines for their test (docs/any-language.md). */
-export const LINES_TO = 'MOMUS_OUTPUT';
-
-/** Names the file for the lines of Antithesis' SDKs, which are read as those are. */
-export const ANTITHESIS_LINES_TO = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
-
-/** The path of that file where each host has a root of its own. */
-export const LINES_FILE = '/dev/momus';

@@ -1,3 +1,4 @@
+import type { RunLine } from '../campaign/chunk.ts';
 import type { CellCounts, DistinctFailure, Tally } from '../campaign/tally.ts';
 import type { Campaign, Cell } from '../spec/campaign/campaign.ts';
 import { seedCount } from '../spec/campaign/seed-plan.ts';
@@ -5,15 +6,15 @@ import type { ResolvedSpec } from '../spec/resolve.ts';
 import { shortNemeses, shortWorkload } from '../spec/short-form.ts';
 import type { TestSpec } from '../spec/test-spec.ts';
 import { formatModel } from '../world/system-model.ts';
+import { BLIND_SPOTS, blindSpotLine } from './blind-spots.ts';
 import { counted, grouped } from './counts.ts';
-import { cut, cutMiddle, nameText, table, wrap } from './layout.ts';
-import { LONGEST_SENTENCE, unreachedLines } from './many-runs.ts';
+import { cut, nameText, table, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
 /** Cells and failures that are listed; more of them would not be read in a terminal. */
 const MOST_CELLS = 80;
 const MOST_FAILURES = 20;
-const MOST_DOUBTS = 5;
+const MOST_BLIND_SPOTS = 20;
 /** Failures that are listed after an interruption: they must fit on one screen. */
 const MOST_INTERRUPTED = 10;
 
@@ -27,15 +28,16 @@ export interface CampaignResult {
 
 /** Whether what came of a test is what its campaign expects of it. */
 export function asExpected(
-  { bugs }: Pick<TestSpec, 'bugs'>,
+  { bugs, strict }: Pick<TestSpec, 'bugs' | 'strict'>,
   counts: CellCounts,
   { expect }: Pick<Campaign, 'expect'>,
 ): boolean {
   if (expect === 'bugs-found' && bugs.length > 0) return counts.invalid > 0;
+  if (strict && counts.blindSpots.unreached.length > 0) return false;
   return counts.runs > 0 && counts.valid === counts.runs;
 }
 
-/** A line for each cell, then one for each distinct failure, then why passes may prove little. */
+/** A line for each cell, then one for each distinct failure, then the blind spots. */
 export function campaignReport(
   result: CampaignResult,
   replay: (failure: DistinctFailure) => string,
@@ -46,7 +48,7 @@ export function campaignReport(
   const parts = [cellTable(result, style, interrupted)];
   if (tally.failures.length > 0)
     parts.push(failureTable(tally, replay, style, interrupted ? MOST_INTERRUPTED : MOST_FAILURES));
-  if (!interrupted) parts.push(doubts(result, style));
+  if (!interrupted) parts.push(blindSpots(result, style));
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
@@ -122,18 +124,18 @@ export function failureName({ system, bugs, kinds, valid }: DistinctFailure, wid
   return `${cut(what, width)} in ${nameText(where)}`;
 }
 
-function doubts({ tally, cells }: CampaignResult, { paint, width }: Style): string {
-  const all = [...tally.doubts].sort((a, b) => b[1].count - a[1].count);
-  const more = all.length > MOST_DOUBTS ? [`  and ${counted(all.length - MOST_DOUBTS, 'reason')} more`] : [];
-  const lines = all.slice(0, MOST_DOUBTS).map(([doubt, { count, first }]) => {
-    const where = `${counted(count, 'run')} (${cellName(cells.get(first.cell)!.resolved)} seed ${first.seed}${count > 1 ? ' ...' : ''})`;
-    return wrap(
-      paint.yellow(`! ${where}: ${cutMiddle(doubt, LONGEST_SENTENCE)}, so the pass proves little`),
-      width,
-    );
-  });
-  const unreached = unreachedLines(tally.unreached).map((line) => wrap(paint.yellow(line), width));
-  return [...lines, ...more, ...unreached].join('\n');
+function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): string {
+  const nameOf = ({ cell }: RunLine) => cellName(cells.get(cell)!.resolved);
+  const unreached = [...tally.cells.values()]
+    .flatMap((cell) => cell.blindSpots.all.filter(({ isUnreached }) => isUnreached))
+    .map((spot) => (cells.size === 1 ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` }));
+  const all = [...unreached, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)];
+  if (all.length === 0) return '';
+  const lines = all
+    .slice(0, MOST_BLIND_SPOTS)
+    .map((spot) => blindSpotLine(spot, (run) => `${nameOf(run)} seed ${run.seed}`));
+  const more = all.length > lines.length ? [`and ${all.length - lines.length} more; --json lists all`] : [];
+  return [BLIND_SPOTS, ...lines, ...more].map((line) => wrap(paint.yellow(line), width)).join('\n');
 }
 
 function cellName(resolved: ResolvedSpec): string {

@@ -1,5 +1,6 @@
 import { formatTime } from '../../checkers/history/describe.ts';
 import type { LastOutput } from '../spec/outcome.ts';
+import { BLIND_SPOTS } from './blind-spots.ts';
 import { counted } from './counts.ts';
 import { faultTable } from './fault-table.ts';
 import { cut, cutMiddle, nameText, wrap } from './layout.ts';
@@ -11,7 +12,10 @@ import type { Style } from './style.ts';
 const QUIET: ReadonlySet<string> = new Set([
   'attempts',
   'crashes',
+  'evidence',
   'failures',
+  'final-state',
+  'ledger',
   'operations',
   'promises',
   'successes',
@@ -22,7 +26,6 @@ const QUIET: ReadonlySet<string> = new Set([
   'vacuity',
   'performance',
   'errors',
-  'transactions',
 ]);
 
 /** Lines of details that are shown; the run's record has all. */
@@ -52,7 +55,7 @@ export function kindsOf({ findings }: Pick<Judged, 'findings'>): string {
 
 function headline(judged: JudgedRecord, remark: string | undefined, { paint }: Style): string {
   if (judged.valid === true) {
-    const weak = judged.checks.some(({ vacuous }) => vacuous.length > 0);
+    const weak = judged.blindSpots.length > 0;
     return `${paint.green('✓ valid')}${weak ? paint.yellow(', but this pass proves little') : ''}`;
   }
   if (judged.valid === 'unknown')
@@ -110,12 +113,10 @@ export function lastOutput(output: LastOutput, { width }: Pick<Style, 'width'>, 
   );
 }
 
-/** A line for each checker that judged something, and one for each reason to doubt what is not a violation. */
-function summary({ valid: all, checks }: Judged, { paint, width }: Style): string {
+/** A line for each checker that judged something, and one for each blind spot. */
+function summary({ checks, blindSpots }: Judged, { paint, width }: Style): string {
   const lines: string[] = [];
-  const doubts = new Set<string>();
-  for (const { checker, valid, property, found, vacuous, reason, notes = [] } of checks) {
-    for (const doubt of vacuous) doubts.add(doubt);
+  for (const { checker, valid, property, found, reason, notes = [] } of checks) {
     if (valid === true && notes.length === 0 && QUIET.has(checker)) continue;
     const mark = valid === true ? paint.green('✓') : valid === false ? paint.red('✗') : paint.yellow('?');
     const kind = property === undefined ? '' : paint.dim(` (${property})`);
@@ -123,8 +124,8 @@ function summary({ valid: all, checks }: Judged, { paint, width }: Style): strin
     if (reason !== undefined) lines.push(wrap(paint.yellow(sentences(reason)), width, '    '));
     for (const note of notes) lines.push(wrap(sentences(note), width, '    '));
   }
-  if (all !== false)
-    for (const doubt of doubts) lines.push(wrap(paint.yellow(`! ${sentences(doubt)}`), width, '  '));
+  if (blindSpots.length > 0) lines.push(`  ${paint.yellow(BLIND_SPOTS)}`);
+  for (const spot of blindSpots) lines.push(wrap(paint.yellow(`! ${sentences(spot)}`), width, '  '));
   return lines.join('\n');
 }
 

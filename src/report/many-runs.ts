@@ -1,17 +1,16 @@
 import type { CrashedRun, JudgedRun, RunResult } from '../run/pool/run-task.ts';
-import { anomalyKinds, doubtsOf, reachedBy, Unreached } from '../spec/outcome.ts';
+import { BlindSpots, evidenceOf } from '../spec/blind-spots.ts';
+import { anomalyKinds } from '../spec/outcome.ts';
 import type { Seed } from '../world/random.ts';
+import { BLIND_SPOTS, blindSpotLine } from './blind-spots.ts';
 import { counted, stoppedAfter } from './counts.ts';
 import { judgedRun } from './judged-run.ts';
-import { cut, cutMiddle, table, wrap } from './layout.ts';
+import { cut, table, wrap } from './layout.ts';
 import type { RunRecord } from './record/record.ts';
 import type { Style } from './style.ts';
 
 /** The most failures that are listed; the store's index has the others. */
 const MOST_LISTED = 10;
-
-/** The most columns of a sentence, which may hold long names of the user's. */
-export const LONGEST_SENTENCE = 400;
 
 /** Descriptions of each of many runs. */
 export interface RunDescriptions {
@@ -40,8 +39,8 @@ export function manyRuns(
   if (crashed !== undefined) parts.unshift(whyCrashed(crashed, style));
   if (first !== undefined)
     parts.unshift(`${style.paint.bold(seedOf(first))}  ${judgedRun(record(first), style)}`);
-  const doubtful = doubts(judged, style);
-  if (doubtful !== '') parts.push(doubtful);
+  const blindSpots = blindSpotList(judged, style);
+  if (blindSpots !== '') parts.push(blindSpots);
   if (failures.length > 0) parts.push(failureTable(failures, replay, style));
   return parts.join('\n\n');
 }
@@ -84,29 +83,14 @@ function totals(
   return `${of}: ${tallies.join(', ')}${paint.dim(` · ${work}`)}`;
 }
 
-/** A line for each reason to doubt a pass, with the first seed that gives it. */
-export function doubts(results: readonly RunResult[], { paint, width }: Style): string {
-  const seeds = new Map<string, Seed[]>();
-  for (const result of results) {
-    if (result.state !== 'judged' || result.outcome.valid !== true) continue;
-    const { outcome, seed } = result;
-    for (const doubt of doubtsOf(outcome)) seeds.set(doubt, [...(seeds.get(doubt) ?? []), seed]);
-  }
-  const lines = [...seeds].map(([doubt, all]) => {
-    const where = `${counted(all.length, 'run')} (seed ${all[0]}${all.length > 1 ? ' ...' : ''})`;
-    return `! ${where}: ${cutMiddle(doubt, LONGEST_SENTENCE)}, so the pass proves little`;
-  });
-  const unreached = new Unreached();
-  for (const result of results) if (result.state === 'judged') unreached.add(reachedBy(result.outcome));
-  return [...lines, ...unreachedLines(unreached)].map((line) => wrap(paint.yellow(line), width)).join('\n');
-}
-
-/** A line for each goal that some run should have reached, and none did. */
-export function unreachedLines({ sentences }: Unreached): string[] {
-  return sentences.map(
-    ([sentence, runs]) =>
-      `! ${cutMiddle(sentence, LONGEST_SENTENCE)} in ${counted(runs, 'run')}, so a pass proves little`,
-  );
+/** The blind spots of the runs of one test, each with the first seed that has it; empty if there are none. */
+export function blindSpotList(results: readonly RunResult[], { paint, width }: Style): string {
+  const spots = new BlindSpots<Seed>();
+  for (const result of results)
+    if (result.state === 'judged') spots.add(evidenceOf(result.outcome.verdicts), result.seed);
+  const lines = spots.all.map((spot) => blindSpotLine(spot, (seed) => `seed ${seed}`));
+  if (lines.length === 0) return '';
+  return [BLIND_SPOTS, ...lines].map((line) => wrap(paint.yellow(line), width)).join('\n');
 }
 
 function failureTable(

@@ -1,5 +1,6 @@
 import { printable } from '../../histories/text/printable.ts';
 import type { JudgedRun, RunResult } from '../run/pool/run-task.ts';
+import { BlindSpots, evidenceOf } from '../spec/blind-spots.ts';
 import { anomalyKinds, type Outcome } from '../spec/outcome.ts';
 import type { FailureRate } from '../spec/past-failure.ts';
 import { confirmationOf, confirmationText } from './confirmation.ts';
@@ -43,12 +44,17 @@ export const NO_LONGER_FAILS = 'no-longer-fails';
 const MOST_KINDS = 3;
 
 /** The result of a saved test compared with the expected one. */
-export function caseOf(
-  file: string,
-  { result, others }: TriedTest,
-  wanted: Wanted,
-  wording: Wording,
-): SuiteCase {
+export function caseOf(file: string, tried: TriedTest, wanted: Wanted, wording: Wording): SuiteCase {
+  const compared = compare(file, tried, wanted, wording);
+  const spots = new BlindSpots<null>();
+  const judged = [tried.result, ...(tried.others?.results ?? [])].filter((run) => run?.state === 'judged');
+  if (judged.some(({ outcome }) => outcome.valid === false)) return compared;
+  for (const { outcome } of judged) spots.add(evidenceOf(outcome.verdicts), null);
+  const blindSpots = spots.all.map(({ text }) => text);
+  return blindSpots.length === 0 ? compared : { ...compared, blindSpots };
+}
+
+function compare(file: string, { result, others }: TriedTest, wanted: Wanted, wording: Wording): SuiteCase {
   const own = caseOfRun(file, result, wanted, wording);
   if (others === undefined) return own;
   if (!others.repeats) {

@@ -10,38 +10,6 @@ export function anomalyKinds({ verdicts }: { readonly verdicts: readonly Verdict
   return [...new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)))];
 }
 
-/** Why these verdicts prove little, each reason once; empty where the checkers had all that they need. */
-export function doubtsOf({ verdicts }: { readonly verdicts: readonly Verdict[] }): string[] {
-  return [...new Set(verdicts.flatMap(({ vacuous }) => vacuous))];
-}
-
-/** States that at least one run should reach (`sometimes`), each by the sentence that reports that no run has. */
-export type Reached = Readonly<Record<string, boolean>>;
-
-/** Which of these states a run reached. */
-export function reachedBy({ verdicts }: { readonly verdicts: readonly Verdict[] }): Reached {
-  return Object.assign({}, ...verdicts.map(({ reached = {} }) => reached));
-}
-
-/** Collects over many runs the states that none of them reached. */
-export class Unreached {
-  private readonly runs = new Map<string, { count: number; isReached: boolean }>();
-
-  add(reached: Reached): void {
-    for (const [sentence, isReached] of Object.entries(reached)) {
-      const before = this.runs.get(sentence) ?? { count: 0, isReached: false };
-      this.runs.set(sentence, { count: before.count + 1, isReached: before.isReached || isReached });
-    }
-  }
-
-  /** The sentences about states that no run reached, each with the number of runs. */
-  get sentences(): readonly (readonly [sentence: string, runs: number])[] {
-    return [...this.runs].flatMap(([sentence, { count, isReached }]) =>
-      isReached ? [] : [[sentence, count] as const],
-    );
-  }
-}
-
 /** Output of the programs of a run, in its order: the first lines, and the number of the others. */
 export interface Printed {
   readonly lines: readonly { readonly host: string; readonly at: Nanos; readonly text: string }[];

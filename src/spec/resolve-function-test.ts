@@ -82,7 +82,12 @@ export function resolveFunctionTest(
     images: input.images,
     variables: input.variables,
     failFast: input.failFast,
-    ...choicesOf({ ...input, traced: input.traced ?? usualTracing(input.world ?? test.world) }),
+    ...choicesOf({
+      ...input,
+      traced: input.traced ?? usualTracing(input.world ?? test.world),
+      strict: input.strict ?? test.strict,
+      fewSuccesses: input.fewSuccesses ?? test.fewSuccesses,
+    }),
   });
   return { kind: 'function', spec, declared: test, file };
 }

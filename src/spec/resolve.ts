@@ -391,3 +391,8 @@ function defined<T extends object>(object: T): { [K in keyof T]?: Exclude<T[K], 
     [K in keyof T]?: Exclude<T[K], undefined>;
   };
 }
+
+/** Switches a test to strict mode. */
+export function strictly(resolved: ResolvedSpec): ResolvedSpec {
+  return { ...resolved, spec: { ...resolved.spec, strict: true } };
+}

@@ -12,6 +12,7 @@ import { StartError } from '../world/errors/start-error.ts';
 import type { MessageDeployment } from '../world/message-deployment.ts';
 import { SECOND } from '../world/nanos.ts';
 import type { NodeSite } from '../world/process-deployment.ts';
+import { LINE_VARIABLES, lineFrom } from '../world/program-lines.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { ENVIRONMENT } from './environment.ts';
 import type { Job } from './kernel/job.ts';
@@ -94,7 +95,7 @@ export class MessageNode {
   }
 
   private start(): void {
-    const { deployment, site, sites, onLine, onStart } = this.options;
+    const { sim, deployment, site, sites, onLine, onStart } = this.options;
     const {
       command,
       path,
@@ -111,11 +112,12 @@ export class MessageNode {
       name: NODE,
       input: new ChannelEnd(input, null),
       onOutput: (stream, text) => (stream === 'stdout' ? read(text) : this.log.add(NODE, text)),
+      onLine: (line) => sim.observer(lineFrom(site.id, line)),
       onEnd: (code) => this.exited(code),
     };
     this.input = input;
     const { PATH = '', HOME = '/' } = process.env;
-    const surroundings = { ...ENVIRONMENT, PATH, HOME, ...env };
+    const surroundings = { ...ENVIRONMENT, ...LINE_VARIABLES, PATH, HOME, ...env };
     this.machine.run({ path, args: command, env: surroundings, folder: process.cwd() }, job);
     onStart();
   }

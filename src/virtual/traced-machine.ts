@@ -8,6 +8,7 @@ import type { CommandOptions } from '../servers/server-processes.ts';
 import { outside } from '../sim/guard/thread-state.ts';
 import { StartError } from '../world/errors/start-error.ts';
 import type { ServerProcess } from '../world/process-deployment.ts';
+import { LINE_VARIABLES, lineFrom } from '../world/program-lines.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { ENVIRONMENT } from './environment.ts';
 import type { Job } from './kernel/job.ts';
@@ -150,6 +151,8 @@ export class TracedMachine implements NodeMachine {
     folder = this.options.site.home,
   ): void {
     const { machine } = this;
+    const { sim, site } = this.options;
+    job.onLine = (line) => sim.observer(lineFrom(site.id, line));
     machine.run({ ...this.commandOf(command, env), folder: machine.files.real(folder) }, job);
   }
 
@@ -160,7 +163,7 @@ export class TracedMachine implements NodeMachine {
     const { file: path, PATH } = outside(() => this.findCommand(args[0]!));
     if (path === null) throw new StartError(`${args[0]} is not on this machine`);
     const { home } = this.options.site;
-    return { path, args, env: { ...ENVIRONMENT, PATH, HOME: home, TMPDIR: home, ...env } };
+    return { path, args, env: { ...ENVIRONMENT, ...LINE_VARIABLES, PATH, HOME: home, TMPDIR: home, ...env } };
   }
 }
 

@@ -1,22 +1,26 @@
 import { Chalk } from 'chalk';
-import { type TestContext, test } from 'vitest';
+import { afterAll, type TestContext, test } from 'vitest';
 import type * as z from 'zod';
+import { together } from '../../checkers/compose.ts';
 import type { History } from '../../histories/history.ts';
-import { annotateReport } from '../report/formats/annotation.ts';
+import { annotateBlindSpot, annotateReport } from '../report/formats/annotation.ts';
 import { harmless } from '../report/harmless.ts';
 import { wholeRun } from '../report/judged-run.ts';
 import { judgedOf } from '../report/record/judged.ts';
 import { recordOf } from '../report/record/record.ts';
+import { SeedsOfTest } from '../report/seeds-of-test.ts';
 import { runSpec } from '../run/perform/run-spec.ts';
 import { keepFailure } from '../run/stored-runs/keep-failure.ts';
 import { registryWith, withSystem } from '../run/user-files/registry-with.ts';
 import type { UserSystem } from '../run/user-files/system-file.ts';
+import { evidenceOf } from '../spec/blind-spots.ts';
 import { readSpecFile, readSpecFlags } from '../spec/file/read-spec.ts';
 import type { Outcome } from '../spec/outcome.ts';
 import { quoted } from '../spec/quoted.ts';
-import { type ResolvedSpec, resolveSpec } from '../spec/resolve.ts';
+import { type ResolvedSpec, resolveSpec, strictly } from '../spec/resolve.ts';
 import type { specSchema } from '../spec/schema.ts';
 import { testArguments } from '../spec/short-form.ts';
+import { isStrictByEnvironment } from '../spec/strict-environment.ts';
 import { UsageError } from '../world/errors/usage-error.ts';
 import type { Seed } from '../world/random.ts';
 
@@ -42,15 +46,23 @@ const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
 /** Declares a test for each seed, which runs a spec or spec file. A failure has the explanation, and the command that repeats the run. */
 function each(seeds: readonly Seed[]) {
   return (name: string, spec: SimulationSpec | string, more?: MoreChecks): void => {
+    const all = new SeedsOfTest(name, seeds.length);
+    afterAll(all.print);
     for (const seed of seeds) {
       const title = `${name} (seed ${seed})`;
       test(title, { timeout: TIMEOUT }, async (context) => {
         const resolved = await resolve(spec, seed);
-        const simulated = await runSpec(resolved);
+        const { history, outcome } = await runSpec(resolved);
+        const verdicts = [...outcome.verdicts, ...all.add(seed, outcome.verdicts, resolved.spec.strict)];
+        const simulated = {
+          history,
+          outcome: { ...outcome, verdicts, valid: together(verdicts.map(({ valid }) => valid)) },
+        };
         // A system that only the test file knows is replayed by that test.
         const isOwn = typeof spec !== 'string' && typeof spec.system !== 'string';
         const own = isOwn ? `npx vitest run -t ${quoted(escaped(title))}` : undefined;
         if (simulated.outcome.valid !== true) await fail(simulated, resolved, own, context);
+        for (const spot of evidenceOf(verdicts).doubts) await annotateBlindSpot(context, harmless(spot));
         await more?.(simulated);
       });
     }
@@ -71,7 +83,8 @@ export const simulation = { test: { each }, run };
 
 async function resolve(spec: SimulationSpec | string, seed: Seed): Promise<ResolvedSpec> {
   try {
-    return await resolved(spec, seed);
+    const test = await resolved(spec, seed);
+    return isStrictByEnvironment() ? strictly(test) : test;
   } catch (error) {
     throw error instanceof UsageError ? withoutPlace(error) : error;
   }

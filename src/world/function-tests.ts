@@ -31,6 +31,10 @@ export interface DeclaredTest {
   readonly timeLimit?: Nanos | undefined;
   /** Numbers that the test takes, such as how many deposits it makes, by their names. */
   readonly parameters?: Counts | undefined;
+  /** Whether a pass with a blind spot is `unknown`. */
+  readonly strict?: boolean | undefined;
+  /** Whether a run passes although no operation succeeded. */
+  readonly fewSuccesses?: boolean | undefined;
   readonly mark?: Mark | undefined;
 }
 

@@ -56,6 +56,6 @@ test(`no right system is accused in ${SEEDS_THAT_PASS} swarms of faults, and no 
   const right = cells.filter((cell) => !hasBugs(cell)).map(forPassing);
   const { tally } = await run('right', right);
   expect(tally.failures).toEqual([]);
-  expect([...tally.doubts]).toEqual([]);
+  expect(tally.blindSpots.all.map(({ text, first }) => [text, first.cell])).toEqual([]);
   expect(tally.total.valid).toBeGreaterThanOrEqual(SYSTEMS.length * SEEDS_THAT_PASS);
 });

@@ -162,7 +162,7 @@ test.each([
   ['a container started with --rm', 'docker://api', '*AutoRemove*) echo true ;;', /started with --rm/],
 ])('%s is never killed', async (_, address, answer, why) => {
   const calls = standIn(
-    address.split(':')[0],
+    address.split(':')[0]!,
     `case $* in ${answer} *IPAddress* | *podIP*) echo 10.1.2.3 ;; esac`,
   );
   const machines = await Machines.open({ api: address });

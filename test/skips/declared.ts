@@ -95,6 +95,7 @@ export const DECLARED: readonly Declaration[] = [
       needs: [heavyServer('/usr/sbin/mariadbd', 'mariadb-server galera-4 rsync')],
     },
   ].map((row) => ({ path: 'test/systems/linux/determinism.test.ts', ...row })),
+  { path: 'test/verdicts/', needs: [TRACING, PYTHON, GCC] },
   { path: 'test/virtual/', needs: [TRACING, GCC] },
   { path: 'test/virtual/code/atomics.test.ts', needs: [ARM64] },
   { path: 'test/virtual/copies.test.ts', name: /may not be read/, needs: [NOT_ROOT] },

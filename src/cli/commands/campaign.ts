@@ -15,6 +15,7 @@ import type { Campaign } from '../../spec/campaign/campaign.ts';
 import { readCampaignFile } from '../../spec/campaign/campaign-file.ts';
 import { formatSeeds } from '../../spec/campaign/seed-plan.ts';
 import { plainSpec } from '../../spec/file/format.ts';
+import { strictly } from '../../spec/resolve.ts';
 import { Store } from '../../store/store.ts';
 import { UsageError } from '../../world/errors/usage-error.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -37,7 +38,11 @@ export async function campaign(
   flags: CampaignFlags,
   terminal: Terminal,
 ): Promise<number> {
-  const planned = await readCampaign(file, flags);
+  const declared = await readCampaign(file, flags);
+  const cells = declared.cells.map((cell) =>
+    flags.strict ? { ...cell, resolved: strictly(cell.resolved) } : cell,
+  );
+  const planned = { ...declared, cells };
   const store = new Store(flags.store);
   store.prepare();
   const executor = await executorOf(flags, planned);
@@ -135,6 +140,9 @@ function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Terminal
   const lines = [wrap(verdict(run, ending, paint), width), paint.dim(wrap(work, width, '  '))];
   if (ENDINGS[ending] !== '') lines.push(`  ${paint.yellow(ENDINGS[ending])}`);
   const idle = [...run.tally.cells.values()].filter(({ runs }) => runs === 0).length;
+  const strict = unreachedInStrictMode(run);
+  if (strict > 0)
+    lines.push(`  ${paint.yellow(`? unknown in strict mode: ${counted(strict, 'test')} with blind spots`)}`);
   if (idle > 0)
     lines.push(`  ${paint.yellow(`${grouped(idle)} of ${counted(run.cells.size, 'test')} never ran`)}`);
   return lines.join('\n');
@@ -207,16 +215,31 @@ function exitCode({ campaign: planned, cells, tally }: CampaignRun): number {
     const crashes = tally.failures.filter(({ valid }) => valid === 'crashed');
     return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
   }
-  return unknown > 0 ? EXIT.unknown : EXIT.valid;
+  return unknown > 0 || unreachedInStrictMode({ cells, tally }) > 0 ? EXIT.unknown : EXIT.valid;
+}
+
+/** The number of strict tests with an invariant or goal that none of their runs reached. */
+function unreachedInStrictMode({ cells, tally }: Pick<CampaignRun, 'cells' | 'tally'>): number {
+  return [...cells].filter(
+    ([id, { resolved }]) => resolved.spec.strict && tally.cells.get(id)!.blindSpots.unreached.length > 0,
+  ).length;
 }
 
 function printJson({ campaign: planned, cells, tally }: CampaignRun, terminal: Terminal): void {
   for (const [id, cell] of cells) {
-    const { kinds, ...counts } = tally.cells.get(id)!;
+    const { kinds, blindSpots: spots, ...counts } = tally.cells.get(id)!;
     const { seed: _, ...spec } = plainSpec(cell.resolved.spec);
     const good = asExpected(cell.resolved.spec, tally.cells.get(id)!, planned);
+    const blindSpots = spots.all.map(({ text }) => text);
     terminal.out(
-      jsonOutput({ cell: id, asExpected: good, ...counts, kinds: Object.fromEntries(kinds), spec }),
+      jsonOutput({
+        cell: id,
+        asExpected: good,
+        ...counts,
+        kinds: Object.fromEntries(kinds),
+        blindSpots,
+        spec,
+      }),
     );
   }
   for (const failure of tally.failures) terminal.out(jsonOutput({ failure }));

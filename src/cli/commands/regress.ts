@@ -1,7 +1,8 @@
 import { Chalk } from 'chalk';
+import { BLIND_SPOTS } from '../../report/blind-spots.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from '../../report/formats/suite-case.ts';
 import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
-import { columnAfter, nameText } from '../../report/layout.ts';
+import { columnAfter, nameText, wrap } from '../../report/layout.ts';
 import { ofRun } from '../../report/record/commands.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import {
@@ -11,11 +12,13 @@ import {
   type TriedTest,
   type Wanted,
 } from '../../report/regression.ts';
+import { acrossRuns } from '../../run/judging/across-runs.ts';
 import { describeError, isUsage } from '../../run/perform/describe-error.ts';
 import { otherRuns, performOthers } from '../../run/pool/other-runs.ts';
 import type { RunPool } from '../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
 import { savedSpecs } from '../../run/stored-runs/saved-specs.ts';
+import { strictly } from '../../spec/resolve.ts';
 import { Store } from '../../store/store.ts';
 import { UsageError } from '../../world/errors/usage-error.ts';
 import { isSimulated } from '../../world/world.ts';
@@ -37,7 +40,7 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
   if (flags.known && flags.fixed)
     throw new UsageError('--known and --fixed: either each spec must fail or each must pass');
   const wanted = flags.known ? 'fails' : 'passes';
-  const opened = await Promise.all(savedSpecs(dir).map(open));
+  const opened = await Promise.all(savedSpecs(dir).map((file) => open(file, flags)));
   const store = new Store(flags.store);
   store.prepare();
   const specs = opened.flatMap((one) => ('resolved' in one ? [one.resolved.spec] : []));
@@ -74,9 +77,10 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
   return interrupted ? EXIT.interrupted : worst(suite);
 }
 
-async function open(file: string): Promise<Opened> {
+async function open(file: string, { strict }: RegressFlags): Promise<Opened> {
   try {
-    return { file, ...(await openSaved(file)) };
+    const { resolved, past } = await openSaved(file);
+    return { file, past, resolved: strict ? strictly(resolved) : resolved };
   } catch (error) {
     return { file, mistake: isUsage(error) ? error.message : `${file}: ${describeError(error)}` };
   }
@@ -98,8 +102,9 @@ async function perform(
   const own = { spec, seeds: [spec.seed] };
   const [result] = await performOthers([own], pool, kept);
   const passesNow = past.anomalies.length > 0 && result?.state === 'judged' && result.outcome.valid === true;
-  if (!passesNow || runs === 0 || !isSimulated(spec.world)) return { result };
-  const all = await performOthers([own, ...otherRuns(spec, past.faults, runs)], pool, kept);
+  if (!passesNow || runs === 0 || !isSimulated(spec.world))
+    return { result: result && acrossRuns([result])[0] };
+  const all = acrossRuns(await performOthers([own, ...otherRuns(spec, past.faults, runs)], pool, kept));
   // Runs that the user stopped have no verdict.
   const ended = all.filter(({ state }) => state !== 'stopped');
   const again = ended.find(({ seed }) => seed === spec.seed);
@@ -132,6 +137,11 @@ function report(suite: Suite, terminal: Terminal): void {
   const { paint } = terminal;
   for (const { file, explanation } of explained(suite.cases))
     terminal.out(`\n${paint.bold(nameText(file))}\n${explanation.replace(/^(?=.)/gm, '  ')}`);
+  const doubtful = suite.cases.filter(({ blindSpots }) => blindSpots !== undefined);
+  if (doubtful.length > 0) terminal.out(`\n${paint.yellow(BLIND_SPOTS)}`);
+  for (const { file, blindSpots = [] } of doubtful)
+    for (const spot of blindSpots)
+      terminal.out(wrap(paint.yellow(`! ${nameText(file)}: ${spot}`), terminal.width));
   const failed = suite.cases.filter(({ state }) => state === 'failed');
   const gone = failed.filter(({ kind }) => kind === NO_LONGER_FAILS).map(({ file }) => file);
   if (failed.length > 0) terminal.out('');

@@ -22,11 +22,14 @@ export const AT = {
 } as const;
 export type AtFlags = Typed<typeof AT>;
 
+const STRICT = { '--strict': 'treat a pass with a blind spot as unknown (exit code 2)' } as const;
+
 export const CAMPAIGN = {
   '--seeds <n>': 'without a file: runs of each correct system with each workload (default: 5)',
   '--threads <n>': THREADS,
   '--queue <url>': 'let the workers at this Redis or Valkey server perform it: redis://host:6379',
   '--fresh': 'begin anew though the last one was interrupted',
+  ...STRICT,
   ...STORE,
   '--no-report': 'write no page for failures; else the first of each kind gets one',
   '--json': 'print a line of JSON for each test, and one for each distinct failure',
@@ -155,6 +158,7 @@ export const REGRESS = {
   '--runs <n>':
     'under how many other seeds a test is tried that no longer fails (default: 100; virtual world: 5)',
   '--threads <n>': THREADS,
+  ...STRICT,
   '--junit <file.xml>': 'write a report as JUnit XML',
   '--sarif <file.sarif>': 'write what failed as SARIF 2.1.0, for code scanning',
   '--json': 'print a line of JSON for each spec',

@@ -69,11 +69,12 @@ export function warnOfLostRecords(results: readonly RunResult[], terminal: Termi
   terminal.err(terminal.paintErr.yellow(`${count} could not be stored, but the verdict stands: ${lost[0]}`));
 }
 
-/** Invalid beats crashed beats unknown beats valid. */
+/** Invalid beats crashed beats a mistake of the user beats unknown beats valid. */
 export function worst(results: readonly RunResult[]): number {
   const valid = together(
     results.flatMap((result) => (result.state === 'judged' ? [result.outcome.valid] : [])),
   );
-  const crashed = results.some(({ state }) => state === 'crashed');
-  return crashed && valid !== false ? EXIT.crash : exitCode(valid);
+  const crashes = results.filter((result) => result.state === 'crashed');
+  if (valid === false || crashes.length === 0) return exitCode(valid);
+  return crashes.every(({ blame }) => blame === 'user') ? EXIT.usage : EXIT.crash;
 }

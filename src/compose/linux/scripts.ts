@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { ANTITHESIS_LINES_TO, LINES_TO, RUN_MARK } from '../../linux/run-mark.ts';
+import { RUN_MARK } from '../../linux/run-mark.ts';
 import type { NodeSite } from '../../world/process-deployment.ts';
+import { ANTITHESIS_LINES_TO, LINES_TO } from '../../world/program-lines.ts';
 import { inShellQuotes as quote } from '../../world/text/in-quotes.ts';
 import type { Container } from '../host/container.ts';
 import { engineSocketsIn } from '../host/engine-sockets.ts';

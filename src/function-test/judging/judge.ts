@@ -2,19 +2,23 @@ import { crashes } from '../../../checkers/any-run/crashes.ts';
 import { failures } from '../../../checkers/any-run/failures.ts';
 import { promises } from '../../../checkers/any-run/promises.ts';
 import { repetition, tracingLimits } from '../../../checkers/any-run/repetition.ts';
-import { setUpNotes, setup } from '../../../checkers/any-run/setup.ts';
+import { setup } from '../../../checkers/any-run/setup.ts';
+import { vacuity } from '../../../checkers/any-run/vacuity.ts';
 import { DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runCheckers, together } from '../../../checkers/compose.ts';
 import { type EarlyEnd, FailFast } from '../../../checkers/fail-fast.ts';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
 import { activity } from '../../controller/activity.ts';
+import { withStrictVerdict } from '../../spec/blind-spots.ts';
 import type { LastOutput, Outcome } from '../../spec/outcome.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
 import { platformOf } from '../../virtual/platform.ts';
+import type { LedgerEvidence } from '../run/ledger/ledger.ts';
 import type { TestTask } from '../run/task.ts';
 import { attempts } from './attempts.ts';
+import { evidenceVerdicts } from './evidence.ts';
 import { missedFaults } from './missed-faults.ts';
 import { turns } from './turns.ts';
 import { unended } from './unended.ts';
@@ -24,8 +28,10 @@ import { unreadLines } from './unread-lines.ts';
 interface Performed {
   readonly history: History;
   readonly counts: Readonly<Record<string, number>>;
-  /** Verdicts of the checkers that the test has called itself. */
+  /** Verdicts of the checkers that the test has called itself, and of its ledger. */
   readonly verdicts?: readonly Verdict[] | undefined;
+  /** Absent if the run was not recorded with a ledger. */
+  readonly evidence?: LedgerEvidence | undefined;
   readonly endedBy?: EarlyEnd | undefined;
   readonly output?: LastOutput | undefined;
   readonly faults?: readonly ScriptedFault[] | undefined;
@@ -44,7 +50,7 @@ export function failFastOf({ failFast = false }: Pick<TestTask, 'failFast'>): Fa
   return new FailFast(failFast ? [promises(), crashes()] : []);
 }
 
-/** Judges the run of a test that is a function: by what it threw, what its programs did, and the checkers that it has called. */
+/** Judges the run of a test that is a function: a pure function of its history and its ledger. */
 export function judgeFunctionTest(
   spec: TestSpec,
   {
@@ -54,6 +60,7 @@ export function judgeFunctionTest(
     output,
     faults,
     verdicts: asked = [],
+    evidence,
     refused,
     traced = [],
     servers,
@@ -64,30 +71,39 @@ export function judgeFunctionTest(
   }: Performed,
 ): Outcome {
   const hasTraced = spec.world === 'virtual' || traced.length > 0;
-  // Where the test has called checkers, `vacuity` was added to them, which reports the notes of the history.
-  const notesOf = (all: History) => [...(asked.length === 0 ? setUpNotes(all) : []), ...notes];
+  const lenient = spec.fewSuccesses === true;
   const checkers = [
     failures({ ofCheckers: false }),
     promises(),
     crashes(),
     turns(),
-    attempts(refused),
+    attempts(refused, lenient),
+    vacuity({ hasCheckers: (evidence?.checked.length ?? 0) > 0 }),
     ...(hasTraced ? [repetition()] : []),
-    ...(spec.world === 'linux' || images !== undefined || notes.length > 0 ? [setup(notesOf)] : []),
+    ...(spec.world === 'linux' || images !== undefined || notes.length > 0 ? [setup(() => [...notes])] : []),
   ];
-  const verdicts = [
+  const found = [
     ...asked,
     ...runCheckers(checkers, history, { budget: DEFAULT_BUDGET }),
     ...unreadLines(history),
     ...tracingLimits(counts, spec.switches),
   ];
-  const valid = together(verdicts.map((verdict) => verdict.valid));
+  // A violation needs no further evidence.
+  const verdicts = found.some(({ valid }) => valid === false)
+    ? found
+    : withStrictVerdict(
+        [
+          ...found,
+          ...(evidence === undefined ? [] : evidenceVerdicts(history, evidence, lenient)),
+          ...unended(history),
+          ...missedFaults(spec.script, faults),
+        ],
+        spec.strict,
+      );
   return {
     spec: asPerformed(spec, { traced, images, variables }),
-    valid,
-    // A test that fails need not wait for anything, nor be doubted.
-    verdicts:
-      valid === false ? verdicts : [...verdicts, ...unended(history), ...missedFaults(spec.script, faults)],
+    valid: together(verdicts.map(({ valid }) => valid)),
+    verdicts,
     beyond: [],
     endedBy,
     output,

@@ -1,4 +1,5 @@
 import { isJson } from '../../servers/json-lines.ts';
+import { MESSAGE_FIELD } from '../../world/program-lines.ts';
 import { didYouMean } from '../../world/text/did-you-mean.ts';
 import type { Note } from '../run/recording.ts';
 import { readAntithesisLine } from './antithesis-lines.ts';
@@ -33,6 +34,7 @@ export class LineReader {
   /** Null: the line says nothing new. */
   read(line: string): Message | null {
     try {
+      if (line.startsWith(`{"${MESSAGE_FIELD}":`)) return JSON.parse(line)[MESSAGE_FIELD];
       const said = meaningOf(line);
       if (said === null) return null;
       return 'process' in said ? this.operation(said) : this.news(said);

@@ -1,40 +1,34 @@
-import { appendFileSync, readFileSync, writeSync } from 'node:fs';
-import { threadId } from 'node:worker_threads';
+import { readFileSync } from 'node:fs';
+import { isMainThread, threadId } from 'node:worker_threads';
 import { nearestKey, nearestValue } from '../../../histories/nearest-value.ts';
-import { MESSAGES_TO, PROGRAM_MARK } from '../../linux/run-mark.ts';
+import { portableError } from '../../world/program-lines.ts';
+import { entryFor } from '../run/ledger/classify.ts';
 import type { Backend } from '../tools/backend.ts';
 import { countSent } from '../tools/connections.ts';
 import { createTools } from '../tools/create-tools.ts';
 import { announcePromises } from '../tools/promises.ts';
 import type { TestTools } from '../tools/test-tools.ts';
-import { MARK, type Message } from './messages.ts';
-
-const STANDARD_ERROR = 2;
+import { channelToTest, type Send } from './channel.ts';
 
 /** Tools of a real program that a test has started, which can send messages to its test and get no answers; undefined in any other process. */
-export const programTools: TestTools | undefined = toolsIn(process.env);
+export const programTools: TestTools | undefined = toolsFor(channelToTest());
 
-function toolsIn({ [MESSAGES_TO]: file }: NodeJS.ProcessEnv): TestTools | undefined {
-  if (file === undefined) return undefined;
-  const backend = sendingBackend((message) => send(file, message));
+function toolsFor(send: Send | undefined): TestTools | undefined {
+  if (send === undefined) return undefined;
+  const backend = sendingBackend(send);
   announcePromises(backend, ownText());
+  process.on('uncaughtExceptionMonitor', (error) => {
+    const isHandled = process.listenerCount('uncaughtException') > 0;
+    backend.raise(error, isHandled ? 'handler' : isMainThread ? 'process' : 'thread');
+  });
   return createTools(backend, { keepApart() {}, countSent });
 }
 
-/** Sends a message at once: it arrives, even if this program is killed now. */
-function send(file: string, message: Message): void {
-  const program = process.env[PROGRAM_MARK];
-  const at = Number(process.hrtime.bigint());
-  const line = `${JSON.stringify({ program, at, what: message })}\n`;
-  if (file === '') writeSync(STANDARD_ERROR, `${MARK}${line}`);
-  // Another program that was killed as it wrote may have left a part of a line.
-  else appendFileSync(file, `\n${line}`);
-}
-
 /** Creates a backend that sends records to the test. Tools that need an answer throw, since none can come. */
-function sendingBackend(send: (message: Message) => void): Backend {
+function sendingBackend(send: Send): Backend {
   const operation = (number: number) => `${process.pid}/${threadId}/${number}`;
   let operations = 0;
+  const errors = new WeakMap<object, string>();
   const served: Partial<Backend> = {
     random: () => Math.random(),
     setWhere() {},
@@ -48,6 +42,21 @@ function sendingBackend(send: (message: Message) => void): Backend {
     end: (number, { value, ...ended }) =>
       send({ operation: operation(number), ended: { ...ended, value: nearestValue(value) } }),
     note: (f, value, place) => send({ f, value: nearestValue(value) as object, stack: place?.stack }),
+    raise(error, source) {
+      const entry = entryFor(error, source);
+      if (entry === undefined) return false;
+      const id = errors.get(error as object) ?? operation(++operations);
+      if (Object(error) === error) errors.set(error as object, id);
+      send({ raised: id, error: portableError(error), source });
+      return entry.kind !== 'blind-spot';
+    },
+    withdraw(error) {
+      const id = errors.get(error as object);
+      if (id !== undefined) send({ withdrawn: id });
+    },
+    unanswered: (unanswered, why) => send({ unanswered, why }),
+    // The tool throws the error itself.
+    misuse() {},
   };
   return new Proxy(served as Backend, {
     get: (_, name) =>

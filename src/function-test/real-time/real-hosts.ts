@@ -12,7 +12,7 @@ import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../world/nan
 import type { Cancel, World } from '../../world/world.ts';
 import { type MessageRecorder, messageRecorder } from '../program-messages/message-recorder.ts';
 import { AwaitedLines } from '../run/awaited-lines.ts';
-import { failureByExitCode, type TestFailure } from '../run/failure.ts';
+import { failureByExitCode, type TestFailure, uncaughtIn } from '../run/failure.ts';
 import type { Caller, Hosts, ProgramToStart } from '../run/hosts.ts';
 import type { TestRun } from '../run/test-run.ts';
 import { TESTER } from '../run/tester.ts';
@@ -20,10 +20,12 @@ import { type Declared, runTest } from '../test-file/declared-tests.ts';
 import type { Done } from '../tools/backend.ts';
 import * as connections from '../tools/connections.ts';
 import { createTools } from '../tools/create-tools.ts';
+import { ChildrenOfTest } from './children-of-test.ts';
 import { connectByHostNames } from './connections.ts';
 import { currentRun } from './current-run.ts';
 import type { HostProvider, HostsListener, OpenProvider } from './host-provider.ts';
 import { inOrder } from './in-order.ts';
+import { TestWork } from './test-work.ts';
 import { Visits } from './visits.ts';
 
 /** Time after which messages of programs are recorded, though nothing else happens. */
@@ -52,6 +54,11 @@ export class RealHosts implements Hosts {
   private readonly visits = new Visits();
   private readonly timers = new RealTimers();
   private readonly recorder: MessageRecorder;
+  private readonly work = new TestWork((error, how) =>
+    this.run.fail(error, uncaughtIn(this.run.task.file, how)),
+  );
+  /** Receives the messages of the test's own child processes and threads. */
+  private children: ChildrenOfTest | undefined;
   /** The time at which the message was sent that is being recorded; null: none is. */
   private sentAt: Nanos | null = null;
   /** The time of the last event. */
@@ -67,7 +74,7 @@ export class RealHosts implements Hosts {
   constructor(run: TestRun, options: RealHostsOptions) {
     this.run = run;
     this.options = options;
-    this.recorder = messageRecorder(run.recording);
+    this.recorder = messageRecorder(run.recording, run.ledger);
   }
 
   get names(): readonly NodeId[] {
@@ -163,6 +170,9 @@ export class RealHosts implements Hosts {
       this.sentAt = at;
       this.recorder.message(program, program.host, message);
     }
+    this.sentAt = this.provider.now();
+    for (const line of this.children?.take() ?? [])
+      this.recorder.line(this.children!, 'a child process', TESTER, line);
     this.sentAt = null;
   }
 
@@ -199,7 +209,8 @@ export class RealHosts implements Hosts {
     const provider = await open(this.listener(), run.random.fork('world'));
     this.provider = provider;
     provider.add(TESTER);
-    const backend = run.backendFor(this.caller());
+    this.children = new ChildrenOfTest();
+    const backend = TestWork.untracked(run.backendFor(this.caller()));
     const tools = createTools(backend, connections);
     connectByHostNames();
     this.keepReceiving();
@@ -211,13 +222,15 @@ export class RealHosts implements Hosts {
       placeOf: (name: string) => provider.placeOf(name),
       here: () => visits.here(),
     };
-    currentRun.run(current, () =>
+    const call = () =>
       runTest(test, tools, backend, parameters, (thrown) =>
-        thrown
-          ? run.fail(thrown.error)
-          : run.end(this.late ?? (ownsProcess ? failureByExitCode(process.exitCode) : undefined)),
-      ),
-    );
+        TestWork.outside(() =>
+          thrown
+            ? run.fail(thrown.error)
+            : run.returned(this.late ?? (ownsProcess ? failureByExitCode(process.exitCode) : undefined)),
+        ),
+      );
+    currentRun.run(current, () => this.work.run(call, !ownsProcess));
     await ended;
     if (this.refusal !== undefined) throw this.refusal;
   }
@@ -234,11 +247,17 @@ export class RealHosts implements Hosts {
     });
   }
 
+  pendingWork(): readonly string[] {
+    return this.work.pending;
+  }
+
   async stop(): Promise<Readonly<Record<string, number>>> {
     if (this.provider === undefined) return {};
     this.unhook();
     this.receiveMessages();
     this.isOver = true;
+    this.work.close();
+    this.children?.close();
     this.timers.close();
     return this.provider.stop();
   }
@@ -275,7 +294,13 @@ export class RealHosts implements Hosts {
       isAlive: () => true,
       setWhere: (where) => visits.setWhere(where),
       visit: (host, killed) => visits.begin(host, killed),
-      entering: (done) => done,
+      entering: (done) => {
+        this.work.calls++;
+        return (error) => {
+          this.work.calls--;
+          done(error);
+        };
+      },
       inject(fault, begin, done) {
         const end = begin();
         provider.inject(fault).then(

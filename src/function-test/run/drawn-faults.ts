@@ -1,3 +1,4 @@
+import type { DeclaredNemesis } from '../../../checkers/any-run/idle-nemeses.ts';
 import { hostsCalled, nemeses } from '../../../nemeses/index.ts';
 import { branching } from '../../controller/branching.ts';
 import { HEAL, Interpreter, type InterpreterOptions } from '../../controller/interpreter.ts';
@@ -41,6 +42,8 @@ export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
   readonly steerer?: Steerer | undefined;
   /** The progress of the test, by which a script may time its faults. */
   readonly staged: Staged;
+  /** Called with each nemesis that is to draw faults. */
+  readonly onNemesis: (nemesis: DeclaredNemesis) => void;
 }
 
 /** Injects faults for a while, then undoes all. Rejects with a `UsageError` for an unknown nemesis. */
@@ -48,7 +51,7 @@ export async function playFaults(plan: readonly AimedNemesis[], options: FaultsO
   const { world, random, lasts, script, steerer, staged, onEvent } = options;
   refuseFaults('the script', kindsIn(script), world, policyIn(script));
   const dice = steerer?.load(random) ?? random;
-  const together = any(...plan.map((aimed, i) => generatorOf(aimed, world, dice.fork(`${i}`))));
+  const together = any(...plan.map((aimed, i) => generatorOf(aimed, options, dice.fork(`${i}`))));
   const steered = steerer?.steer(together, () => interpreter.wake()) ?? together;
   const calls = { 'process/kill': random.fork('calls'), 'disk/lose-unsynced': random.fork('calls/power') };
   const drawn = onNemesis(
@@ -81,7 +84,8 @@ function scripted({ faults }: Script, now: Nanos, lasts: Nanos): Generator {
   return any(timeline(nemesisMoves(due)), sleep(lasts));
 }
 
-function generatorOf([text, hosts]: AimedNemesis, world: World, random: RandomStream): Generator {
+function generatorOf([text, hosts]: AimedNemesis, options: FaultsOptions, random: RandomStream): Generator {
+  const { world } = options;
   const { nodes } = world;
   const { name, parameters } = parseNemesis(text);
   const nemesis = own(nemeses, name);
@@ -96,7 +100,9 @@ function generatorOf([text, hosts]: AimedNemesis, world: World, random: RandomSt
     ...parameters,
     ...(links.length > 0 && { between: links.join('+') }),
   });
-  refuseFaults(`nemesis ${name}`, nemesis.uses(given, MODEL), world, nemesis.shapes?.(given));
+  const kinds = nemesis.uses(given, MODEL);
+  refuseFaults(`nemesis ${name}`, kinds, world, nemesis.shapes?.(given));
+  if (options.script === undefined) options.onNemesis({ name, kinds });
   return nemesis.generator({
     nodes,
     mayFail: nodes,

@@ -64,6 +64,8 @@ export interface Hosts {
   asWorld(): World;
   /** Runs the test's function, and lets time pass until `ended` resolves. */
   play(ended: Promise<void>): Promise<void>;
+  /** The kinds of work that the test's own process still waits for, such as `a timer`. Idle connections are none. */
+  pendingWork(): readonly string[];
   /** Undoes every fault, ends every program, and returns counts of what happened. */
   stop(): Promise<Readonly<Record<string, number>>>;
   /** Finds the line at which a test waited that had to be ended, where that takes another run. */

@@ -14,6 +14,7 @@ import type { Branch, Seed } from '../../world/random.ts';
 import type { Steering } from '../../world/steering.ts';
 import type { UsedProgram } from '../../world/used-program.ts';
 import type { ThrownInside } from './failure.ts';
+import type { LedgerEvidence } from './ledger/ledger.ts';
 
 /** A test that is to be run, and how. Plain data. */
 export interface TestTask {
@@ -68,8 +69,9 @@ export interface TestListeners {
 /** The result of one run of a test that is a function. */
 export interface TestResult {
   readonly history: History;
-  /** Verdicts of the checkers that the test has called: of those that found nothing, and of the one that made it fail. */
+  /** Verdicts of the checkers that the test has called, and of its ledger. */
   readonly verdicts: readonly Verdict[];
+  readonly evidence?: LedgerEvidence | undefined;
   readonly counts: Readonly<Record<string, number>>;
   /** The faults that `faults(...)` has injected, without the healing at its end. */
   readonly faults: readonly ScriptedFault[];

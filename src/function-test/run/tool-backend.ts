@@ -5,12 +5,14 @@ import type { CommandEnd } from '../../world/command-end.ts';
 import type { Backend, Done } from '../tools/backend.ts';
 import { faultsByHand } from './faults-by-hand.ts';
 import type { Caller, Hosts } from './hosts.ts';
+import type { Ledger } from './ledger/ledger.ts';
 import type { Recording } from './recording.ts';
 
 /** The parts of a run on which the functions of `momus/test` act (`start`, `cut`, `record` ...). */
-export interface BackendOptions extends Pick<Backend, 'random' | 'check' | 'faults'> {
+export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'misuse'> {
   readonly hosts: Hosts;
   readonly recording: Recording;
+  readonly ledger: Ledger;
   /** The folder in which programs are looked for. */
   readonly folder: string;
   /** Injects a fault, and records it. */
@@ -22,7 +24,7 @@ const NOT_RECORDED = 0;
 
 /** Performs what one process of a test asks for by the functions of `momus/test`. */
 export function createBackend(caller: Caller, options: BackendOptions): Backend {
-  const { hosts, recording, folder, inject } = options;
+  const { hosts, recording, ledger, folder, inject } = options;
   /** Names the host for which the process acts within `host(name).run`; undefined: it acts for its own. */
   let where: () => NodeId | undefined = () => undefined;
   const here = () => where() ?? caller.host;
@@ -53,6 +55,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     outputOf: (host) => hosts.outputOf(host),
     start(host, file, args, env, done) {
       hosts.add(host);
+      ledger.diskFaults.start(host);
       hosts.start(host, { file, args: [...args], env: { ...env }, folder }, caller.entering(done));
     },
     execute(host, file, args, env, done) {
@@ -90,7 +93,13 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     begin: (asked) =>
       caller.isAlive() ? recording.begin(where() ?? caller.program, here(), asked) : NOT_RECORDED,
     end: (operation, ended) => recording.end(operation, ended),
-    check: options.check,
+    check: (checker) => ledger.checks.run(checker, recording.history),
+    // The code of a killed process fails because its calls do.
+    raise: (error, source) => caller.isAlive() && ledger.raise(error, source, here()),
+    withdraw: (error) => void ledger.withdraw(error),
+    unanswered: (invariant, error) => ledger.addUnanswered(invariant, error),
+    blindSpot: (description) => ledger.addBlindSpot(description),
+    misuse: options.misuse,
     note(f, value, place) {
       if (caller.isAlive()) recording.note(here(), { f, value: withHint(value), stack: place?.stack });
     },

@@ -1,18 +1,18 @@
 import { createRequire } from 'node:module';
 import { refuseOld, VITEST } from '../../linux/npm-packages.ts';
 import { linuxSupport } from '../../linux/support.ts';
-import { annotateReport } from '../../report/formats/annotation.ts';
-import { harmless } from '../../report/harmless.ts';
+import { annotateBlindSpot, annotateReport } from '../../report/formats/annotation.ts';
+import { SeedsOfTest } from '../../report/seeds-of-test.ts';
 import { virtualSupport } from '../../virtual/support.ts';
 import { type Mark, type TestWorld, usualTimeLimit } from '../../world/function-tests.ts';
 import type { Seed } from '../../world/random.ts';
 import type { Declared } from '../test-file/declared-tests.ts';
-import { runAsTest, TIMEOUT, unreachedByAll } from './run-as-test.ts';
+import { runAsTest, TIMEOUT } from './run-as-test.ts';
 
-/** Adds a test to those of a runner. `here`: the test with its function, where it runs in this process. */
+/** Adds a test to those of a runner, once for each seed. `here`: the test with its function, where it runs in this process. */
 export type Add = (
   name: string,
-  seed: Seed,
+  all: readonly Seed[],
   mark: Mark | undefined,
   here: Declared | undefined,
   world: TestWorld,
@@ -24,46 +24,54 @@ const GRACE = 30_000;
 export async function addToVitest(): Promise<Add> {
   const { test, afterAll } = await import('vitest');
   refuseOld('momus/test', [VITEST]);
-  afterAll(sayUnreached);
-  return (name, seed, mark, here, world) => {
+  return (name, all, mark, here, world) => {
     if (mark === 'todo') return test[mark](name);
     const declare = mark === undefined ? test : test[mark];
-    return declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
-      const lack = await lackFor(world);
-      if (lack !== undefined) return context.skip(lack);
-      const { task, signal } = context;
-      const groups: string[] = [];
-      for (let suite = task.suite; suite !== undefined; suite = suite.suite) groups.unshift(suite.name);
-      // In vitest 1 the file itself is one, without a name.
-      if (groups[0] === '') groups.shift();
-      const written = { file: task.file.filepath, test: [...groups, name].join(' > '), seed };
-      return runAsTest(written, signal, (record) => annotateReport(context, record), here);
-    });
+    const seeds = new SeedsOfTest(name, all.length);
+    afterAll(seeds.print);
+    for (const seed of all)
+      declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
+        const lack = await lackFor(world);
+        if (lack !== undefined) return context.skip(lack);
+        const { task, signal } = context;
+        const groups: string[] = [];
+        for (let suite = task.suite; suite !== undefined; suite = suite.suite) groups.unshift(suite.name);
+        // In vitest 1 the file itself is one, without a name.
+        if (groups[0] === '') groups.shift();
+        const written = { file: task.file.filepath, test: [...groups, name].join(' > '), seed };
+        return runAsTest(written, signal, {
+          seeds,
+          here,
+          onFailure: (record) => annotateReport(context, record),
+          onBlindSpot: (spot) => annotateBlindSpot(context, spot),
+        });
+      });
   };
 }
 
 export function addToNode(): Add {
   const { test, after } = createRequire(import.meta.url)('node:test') as typeof import('node:test');
-  after(sayUnreached);
-  return (name, seed, mark, here, world) => {
+  return (name, all, mark, here, world) => {
     if (mark === 'todo') return void test[mark](name);
     const declare = mark === undefined ? test : test[mark];
-    return void declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
-      const lack = await lackFor(world);
-      if (lack !== undefined) return context.skip(lack);
-      // Not in the types of Node 20.
-      const { filePath = process.argv[1]!, fullName = context.name } = context as Partial<NewerContext> & {
-        readonly name: string;
-      };
-      const groups = fullName.slice(0, -context.name.length);
-      return runAsTest({ file: filePath, test: `${groups}${name}`, seed }, context.signal, undefined, here);
-    });
+    const seeds = new SeedsOfTest(name, all.length);
+    after(seeds.print);
+    for (const seed of all)
+      void declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
+        const lack = await lackFor(world);
+        if (lack !== undefined) return context.skip(lack);
+        // Not in the types of Node 20.
+        const { filePath = process.argv[1]!, fullName = context.name } = context as Partial<NewerContext> & {
+          readonly name: string;
+        };
+        const groups = fullName.slice(0, -context.name.length);
+        return runAsTest({ file: filePath, test: `${groups}${name}`, seed }, context.signal, {
+          seeds,
+          here,
+          onBlindSpot: (spot) => context.diagnostic(`blind spot: ${spot}`),
+        });
+      });
   };
-}
-
-/** Warns where no seed of a test has seen what the test is about: then a pass means little. */
-function sayUnreached(): void {
-  for (const line of unreachedByAll()) console.warn(harmless(line));
 }
 
 interface NewerContext {

@@ -4,15 +4,17 @@ import { together } from '../../../checkers/compose.ts';
 import { harmless } from '../../report/harmless.ts';
 import { pointers } from '../../report/judged-run.ts';
 import { judgement, lastOutput } from '../../report/judgement.ts';
-import { unreachedLines } from '../../report/many-runs.ts';
 import { printedText } from '../../report/printed.ts';
 import { judgedOf } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
+import { SeedsOfTest } from '../../report/seeds-of-test.ts';
 import { serversText } from '../../report/servers.ts';
 import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
-import { type Printed, reachedBy, Unreached } from '../../spec/outcome.ts';
+import { evidenceOf } from '../../spec/blind-spots.ts';
+import type { Printed } from '../../spec/outcome.ts';
 import { quoted } from '../../spec/quoted.ts';
 import { functionTestSpec, usualTracing } from '../../spec/resolve-function-test.ts';
+import { isStrictByEnvironment } from '../../spec/strict-environment.ts';
 import { type DeclaredTest, type TestWorld, worldOfTest } from '../../world/function-tests.ts';
 import { judgeFunctionTest } from '../judging/judge.ts';
 import type { OpenProvider } from '../real-time/host-provider.ts';
@@ -25,12 +27,15 @@ import type { Declared } from '../test-file/declared-tests.ts';
 import { declaredInWorker, runInWorker } from '../worker-process/run-in-worker.ts';
 import { askedWorld } from './test-here.ts';
 
-/** Events that some run of a test should see (`sometimes`) and none has seen, by the name of the test. */
-const unreached = new Map<string, Unreached>();
-
-/** Gives a line for each such event of all tests. */
-export function unreachedByAll(): string[] {
-  return [...unreached].flatMap(([test, all]) => unreachedLines(all).map((line) => `${test}\n${line}`));
+/** The connection of a run with its test runner. */
+export interface RunnerContext {
+  readonly seeds?: SeedsOfTest;
+  /** The test with its function, if it runs in this very process and in real time. */
+  readonly here?: Declared | undefined;
+  /** Receives the record of a run that did not pass, which is kept. */
+  onFailure?(record: RunRecord): unknown;
+  /** Attaches a blind spot of a pass to the runner's own report. */
+  onBlindSpot?(description: string): unknown;
 }
 
 /** Tests whose output was shown, and how many lines of it are. */
@@ -48,16 +53,13 @@ const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
 /** Tests by their files, as these declare them in the simulation. */
 const declared = new Map<string, Promise<readonly DeclaredTest[]>>();
 
-/**
- * Runs a test for a test runner: in the simulator, or `here`, in this very process and in real time. Rejects when it fails, with an error that runners
- * show well; before that `onFailure` gets the record of the run, which is kept.
- */
+/** Runs a test for a test runner. Rejects unless it passes, with an error that runners show well. */
 export async function runAsTest(
   task: Omit<TestTask, 'world'>,
   signal: AbortSignal,
-  onFailure: (record: RunRecord) => unknown = () => {},
-  here?: Declared,
+  context: RunnerContext = {},
 ): Promise<void> {
+  const { seeds = new SeedsOfTest(task.test, 1), here } = context;
   const test = here ?? (await declaredInside(task));
   const { date, timeZone, timeLimit, fileSystem, parameters: systemParameters } = test;
   const chosen = askedWorld() ?? test.world;
@@ -74,20 +76,20 @@ export async function runAsTest(
   const spec = functionTestSpec({
     ...{ system: file, systemParameters, workload: task.test },
     ...{ seed: task.seed, timeLimit, world },
+    ...((test.strict ?? isStrictByEnvironment()) && { strict: true }),
+    ...(test.fewSuccesses && { fewSuccesses: true }),
   });
-  const outcome = judgeFunctionTest(spec, performed);
-  const hoped = unreached.get(task.test) ?? new Unreached();
-  unreached.set(task.test, hoped);
-  hoped.add(reachedBy(outcome));
+  const judged = judgeFunctionTest(spec, performed);
+  const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec.strict)];
+  const outcome = { ...judged, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
   if (outcome.valid === true) {
-    const doubts = outcome.verdicts.find(({ checker }) => checker === 'operations')?.vacuous ?? [];
-    for (const doubt of doubts) console.warn(harmless(`${task.test}: ${doubt}`));
+    for (const spot of evidenceOf(verdicts).doubts) await context.onBlindSpot?.(harmless(spot));
     return;
   }
   const { history, thrown } = performed;
   const place = { replay: replayOf(file, task, chosen), ...(await keepFailure(outcome, history)) };
   const record = recordOf(outcome, judgedOf(outcome.verdicts, history), { momus: 'npx momus', ...place });
-  await onFailure(record);
+  await context.onFailure?.(record);
   throw asError(harmless(messageOf(record, thrown)), thrown);
 }
 

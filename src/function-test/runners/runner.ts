@@ -43,11 +43,11 @@ function testWith(add: Add): Test {
         const all = seedsOf(name, seeds);
         const world = worldFor(name, rest);
         const here = testHere(name, rest, world);
-        for (const seed of all) add(name, seed, mark, here, world);
+        add(name, all, mark, here, world);
       };
     return Object.assign(each(1), { each });
   };
-  const todo = (name: string) => add(name, 1, 'todo', undefined, 'sim');
+  const todo = (name: string) => add(name, [1], 'todo', undefined, 'sim');
   return Object.assign(declare(), { only: declare('only'), skip: declare('skip'), todo });
 }
 

@@ -1,4 +1,5 @@
 import { programTools } from '../program-messages/program-tools.ts';
+import { specInvariants } from '../program-messages/spec-invariants.ts';
 import { currentRun } from '../real-time/current-run.ts';
 import type { TestTools } from '../tools/test-tools.ts';
 
@@ -36,8 +37,9 @@ export const clients = ofRun('clients');
 
 /** Promises that programs make about themselves matter only in a test: elsewhere these calls do nothing. */
 export const always: TestTools['always'] = (...said: unknown[]) =>
-  toolsNow()?.always(...(said as Parameters<TestTools['always']>));
-export const sometimes: TestTools['sometimes'] = (...said) => toolsNow()?.sometimes(...said);
+  (toolsNow() ?? specInvariants())?.always(...(said as Parameters<TestTools['always']>));
+export const sometimes: TestTools['sometimes'] = (...said) =>
+  (toolsNow() ?? specInvariants())?.sometimes(...said);
 export const eventually: TestTools['eventually'] = async (...said) => toolsNow()?.eventually(...said);
 
 /** Finds the tools of the run to which the calling code belongs, or of the program that this process is. */

@@ -4,6 +4,7 @@ import type { RunningOptions } from '../real-time/existing-hosts/options.ts';
 import type { Backend } from '../tools/backend.ts';
 import { areClientsLeft, UNFINISHED } from '../tools/clients.ts';
 import { allSettled } from '../tools/create-tools.ts';
+import { MisuseError, refuseUnknownOptions } from '../tools/options.ts';
 import { announcePromises, lastChecks, stopWatching } from '../tools/promises.ts';
 import type { TestTools, Time } from '../tools/test-tools.ts';
 import { timeOf } from '../tools/time.ts';
@@ -39,9 +40,39 @@ export interface TestOptions<P extends Counts = Counts> {
    * Otherwise a pass is `unknown` where one has read what another one changed meanwhile.
    */
   readonly serialTransactions?: boolean;
+  /** Makes a pass with a blind spot `unknown`, as `--strict` does. */
+  readonly strict?: boolean;
+  /** Accepts a run in which no operation succeeded, as `--few-successes` does. */
+  readonly fewSuccesses?: boolean;
   /** Addresses of hosts that run already, for the `running` world; a function is called when the test first needs one. */
   readonly running?: RunningOptions | (() => RunningOptions);
 }
+
+const OPTIONS = [
+  'world',
+  'timeLimit',
+  'timeZone',
+  'date',
+  'fileSystem',
+  'parameters',
+  'serialTransactions',
+  'strict',
+  'fewSuccesses',
+  'running',
+] satisfies (keyof TestOptions)[];
+
+/** Advice for the names that other test runners use. */
+const INSTEAD = {
+  timeout: 'use timeLimit',
+  seed: 'use test.each([seed])',
+  seeds: 'use test.each(seeds)',
+  runs: 'use test.each(runs)',
+  skip: 'use test.skip',
+  only: 'use test.only',
+};
+
+/** Limit for the seeds of one test, as for `--runs`. */
+const MAX_SEEDS = 1_000_000;
 
 /** A declared test with its function, which exists only in the process that has loaded its file. */
 export interface Declared extends DeclaredTest {
@@ -75,7 +106,14 @@ export function createModule(
         const read = readOptions(options, name);
         const text = String(act);
         const how = { mark, running, serialTransactions };
-        declared.push({ name, seeds: all, ...read, ...how, act: suites.withHooks(act), text });
+        declared.push({
+          name,
+          seeds: all,
+          ...read,
+          ...how,
+          act: misuseOf(name, options) ?? suites.withHooks(act),
+          text,
+        });
       };
     return Object.assign(each(1), { each });
   };
@@ -87,15 +125,30 @@ export function createModule(
   return { exports: { test, ...tools }, declared };
 }
 
+/** The function for a test with an unknown option, which fails only that test; undefined if all options are known. */
+function misuseOf(name: string, options: TestOptions): Declared['act'] | undefined {
+  try {
+    refuseUnknownOptions(`test "${name}"`, options, OPTIONS, INSTEAD);
+    return undefined;
+  } catch (error) {
+    return () => Promise.reject(error);
+  }
+}
+
 /** Gives the seeds for which `each` declares a test: a number stands for so many, from 1 on. */
 export function seedsOf(test: string, seeds: number | readonly Seed[]): readonly Seed[] {
+  const isCount = typeof seeds === 'number';
+  if (isCount ? !Number.isInteger(seeds) || seeds > MAX_SEEDS : typeof seeds === 'string')
+    throw new Error(
+      `test "${test}": each takes a list of seeds, or a whole number up to ${MAX_SEEDS}; got ${seeds}`,
+    );
   const all = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => i + 1) : [...seeds];
   if (all.length === 0) throw new Error(`test "${test}" has no seeds, so it would never run`);
   return all;
 }
 
 function readOptions(
-  { world, running, timeZone, date, timeLimit, fileSystem, parameters }: TestOptions,
+  { world, running, timeZone, date, timeLimit, fileSystem, parameters, strict, fewSuccesses }: TestOptions,
   name: string,
 ): Omit<DeclaredTest, 'name' | 'seeds' | 'mark'> {
   // Throws where there is no such zone.
@@ -116,6 +169,8 @@ function readOptions(
     date: begins,
     timeLimit: timeLimit === undefined ? undefined : timeOf(timeLimit) * 1e6,
     parameters,
+    strict: strict === undefined ? undefined : Boolean(strict),
+    fewSuccesses: fewSuccesses === undefined ? undefined : Boolean(fewSuccesses),
   };
 }
 
@@ -142,6 +197,7 @@ export function runTest(
       () => done(),
       (error) => {
         stopWatching();
+        if (error instanceof MisuseError) backend.misuse(error);
         done({ error });
       },
     );

@@ -13,6 +13,27 @@ export type AimedNemesis = readonly [
   hosts: readonly string[] | { readonly but: readonly string[] },
 ];
 
+/** The result of a checker that did not pass. */
+export interface CheckFailure {
+  readonly message: string;
+  /** False if the checker could not decide. */
+  readonly isViolation: boolean;
+}
+
+/**
+ * Where an error was seen: in the function of a tool; at its creation, before any `catch` (`caught`); by an `uncaughtException` handler; or
+ * uncaught in a child process, a worker thread, or a child process of the test itself (`command`).
+ */
+export type ErrorSource =
+  | 'record'
+  | 'always'
+  | 'clients'
+  | 'caught'
+  | 'handler'
+  | 'process'
+  | 'thread'
+  | 'command';
+
 /**
  * Serves the tools that one process of a test calls. It may belong to another realm than that process, so it takes and returns plain values, and
  * calls back instead of making promises, which would never settle in a simulated process.
@@ -61,6 +82,15 @@ export interface Backend {
   end(operation: number, ended: Completion): void;
   /** Records an event that the code reports, with its line if `place` was made there. */
   note(f: string, value: object, place?: Error): void;
-  /** Runs a checker on the history so far, and returns the violation that it finds; null: none. */
-  check(checker: Checker): string | null;
+  /** Runs a checker on the history so far; null if it passed. */
+  check(checker: Checker): CheckFailure | null;
+  /** Enters an error into the ledger unless it is ordinary at its source. Returns whether it is a violation. */
+  raise(error: unknown, source: ErrorSource): boolean;
+  /** Removes an error from the ledger that is reported in another way, or retried. */
+  withdraw(error: unknown): void;
+  /** Records that the function of an invariant threw, or gave no answer in time. */
+  unanswered(invariant: string, error: string): void;
+  blindSpot(description: string): void;
+  /** Ends the run with a usage error, which the test cannot catch. */
+  misuse(error: Error): void;
 }

@@ -1,4 +1,5 @@
 import type { Backend } from './backend.ts';
+import { MisuseError, refuseUnknownOptions, validated } from './options.ts';
 import type { Client, ClientsOptions, RecordOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
 
@@ -7,6 +8,14 @@ const RATE = 100;
 
 /** Time after which a client goes on without the answer to its operation, whose outcome is unknown then. */
 const PATIENCE: Time = '5 s';
+
+/** Limit for the clients of one call, as for `--concurrency`. */
+const MAX_CLIENTS = 10_000;
+
+const OPTIONS = ['rate', 'for', 'operations', 'on', 'timeout', 'fails'] satisfies (keyof ClientsOptions)[];
+
+/** Advice for the names that load generators use. */
+const INSTEAD = { duration: 'use for', time: 'use for', ops: 'use operations', count: 'use operations' };
 
 /** The event of the history for a test that ended before something that it had begun. */
 export const UNFINISHED = 'test/unfinished';
@@ -31,9 +40,17 @@ export function createClients(
 ): TestTools['clients'] {
   let made = 0;
   return async (count, options, act) => {
-    const { rate = RATE, for: lasts, operations, on, fails, timeout = PATIENCE } = read(count, options, act);
+    const {
+      rate = RATE,
+      for: lasts,
+      operations,
+      on,
+      fails,
+      timeout = PATIENCE,
+    } = validated(backend.misuse, () => read(count, options, act));
     const end = performance.now() + timeOf(lasts ?? (operations === undefined ? '10 s' : '1 h'));
     let left = operations ?? Number.POSITIVE_INFINITY;
+    let hasActed = false;
     const given: RecordOptions = { timeout, ...(fails && { fails }) };
 
     const live = async (name: string, home: string): Promise<void> => {
@@ -55,7 +72,14 @@ export function createClients(
           await tools.sleep(due - now);
           if (performance.now() >= end || left <= 0) break;
           left--;
-          await act(client);
+          hasActed = true;
+          try {
+            await act(client);
+          } catch (error) {
+            // Only the first error of all clients reaches the test.
+            backend.raise(error, 'clients');
+            throw error;
+          }
         }
         isOver = true;
       };
@@ -77,18 +101,22 @@ export function createClients(
     } finally {
       underWay.delete(mine);
     }
+    if (hasActed) return;
+    const unit = typeof lasts === 'number' ? ` (for: ${lasts} means ${lasts} ms)` : '';
+    backend.blindSpot(`clients(...) ended before any client began an operation${unit}`);
   };
 }
 
 function read(count: number, options: ClientsOptions, act: unknown): ClientsOptions {
-  if (!Number.isSafeInteger(count) || count < 1)
-    throw new TypeError(`clients(count, ...) needs a whole number from 1 on; got ${count}`);
+  if (!Number.isSafeInteger(count) || count < 1 || count > MAX_CLIENTS)
+    throw new MisuseError(`clients(count, ...) needs a whole number from 1 to ${MAX_CLIENTS}; got ${count}`);
   if (typeof act !== 'function')
-    throw new TypeError('clients(count, { rate: 100 }, act) needs a function that does one operation');
+    throw new MisuseError('clients(count, { rate: 100 }, act) needs a function that does one operation');
+  refuseUnknownOptions('clients(...)', options, OPTIONS, INSTEAD);
   const { rate = RATE, operations = 1, on = ['any'] } = options;
-  if (!(rate > 0)) throw new TypeError(`clients: rate is operations a second, more than 0; got ${rate}`);
+  if (!(rate > 0)) throw new MisuseError(`clients: rate is operations a second, more than 0; got ${rate}`);
   if (!Number.isSafeInteger(operations) || operations < 1)
-    throw new TypeError(`clients: operations is a whole number from 1 on; got ${operations}`);
-  if (on.length === 0) throw new TypeError('clients: on names no host');
+    throw new MisuseError(`clients: operations is a whole number from 1 on; got ${operations}`);
+  if (on.length === 0) throw new MisuseError('clients: on names no host');
   return options;
 }

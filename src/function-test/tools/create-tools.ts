@@ -1,14 +1,17 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { UnsyncedFate } from '../../faults/fault.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
-import type { AimedNemesis, Backend, Done } from './backend.ts';
+import type { AimedNemesis, Backend, CheckFailure, Done } from './backend.ts';
 import { createClients } from './clients.ts';
 import type { Connections } from './connections.ts';
+import { checkError } from './errors.ts';
+import { MisuseError, refuseUnknownOptions, validated } from './options.ts';
 import { createPromises } from './promises.ts';
 import { createRecord } from './record.ts';
-import { refuseUnknownOptions, startArguments } from './start-arguments.ts';
+import { startArguments } from './start-arguments.ts';
 import type {
   CommandResult,
+  ComposeOptions,
   FaultPlan,
   HostOptions,
   StartOptions,
@@ -45,6 +48,7 @@ function errorAt(place: Error, message: string): Error {
 }
 
 const HOST_OPTIONS: readonly string[] = ['root', 'keep'] satisfies readonly (keyof HostOptions)[];
+const COMPOSE_OPTIONS = ['profiles', 'services', 'env'] satisfies (keyof ComposeOptions)[];
 
 /** Functions and starts of programs that are under way, though perhaps nobody awaits them. */
 const underWay = new Set<Promise<void>>();
@@ -125,7 +129,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
 
   const hosts = new Map<string, TestHost>();
   const host = (name: string, options: HostOptions = {}): TestHost => {
-    refuseUnknownOptions(`host('${name}', ...)`, options, HOST_OPTIONS);
+    validated(backend.misuse, () => refuseUnknownOptions(`host('${name}', ...)`, options, HOST_OPTIONS));
     const { root, keep = [] } = options;
     const mistake =
       root === undefined ? null : backend.setRoot(name, root, typeof keep === 'string' ? [keep] : keep);
@@ -144,6 +148,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
   const tools = {
     host,
     async compose(files, options = {}) {
+      validated(backend.misuse, () => refuseUnknownOptions('compose(...)', options, COMPOSE_OPTIONS));
       const services = await new Promise<readonly string[]>((resolve, reject) =>
         backend.compose(typeof files === 'string' ? [files] : files, options, (error, names) =>
           error === null ? resolve(names) : reject(new Error(error)),
@@ -166,9 +171,9 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
       },
     },
     async faults(plan: FaultPlan) {
-      const over = promised((done) =>
-        backend.faults(aimed(plan, [...homes]), timeOf(plan.for ?? '10 s'), done),
-      );
+      const nemeses = validated(backend.misuse, () => aimed(plan, [...homes]));
+      if (nemeses.length === 0) backend.blindSpot('faults(...) names no nemesis, so it injected no fault');
+      const over = promised((done) => backend.faults(nemeses, timeOf(plan.for ?? '10 s'), done));
       plans.add(over);
       await over.finally(() => plans.delete(over));
     },
@@ -179,12 +184,16 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     async check(...checkers) {
       if (checkers.length === 0)
         throw new TypeError('check() was given no checker, so it would check nothing');
+      if (checkers.some((checker) => typeof checker?.check !== 'function'))
+        throw new TypeError('check takes checkers as their functions make them: check(counter())');
+      // A checker that cannot decide must not hide the violation that a later one finds.
+      let undecided: CheckFailure | null = null;
       for (const checker of checkers) {
-        if (typeof checker?.check !== 'function')
-          throw new TypeError('check takes checkers as their functions make them: check(counter())');
-        const violation = backend.check(checker);
-        if (violation !== null) throw new Error(violation);
+        const failure = backend.check(checker);
+        if (failure?.isViolation) throw checkError(failure);
+        undecided ??= failure;
       }
+      if (undecided !== null) throw checkError(undecided);
     },
   } satisfies Omit<TestTools, 'clients'>;
   return { ...tools, clients: createClients(backend, tools, drawing, homes) };
@@ -194,10 +203,12 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
 function aimed(plan: FaultPlan, but: readonly string[]): AimedNemesis[] {
   return Object.entries(plan).flatMap(([nemesis, hosts]): AimedNemesis[] => {
     if (nemesis === 'for' || hosts === undefined) return [];
+    if (['duration', 'time', 'timeout'].includes(nemesis))
+      throw new MisuseError(`faults(...): there is no option ${nemesis} (use for)`);
     if (hosts === true) return [[nemesis, { but }]];
     if (typeof hosts === 'string') return [[nemesis, [hosts]]];
     if (!Array.isArray(hosts))
-      throw new TypeError(`faults: ${nemesis} takes names of hosts, or true for all of them; got ${hosts}`);
+      throw new MisuseError(`faults: ${nemesis} takes names of hosts, or true for all of them; got ${hosts}`);
     return [[nemesis, hosts]];
   });
 }
@@ -221,12 +232,14 @@ function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => 
       return backend.outputOf(name);
     },
     start(program, ...given) {
-      const { args, env } = startArguments(program, given);
+      const { args, env } = validated(backend.misuse, () => startArguments(program, given));
       return followed(promised((done) => backend.start(name, program, args.map(String), env, done)));
     },
     run: ((act: string | ((...args: readonly unknown[]) => unknown), ...given: readonly unknown[]) => {
       if (typeof act === 'function') return visit(name, () => act(...given));
-      const { args, env } = startArguments(act, given as readonly (string | StartOptions)[], 'run');
+      const { args, env } = validated(backend.misuse, () =>
+        startArguments(act, given as readonly (string | StartOptions)[], 'run'),
+      );
       return followed(promisedEnd((done) => backend.execute(name, act, args.map(String), env, done)));
     }) as TestHost['run'],
     kill() {

@@ -1,4 +1,5 @@
 import { propertyOf } from '../../world/errors/property-of.ts';
+import type { CheckFailure } from './backend.ts';
 
 /** Causes that are followed: some lead back to where they began. */
 const MOST_CAUSES = 10;
@@ -14,12 +15,23 @@ export function isRefused(error: unknown): boolean {
 }
 
 export function isAssertion(error: unknown): boolean {
-  return propertyOf(error, 'name') === 'AssertionError';
+  // While node:assert builds the stack, the name includes the error code.
+  return /^AssertionError\b/.test(String(propertyOf(error, 'name')));
 }
 
-/** Says whether an error is a mistake in the test, as an unknown name, or a failed assertion: no service or fault can cause those. */
-export function isMistake(error: unknown): boolean {
-  return isAssertion(error) || propertyOf(error, 'name') === 'ReferenceError';
+/** Errors that `check` has thrown for a violation. */
+const violations = new WeakSet<object>();
+
+/** Creates the error that `check` throws. */
+export function checkError({ message, isViolation }: CheckFailure): Error {
+  const error = new Error(message);
+  if (isViolation) violations.add(error);
+  return error;
+}
+
+/** Whether `check` threw this error for a violation. */
+export function isViolation(error: unknown): boolean {
+  return violations.has(error as object);
 }
 
 /** Describes an error in a few words, for the history. */

@@ -1,6 +1,8 @@
 import { inspect } from 'node:util';
+import { propertyOf } from '../../world/errors/property-of.ts';
 import type { Backend } from './backend.ts';
-import { isAssertion, isMistake, messageOf, messagesOf } from './errors.ts';
+import { isAssertion, isViolation, messageOf, messagesOf } from './errors.ts';
+import { refuseUnknownOptions, validated } from './options.ts';
 import type { EventuallyOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
 
@@ -38,7 +40,7 @@ interface Pauses {
 
 /** Creates the tools by which code makes promises about itself. `faultsOver` resolves once no `faults(...)` are under way. */
 export function createPromises(
-  backend: Pick<Backend, 'note'>,
+  backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'misuse'>,
   { sleep, rest }: Pauses,
   faultsOver: () => Promise<unknown>,
 ): Pick<TestTools, 'always' | 'eventually' | 'sometimes'> {
@@ -65,10 +67,53 @@ export function createPromises(
     );
   };
 
+  /** Calls the function of an invariant. `onLate` receives an answer that comes after the time limit. */
+  async function ask(
+    kind: Kind,
+    name: string,
+    holds: Condition,
+    onLate?: (answer: Answer) => void,
+  ): Promise<Answer> {
+    let isLate = false;
+    const late = rest(ANSWERED_WITHIN).then((): Answer => {
+      isLate = true;
+      return { why: `no answer within ${ANSWERED_WITHIN}` };
+    });
+    const asked = async (): Promise<Answer> => {
+      let answer: Answer;
+      try {
+        answer = { holds: truth(kind, name, await holds()) };
+      } catch (error) {
+        answer = answerTo(kind, error);
+      }
+      if (isLate) onLate?.(answer);
+      return answer;
+    };
+    return Promise.race([asked(), late]);
+  }
+
+  /** Interprets an error of the function of an invariant. Throws it again if it shows a bug in the test. */
+  function answerTo(kind: Kind, error: unknown): Answer {
+    if (isAssertion(error) || isViolation(error)) {
+      backend.withdraw(error);
+      return { holds: false, why: messageOf(error) };
+    }
+    // While `eventually` waits, a response may lack the fields that its function reads.
+    const isFatal = kind === 'always' || propertyOf(error, 'name') === 'ReferenceError';
+    if (error instanceof NotBoolean || (isFatal && backend.raise(error, 'always'))) throw error;
+    backend.withdraw(error);
+    return { why: messagesOf(error) };
+  }
+
   function watch(name: string, holds: Condition, place: Error): void {
     const check = async () => {
-      const answer = await ask('always', name, holds, rest);
+      // An answer that comes too late to be waited for still counts if it is false.
+      const onAnswer = (answer: Answer) => {
+        if ('holds' in answer && !answer.holds) record('always', name, false, place, answer.why);
+      };
+      const answer = await ask('always', name, holds, onAnswer);
       if ('holds' in answer) record('always', name, answer.holds, place, answer.why);
+      else if (!lastHeld.has(name)) backend.unanswered(name, String(answer.why));
     };
     watched.add(check);
     const checkAll = async () => {
@@ -96,7 +141,11 @@ export function createPromises(
       closest.set(name, level);
       backend.note('promise', { promise: 'sometimes', name, held, closeness: level }, new Error());
     },
-    async eventually(name, holds, { within = '10 s' }: EventuallyOptions = {}) {
+    async eventually(name, holds, options: EventuallyOptions = {}) {
+      validated(backend.misuse, () =>
+        refuseUnknownOptions('eventually(...)', options, ['within'], { timeout: 'use within' }),
+      );
+      const { within = '10 s' } = options;
       const place = new Error();
       if (typeof holds !== 'function')
         throw new TypeError(
@@ -105,7 +154,7 @@ export function createPromises(
       await faultsOver();
       const until = performance.now() + timeOf(within);
       for (;;) {
-        const answer = await ask('eventually', name, holds, rest);
+        const answer = await ask('eventually', name, holds);
         if ('holds' in answer && answer.holds) return record('eventually', name, true, place);
         if (performance.now() >= until) return record('eventually', name, false, place, answer.why);
         await sleep(EVERY);
@@ -122,22 +171,6 @@ function levelOf(closeness: number): number {
 /** The answer of a condition. An error, as faults cause them, says nothing of the promise. */
 type Answer = { readonly holds: boolean; readonly why?: unknown } | { readonly why: unknown };
 
-async function ask(kind: Kind, name: string, holds: Condition, rest: Pauses['rest']): Promise<Answer> {
-  const late = rest(ANSWERED_WITHIN).then((): Answer => ({ why: `no answer within ${ANSWERED_WITHIN}` }));
-  const asked = async (): Promise<Answer> => {
-    let answer: boolean;
-    try {
-      answer = await holds();
-    } catch (error) {
-      if (isAssertion(error)) return { holds: false, why: messageOf(error) };
-      if (isMistake(error)) throw error;
-      return { why: messagesOf(error) };
-    }
-    return { holds: truth(kind, name, answer) };
-  };
-  return Promise.race([asked(), late]);
-}
-
 /** Shows the details of a promise as text. */
 export function shown(details: unknown): string {
   if (typeof details === 'string') return details;
@@ -148,10 +181,13 @@ export function shown(details: unknown): string {
   }
 }
 
+/** The error for a condition that is neither true nor false. */
+class NotBoolean extends TypeError {}
+
 /** Refuses anything but true and false: the condition of a function that forgets to return one would pass for one that holds. */
 function truth(kind: Kind, name: string, value: unknown): boolean {
   if (typeof value === 'boolean') return value;
-  throw new TypeError(
+  throw new NotBoolean(
     `${kind}('${name}', ...) needs true or false; got ${value === null ? 'null' : typeof value}`,
   );
 }

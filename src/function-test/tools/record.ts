@@ -1,5 +1,6 @@
 import type { Backend } from './backend.ts';
-import { isMistake, isRefused, reasonOf } from './errors.ts';
+import { isRefused, isViolation, reasonOf } from './errors.ts';
+import { refuseUnknownOptions, validated } from './options.ts';
 import type { RecordOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
 
@@ -11,9 +12,11 @@ interface Caller {
   countSent(): () => number;
 }
 
+const OPTIONS: readonly string[] = ['key', 'fails', 'timeout'] satisfies readonly (keyof RecordOptions)[];
+
 /** Creates the tool `record`. Whatever the function of an operation does, the end of the operation is recorded. */
 export function createRecord(
-  backend: Pick<Backend, 'begin' | 'end'>,
+  backend: Pick<Backend, 'begin' | 'end' | 'raise' | 'misuse'>,
   { isKilled, countSent }: Caller,
 ): TestTools['record'] {
   let sent: (() => number) | undefined;
@@ -22,8 +25,10 @@ export function createRecord(
     f: string,
     value: V,
     act: (value: V) => R | Promise<R>,
-    { key, fails, timeout }: RecordOptions = {},
+    options: RecordOptions = {},
   ): Promise<Awaited<R> | undefined> => {
+    validated(backend.misuse, () => refuseUnknownOptions('record(...)', options, OPTIONS));
+    const { key, fails, timeout } = options;
     if (typeof f !== 'string')
       throw new TypeError(`record(f, value, act) needs the name of the operation first; got ${typeof f}`);
     if (typeof act !== 'function')
@@ -35,11 +40,13 @@ export function createRecord(
     // An earlier request of the operation may have done something.
     const isWithoutEffect = fails ?? ((error: unknown) => isRefused(error) && sent!() === before);
     const operation = backend.begin({ f, value, key });
+    const isBug = (error: unknown) => !isKilled() && (isViolation(error) || backend.raise(error, 'record'));
     let answer: Awaited<R>;
     try {
-      answer = await (most === undefined ? act(value) : inTime(most, timeout!, () => act(value)));
+      answer = await (most === undefined ? act(value) : inTime(most, timeout!, () => act(value), isBug));
     } catch (error) {
       if (isKilled()) return never();
+      const isFatal = isBug(error);
       let type: 'fail' | 'info' = 'info';
       try {
         const without = isWithoutEffect(error);
@@ -47,7 +54,7 @@ export function createRecord(
       } finally {
         backend.end(operation, { type, error: reasonOf(error) });
       }
-      if (isMistake(error)) throw error;
+      if (isFatal) throw error;
       return undefined;
     }
     if (isKilled()) return never();
@@ -56,13 +63,22 @@ export function createRecord(
   };
 }
 
-/** Rejects when `act` takes longer, which goes on all the same. */
-function inTime<R>(most: number, named: Time, act: () => R | Promise<R>): Promise<R> {
+/** Rejects when `act` takes longer, which goes on all the same. `onLate` receives an error that it throws after that. */
+function inTime<R>(
+  most: number,
+  named: Time,
+  act: () => R | Promise<R>,
+  onLate: (error: unknown) => void,
+): Promise<R> {
   return new Promise((resolve, reject) => {
-    const late = () => reject(new Error(`no answer within ${named}`));
+    let fail: (error: unknown) => void = reject;
+    const late = () => {
+      reject(new Error(`no answer within ${named}`));
+      fail = onLate;
+    };
     const timer = setTimeout(late, most);
     const over = () => clearTimeout(timer);
-    new Promise<R>((answer) => answer(act())).finally(over).then(resolve, reject);
+    new Promise<R>((answer) => answer(act())).finally(over).then(resolve, (error) => fail(error));
   });
 }
 

@@ -1,3 +1,4 @@
+import { refuseUnknownOptions } from './options.ts';
 import type { StartOptions } from './test-tools.ts';
 
 /** Names of all options. */
@@ -22,13 +23,6 @@ export function startArguments(
   if (!hasOptions) return { args, env: {} };
   refuseUnknownOptions(`${tool}('${program}', ...)`, last, OPTIONS);
   return { args: [...args, ...(last.args ?? [])], env: last.env ?? {} };
-}
-
-/** Throws an error that names an option which `call` doesn't have: it would be without effect. */
-export function refuseUnknownOptions(call: string, given: object, known: readonly string[]): void {
-  const unknown = Object.keys(given).find((name) => !known.includes(name));
-  if (unknown !== undefined)
-    throw new TypeError(`${call}: there is no option ${unknown}; there are ${known.join(' and ')}`);
 }
 
 function isArgument(given: unknown): given is string | number {

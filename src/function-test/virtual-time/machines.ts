@@ -28,7 +28,8 @@ const LISTENS_WITHIN: Nanos = SECOND;
 /** Time after which a program that never comes to its end counts as started, such as a worker that asks for work in a loop. */
 const LOADS_WITHIN: Nanos = 5 * SECOND;
 
-export interface MachinesListener extends Pick<HostListener, 'onStart' | 'onOutput' | 'onKilled'> {
+export interface MachinesListener
+  extends Pick<HostListener, 'observer' | 'onStart' | 'onOutput' | 'onLine' | 'onKilled'> {
   /** `isAwaited`: the test was waiting for the start of the program, and gets the error. */
   onEnd(host: Host, running: Running, end: ProcessEnd, isAwaited: boolean): void;
 }

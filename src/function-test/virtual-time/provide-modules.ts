@@ -30,13 +30,18 @@ const FILES = {
   runnerImports: moduleAt('../test-file/runner-imports.js'),
 } as const;
 
+/** `test` in a program, where it declares nothing. */
+const IGNORED_TEST: object = new Proxy(() => {}, { get: () => IGNORED_TEST, apply: () => IGNORED_TEST });
+
 /** Provides the modules of Momus that a program of a test can import. */
-export function provideModules({ modules, realm }: Process, backend: Backend): void {
+export function provideModules({ modules, realm }: Process, backend: Backend, testFile: string): void {
   modules.provide('momus/checkers', () => checkers);
   modules.provide('momus/histories', () => histories);
   modules.provide('momus/test', () => {
-    modules.load(FILES.promises).announcePromises(backend, textOf(realm.process.argv[1]));
-    return toolsOf(modules, backend);
+    const file = realm.process.argv[1];
+    // A test file may start itself as a worker. Its other tests are no part of this run.
+    if (file !== testFile) modules.load(FILES.promises).announcePromises(backend, textOf(file));
+    return { ...toolsOf(modules, backend), test: IGNORED_TEST };
   });
 }
 
@@ -50,7 +55,7 @@ export function provideTestModules(
   file: string,
   onLoad: (testFile: TestFile) => void,
 ): void {
-  provideModules(process, backend);
+  provideModules(process, backend, file);
   const { modules } = process;
   let suites: Suites | undefined;
   const groups = () => (suites ??= modules.load(FILES.suites).createSuites() as Suites);
@@ -67,7 +72,7 @@ export function provideTestModules(
 }
 
 /** Reads the source of a program; empty for one that exists only on its simulated machine. */
-function textOf(file: string): string {
+function textOf(file = ''): string {
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
 

@@ -4,6 +4,7 @@ import { hostFoldersOf } from '../../programs/files/project-folders.ts';
 import { BEGINNING } from '../../programs/machine/host.ts';
 import { keepScopes } from '../../programs/modules/scopes.ts';
 import { evaluateOn } from '../../programs/process/evaluate.ts';
+import { pendingWorkOf } from '../../programs/process/pending-work.ts';
 import type { Process } from '../../programs/process/process.ts';
 import type { ProcessEnd } from '../../programs/process/process-end.ts';
 import { outside } from '../../sim/guard/thread-state.ts';
@@ -22,13 +23,16 @@ import { usualTimeLimit } from '../../world/function-tests.ts';
 import { allOf } from '../../world/happening.ts';
 import { formatDuration, type Nanos } from '../../world/nanos.ts';
 import type { Cancel, Observation, World } from '../../world/world.ts';
+import { messageRecorder } from '../program-messages/message-recorder.ts';
 import { failureByExitCode, type Place, uncaughtIn } from '../run/failure.ts';
 import type { Hosts, ProgramToStart } from '../run/hosts.ts';
+import { isDiskError } from '../run/ledger/classify.ts';
 import type { TestRun } from '../run/test-run.ts';
 import { TESTER } from '../run/tester.ts';
 import type { Done } from '../tools/backend.ts';
 import { Machines, type MachinesListener } from './machines.ts';
 import type { NetworkHints } from './network-hints.ts';
+import { observeProcesses } from './observe-processes.ts';
 import { processCaller } from './process-caller.ts';
 import type { MakePrograms, RunOfPrograms } from './programs.ts';
 import { provideModules, provideTestModules, type TestFile } from './provide-modules.ts';
@@ -203,6 +207,10 @@ export class VirtualHosts implements Hosts {
     });
   }
 
+  pendingWork(): readonly string[] {
+    return pendingWorkOf(this.tester, this.stays);
+  }
+
   async stop(): Promise<Readonly<Record<string, number>>> {
     this.machines.close();
     const { events, now, network } = this.sim;
@@ -243,7 +251,7 @@ export class VirtualHosts implements Hosts {
       testFile.run(declared, parameters, (thrown) =>
         thrown
           ? run.fail(thrown.error)
-          : run.end(this.stuck.late ?? failureByExitCode(tester.realm.process.exitCode)),
+          : run.returned(this.stuck.late ?? failureByExitCode(tester.realm.process.exitCode)),
       ),
     );
   }
@@ -264,9 +272,12 @@ export class VirtualHosts implements Hosts {
   }
 
   private listener(): MachinesListener {
-    const { recording, outputs } = this.run;
+    const { recording, ledger, outputs } = this.run;
+    const recorder = messageRecorder(recording, ledger);
     return {
-      onStart: (host, { process }) => this.provide(process!, host.name),
+      onLine: ({ name }, running, line) => recorder.line(running, basename(running.program.file), name, line),
+      observer: observeProcesses(this.run, (process, isDescendant) => this.provide(process, isDescendant)),
+      onStart() {},
       onOutput: ({ name }, running, stream, text) => {
         outputs.add(name, text, this.sim.now, !this.machines.isStartingServer(running));
         const level = stream === 'stderr' ? 'error' : 'log';
@@ -286,12 +297,13 @@ export class VirtualHosts implements Hosts {
   }
 
   /** Gives a process what it can import of Momus. */
-  private provide(process: Process, host: NodeId): void {
+  private provide(process: Process, isDescendant: boolean): void {
     const { run, machines, sim } = this;
     const { recording } = run;
+    const host = process.kernel.name;
     const backend = run.backendFor(processCaller(process, host, { sim, machines, recording }));
-    if (host !== TESTER) {
-      provideModules(process, backend);
+    if (host !== TESTER || isDescendant) {
+      provideModules(process, backend, run.task.file);
       process.modules.provide('momus/service', () => this.databases.reportsOf(host));
       return;
     }
@@ -314,7 +326,12 @@ export class VirtualHosts implements Hosts {
   /** Describes a program that ended by itself, with an error. Where the test awaited its start, the test decides what that means. */
   private crashOf(node: NodeId, file: string, end: ProcessEnd, isAwaited: boolean): Observation {
     const { code, error, how, printed } = end;
-    const reason = end.expected ?? (isAwaited ? 'its start was awaited' : undefined);
+    // Stopping is a legitimate reaction to a failing disk, unlike an unrelated exception.
+    const diskFault =
+      error === undefined || isDiskError(error) ? this.run.ledger.diskFaults.of(node) : undefined;
+    if (diskFault !== undefined && !isAwaited)
+      this.run.ledger.addNote(`${basename(file)} on ${node} stopped, which is legitimate: ${diskFault}`);
+    const reason = end.expected ?? (isAwaited ? 'its start was awaited' : diskFault);
     const expected = reason === undefined ? {} : { expected: reason };
     const process = basename(file);
     const hintFor = (text: string) => {

@@ -1,3 +1,4 @@
+import type { Verdict } from '../../../checkers/checker.ts';
 import type { EarlyEnd } from '../../../checkers/fail-fast.ts';
 import type { Op } from '../../../histories/op.ts';
 import type { Halt } from '../../sim/moments/halt.ts';
@@ -44,6 +45,7 @@ export interface SpecResult {
   readonly counts: Readonly<Record<string, number>>;
   readonly endedBy: EarlyEnd | undefined;
   readonly moments?: Moments | undefined;
+  readonly ledger?: readonly Verdict[] | undefined;
 }
 
 /** The last message to a question. */

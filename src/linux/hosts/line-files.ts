@@ -2,8 +2,8 @@ import { chmodSync, constants, mkdirSync, openSync, readSync, watch } from 'node
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { JsonLines } from '../../servers/json-lines.ts';
+import { ANTITHESIS_LINES_TO, LINES_TO } from '../../world/program-lines.ts';
 import type { Libc } from '../libc.ts';
-import { ANTITHESIS_LINES_TO, LINES_TO } from '../run-mark.ts';
 import { OverwrittenFile } from './overwritten-file.ts';
 
 const MOST = 64 * 1024;

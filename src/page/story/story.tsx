@@ -117,12 +117,16 @@ function Passed({ run: { header } }: { readonly run: Run }) {
 }
 
 function Doubts({ doubts }: { readonly doubts: readonly string[] }) {
+  if (doubts.length === 0) return null;
   return (
-    <ul class="doubts">
-      {doubts.map((doubt) => (
-        <li key={doubt}>! {doubt}</li>
-      ))}
-    </ul>
+    <>
+      <p>Blind spots:</p>
+      <ul class="doubts">
+        {doubts.map((doubt) => (
+          <li key={doubt}>! {doubt}</li>
+        ))}
+      </ul>
+    </>
   );
 }
 

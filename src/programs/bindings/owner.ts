@@ -11,6 +11,8 @@ import type { Thread, ThreadGroup, ThreadToRun } from '../threads/thread-group.t
 export interface Handle {
   /** Whether it keeps the process alive. */
   readonly keepsAlive: boolean;
+  /** The work that it waits for while it keeps the process alive; null if it is idle, as a listening socket is. Default: an asynchronous call. */
+  readonly awaits?: string | null;
   /** Signal that it handles. */
   readonly signal?: number;
   onsignal?(signal: number): void;

@@ -13,6 +13,7 @@ import { contentOf, type FileTraceEvent, lossesOf, type SizedFile, shownPath } f
 import type { HostEntry, HostFolder } from './host-folder.ts';
 import {
   type Attributes,
+  CHARACTER_DEVICE,
   type Device,
   DIRECTORY,
   type FileContent,
@@ -140,6 +141,11 @@ export class FileSystem implements MachineDisk {
       };
       return directory;
     });
+  }
+
+  /** Puts a device at a path. Like `show`, it does not change the numbers of other files. */
+  showDevice(path: string, device: Device): void {
+    this.placeAt(path, () => this.newInode(CHARACTER_DEVICE | 0o666, { device }, SHOWN));
   }
 
   /** Changes names together: after a power loss either all of these changes are there or none. */

@@ -7,6 +7,7 @@ import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import { type Steps, stepWithin } from '../../sim/step-within.ts';
 import type { Tracer } from '../../sim/trace/tracer.ts';
 import type { Nanos } from '../../world/nanos.ts';
+import { LINES_FILE } from '../../world/program-lines.ts';
 import type { RandomStream } from '../../world/random.ts';
 import type { OutputStream } from '../bindings/owner.ts';
 import { FileSystem } from '../files/file-system.ts';
@@ -14,10 +15,12 @@ import type { HostFolder } from '../files/host-folder.ts';
 import { layOut } from '../files/layout.ts';
 import { isRunning } from '../process/current-process.ts';
 import { Process } from '../process/process.ts';
-import type { ProcessEnd } from '../process/process-end.ts';
+import type { ProcessEnd, ProcessObserver } from '../process/process-end.ts';
 import type { ProgramToRun } from '../process/program.ts';
 import { type ChildProcess, Children } from './children.ts';
+import { drawFileCalls, drawFileSystem } from './drawn-disk.ts';
 import type { Child, ChildListener, Kernel } from './kernel.ts';
+import { lineDevice } from './line-device.ts';
 import type { Neighbours } from './neighbours.ts';
 import { socketFiles } from './socket-files.ts';
 import { systemFiles } from './system-files.ts';
@@ -27,21 +30,6 @@ const START: Latency = { base: 20_000_000, tail: 20_000_000 };
 
 /** Default date at which a run begins, ms since 1970. */
 export const BEGINNING = Date.UTC(2026, 0, 5, 9);
-
-/** Time of an asynchronous call for files: the way to a thread and back, and the work on the page cache. */
-const FILE_CALL: Latency = { base: 20_000, tail: 30_000 };
-
-/**
- * Doublings between a quick disk and a busy or distant one, whose calls take 15 ms. Each machine draws its own speed, so that in
- * some runs programs interleave as they do on slow disks.
- */
-const SLOWER = 10;
-
-/**
- * File systems of real servers: the defaults of Debian and Ubuntu, and of Red Hat and Amazon Linux. Each machine draws one,
- * since they lose different things with the power.
- */
-const FILE_SYSTEMS = ['ext4', 'xfs'] as const;
 
 /** Longest time that a fault waits for the system calls after which it is to strike. */
 const LAST_CALLS: Nanos = 20_000_000;
@@ -79,6 +67,8 @@ export interface HostOptions {
 
 /** Callbacks for the programs of a machine. */
 export interface HostListener {
+  /** Observes the programs together with all their child processes and threads. */
+  readonly observer?: ProcessObserver<Process> | undefined;
   onStart(host: Host, running: Running): void;
   /** Called once its main file has run to its end. */
   onLoaded(host: Host, running: Running): void;
@@ -105,6 +95,9 @@ export interface Running {
   process: Process | null;
 }
 
+/** The writer of lines on a machine without programs, where only functions of the test act. */
+const NO_PROGRAM: Running = { program: { file: 'test', args: [], env: {}, cwd: '/' }, pid: 0, process: null };
+
 /**
  * A simulated machine on which unmodified Node programs run as `Process`es. Its network, files and clock outlive them, and
  * faults hit them here (`Machine`). To its processes it is the kernel (`Kernel`).
@@ -124,6 +117,7 @@ export class Host implements Machine, Kernel {
   private readonly listener: HostListener;
   private readonly restart: (() => void) | undefined;
   readonly running = new Set<Running>();
+  private latest = NO_PROGRAM;
   private readonly children = new Children();
   /** Programs that faults have ended, to be started again. */
   private interrupted: ProgramToRun[] = [];
@@ -151,7 +145,7 @@ export class Host implements Machine, Kernel {
     this.clock = trueClock(sim.epoch);
     this.date = options.date - sim.epoch / 1e6;
     this.files = new FileSystem({
-      kind: options.fileSystem ?? this.random.fork('file-system').pick(FILE_SYSTEMS),
+      kind: options.fileSystem ?? drawFileSystem(this.random),
       random: this.random.fork('disk'),
       now: () => sim.now,
       wallClock: () => this.date + wallAt(this.clock, sim.now) / 1e6,
@@ -159,10 +153,11 @@ export class Host implements Machine, Kernel {
     });
     layOut(this.files);
     this.strikes = this.random.fork('strikes');
-    const slower = 2 ** this.random.fork('file-calls').int(SLOWER);
-    this.fileCalls = { ...FILE_CALL, tail: FILE_CALL.tail * slower };
+    this.fileCalls = drawFileCalls(this.random);
     for (const folder of options.folders) this.files.mount(folder);
     this.files.show('/etc', systemFiles(this.network));
+    const onLine = (line: string) => this.listener.onLine?.(this, this.writer, line);
+    this.files.showDevice(LINES_FILE, lineDevice(onLine));
     this.network.unix.files = socketFiles(this.files);
   }
 
@@ -172,6 +167,11 @@ export class Host implements Machine, Kernel {
 
   private get processes(): (Running | ChildProcess)[] {
     return [...this.running, ...this.children];
+  }
+
+  /** The program whose code runs now. A write by a child process or the thread pool counts for the latest program. */
+  private get writer(): Running {
+    return [...this.running].find(({ process }) => process !== null && isRunning(process)) ?? this.latest;
   }
 
   get disk(): FileSystem {
@@ -236,11 +236,17 @@ export class Host implements Machine, Kernel {
     const child = this.children.add(this.newPid(), program, listener);
     this.at(this.now + drawLatency(START, this.random), () => {
       if (!this.children.has(child)) return;
-      const process = new Process(this, child.pid, program, {
-        ...listener,
-        onLoaded() {},
-        onExit: (end) => this.children.exit(child, end),
-      });
+      const process = new Process(
+        this,
+        child.pid,
+        program,
+        {
+          ...listener,
+          onLoaded() {},
+          onExit: (end) => this.children.exit(child, end),
+        },
+        this.listener.observer,
+      );
       child.process = process;
       if (this.paused || child.isStopped) process.pause();
       process.start();
@@ -253,6 +259,7 @@ export class Host implements Machine, Kernel {
     this.isUsed = true;
     const running: Running = { program, pid: this.newPid(), process: null };
     this.running.add(running);
+    this.latest = running;
     this.at(this.now + drawLatency(START, this.random), () => {
       if (this.running.has(running)) this.begin(running);
     });
@@ -261,17 +268,23 @@ export class Host implements Machine, Kernel {
 
   private begin(running: Running): void {
     const { listener } = this;
-    const process = new Process(this, running.pid, running.program, {
-      onOutput: (stream, text) => listener.onOutput(this, running, stream, text),
-      onLoaded: () => listener.onLoaded(this, running),
-      onListening: () => listener.onListening(this, running),
-      onRefused: () => listener.onRefused?.(this, running),
-      onExit: (end) => {
-        this.running.delete(running);
-        listener.onEnd(this, running, end);
-        running.process = null;
+    const process = new Process(
+      this,
+      running.pid,
+      running.program,
+      {
+        onOutput: (stream, text) => listener.onOutput(this, running, stream, text),
+        onLoaded: () => listener.onLoaded(this, running),
+        onListening: () => listener.onListening(this, running),
+        onRefused: () => listener.onRefused?.(this, running),
+        onExit: (end) => {
+          this.running.delete(running);
+          listener.onEnd(this, running, end);
+          running.process = null;
+        },
       },
-    });
+      listener.observer,
+    );
     running.process = process;
     listener.onStart(this, running);
     if (this.paused) process.pause();

@@ -91,3 +91,8 @@ function sourceLine({ kernel, program }: Owner, error: unknown, stack: string): 
 function marked(place: string, line: string, at: number): string {
   return `${place}\n${line}\n${line.slice(0, at).replace(/[^\t]/g, ' ')}^\n`;
 }
+
+/** Whether a program has a handler that gets uncaught exceptions in place of the default, which ends the process. */
+export function handlesUncaught({ process }: Realm): boolean {
+  return process.listenerCount('uncaughtException') > 0 || process.hasUncaughtExceptionCaptureCallback();
+}

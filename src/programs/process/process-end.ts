@@ -31,3 +31,15 @@ export interface ProcessEnd {
   /** Why this is no mistake of the program. */
   readonly expected?: string;
 }
+
+/** Observes every process and thread of a machine, however it was started. */
+export interface ProcessObserver<P> {
+  /** Called before the first line of its program runs. */
+  onStart?(process: P): void;
+  /** Called when the stack of an error is first formatted. `node:assert` does that as it creates the error. */
+  onStack?(process: P, error: unknown, stack: unknown): void;
+  /** Called with an error that no `catch` handled. `isFatal` is false if an `uncaughtException` handler gets it. */
+  onUncaught(process: P, error: unknown, isFatal: boolean): void;
+  /** Called when it has ended, for whatever reason. */
+  onGone?(process: P): void;
+}

@@ -1,3 +1,4 @@
+import { LINE_VARIABLES } from '../../world/program-lines.ts';
 import type { ProgramToRun } from './program.ts';
 
 /** Fields of the global `process` that Node's C++ fills in. */
@@ -42,4 +43,5 @@ const ENVIRONMENT = {
   TMPDIR: '/tmp',
   LANG: 'C.UTF-8',
   TZ: 'UTC',
+  ...LINE_VARIABLES,
 };

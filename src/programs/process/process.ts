@@ -17,10 +17,10 @@ import { isRunning, type Runner, runAs, setHooks } from './current-process.ts';
 import { Ended } from './ended.ts';
 import { EventLoop } from './event-loop.ts';
 import { emitExit } from './exit-event.ts';
-import { describeFatal } from './fatal-error.ts';
+import { describeFatal, handlesUncaught } from './fatal-error.ts';
 import { Interruption } from './interruption.ts';
 import { withoutOthers, withoutSimulator } from './own-frames.ts';
-import type { ProcessEnd, ProcessListener } from './process-end.ts';
+import type { ProcessEnd, ProcessListener, ProcessObserver } from './process-end.ts';
 import { processFields } from './process-fields.ts';
 import type { ProgramToRun } from './program.ts';
 import { Refusals } from './refusals.ts';
@@ -71,8 +71,16 @@ export class Process implements Owner, Runner {
   private busy = false;
   private backlog: (() => void)[] = [];
   private readonly refusals: Refusals;
+  private readonly observer: ProcessObserver<Process> | undefined;
 
-  constructor(kernel: Kernel, pid: number, program: ProgramToRun, listener: ProcessListener) {
+  constructor(
+    kernel: Kernel,
+    pid: number,
+    program: ProgramToRun,
+    listener: ProcessListener,
+    observer?: ProcessObserver<Process>,
+  ) {
+    this.observer = observer;
     this.kernel = kernel;
     this.pid = pid;
     this.refusals = new Refusals(listener, () => kernel.now);
@@ -110,6 +118,7 @@ export class Process implements Owner, Runner {
 
   /** Runs its program. */
   start(): void {
+    this.observer?.onStart?.(this);
     this.hasBegun = true;
     this.enter(() => runProgram(this.realm, this.modules, this.program, () => this.listener.onLoaded()));
   }
@@ -121,6 +130,7 @@ export class Process implements Owner, Runner {
       this.pid,
       { ...program, thread },
       { ...this.listener, onLoaded() {}, onExit: ({ code }) => ended(code) },
+      this.observer,
     );
     this.group.threads.add(process);
     if (this.isStopped) process.pause();
@@ -200,6 +210,7 @@ export class Process implements Owner, Runner {
     const on = this.here.name;
     let uncaught = error;
     let code: number | undefined;
+    this.observer?.onUncaught(this, error, !handlesUncaught(this.realm));
     try {
       if (this.realm.process._fatalException(error, isRejection) === true) return;
     } catch (later) {
@@ -258,7 +269,9 @@ export class Process implements Owner, Runner {
     // Remaining code of a process that has ended may read a stack, too.
     const { stackTraceLimit } = this.alive ? this.realm.global.Error : Error;
     const seen = withoutSimulator(trace, stackTraceLimit);
-    return this.stackDescriber?.(global, error, seen) ?? `${error}\n    at ${seen.join('\n    at ')}`;
+    const stack = this.stackDescriber?.(global, error, seen) ?? `${error}\n    at ${seen.join('\n    at ')}`;
+    this.observer?.onStack?.(this, error, stack);
+    return stack;
   }
 
   setStackDescriber(describer: Untyped): void {
@@ -272,7 +285,7 @@ export class Process implements Owner, Runner {
 
   /** Whether requests are under way, or events wait for it to go on. */
   get isPending(): boolean {
-    return this.pending > 0 || this.isStopped || this.busy;
+    return this.pending > 0 || this.isStopped || this.busy || this.waits.isWithin;
   }
 
   pause(): void {
@@ -316,6 +329,7 @@ export class Process implements Owner, Runner {
     this.modules.close();
     this.async.end();
     Object.assign(this, { realm: undefined });
+    this.observer?.onGone?.(this);
   }
 
   /** Closes what its code opened on behalf of another machine, whose programs a fault has killed. */

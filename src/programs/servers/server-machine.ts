@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { CommandOptions } from '../../servers/server-processes.ts';
 import { nodeScript } from '../../world/node-script.ts';
 import type { NodeSite, ServerProcess } from '../../world/process-deployment.ts';
+import { lineFrom } from '../../world/program-lines.ts';
 import type { OutputStream } from '../bindings/owner.ts';
 import type { HostFolder } from '../files/host-folder.ts';
 import { makeFolder, placeFile } from '../files/place-file.ts';
@@ -10,6 +11,7 @@ import type { ProcessEnd } from '../process/process-end.ts';
 import { plainError } from './control-process/plain-error.ts';
 import type { EndedCommand } from './control-process/protocol.ts';
 import type { NodeListener, NodeMachine, NodeMachineOptions } from './node-machine.ts';
+import { reportCrashedChildren } from './report-crashed-children.ts';
 import { ServerLog } from './server-log.ts';
 
 /** A command under way. */
@@ -43,6 +45,8 @@ export class ServerMachine implements NodeMachine {
     this.host = new Host(sim, {
       ...{ name: site.id, network, random, date, folders, restart },
       listener: {
+        observer: reportCrashedChildren((line) => sim.observer(lineFrom(site.id, line))),
+        onLine: (_, __, line) => sim.observer(lineFrom(site.id, line)),
         onStart: () => listener.onStart(site.id),
         onLoaded() {},
         onListening() {},

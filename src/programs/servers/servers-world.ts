@@ -14,6 +14,7 @@ import type { HappeningListener } from '../../world/happening.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { nodeScript } from '../../world/node-script.ts';
 import type { NodeSite, ProcessDeployment } from '../../world/process-deployment.ts';
+import { lineFrom, PROGRAM_OUTPUT } from '../../world/program-lines.ts';
 import type { RandomStream } from '../../world/random.ts';
 import type { World } from '../../world/world.ts';
 import { hostFoldersOf } from '../files/project-folders.ts';
@@ -206,8 +207,10 @@ class ServersRun {
     const { sim, control } = this;
     return {
       onStart: (node) => sim.tracer?.record({ what: 'started', node }),
-      onOutput: (node, stream, text) =>
-        sim.tracer?.record({ what: 'console', node, level: stream === 'stderr' ? 'error' : 'log', text }),
+      onOutput: (node, stream, text) => {
+        sim.observer({ f: PROGRAM_OUTPUT, node, value: text });
+        sim.tracer?.record({ what: 'console', node, level: stream === 'stderr' ? 'error' : 'log', text });
+      },
       onExit: (node, ended) => {
         this.exits++;
         control.send((remote) => remote.exited(node, JSON.stringify(ended)));
@@ -219,6 +222,7 @@ class ServersRun {
   private controlListener(): HostListener {
     const { sim, control } = this;
     return {
+      onLine: (_, __, line) => sim.observer(lineFrom(CLIENTS, line)),
       onStart: () => control.equip(this.simulationCalls()),
       onLoaded() {},
       onListening() {},

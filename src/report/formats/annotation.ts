@@ -12,3 +12,8 @@ interface Annotated {
 export async function annotateReport(context: Annotated, { report }: RunRecord): Promise<void> {
   if (report !== undefined) await context.annotate?.(report, 'report');
 }
+
+/** Gives vitest's reporters a blind spot of a test that passed. */
+export async function annotateBlindSpot(context: Annotated, description: string): Promise<void> {
+  await context.annotate?.(`blind spot: ${description}`, 'warning');
+}

@@ -86,8 +86,9 @@ export function stepSummary(suite: Suite, room = LARGEST_SUMMARY): string {
 /** Marks of states; every other state is a failure. */
 const MARKS: Readonly<Partial<Record<CaseState, string>>> = { passed: '✅', unknown: '❔', stopped: '➖' };
 
-function row({ file, state, found }: SuiteCase): string {
-  return `<tr><td>${MARKS[state] ?? '❌'}</td><td>${name(file)}</td><td>${name(found)}</td></tr>\n`;
+function row({ file, state, found, blindSpots = [] }: SuiteCase): string {
+  const spots = blindSpots.map((spot) => `<br>blind spot: ${name(spot)}`).join('');
+  return `<tr><td>${MARKS[state] ?? '❌'}</td><td>${name(file)}</td><td>${name(found)}${spots}</td></tr>\n`;
 }
 
 /** The empty lines keep Markdown from reading on in the text: it ends a block of HTML at one, but not within `<pre>`. */

@@ -36,13 +36,19 @@ export function junit(suite: Suite): string {
 }
 
 function testcase({ name }: Suite, one: SuiteCase): string {
-  const { file, state, found, kind, explanation, seconds } = one;
+  const { file, state, found, kind, explanation, seconds, blindSpots = [] } = one;
   const element = ELEMENTS[state];
   const open = `    <testcase${attributes({ name: file, classname: name, file, time: seconds.toFixed(3) })}`;
-  if (element === undefined) return `${open}/>`;
   const message = nameText(found);
   const what = state === 'stopped' ? { message } : { message, type: nameText(kind) };
-  return `${open}>\n      <${element}${attributes(what)}>${explanation === '' ? '' : xmlText(whyOf(one))}</${element}>\n    </testcase>`;
+  const text = explanation === '' ? '' : xmlText(whyOf(one));
+  const lines = blindSpots.map((spot) => `blind spot: ${spot}`).join('\n');
+  const children = [
+    ...(element === undefined ? [] : [`<${element}${attributes(what)}>${text}</${element}>`]),
+    ...(lines === '' ? [] : [`<system-out>${xmlText(lines)}</system-out>`]),
+  ];
+  if (children.length === 0) return `${open}/>`;
+  return `${open}>${children.map((child) => `\n      ${child}`).join('')}\n    </testcase>`;
 }
 
 function attributes(given: Readonly<Record<string, string | number>>): string {

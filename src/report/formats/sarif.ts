@@ -7,9 +7,11 @@ const SCHEMA = 'https://json.schemastore.org/sarif-2.1.0.json';
 /** GitHub shows no more of the name of a rule. */
 const LONGEST_RULE = 255;
 
-/** The failures of a suite as SARIF 2.1.0 (OASIS 2020), which code scanning reads. `version` is Momus's own. */
+const BLIND_SPOT = 'blind-spot';
+
+/** The failures and blind spots of a suite as SARIF 2.1.0 (OASIS 2020), which code scanning reads. `version` is Momus's own. */
 export function sarif({ cases }: Suite, version: string): string {
-  const troubles = cases.filter(isTrouble);
+  const troubles = [...cases.filter(isTrouble), ...cases.flatMap(blindSpotsOf)];
   const kinds = [...new Set(troubles.map(ruleOf))];
   const log = {
     $schema: SCHEMA,
@@ -32,6 +34,14 @@ export function sarif({ cases }: Suite, version: string): string {
   return `${JSON.stringify(log, null, 2)}\n`;
 }
 
+/** The blind spots of a case as one finding of its own. */
+function blindSpotsOf({ file, blindSpots, seconds }: SuiteCase): SuiteCase[] {
+  if (blindSpots === undefined) return [];
+  return [
+    { file, state: 'passed', kind: BLIND_SPOT, found: blindSpots.join('\n'), explanation: '', seconds },
+  ];
+}
+
 function resultOf(one: SuiteCase, kinds: readonly string[]) {
   const { file, state, line, column } = one;
   const rule = ruleOf(one);
@@ -39,7 +49,7 @@ function resultOf(one: SuiteCase, kinds: readonly string[]) {
   return {
     ruleId: rule,
     ruleIndex: kinds.indexOf(rule),
-    level: state === 'unknown' ? 'warning' : 'error',
+    level: state === 'passed' ? 'note' : state === 'unknown' ? 'warning' : 'error',
     message: { text: messageText(whyOf(one)) },
     locations: [{ physicalLocation: { artifactLocation: { uri: uriOf(file) }, region } }],
     // The same spec with the same finding is the same alert, run after run.

@@ -18,6 +18,8 @@ export interface SuiteCase {
   readonly kind: string;
   /** Why, as a person reads it, without colours; empty when all is well. */
   readonly explanation: string;
+  /** The blind spots of a test that found no violation, aggregated over its seeds. */
+  readonly blindSpots?: readonly string[] | undefined;
   /** Where its run is kept, the page that shows it, the command that repeats it. */
   readonly look?: readonly Pointer[] | undefined;
   /** Real time that it took, s. */

@@ -2,6 +2,7 @@ import type { Validity, Verdict } from '../../../checkers/checker.ts';
 import { isUntimed } from '../../../checkers/history/describe.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Check, Command, Fact, Turn } from '../../page/format/header.ts';
+import { blindSpotsOf } from '../../spec/blind-spots.ts';
 import type { Inevitability } from '../../spec/inevitability.ts';
 import type { Happening } from '../../world/happening.ts';
 import { sentencesOf } from '../inevitable.ts';
@@ -83,7 +84,7 @@ export class PageMaker {
         valid,
         findings,
         checks: verdicts.map(checkOf),
-        doubts: valid === false ? [] : [...new Set(verdicts.flatMap(({ vacuous }) => vacuous))],
+        doubts: blindSpotsOf(verdicts),
         end,
         timed: !isUntimed(history),
         near: near.near,

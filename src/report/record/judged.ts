@@ -6,6 +6,7 @@ import { ANOMALIES, propertyOf } from '../../../checkers/glossary/anomalies.ts';
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Key } from '../../../histories/op.ts';
+import { blindSpotsOf } from '../../spec/blind-spots.ts';
 import type { LastOutput } from '../../spec/outcome.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { own } from '../../world/own.ts';
@@ -18,6 +19,8 @@ export interface Judged {
   readonly valid: Validity;
   /** The smallest proof of each checker that found something. What a program's crash may have caused comes after it. */
   readonly findings: readonly Finding[];
+  /** Descriptions of what the run did not verify; empty if it found a violation. */
+  readonly blindSpots: readonly string[];
   /** Each checker's verdict. */
   readonly checks: readonly Check[];
   /** Programs that ended though nobody had ended them, once for each cause, the most frequent first. */
@@ -104,6 +107,7 @@ export function judgedWith(
   return {
     valid: together(verdicts.map(({ valid }) => valid)),
     findings: findings.filter((finding) => finding !== undefined).sort(crashesFirst),
+    blindSpots: blindSpotsOf(verdicts),
     checks: verdicts.map(checkOf).sort(crashesFirst),
     ...traces,
   };

@@ -70,6 +70,7 @@ export function recordOf(known: Known, judged: Judged, place: Place): RunRecord 
     tested: testedOf(spec),
     ...(reason === undefined ? {} : { reason }),
     findings: judged.findings,
+    blindSpots: judged.blindSpots,
     ...(known.why && { why: known.why }),
     crashes: judged.crashes,
     output: { ...place.output, ...judged.output, ...known.output },

@@ -1,5 +1,6 @@
 import { availability } from '../../../checkers/any-run/availability.ts';
 import { crashes } from '../../../checkers/any-run/crashes.ts';
+import { finalState } from '../../../checkers/any-run/final-state.ts';
 import { progress } from '../../../checkers/any-run/progress.ts';
 import { repetition, tracingLimits } from '../../../checkers/any-run/repetition.ts';
 import { LEAST_SHARE, LEAST_SHARE_OF_SERVERS, successes } from '../../../checkers/any-run/successes.ts';
@@ -11,6 +12,8 @@ import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
 import { deadlineFor } from '../../../workloads/shared/promises.ts';
 import { judgeFunctionTest } from '../../function-test/judging/judge.ts';
+import type { LedgerEvidence } from '../../function-test/run/ledger/ledger.ts';
+import { withStrictVerdict } from '../../spec/blind-spots.ts';
 import type { LastOutput, Outcome, Printed } from '../../spec/outcome.ts';
 import { beyondAssumptions, type ResolvedSpec, type SystemTest } from '../../spec/resolve.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
@@ -20,6 +23,7 @@ import type { Moments } from '../../world/coverage/coverage.ts';
 import { deploy } from '../../world/deploy.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { ServerBinary } from '../../world/process-deployment.ts';
+import { evidence, finalOperations } from './evidence.ts';
 import { withoutImpatience } from './impatient-clients.ts';
 import { usedProgramsOf } from './programs-of.ts';
 
@@ -34,6 +38,9 @@ export interface Performed {
   readonly moments?: Moments | undefined;
   /** Verdicts of the checkers that a function test has called. */
   readonly verdicts?: readonly Verdict[] | undefined;
+  readonly evidence?: LedgerEvidence | undefined;
+  /** Verdicts on what the programs of a spec test have reported. */
+  readonly ledger?: readonly Verdict[] | undefined;
   /** The last output of the hosts of a function test. */
   readonly output?: LastOutput | undefined;
   /** Their whole output, where it is kept. */
@@ -62,14 +69,17 @@ export function judge(resolved: ResolvedSpec, performed: Performed): Outcome {
 /** The checkers of a test, in the order of their verdicts. */
 export function checkersOf(resolved: SystemTest): Checker[] {
   const { workload, workloadOptions, spec } = resolved;
+  const declared = [...workload.checkers(workloadOptions), ...resolved.checkers];
+  const lenient = spec.fewSuccesses === true;
   return [
-    ...workload.checkers(workloadOptions),
-    ...resolved.checkers,
+    ...declared,
     ...progressChecker(resolved),
     ...availabilityChecker(resolved),
     crashes({ stop: resolved.servers ? undefined : 'context.stop(reason)' }),
     ...(spec.world === 'virtual' ? [repetition()] : []),
-    ...(spec.fewSuccesses ? [] : [successes({ least: leastShare(resolved) })]),
+    successes({ least: leastShare(resolved), lenient }),
+    finalState({ finalReads: (history) => finalOperations(history, spec), lenient }),
+    evidence(resolved, declared),
     vacuity(),
   ];
 }
@@ -86,11 +96,13 @@ function leastShare({ spec: { script, steering }, servers }: SystemTest): number
 /** The outcome of a run with these verdicts. */
 export function outcomeOf(
   resolved: SystemTest,
-  { history, counts, endedBy, images }: Performed,
+  { history, counts, endedBy, images, ledger = [] }: Performed,
   given: readonly Verdict[],
 ): Outcome {
-  const verdicts = [...given, ...tracingLimits(counts, resolved.spec.switches)].map((verdict) =>
-    withoutImpatience(verdict, history, resolved.spec.timeout),
+  const found = [...given, ...tracingLimits(counts, resolved.spec.switches), ...ledger];
+  const verdicts = withStrictVerdict(
+    found.map((verdict) => withoutImpatience(verdict, history, resolved.spec.timeout)),
+    resolved.spec.strict,
   );
   return {
     spec: images === undefined ? resolved.spec : inStoredOrder({ ...resolved.spec, images }),

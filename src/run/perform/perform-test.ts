@@ -6,7 +6,7 @@ import type { SpecQuestion } from '../../function-test/worker-process/messages.t
 import { performInWorker, type WorkerListeners } from '../../function-test/worker-process/run-in-worker.ts';
 import { seesInternals } from '../../programs/realm/internals.ts';
 import { outsider } from '../../sim/guard/thread-state.ts';
-import { type ResolvedSpec, resolveSpec } from '../../spec/resolve.ts';
+import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../spec/resolve.ts';
 import { coverageOf } from '../../world/coverage/coverage.ts';
 import { randomOf } from '../../world/random.ts';
 import { NO_STEERING } from '../../world/steering.ts';
@@ -16,10 +16,11 @@ import { registryWith } from '../user-files/registry-with.ts';
 import type { WorldListeners } from '../worlds/door.ts';
 import { makeWorld } from '../worlds/make-world.ts';
 import { performFunctionTest } from './perform-function-test.ts';
+import { ProgramLedger } from './program-ledger.ts';
 import { planFor } from './test-plan.ts';
 
 export interface PerformListeners
-  extends Omit<WorldListeners, 'coverage'>,
+  extends Omit<WorldListeners, 'coverage' | 'lineFileOf'>,
     Pick<WorkerListeners, 'onSaid' | 'nodeFlags'> {
   /** Whether the coverage of programs that are written for the simulator is noted, also in a run that is not steered. */
   readonly coverage?: boolean | undefined;
@@ -42,25 +43,47 @@ export async function performTest(
   const needsProcess = resolved.servers || listeners.onSaid !== undefined;
   if (needsProcess && isSimulated(spec.world) && !seesInternals())
     return performInWorker({ module: import.meta.url, spec, folder: listeners.folder }, listeners);
+  const ledger = new ProgramLedger();
+  return performHere(resolved, listeners, ledger).finally(() => ledger.close());
+}
+
+async function performHere(
+  resolved: SystemTest,
+  listeners: PerformListeners,
+  ledger: ProgramLedger,
+): Promise<Performed> {
+  const { spec } = resolved;
   const random = randomOf(spec.seed, spec.branch, spec.steering?.branches);
   const coverage = coverageOf(spec.steering ?? (listeners.coverage ? NO_STEERING : undefined));
-  const world = await makeWorld(resolved, random.fork('world'), { ...listeners, coverage });
+  const { lineFileOf } = ledger;
+  const world = ledger.watch(
+    await makeWorld(resolved, random.fork('world'), { ...listeners, coverage, lineFileOf }),
+  );
   const failFast = new FailFast(spec.failFast ? checkersOf(resolved) : []);
   const onEvent = listeners.onEvent && outsider(listeners.onEvent);
   const { history, artifacts } = await runTest({
     ...planFor(resolved, world, random, coverage),
-    onEvent: (op) => (onEvent?.(op) === 'stop' ? 'stop' : failFast.onEvent(op)),
+    onEvent(op) {
+      ledger.onEvent(op);
+      return onEvent?.(op) === 'stop' ? 'stop' : failFast.onEvent(op);
+    },
   });
-  const counts = { ...activity(history), ...artifacts.counts };
-  return { history, counts, endedBy: failFast.end, moments: coverage?.moments, images: artifacts.images };
+  return {
+    history,
+    counts: { ...activity(history), ...artifacts.counts },
+    endedBy: failFast.end,
+    moments: coverage?.moments,
+    images: artifacts.images,
+    ledger: ledger.verdicts(history),
+  };
 }
 
 /** Performs a spec in the process of its own that `performTest` has asked: one that sees Node's internal bindings. */
 export async function perform(
   { spec, folder }: SpecQuestion,
   listeners: Pick<PerformListeners, 'onEvent' | 'onHappening' | 'halt'>,
-): Promise<Pick<Performed, 'counts' | 'endedBy' | 'moments'>> {
+): Promise<Pick<Performed, 'counts' | 'endedBy' | 'moments' | 'ledger'>> {
   const resolved = resolveSpec(spec, await registryWith(spec));
-  const { counts, endedBy, moments } = await performTest(resolved, { folder, ...listeners });
-  return { counts, endedBy, moments };
+  const { counts, endedBy, moments, ledger } = await performTest(resolved, { folder, ...listeners });
+  return { counts, endedBy, moments, ledger };
 }

@@ -11,12 +11,15 @@ import { stampOf } from './follow-imports.ts';
 /** An import of `momus/test`, by which files of function tests are known: they can only be loaded inside the simulation. */
 const IMPORTS_TEST = /\b(from|import|require\()\s*(['"`])momus\/test\2/;
 
+/** The export of a system, which may import `momus/test` for its invariants. */
+const EXPORTS_SYSTEM = /^export\s+(const\s+system\b|\{[^}]*\bsystem\s*[,}])/m;
+
 /** Files that were loaded, and in which version, since each run asks again. */
 const known = new Map<string, { readonly stamp: string; readonly tests: FunctionTests }>();
 
 /** Starts the process that `declaredTests` will need for this file, if it needs one. */
 export function prepareFor(path: string): void {
-  if (IMPORTS_TEST.test(textOf(path))) prepareProcess();
+  if (hasFunctionTests(path)) prepareProcess();
 }
 
 /**
@@ -48,7 +51,8 @@ export async function declaredTests(
 
 /** Whether a file is one of function tests, by its text alone. */
 export function hasFunctionTests(file: string): boolean {
-  return IMPORTS_TEST.test(textOf(file));
+  const text = textOf(file);
+  return IMPORTS_TEST.test(text) && !EXPORTS_SYSTEM.test(text);
 }
 
 /** The text of a file; empty where it can't be read, which its import will report. */

@@ -19,6 +19,8 @@ export interface WorldListeners {
   readonly halt?: Halt | undefined;
   /** Whether it also receives what each node holds after each event; some times as slow. */
   readonly states?: boolean | undefined;
+  /** Gives the file to which the real processes of a node write lines for their test. */
+  readonly lineFileOf?: ((node: NodeId) => string) | undefined;
   /** Receives small abstractions of what happens in virtual time. */
   readonly coverage?: Coverage | undefined;
 }

@@ -5,6 +5,7 @@ import { LINUX_DEFAULTS } from '../../spec/test-spec.ts';
 import { nodeCommand } from '../perform/node-command.ts';
 import { isPath } from '../user-files/user-module.ts';
 import type { WorldMaker } from './door.ts';
+import { withLineFiles } from './with-line-files.ts';
 
 /** Real servers on this machine. */
 export const servers: WorldMaker<'servers'> = (deployment, setting) => {
@@ -12,7 +13,8 @@ export const servers: WorldMaker<'servers'> = (deployment, setting) => {
   const { spec, system } = resolved;
   const { clientNetwork, disk, capture } = spec.linux ?? LINUX_DEFAULTS;
   return linuxWorld({
-    ...{ deployment, nodes, random, faults, folder, signal, capture },
+    deployment: withLineFiles(deployment, setting),
+    ...{ nodes, random, faults, folder, signal, capture },
     system: system.name,
     faultyClients: clientNetwork === 'faulty',
     plainDisks: disk === 'plain',

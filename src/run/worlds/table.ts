@@ -5,7 +5,7 @@ import type { World, WorldKind } from '../../world/world.ts';
 import type { WorldDoor, WorldMaker, WorldSetting } from './door.ts';
 
 /** All worlds, by what they can run. */
-const WORLDS: Readonly<Record<WorldKind, WorldDoor>> = {
+export const WORLDS: Readonly<Record<WorldKind, WorldDoor>> = {
   sim: {
     programs: async () => (await import('./simulator.ts')).simulatedPrograms,
     servers: async () => (await import('./simulator.ts')).simulatedServers,

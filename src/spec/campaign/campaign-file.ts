@@ -182,7 +182,7 @@ function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: numbe
   const chosen = all.filter((name) => named.has(name));
   const { system, parameters } = data.systems[i]!;
   return (chosen.length === 0 ? all : chosen).map((workload) => ({
-    input: { system, systemParameters: parameters, workload },
+    input: { system, systemParameters: parameters, workload, strict: data.strict },
     place: (path) => placeOf(path, { i, j: 0, k: 0, l: 0 }),
   }));
 }

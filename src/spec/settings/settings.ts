@@ -205,9 +205,17 @@ export const SETTINGS = {
   fewSuccesses: {
     type: ({ z }) => z.boolean(),
     default: false,
-    inFunctions: 'check(...)',
+    inFunctions: true,
     flag: '--few-successes',
     help: 'accept a run in which hardly any operation succeeded',
+  },
+  strict: {
+    type: ({ z }) => z.boolean(),
+    default: false,
+    inCampaigns: true,
+    inFunctions: true,
+    flag: '--strict',
+    help: 'treat a pass with a blind spot as unknown (exit code 2)',
   },
   checkers: {
     type: ({ z }) => z.array(z.string()).readonly(),

@@ -1,9 +1,5 @@
-import { ANTITHESIS_LINES_TO, LINES_FILE, LINES_TO } from '../../linux/run-mark.ts';
 import { JsonLines } from '../../servers/json-lines.ts';
 import { Description, WRITABLE } from './description.ts';
-
-/** Variables by which programs find it. */
-export const LINE_VARIABLES = { [LINES_TO]: LINES_FILE, [ANTITHESIS_LINES_TO]: LINES_FILE } as const;
 
 /** The file to which programs write lines for their test. A line counts once it is written, whatever becomes of the program. */
 export class LineSink extends Description {

@@ -6,7 +6,7 @@ import {
 } from '../../../report/confirmation.ts';
 import { counted, grouped } from '../../../report/counts.ts';
 import { wrap } from '../../../report/layout.ts';
-import { doubts, manyRuns } from '../../../report/many-runs.ts';
+import { blindSpotList, manyRuns } from '../../../report/many-runs.ts';
 import { otherRuns, performOthers } from '../../../run/pool/other-runs.ts';
 import type { RunResult, SeedRuns } from '../../../run/pool/run-task.ts';
 import { type PastFailure, runsToConfirm } from '../../../spec/past-failure.ts';
@@ -76,7 +76,7 @@ export async function confirmFix(
   const doubt = doubtOf(confirmation);
   const descriptions = descriptionsOf(resolved, store, terminal);
   const parts = [
-    failed + open > 0 ? manyRuns(results, runs, descriptions, terminal) : doubts(results, terminal),
+    failed + open > 0 ? manyRuns(results, runs, descriptions, terminal) : blindSpotList(results, terminal),
     `${markOf(confirmation, isStopped, terminal)} ${paint.bold(confirmationText(confirmation))}\n  ${paint.dim(which)}`,
     doubt === undefined ? '' : wrap(paint.yellow(`! ${doubt}`), width),
   ];

@@ -1,7 +1,8 @@
 import { columnAfter, nameText } from '../../../report/layout.ts';
-import { doubts, manyRuns, type RunDescriptions } from '../../../report/many-runs.ts';
+import { blindSpotList, manyRuns, type RunDescriptions } from '../../../report/many-runs.ts';
 import { testLine } from '../../../report/test-line.ts';
 import { explore } from '../../../run/explore/explore.ts';
+import { acrossRuns } from '../../../run/judging/across-runs.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -53,7 +54,7 @@ export async function performTests(
     );
     const done: Done[] = [];
     for (const [i, test] of tests.entries()) {
-      const results = await running[i]!;
+      const results = acrossRuns(await running[i]!);
       done.push({ ...test, results });
       if (flags.json) continue;
       above(() => {
@@ -100,11 +101,11 @@ function explain(
   descriptions: RunDescriptions,
   terminal: Terminal,
 ): void {
-  const doubtful = doubts(results, terminal);
+  const blindSpots = blindSpotList(results, terminal);
   // That a test was stopped stands in its line.
   const ended = results.filter(({ state }) => state !== 'stopped');
   const isValid = ended.every((result) => result.state === 'judged' && result.outcome.valid === true);
-  if (isValid && doubtful === '') return;
+  if (isValid && blindSpots === '') return;
   terminal.out(`\n${terminal.paint.bold(nameText(resolved.spec.workload))}`);
-  terminal.out(isValid ? doubtful : manyRuns(results, seeds.length, descriptions, terminal));
+  terminal.out(isValid ? blindSpots : manyRuns(results, seeds.length, descriptions, terminal));
 }

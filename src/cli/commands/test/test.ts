@@ -2,6 +2,7 @@ import { wholeRun } from '../../../report/judged-run.ts';
 import { manyRuns, type RunDescriptions } from '../../../report/many-runs.ts';
 import { testHeader } from '../../../report/test-header.ts';
 import { explore } from '../../../run/explore/explore.ts';
+import { acrossRuns } from '../../../run/judging/across-runs.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
 import type { ResolvedSpec } from '../../../spec/resolve.ts';
 import { canBeExplored } from '../../../spec/test-spec.ts';
@@ -120,8 +121,12 @@ export async function runTests(
   const keep = runs === 1 ? 'all' : 'failures';
   const { spec } = resolved;
   const shared = { store: store.folder, keep, untilInvalid: false } as const;
-  const perform = () =>
-    flags.explore ? explore(resolved, { pool, runs, ...shared }) : pool.run({ spec, seeds, ...shared });
+  const perform = async () =>
+    acrossRuns(
+      await (flags.explore
+        ? explore(resolved, { pool, runs, ...shared })
+        : pool.run({ spec, seeds, ...shared })),
+    );
   const { result, interrupted } = await interruptible(
     () => pool.stop(),
     terminal,

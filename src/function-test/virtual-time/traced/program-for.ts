@@ -3,10 +3,10 @@ import { howToGet } from '../../../linux/programs/missing.ts';
 import { placeOf } from '../../../linux/programs/required.ts';
 import { MESSAGES_TO } from '../../../linux/run-mark.ts';
 import type { ProgramToRun } from '../../../programs/process/program.ts';
-import { LINE_VARIABLES } from '../../../virtual/descriptors/line-sink.ts';
 import type { MachineFiles } from '../../../virtual/kernel/files/machine-files.ts';
 import { HOME, SHARED_HOME, type TracedProgram } from '../../../virtual/traced-host.ts';
 import { own } from '../../../world/own.ts';
+import { LINE_VARIABLES } from '../../../world/program-lines.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
 import { SERVERS } from './servers.ts';
 

@@ -3,11 +3,11 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
 import { MESSAGES_TO } from '../../../linux/run-mark.ts';
 import type { ProgramToRun } from '../../../programs/process/program.ts';
-import { LINE_VARIABLES } from '../../../virtual/descriptors/line-sink.ts';
 import { lookAt } from '../../../virtual/disk/look-at.ts';
 import type { MachineFiles } from '../../../virtual/kernel/files/machine-files.ts';
 import type { MachineRoot } from '../../../virtual/kernel/files/machine-root.ts';
 import type { TracedProgram } from '../../../virtual/traced-host.ts';
+import { LINE_VARIABLES } from '../../../world/program-lines.ts';
 import type { Surroundings } from '../programs.ts';
 
 /** Folders in which programs of an image are looked for, as in a container whose image says nothing else. */

@@ -136,7 +136,7 @@ export class TracedPrograms implements Programs {
       onExecute: (path: string) => path.startsWith(this.folder) || options.started.add(path),
       ...reportOddities(sim, host.name, (oddity) => recording.observe(oddity)),
     };
-    const machine = new TracedHost(sim, host, withoutMessages(listener, recording), own, options.sharesHosts);
+    const machine = new TracedHost(sim, host, withoutMessages(listener), own, options.sharesHosts);
     this.machines.set(host, machine);
     this.sim.machines.set(host.name, machine);
     this.nameHosts(machine, host);

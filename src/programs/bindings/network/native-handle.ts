@@ -36,6 +36,10 @@ export abstract class NativeHandle extends Referenced implements Handle {
     return this.requests > 0 || (this.isRefed && this.isActive);
   }
 
+  get awaits(): string | null {
+    return this.requests > 0 ? 'a network request' : null;
+  }
+
   close(closed?: () => void): void {
     if (this.isClosed) return;
     this.isClosed = true;

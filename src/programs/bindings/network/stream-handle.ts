@@ -39,12 +39,19 @@ export abstract class StreamHandle extends NativeHandle {
   private calling: Untyped = null;
   /** Request to shut down, while it is under way. */
   private ending: Untyped = null;
+  /** The value of `bytesWritten` at the last read of an outgoing connection; null for any other stream. */
+  private writtenAtLastRead: number | null = null;
   /** Memory of the program into which data are read, if it has set any. */
   private memory: Uint8Array | null = null;
   private readonly writes = new WriteQueue((request, status) => this.written(request, status));
 
   get writeQueueSize(): number {
     return this.writes.size;
+  }
+
+  override get awaits(): string | null {
+    const awaitsResponse = this.writtenAtLastRead !== null && this.bytesWritten > this.writtenAtLastRead;
+    return awaitsResponse ? 'a network request' : super.awaits;
   }
 
   protected get isActive(): boolean {
@@ -121,6 +128,7 @@ export abstract class StreamHandle extends NativeHandle {
     this.socket = socket;
     socket.onReady = (what) => this.onReady(what);
     if (request === null) return;
+    this.writtenAtLastRead = 0;
     this.requests++;
     this.calling = this.process.async.captured(request);
   }
@@ -220,6 +228,7 @@ export abstract class StreamHandle extends NativeHandle {
       return;
     }
     this.bytesRead += got.length;
+    if (this.writtenAtLastRead !== null) this.writtenAtLastRead = this.bytesWritten;
     if (this.socket instanceof SocketPairEnd) this.pendingHandle = this.received(this.socket);
     if (this.memory === null) this.passOn(got.length, this.inRealm(got));
     else {

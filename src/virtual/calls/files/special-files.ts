@@ -1,5 +1,5 @@
-import { LINES_FILE } from '../../../linux/run-mark.ts';
 import { outside } from '../../../sim/guard/thread-state.ts';
+import { LINES_FILE } from '../../../world/program-lines.ts';
 import type { Description } from '../../descriptors/description.ts';
 import { LineSink } from '../../descriptors/line-sink.ts';
 import { NamedEnd, NamedPipe } from '../../descriptors/named-pipe.ts';

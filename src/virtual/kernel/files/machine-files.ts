@@ -1,7 +1,7 @@
 import { mkdirSync, type Stats, writeFileSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
-import { LINES_FILE } from '../../../linux/run-mark.ts';
 import { outside } from '../../../sim/guard/thread-state.ts';
+import { LINES_FILE } from '../../../world/program-lines.ts';
 import { type ChangeOfFile, Copies } from '../../disk/copies.ts';
 import { type Executable, Executables } from '../../disk/executables.ts';
 import { lookBehind } from '../../disk/look-at.ts';

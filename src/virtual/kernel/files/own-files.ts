@@ -1,5 +1,5 @@
-import { LINES_FILE } from '../../../linux/run-mark.ts';
 import { RESOLVER_SETTINGS } from '../../../programs/machine/system-files.ts';
+import { LINES_FILE } from '../../../world/program-lines.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { realAccounts } from './accounts.ts';
 import { SOCKET_TABLES } from './socket-tables.ts';

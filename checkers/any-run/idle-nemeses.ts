@@ -1,0 +1,19 @@
+import type { History } from '../../histories/history.ts';
+import { faultsOf } from '../history/fault-spans.ts';
+
+/** A nemesis that a test declared. */
+export interface DeclaredNemesis {
+  readonly name: string;
+  /** The kinds of faults that it can inject. */
+  readonly kinds: ReadonlySet<string>;
+}
+
+/** Describes the nemeses that injected no fault, as blind spots. */
+export function idleNemeses(history: History, nemeses: readonly DeclaredNemesis[]): string[] {
+  const { spans, refused } = faultsOf(history);
+  const attempted = new Set([...spans.map(({ kind }) => kind), ...refused.keys()]);
+  const idle = nemeses.filter(
+    ({ kinds }) => kinds.size > 0 && ![...kinds].some((kind) => attempted.has(kind)),
+  );
+  return [...new Set(idle.map(({ name }) => `the ${name} nemesis injected no fault`))];
+}

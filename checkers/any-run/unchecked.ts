@@ -1,0 +1,52 @@
+import type { History } from '../../histories/history.ts';
+import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import type { Checker } from '../checker.ts';
+import { count, list } from '../history/describe.ts';
+
+/** The operations that one call of a checker examined. Plain data. */
+export interface CheckScope {
+  readonly covers: NonNullable<Checker['covers']>;
+  /** Length of the history at the time of the call. */
+  readonly events: number;
+}
+
+/** Number of function names that a message lists. */
+const MAX_NAMED = 5;
+
+/** The scope of a checker that ran on the first `events` events of a history. */
+export function scopeOf({ covers, looksAt }: Checker, events = Number.MAX_SAFE_INTEGER): CheckScope {
+  return { covers: [...new Set(covers ?? looksAt ?? ALL)], events };
+}
+
+/** Describes the successful operations that no checker examined, as blind spots. */
+export function uncheckedOperations(history: History, scopes: readonly CheckScope[]): string[] {
+  const checkedUpTo = history.fNames.map((f) =>
+    scopes.reduce((last, { covers, events }) => (isCovered(covers, f) ? Math.max(last, events) : last), -1),
+  );
+  const ignored: string[] = [];
+  const late: string[] = [];
+  for (let i = 0; i < history.length; i++) {
+    const end = history.pair[i]!;
+    if (history.type[i] !== INVOKE || history.process[i] === NEMESIS) continue;
+    if (end < 0 || history.type[end] !== OK) continue;
+    const limit = checkedUpTo[history.f[i]!]!;
+    if (end >= limit) (limit < 0 ? ignored : late).push(history.fName(i));
+  }
+  return [
+    ...(ignored.length === 0 ? [] : [`no checker examined ${described(ignored)}`]),
+    ...(late.length === 0 ? [] : [`${described(late)} ended after the last check(...)`]),
+  ];
+}
+
+const ALL: readonly string[] = ['*'];
+
+function isCovered(covers: CheckScope['covers'], f: string): boolean {
+  return covers.includes('*') || covers.includes(f);
+}
+
+/** `7 operations (add and read)` */
+function described(operations: readonly string[]): string {
+  const names = [...new Set(operations)].sort();
+  const shown = names.length > MAX_NAMED ? [...names.slice(0, MAX_NAMED), 'others'] : names;
+  return `${count(operations.length, 'operation')} (${list(shown)})`;
+}

@@ -1,0 +1,38 @@
+import type { Note } from '../run/recording.ts';
+import { shown } from '../tools/promises.ts';
+import type { TestTools } from '../tools/test-tools.ts';
+
+type Invariants = Pick<TestTools, 'always' | 'sometimes'>;
+
+/** A key on `globalThis`, since a system may import another copy of Momus than the one that runs it. */
+const INVARIANTS = Symbol.for('momus/spec-invariants');
+const shared = globalThis as { [INVARIANTS]?: Invariants | undefined };
+
+/** `always` and `sometimes` of the spec test that this thread runs now, for its actors and clients. */
+export function specInvariants(): Invariants | undefined {
+  return shared[INVARIANTS];
+}
+
+/** Passes the calls of `always` and `sometimes` in this thread to `onNote` while `run` is under way. */
+export async function withSpecInvariants<T>(onNote: (note: Note) => void, run: () => Promise<T>): Promise<T> {
+  const seen = new Set<string>();
+  const note = (promise: string, name: string, held: unknown, details?: unknown) => {
+    if (typeof held !== 'boolean')
+      throw new TypeError(`${promise}('${name}', ...) needs true or false in a system; got ${typeof held}`);
+    const id = `${promise} ${name} ${held}`;
+    if (seen.has(id)) return;
+    seen.add(id);
+    const value = { promise, name, held, ...(!held && details !== undefined && { details: shown(details) }) };
+    onNote({ f: 'promise', value, stack: new Error().stack });
+  };
+  const own: Invariants = {
+    always: (name: string, holds: unknown, details?: unknown) => note('always', name, holds, details),
+    sometimes: (name, ...given) => note('sometimes', name, given.length === 0 || given[0]),
+  };
+  shared[INVARIANTS] = own;
+  try {
+    return await run();
+  } finally {
+    if (shared[INVARIANTS] === own) shared[INVARIANTS] = undefined;
+  }
+}

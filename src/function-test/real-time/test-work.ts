@@ -1,0 +1,119 @@
+import { AsyncLocalStorage, createHook } from 'node:async_hooks';
+
+/** The parts of Node's timers and handles that say whether they are still active. */
+interface Resource {
+  readonly _destroyed?: boolean;
+  readonly bytesWritten?: number;
+  hasRef?(): boolean | undefined;
+}
+
+interface Tracked {
+  readonly type: string;
+  readonly resource: Resource;
+  /** Of a connection: the value of `bytesWritten` at its last read. */
+  writtenAtLastRead: number;
+}
+
+const TIMER = 'a timer';
+const REQUEST = 'a network request';
+const CALL = 'an asynchronous call';
+
+/** Types of asynchronous resources that last until they are closed, and those that end with their only callback. */
+const LASTING: Readonly<Record<string, string>> = {
+  Timeout: TIMER,
+  TCPWRAP: REQUEST,
+  PROCESSWRAP: CALL,
+  WORKER: CALL,
+};
+const SINGLE: Readonly<Record<string, string>> = {
+  Immediate: TIMER,
+  TCPCONNECTWRAP: REQUEST,
+  GETADDRINFOREQWRAP: REQUEST,
+  FSREQCALLBACK: CALL,
+  FSREQPROMISE: CALL,
+};
+
+const current = new AsyncLocalStorage<TestWork | undefined>();
+
+/** Tracks the asynchronous work that a test starts in a real process, which a test runner may share with other tests. */
+export class TestWork {
+  /** Calls of tools that have not been answered. */
+  calls = 0;
+  private readonly tracked = new Map<number, Tracked>();
+  private pruneAt = 1_000;
+  private readonly onUncaught: (error: unknown, how: string) => void;
+  private readonly hook = createHook({
+    init: (id, type, _, resource) => {
+      if (!(type in LASTING || type in SINGLE) || current.getStore() !== this) return;
+      this.tracked.set(id, { type, resource, writtenAtLastRead: 0 });
+      if (this.tracked.size > this.pruneAt) this.prune();
+    },
+    before: (id) => {
+      const one = this.tracked.get(id);
+      if (one?.type === 'TCPWRAP') one.writtenAtLastRead = one.resource.bytesWritten ?? 0;
+      else if (one !== undefined && one.type in SINGLE) this.tracked.delete(id);
+    },
+  });
+
+  /** `onUncaught` receives the errors of this work that nothing caught, if a test runner owns the process. */
+  constructor(onUncaught: (error: unknown, how: string) => void) {
+    this.onUncaught = onUncaught;
+  }
+
+  /** Calls the function of the test. `isShared`: whether a test runner owns the process. */
+  run(test: () => void, isShared: boolean): void {
+    this.hook.enable();
+    if (isShared)
+      process.on('uncaughtExceptionMonitor', this.onException).on('unhandledRejection', this.onRejection);
+    current.run(this, test);
+  }
+
+  /** Calls a function whose work is Momus's own. */
+  static outside<T>(act: () => T): T {
+    return current.run(undefined, act);
+  }
+
+  /** Wraps the methods of an object so that the work which they start is Momus's own. */
+  static untracked<T extends object>(methods: T): T {
+    const wrapped = Object.entries(methods).map(([name, method]) => [
+      name,
+      (...args: unknown[]) => TestWork.outside(() => method(...args)),
+    ]);
+    return Object.fromEntries(wrapped);
+  }
+
+  /** The kinds of work that are under way. */
+  get pending(): string[] {
+    const kinds = [...this.tracked.values()]
+      .filter(isPending)
+      .map(({ type }) => LASTING[type] ?? SINGLE[type]!);
+    return [...new Set([...kinds, ...(this.calls > 0 ? [CALL] : [])])];
+  }
+
+  close(): void {
+    this.hook.disable();
+    process.off('uncaughtExceptionMonitor', this.onException).off('unhandledRejection', this.onRejection);
+  }
+
+  private readonly onException = (error: unknown): void => {
+    if (current.getStore() === this) this.onUncaught(error, 'uncaught exception');
+  };
+
+  private readonly onRejection = (error: unknown): void => {
+    if (current.getStore() === this) this.onUncaught(error, 'unhandled rejection');
+  };
+
+  private prune(): void {
+    for (const [id, { resource }] of this.tracked)
+      if (resource._destroyed ?? resource.hasRef?.() === false) this.tracked.delete(id);
+    this.pruneAt = Math.max(this.pruneAt, 2 * this.tracked.size);
+  }
+}
+
+function isPending({ type, resource, writtenAtLastRead }: Tracked): boolean {
+  if (resource._destroyed === true) return false;
+  if (type in SINGLE) return true;
+  return (
+    resource.hasRef?.() === true && (type !== 'TCPWRAP' || (resource.bytesWritten ?? 0) > writtenAtLastRead)
+  );
+}

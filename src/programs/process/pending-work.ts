@@ -1,0 +1,15 @@
+import type { Handle } from '../bindings/owner.ts';
+import type { Process } from './process.ts';
+
+/** The kinds of work that a process waits for, such as `a timer`. `except`: a handle that only keeps it alive. */
+export function pendingWorkOf({ alive, loop, handles, isPending }: Process, except: Handle): string[] {
+  if (!alive) return [];
+  const kinds = new Set<string | null>();
+  if (loop.keepsAlive) kinds.add('a timer');
+  if (isPending) kinds.add(CALL);
+  for (const handle of handles)
+    if (handle !== except && handle.keepsAlive) kinds.add(handle.awaits === undefined ? CALL : handle.awaits);
+  return [...kinds].filter((kind) => kind !== null);
+}
+
+const CALL = 'an asynchronous call';

@@ -1,0 +1,38 @@
+import type { Verdict } from '../../checkers/checker.ts';
+import { BlindSpots, evidenceOf, strictVerdicts } from '../spec/blind-spots.ts';
+import type { Seed } from '../world/random.ts';
+import { BLIND_SPOTS, blindSpotLine } from './blind-spots.ts';
+import { harmless } from './harmless.ts';
+
+/** Aggregates the blind spots of one test in a test runner, where each seed is a test of its own, and prints them once. */
+export class SeedsOfTest {
+  private readonly name: string;
+  private spots = new BlindSpots<Seed>();
+  private left: number;
+
+  constructor(name: string, seeds: number) {
+    this.name = name;
+    this.left = seeds;
+  }
+
+  /**
+   * Adds the verdicts of a seed, and prints the blind spots after the last one. Returns the verdict that strict mode then adds for the invariants
+   * and goals that no seed reached.
+   */
+  add(seed: Seed, verdicts: readonly Verdict[], strict = false): Verdict[] {
+    this.spots.add(evidenceOf(verdicts), seed);
+    if (--this.left > 0) return [];
+    const { unreached } = this.spots;
+    this.print();
+    return strict && verdicts.every(({ valid }) => valid === true) ? strictVerdicts(unreached) : [];
+  }
+
+  /** Prints the blind spots that have not been printed. Call it at the end too, because a filter may leave out seeds. */
+  readonly print = (): void => {
+    const lines = this.spots.all.map((spot) => blindSpotLine(spot, (seed) => `seed ${seed}`));
+    this.spots = new BlindSpots();
+    // Not by `console`, whose output reporters may hide for tests that pass.
+    if (lines.length > 0)
+      process.stderr.write(`${harmless([`${this.name}: ${BLIND_SPOTS}`, ...lines].join('\n'))}\n`);
+  };
+}

@@ -1,0 +1,41 @@
+import { idleNemeses } from '../../../checkers/any-run/idle-nemeses.ts';
+import { scopeOf, uncheckedOperations } from '../../../checkers/any-run/unchecked.ts';
+import type { Checker } from '../../../checkers/checker.ts';
+import { healingOf } from '../../../checkers/history/final-reads.ts';
+import type { History } from '../../../histories/history.ts';
+import { INVOKE, NEMESIS } from '../../../histories/op.ts';
+import type { SystemTest } from '../../spec/resolve.ts';
+import type { TestSpec } from '../../spec/test-spec.ts';
+
+/** Compares a spec test with its history, and reports as blind spots the operations that `checkers` ignore and the nemeses that stayed idle. */
+export function evidence({ spec, nemeses }: SystemTest, checkers: readonly Checker[]): Checker {
+  // A script replaces the nemeses.
+  const declared = (spec.script === undefined ? nemeses : []).map(({ nemesis, parameters }) => ({
+    name: nemesis.name,
+    kinds: nemesis.uses(parameters, spec.model),
+  }));
+  const scopes = checkers.map((checker) => scopeOf(checker));
+  return {
+    name: 'evidence',
+    about: 'lists operations that no checker examined and nemeses that injected no fault; always valid',
+    check: (history) => ({
+      checker: 'evidence',
+      valid: true,
+      anomalies: [],
+      counts: {},
+      vacuous: [...uncheckedOperations(history, scopes), ...idleNemeses(history, declared)],
+    }),
+  };
+}
+
+/** The invocations of the last phase of a spec test, which follows healing, recovery and settling. */
+export function finalOperations(history: History, { recovery, settle }: TestSpec): number[] {
+  const { index, time } = healingOf(history);
+  if (time === undefined) return [];
+  const invocations: number[] = [];
+  for (let i = index + 1; i < history.length; i++) {
+    const isOperation = history.type[i] === INVOKE && history.process[i] !== NEMESIS;
+    if (isOperation && history.time[i]! >= time + recovery + settle) invocations.push(i);
+  }
+  return invocations;
+}

@@ -1,0 +1,86 @@
+import { promises } from '../../../checkers/any-run/promises.ts';
+import { DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
+import { runChecker } from '../../../checkers/compose.ts';
+import type { History } from '../../../histories/history.ts';
+import type { Op } from '../../../histories/op.ts';
+import type { NodeId } from '../../faults/fault.ts';
+import { unreadLines } from '../../function-test/judging/unread-lines.ts';
+import { LineInbox } from '../../function-test/program-messages/line-inbox.ts';
+import { messageRecorder } from '../../function-test/program-messages/message-recorder.ts';
+import { withSpecInvariants } from '../../function-test/program-messages/spec-invariants.ts';
+import { Ledger } from '../../function-test/run/ledger/ledger.ts';
+import { Recording } from '../../function-test/run/recording.ts';
+import { PROGRAM_LINE, PROGRAM_OUTPUT } from '../../world/program-lines.ts';
+import type { Observation, World } from '../../world/world.ts';
+
+/** Time between two reads of the files of real processes, ms. */
+const POLL_INTERVAL = 100;
+
+/**
+ * The ledger of a spec test: the invariants and uncaught errors that its programs report. They are kept beside the history, which stays as it is
+ * without them.
+ */
+export class ProgramLedger {
+  private world: World | undefined;
+  private readonly now = () => this.world?.now() ?? 0;
+  private readonly recording = new Recording(this.now);
+  private readonly ledger = new Ledger(this.now);
+  private readonly recorder = messageRecorder(this.recording, this.ledger);
+  private readonly writers = new Map<NodeId, object>();
+  private readonly inboxes = new Map<NodeId, LineInbox>();
+  private timer: NodeJS.Timeout | undefined;
+
+  /** The file to which the real processes of a node write their lines. */
+  readonly lineFileOf = (node: NodeId): string => {
+    if (!this.inboxes.has(node)) this.inboxes.set(node, new LineInbox());
+    this.timer ??= setInterval(() => this.readInboxes(), POLL_INTERVAL).unref();
+    return this.inboxes.get(node)!.file;
+  };
+
+  /** Returns the same world without the observations that belong in this ledger. */
+  watch(world: World): World {
+    this.world = world;
+    const observe = (listener: (observation: Observation) => void) =>
+      world.observe?.((observation) => {
+        const { f, node = '', value } = observation;
+        if (f === PROGRAM_LINE) this.addLine(node, value as string);
+        else if (f === PROGRAM_OUTPUT) this.ledger.addOutput(node, value as string);
+        else listener(observation);
+      });
+    // Simulations wait for each other in `run`, so only one of them receives invariants at a time.
+    const run: World['run'] = (body) =>
+      world.run(() => withSpecInvariants((note) => this.recording.note('the system', note), body));
+    return { ...world, observe, run };
+  }
+
+  /** Follows the history. */
+  onEvent(event: Op): void {
+    if (event.process === 'nemesis') this.ledger.observe(event);
+  }
+
+  private addLine(node: NodeId, line: string): void {
+    if (!this.writers.has(node)) this.writers.set(node, {});
+    this.recorder.line(this.writers.get(node)!, 'a program', node, line);
+  }
+
+  /** The verdicts on everything that the programs have reported; none if they reported nothing. */
+  verdicts(history: History): Verdict[] {
+    this.readInboxes();
+    const own = this.recording.history;
+    const ofErrors = this.ledger.verdicts(history, undefined);
+    if (own.length === 0) return ofErrors;
+    const verdict = runChecker(promises(), own, { budget: DEFAULT_BUDGET });
+    // Its events are no part of the history that reports show.
+    const anomalies = verdict.anomalies.map(({ since: _, ...anomaly }) => ({ ...anomaly, ops: [] }));
+    return [{ ...verdict, anomalies }, ...unreadLines(own), ...ofErrors];
+  }
+
+  close(): void {
+    clearInterval(this.timer);
+    for (const inbox of this.inboxes.values()) inbox.close();
+  }
+
+  private readInboxes(): void {
+    for (const [node, inbox] of this.inboxes) for (const line of inbox.take()) this.addLine(node, line);
+  }
+}

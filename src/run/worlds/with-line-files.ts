@@ -1,0 +1,19 @@
+import type { ProcessDeployment } from '../../world/process-deployment.ts';
+import { LINES_TO } from '../../world/program-lines.ts';
+import type { WorldListeners } from './door.ts';
+
+/** Adds `MOMUS_OUTPUT` to the environment of each process of a deployment. */
+export function withLineFiles<D extends Pick<ProcessDeployment, 'processes'>>(
+  deployment: D,
+  { lineFileOf }: Pick<WorldListeners, 'lineFileOf'>,
+): D {
+  if (lineFileOf === undefined) return deployment;
+  const processes: D['processes'] = (site, ...rest) =>
+    deployment
+      .processes(site, ...rest)
+      .map((process) => ({ ...process, env: { [LINES_TO]: lineFileOf(site.id), ...process.env } }));
+  // A deployment may be an instance of a class.
+  return new Proxy(deployment, {
+    get: (target, name) => (name === 'processes' ? processes : Reflect.get(target, name)),
+  });
+}

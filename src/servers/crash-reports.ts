@@ -1,0 +1,55 @@
+/** The report of an uncaught error that a language runtime has printed. */
+export interface CrashReport {
+  /** The line that names the error. */
+  readonly error: string;
+  /** Whether it proves a crashed process or a failed assertion. Other reports may be of errors that the program expects. */
+  readonly isCertain: boolean;
+}
+
+/** Characters around a signature in which the line with the error is looked for. */
+const CONTEXT = 10_000;
+
+const ERROR_LINE = /^[\w.]*(Error|Exception)\b.*/gm;
+
+/** Signatures of runtimes, each with the function that reads the report from the text before and after it. */
+const SIGNATURES: readonly (readonly [
+  RegExp,
+  (line: string, before: string, after: string) => CrashReport,
+])[] = [
+  // The last line of Node's report.
+  [
+    /^Node\.js v\d+\.\d+\.\d+$/m,
+    (line, before) => ({ error: before.match(ERROR_LINE)?.at(-1) ?? line, isCertain: true }),
+  ],
+  // assert() of glibc and musl.
+  [
+    /^(\S+: \S+:\d+: .*: Assertion .* failed\.|Assertion failed: .* \(\S+: \S+: \d+\))$/m,
+    (error) => ({ error, isCertain: true }),
+  ],
+  // Go.
+  [/^panic: .*(?=\n+goroutine \d+ )/m, (error) => ({ error, isCertain: true })],
+  // Threads of Python and Java, and Python's multiprocessing.
+  [
+    /^(Exception in thread .*|Process \S+:(?=\nTraceback))/m,
+    (line, _, after) => {
+      const error = line.endsWith(':') ? (after.match(ERROR_LINE)?.[0] ?? line) : line;
+      return { error, isCertain: /\bAssertionError\b/.test(error) };
+    },
+  ],
+  // A Python traceback that may have been logged, a panic in a Rust thread, and a parent that names a fatal signal.
+  [
+    /^AssertionError(: .*)?$|^thread '.*panicked at .*|^Segmentation fault.*|\bterminated by signal (6|11)\b.*/m,
+    (error) => ({ error, isCertain: false }),
+  ],
+];
+
+/** Finds the most conclusive report of an uncaught error in the output of a host. */
+export function crashReportIn(output: string): CrashReport | undefined {
+  const reports = SIGNATURES.flatMap(([signature, read]) => {
+    const found = signature.exec(output);
+    if (found === null) return [];
+    const [from, to] = [found.index, found.index + found[0].length];
+    return read(found[0], output.slice(Math.max(0, from - CONTEXT), from), output.slice(to, to + CONTEXT));
+  });
+  return reports.find(({ isCertain }) => isCertain) ?? reports[0];
+}

@@ -1,0 +1,3 @@
+import { raise } from './raise.mjs';
+
+await raise(process.argv.at(-1));
