@@ -74,10 +74,7 @@ test.each([
   [['check', 'x', '--model', 'set', '--checker', 'stats'], '--checker stats takes no --model'],
   [['check', 'x', '--model', 'set', '--checker', 'list-append'], '--model: no "set"'],
   [['check', 'x', '--model', 'causal', '--checker', 'linearizable'], '--model: no "causal"'],
-  [
-    ['check', 'x', '--checker', 'counter', '--initial', '0'],
-    '--initial: --checker counter is not about registers',
-  ],
+  [['check', 'x', '--checker', 'set', '--initial', '0'], '--initial: --checker set cannot start with 0'],
   [['check', 'x', '--model', 'register', '--initial', '{'], '--initial: "{" is no JSON'],
   [['check', 'x', '--format', 'jsonn'], '--format: no "jsonn" (did you mean "jsonl"?)'],
   [['check', 'x', '--steps', '-1'], '--steps: "-1" is not a whole number from 1 on'],
