@@ -1,6 +1,7 @@
 import type { UnsyncedFate } from './fault.ts';
 import { drawLatency, type Latency } from './latency.ts';
 import type { Dice } from './random.ts';
+import type { DiskSabotage } from './sabotage/disk-sabotage.ts';
 
 /** Errors and delays of a node's disk. */
 export interface DiskPolicy {
@@ -11,6 +12,8 @@ export interface DiskPolicy {
   readonly full: boolean;
   /** Added to each sync, ns. */
   readonly slow: number;
+  /** Only in mutation tests. No repair removes it. */
+  readonly sabotage?: DiskSabotage;
 }
 
 /** A good SSD: 0.2 ms a sync and a short tail. */

@@ -3,6 +3,7 @@ import { type Durability, FLUSHER_EVERY } from './durability.ts';
 import type { UnsyncedFate } from './fault.ts';
 import { type DataChange, heldBy } from './file-bytes.ts';
 import type { Dice } from './random.ts';
+import { type DiskSabotage, rollBack, rollsBack } from './sabotage/disk-sabotage.ts';
 
 /** Outcome of a power loss. */
 export interface PowerLoss {
@@ -66,8 +67,14 @@ export class UnsyncedChanges<File> {
   private held = 0;
   private count = 0;
   private nextWriteBack = 0;
+  private readonly sabotage: () => DiskSabotage | undefined;
+  /** For each file, the latest change that an ignored sync should have made safe. */
+  private readonly ignored = new Map<File, number>();
+  /** The latest change that was made before any sabotage. */
+  private spared = 0;
 
-  constructor(durability: Durability, phase = 0) {
+  constructor(durability: Durability, phase = 0, sabotage: () => DiskSabotage | undefined = () => undefined) {
+    this.sabotage = sabotage;
     this.durability = durability;
     this.phase = phase;
   }
@@ -80,6 +87,7 @@ export class UnsyncedChanges<File> {
   /** Number and time of the next change. The time matters only where the kernel writes by itself. */
   stamp(now = 0): Stamp {
     if (now >= this.nextWriteBack) this.writeBack(now);
+    if (this.sabotage() === undefined) this.spared = this.count + 1;
     return { number: ++this.count, time: now };
   }
 
@@ -111,6 +119,12 @@ export class UnsyncedChanges<File> {
 
   /** An fsync or fdatasync of a file or folder is over that began when `upTo` was the latest change. */
   sync(file: File, upTo: number, dataOnly: boolean): void {
+    const sabotage = this.sabotage();
+    if (sabotage !== undefined) {
+      this.ignored.set(file, upTo);
+      sabotage.onIgnored();
+      return;
+    }
     const isSafe = ({ number }: Stamp) => number <= upTo;
     const isResized = this.syncData(file, isSafe);
     if (!this.durability.oneJournal) this.commitOwn(file, upTo);
@@ -136,7 +150,12 @@ export class UnsyncedChanges<File> {
     for (const [file, changes] of this.data) for (const { number } of changes) written.set(number, file);
     const named = this.journal.filter((entry) => 'change' in entry).map(({ number }) => number);
     const inOrder = [...new Set([...named, ...written.keys()])].sort((a, b) => a - b);
-    const { whole, torn } = survivors(fate, inOrder.length, dice);
+    const sabotage = this.sabotage();
+    const { whole, torn } = rollsBack(sabotage)
+      ? rollBack(sabotage, inOrder.length, inOrder.filter((number) => number <= this.spared).length)
+      : survivors(fate, inOrder.length, dice);
+    if (sabotage?.kind === 'ignore-fsync') sabotage.onLoss(this.countSynced(inOrder.slice(whole), written));
+    this.ignored.clear();
     let tears = false;
     for (const number of inOrder.slice(whole).reverse()) {
       const file = written.get(number);
@@ -154,6 +173,13 @@ export class UnsyncedChanges<File> {
     return { unsynced: inOrder.length, kept: whole, torn: tears };
   }
 
+  /** How many of these changes an ignored sync covered. `written`: the files of those that changed data. */
+  private countSynced(numbers: readonly number[], written: ReadonlyMap<number, File>): number {
+    const latest = [...this.ignored.values()].reduce((a, b) => Math.max(a, b), 0);
+    const upTo = (file: File | undefined) => (file === undefined ? latest : (this.ignored.get(file) ?? 0));
+    return numbers.filter((number) => number <= upTo(written.get(number))).length;
+  }
+
   /** Draws a bit of a safe byte in one of these files; null when none is found. */
   drawSafeBit<F extends { readonly id: File; readonly size: number }>(
     files: readonly F[],
@@ -169,6 +195,7 @@ export class UnsyncedChanges<File> {
 
   /** Writes what the kernel has written by itself until now. */
   writeBack(now: number): void {
+    if (rollsBack(this.sabotage())) return;
     const { journalEvery, dataAfter } = this.durability;
     const journalled = latestOf(journalEvery, this.phase, now);
     const flushed = latestOf(FLUSHER_EVERY, this.phase, now);

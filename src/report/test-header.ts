@@ -8,9 +8,10 @@ import type { Style } from './style.ts';
 /** The test that is about to run, in two lines or so. */
 export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width }: Style): string {
   const { spec } = resolved;
+  const sabotage = spec.sabotage === undefined ? [] : [`sabotaged on purpose: ${spec.sabotage}`];
   if (resolved.kind === 'function') {
     const where = spec.world === 'sim' ? [] : [`${spec.world} world`];
-    const details = [spec.workload, ...where, seeds];
+    const details = [spec.workload, ...where, seeds, ...sabotage];
     return `${paint.bold(nameText(spec.system))}\n${wrapBetween(details.map(nameText), width)}`;
   }
   const bugs = spec.bugs.length === 0 ? '' : ` with ${spec.bugs.join(' and ')}`;
@@ -23,6 +24,7 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
     `${grouped(spec.rate)} operations/s`,
     formatDuration(spec.timeLimit),
     seeds,
+    ...sabotage,
   ];
   return `${paint.bold(nameText(`${spec.system}${bugs}`))}\n${paint.dim(wrapBetween(details.map(nameText), width))}`;
 }

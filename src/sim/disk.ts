@@ -1,5 +1,6 @@
 import { type DiskPolicy, flipBit, HEALTHY_DISK, survivors, tornPart } from '../faults/disk.ts';
 import type { UnsyncedFate } from '../faults/fault.ts';
+import { rollBack, rollsBack } from '../faults/sabotage/disk-sabotage.ts';
 import type { PowerLoss } from '../faults/unsynced-changes.ts';
 import { type Disk, DiskError } from '../world/node-program.ts';
 import type { RandomStream } from '../world/random.ts';
@@ -35,6 +36,10 @@ export class SimDisk {
   private unsynced: Change[] = [];
   /** Changes that are on the platter or lost: the number of the first in `unsynced`. */
   private settled = 0;
+  /** Changes before this number were covered by a sync that a sabotaged disk ignored. */
+  private ignoredUpTo = 0;
+  /** Changes before this number were made before any sabotage. */
+  private spared = 0;
   private readonly random: RandomStream;
   private readonly pending: DiskSyncs;
 
@@ -67,6 +72,7 @@ export class SimDisk {
     }
     perform(this.cache, change);
     this.unsynced.push(change);
+    if (this.policy.sabotage === undefined) this.spared = this.settled + this.unsynced.length;
   }
 
   /** Begins a sync; the caller calls `finishSync` at its time. */
@@ -79,7 +85,11 @@ export class SimDisk {
   /** Puts the changes that a sync covers on the platter, unless it failed. Returns false if the power went before. */
   finishSync(sync: Sync): boolean {
     if (this.pending.isLost(sync)) return false;
-    if (!sync.fails && sync.upTo > this.settled) {
+    const { sabotage } = this.policy;
+    if (sabotage !== undefined && !sync.fails) {
+      this.ignoredUpTo = sync.upTo;
+      sabotage.onIgnored();
+    } else if (!sync.fails && sync.upTo > this.settled) {
       for (const change of this.unsynced.splice(0, sync.upTo - this.settled)) perform(this.platter, change);
       this.settled = sync.upTo;
     }
@@ -88,7 +98,11 @@ export class SimDisk {
 
   losePower(fate: UnsyncedFate): PowerLoss {
     const unsynced = this.unsynced.length;
-    const { whole, torn } = survivors(fate, unsynced, this.random);
+    const { sabotage } = this.policy;
+    const { whole, torn } = rollsBack(sabotage)
+      ? rollBack(sabotage, unsynced, Math.max(0, this.spared - this.settled))
+      : survivors(fate, unsynced, this.random);
+    if (sabotage?.kind === 'ignore-fsync') sabotage.onLoss(this.ignoredUpTo - this.settled - whole);
     for (const change of this.unsynced.slice(0, whole)) perform(this.platter, change);
     const next = this.unsynced[whole];
     const tears = torn && next !== undefined && (next.do === 'append' || next.do === 'write');

@@ -2,6 +2,7 @@ import { resetClock, stepClock, strobeClock } from '../faults/clock.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../faults/disk.ts';
 import type { Fault, NodeId, RepairKind } from '../faults/fault.ts';
 import { REPAIRS } from '../faults/repair.ts';
+import { rollsBack } from '../faults/sabotage/disk-sabotage.ts';
 import { notCarriedOut } from '../faults/worlds.ts';
 import type { Machine } from './machine.ts';
 import { resetConnections } from './reset.ts';
@@ -95,7 +96,7 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
       return setTrueClock(sim, machine);
     case 'process/kill':
       machine.gone ||= fault.forever === true;
-      return strike(machine, fault, () => machine.kill(true)) ? 'killed' : 'was dead';
+      return strike(machine, fault, () => kill(machine)) ? 'killed' : 'was dead';
     case 'process/start':
       return machine.start() ? 'started' : 'was alive';
     case 'process/pause':
@@ -133,6 +134,13 @@ function strike<T>(
   inject: () => T,
 ): T | 'soon' {
   return afterCalls !== undefined && machine.strikeAfter?.(afterCalls, inject) ? 'soon' : inject();
+}
+
+/** Ends the programs of a machine; false if none ran. A sabotaged disk goes back to an earlier state now. */
+function kill(machine: Machine): boolean {
+  const wasUp = machine.kill(true);
+  if (!machine.gone && rollsBack(machine.disk.policy.sabotage)) machine.disk.losePower('lost');
+  return wasUp;
 }
 
 function changeDisk({ disk }: Machine, change: Partial<DiskPolicy>): void {

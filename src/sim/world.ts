@@ -81,6 +81,7 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
   };
   return {
     kind: 'sim',
+    disks: sim.machines,
     nodes,
     client,
     can,

@@ -1,5 +1,6 @@
 import type { Fault, FaultKind, NodeId } from '../faults/fault.ts';
 import type { LinkPolicy } from '../faults/link.ts';
+import type { Disks } from '../faults/sabotage/saboteur.ts';
 import type { Client } from './client.ts';
 import type { TraceEvent } from './earlier-listeners.ts';
 import type { Nanos } from './nanos.ts';
@@ -46,6 +47,8 @@ export interface Observation {
 export interface World {
   readonly kind: WorldKind;
   readonly nodes: readonly NodeId[];
+  /** The simulated disks, for mutation tests; absent in real time. */
+  readonly disks?: Disks;
   /** Whether this world can do such a fault, or why it can't and what would make it possible. */
   can(fault: FaultKind): true | string;
   /** Whether links can have such a policy, where that is not the same for all; absent: whichever. */

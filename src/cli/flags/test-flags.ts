@@ -22,6 +22,7 @@ export const TEST = {
   ...settingFlags(),
   '--runs <n>': 'how many runs, each with the next seed (default: 1)',
   '--explore': 'search for bugs: steer the faults of each run, and enter rare moments again',
+  '--mutate': 'rerun a passing test in sabotaged worlds, and report which sabotage it notices',
   '--threads <n>': THREADS,
   '--spec <file>': 'read the test from a YAML file; flags win over it',
   ...STORE,

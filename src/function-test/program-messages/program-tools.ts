@@ -32,6 +32,7 @@ function sendingBackend(send: Send): Backend {
   const served: Partial<Backend> = {
     random: () => Math.random(),
     setWhere() {},
+    trickFor: () => null,
     begin({ f, value, key }) {
       send({
         operation: operation(++operations),

@@ -2,6 +2,7 @@ import type { Verdict } from '../../../checkers/checker.ts';
 import type { EarlyEnd } from '../../../checkers/fail-fast.ts';
 import type { History } from '../../../histories/history.ts';
 import type { EventListener } from '../../controller/interpreter.ts';
+import type { Sabotage, SabotageLog } from '../../faults/sabotage/sabotage.ts';
 import type { Halt } from '../../sim/moments/halt.ts';
 import type { LastOutput, Printed, Servers } from '../../spec/outcome.ts';
 import type { Script, ScriptedFault } from '../../spec/script.ts';
@@ -53,6 +54,7 @@ export interface TestTask {
   /** The moment from which on it has other chance than its seed gives it. */
   readonly branch?: Branch | undefined;
   readonly steering?: Steering | undefined;
+  readonly sabotage?: Sabotage | undefined;
 }
 
 export interface TestListeners {
@@ -101,6 +103,8 @@ export interface TestResult {
   readonly refused?: string | undefined;
   /** Coverage of a run that is steered. */
   readonly moments?: Moments | undefined;
+  /** The effects of the sabotage, in a mutation test. */
+  readonly sabotaged?: SabotageLog | undefined;
   /** The error that the test threw. */
   readonly thrown?: ThrownInside | undefined;
 }

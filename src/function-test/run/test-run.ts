@@ -7,6 +7,7 @@ import { HEAL } from '../../controller/interpreter.ts';
 import { errorMessage } from '../../controller/settle.ts';
 import { steererOf } from '../../controller/steering/steerer.ts';
 import type { Fault } from '../../faults/fault.ts';
+import { Saboteur } from '../../faults/sabotage/saboteur.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
 import { type Coverage, coverageOf } from '../../world/coverage/coverage.ts';
 import { propertyOf } from '../../world/errors/property-of.ts';
@@ -28,6 +29,7 @@ import { OperationCounts } from './operation-counts.ts';
 import { Outputs } from './outputs.ts';
 import { awaitPendingWork } from './pending-work.ts';
 import { Recording } from './recording.ts';
+import { sabotagedBackend } from './sabotaged-backend.ts';
 import type { TestListeners, TestResult, TestTask } from './task.ts';
 import { TESTER } from './tester.ts';
 import { createBackend } from './tool-backend.ts';
@@ -58,6 +60,7 @@ export class TestRun {
   private thrown: ThrownInside | undefined;
   private readonly hosts: Hosts;
   private readonly failFast: FailFast;
+  private readonly saboteur: Saboteur | undefined;
   /** A wrong call of a tool, which leaves nothing to judge. */
   private misuse: UsageError | undefined;
   private hasReturned = false;
@@ -84,6 +87,7 @@ export class TestRun {
     this.random = randomOf(task.seed, task.branch, task.steering?.branches);
     this.coverage = coverageOf(task.steering);
     this.failFast = failFastOf(task);
+    this.saboteur = task.sabotage && new Saboteur(task.sabotage, () => this.hosts.now());
     this.recording = new Recording(
       () => this.hosts.now(),
       (event) => {
@@ -128,6 +132,7 @@ export class TestRun {
       history,
       verdicts: ledger.verdicts(history, this.failure?.checker),
       evidence: ledger.evidence,
+      sabotaged: this.saboteur?.log,
       counts: atReturn === undefined ? counts : { ...counts, nanos: atReturn.time },
       faults: this.drawn.slice(0, atReturn?.faults),
       faultsBegan: this.plans,
@@ -214,7 +219,7 @@ export class TestRun {
 
   /** Serves the tools of a test in one process. */
   backendFor(caller: Caller): Backend {
-    return createBackend(caller, {
+    const backend = createBackend(caller, {
       hosts: this.hosts,
       recording: this.recording,
       ledger: this.ledger,
@@ -227,6 +232,7 @@ export class TestRun {
         this.refuse(new UsageError(`${at === undefined ? '' : `${at}: `}${messageOf(error)}`));
       },
     });
+    return sabotagedBackend(backend, this.hosts, this.saboteur);
   }
 
   private inject(fault: Fault, caller: Caller, done: Done): void {

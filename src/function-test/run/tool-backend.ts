@@ -92,6 +92,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     faults: (nemeses, ms, done) => options.faults(nemeses, ms, caller.entering(done)),
     begin: (asked) =>
       caller.isAlive() ? recording.begin(where() ?? caller.program, here(), asked) : NOT_RECORDED,
+    trickFor: () => null,
     end: (operation, ended) => recording.end(operation, ended),
     check: (checker) => ledger.checks.run(checker, recording.history),
     // The code of a killed process fails because its calls do.

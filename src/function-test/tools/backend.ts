@@ -1,5 +1,6 @@
 import type { Checker } from '../../../checkers/checker.ts';
 import type { UnsyncedFate } from '../../faults/fault.ts';
+import type { Trick } from '../../faults/sabotage/saboteur.ts';
 import type { Completion, Invocation } from '../../world/client.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
 import type { ComposeOptions } from './test-tools.ts';
@@ -80,6 +81,8 @@ export interface Backend {
   /** Records the beginning of an operation, and returns its number. */
   begin(asked: Invocation): number;
   end(operation: number, ended: Completion): void;
+  /** How a mutation test changes an operation that has just begun; null: not at all. */
+  trickFor(operation: number): Trick | null;
   /** Records an event that the code reports, with its line if `place` was made there. */
   note(f: string, value: object, place?: Error): void;
   /** Runs a checker on the history so far; null if it passed. */

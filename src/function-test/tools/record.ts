@@ -3,6 +3,7 @@ import { isRefused, isViolation, reasonOf } from './errors.ts';
 import { refuseUnknownOptions, validated } from './options.ts';
 import type { RecordOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
+import { withTrick } from './tricks.ts';
 
 /** The code that calls `record`. */
 interface Caller {
@@ -16,7 +17,7 @@ const OPTIONS: readonly string[] = ['key', 'fails', 'timeout'] satisfies readonl
 
 /** Creates the tool `record`. Whatever the function of an operation does, the end of the operation is recorded. */
 export function createRecord(
-  backend: Pick<Backend, 'begin' | 'end' | 'raise' | 'misuse'>,
+  backend: Pick<Backend, 'begin' | 'end' | 'raise' | 'misuse' | 'trickFor'>,
   { isKilled, countSent }: Caller,
 ): TestTools['record'] {
   let sent: (() => number) | undefined;
@@ -41,9 +42,10 @@ export function createRecord(
     const isWithoutEffect = fails ?? ((error: unknown) => isRefused(error) && sent!() === before);
     const operation = backend.begin({ f, value, key });
     const isBug = (error: unknown) => !isKilled() && (isViolation(error) || backend.raise(error, 'record'));
+    const run = withTrick(act, backend.trickFor(operation));
     let answer: Awaited<R>;
     try {
-      answer = await (most === undefined ? act(value) : inTime(most, timeout!, () => act(value), isBug));
+      answer = await (most === undefined ? run(value) : inTime(most, timeout!, () => run(value), isBug));
     } catch (error) {
       if (isKilled()) return never();
       const isFatal = isBug(error);

@@ -1,6 +1,7 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import type { EarlyEnd } from '../../../checkers/fail-fast.ts';
 import type { Op } from '../../../histories/op.ts';
+import type { SabotageLog } from '../../faults/sabotage/sabotage.ts';
 import type { Halt } from '../../sim/moments/halt.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
 import type { Moments } from '../../world/coverage/coverage.ts';
@@ -45,6 +46,7 @@ export interface SpecResult {
   readonly counts: Readonly<Record<string, number>>;
   readonly endedBy: EarlyEnd | undefined;
   readonly moments?: Moments | undefined;
+  readonly sabotaged?: SabotageLog | undefined;
   readonly ledger?: readonly Verdict[] | undefined;
 }
 

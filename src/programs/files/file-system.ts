@@ -89,7 +89,7 @@ export class FileSystem implements MachineDisk {
     this.options = options;
     this.kind = options.kind ?? 'ext4';
     this.durability = DURABILITY[this.kind];
-    this.unsynced = new UnsyncedChanges(this.durability, options.random.float());
+    this.unsynced = new UnsyncedChanges(this.durability, options.random.float(), () => this.policy.sabotage);
     this.pending = new DiskSyncs(options.chance ?? streamOfChance(options.random));
     this.root = this.newInode(DIRECTORY | 0o755);
     this.root.links = 1;

@@ -11,6 +11,7 @@ import type { EarlyEnd } from '../../../checkers/fail-fast.ts';
 import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
 import { deadlineFor } from '../../../workloads/shared/promises.ts';
+import type { SabotageLog } from '../../faults/sabotage/sabotage.ts';
 import { judgeFunctionTest } from '../../function-test/judging/judge.ts';
 import type { LedgerEvidence } from '../../function-test/run/ledger/ledger.ts';
 import { withStrictVerdict } from '../../spec/blind-spots.ts';
@@ -41,6 +42,8 @@ export interface Performed {
   readonly evidence?: LedgerEvidence | undefined;
   /** Verdicts on what the programs of a spec test have reported. */
   readonly ledger?: readonly Verdict[] | undefined;
+  /** The effects of the sabotage, in a mutation test. */
+  readonly sabotaged?: SabotageLog | undefined;
   /** The last output of the hosts of a function test. */
   readonly output?: LastOutput | undefined;
   /** Their whole output, where it is kept. */

@@ -5,6 +5,7 @@ import type { FunctionTest } from '../../spec/resolve-function-test.ts';
 import { UsageError } from '../../world/errors/usage-error.ts';
 import type { Counts, TestWorld } from '../../world/function-tests.ts';
 import type { Performed } from '../judging/judge.ts';
+import { sabotageOf } from '../mutate/sabotage-of.ts';
 
 /** Performs a function test in a process of its own, as its spec says. */
 export async function performFunctionTest(
@@ -34,6 +35,7 @@ export async function performFunctionTest(
   const task = {
     ...{ file: file.file, test, seed, world, parameters, script, switches, traced, images, failFast },
     ...{ schedule, variables, looks, shell, branch, steering, timeLimit, date, fileSystem },
+    sabotage: sabotageOf(spec),
   };
   const result = await (isReal(world)
     ? runInRealTime(task, world, listeners, timeZone)

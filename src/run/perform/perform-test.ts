@@ -12,6 +12,8 @@ import { randomOf } from '../../world/random.ts';
 import { NO_STEERING } from '../../world/steering.ts';
 import { isSimulated } from '../../world/world.ts';
 import { checkersOf, type Performed } from '../judging/judge.ts';
+import { sabotageOf } from '../mutate/sabotage-of.ts';
+import { sabotagedWorld } from '../mutate/sabotaged-world.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import type { WorldListeners } from '../worlds/door.ts';
 import { makeWorld } from '../worlds/make-world.ts';
@@ -56,8 +58,10 @@ async function performHere(
   const random = randomOf(spec.seed, spec.branch, spec.steering?.branches);
   const coverage = coverageOf(spec.steering ?? (listeners.coverage ? NO_STEERING : undefined));
   const { lineFileOf } = ledger;
-  const world = ledger.watch(
-    await makeWorld(resolved, random.fork('world'), { ...listeners, coverage, lineFileOf }),
+  const sabotage = sabotageOf(spec);
+  const { world, saboteur } = sabotagedWorld(
+    ledger.watch(await makeWorld(resolved, random.fork('world'), { ...listeners, coverage, lineFileOf })),
+    sabotage,
   );
   const failFast = new FailFast(spec.failFast ? checkersOf(resolved) : []);
   const onEvent = listeners.onEvent && outsider(listeners.onEvent);
@@ -75,6 +79,7 @@ async function performHere(
     moments: coverage?.moments,
     images: artifacts.images,
     ledger: ledger.verdicts(history),
+    sabotaged: saboteur?.log,
   };
 }
 
@@ -82,8 +87,11 @@ async function performHere(
 export async function perform(
   { spec, folder }: SpecQuestion,
   listeners: Pick<PerformListeners, 'onEvent' | 'onHappening' | 'halt'>,
-): Promise<Pick<Performed, 'counts' | 'endedBy' | 'moments' | 'ledger'>> {
+): Promise<Pick<Performed, 'counts' | 'endedBy' | 'moments' | 'ledger' | 'sabotaged'>> {
   const resolved = resolveSpec(spec, await registryWith(spec));
-  const { counts, endedBy, moments, ledger } = await performTest(resolved, { folder, ...listeners });
-  return { counts, endedBy, moments, ledger };
+  const { counts, endedBy, moments, ledger, sabotaged } = await performTest(resolved, {
+    folder,
+    ...listeners,
+  });
+  return { counts, endedBy, moments, ledger, sabotaged };
 }

@@ -8,6 +8,7 @@ import { isSimulated } from '../../world/world.ts';
 import { seenIn } from '../explore/seen.ts';
 import { judge, type Performed } from '../judging/judge.ts';
 import { judgeInThread } from '../judging/judge-in-thread.ts';
+import { observeMutant } from '../mutate/observe-mutant.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
 import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { registryWith } from '../user-files/registry-with.ts';
@@ -18,7 +19,10 @@ import { HEARTBEAT, isStopped, JUDGING, type RunResult, type RunTask } from './r
 export async function recordRun(seed: Seed, task: RunTask, store: Store): Promise<RunResult> {
   // No run in the real world can be repeated, so each is kept.
   const repeatable = isSimulated(task.spec.world);
-  const recorder = new Recorder(store, repeatable || task.keep === 'brought' ? task.keep : 'all');
+  // A sabotaged run is never stored: its failure is no failure of the system.
+  const isMutant = task.spec.sabotage !== undefined;
+  const keep = repeatable || task.keep === 'brought' ? task.keep : 'all';
+  const recorder = new Recorder(store, isMutant ? 'brought' : keep);
   const began = performance.now();
   try {
     const resolved = resolveSpec({ ...task.spec, seed }, await registryWith(task.spec));
@@ -27,18 +31,18 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const performed = await performTest(resolved, watch.listeners).finally(watch.end);
     if (watch.stopped()) return { state: 'stopped', seed, run: recorder.run };
     const { history } = performed;
-    const outcome = await judgeWatched(resolved, performed, task);
+    const { outcome, ...mutation } = observeMutant(await judgeWatched(resolved, performed, task), performed);
     const took = performance.now() - began;
     // A failing run would fail again in the same way, wherever it is entered.
     const seen = outcome.valid === false ? undefined : seenIn(performed, resolved.spec);
     const printed = seed === task.spec.seed ? performed.printed : undefined;
-    const ended = { state: 'judged', seed, outcome, took, seen, printed } as const;
+    const ended = { state: 'judged', seed, outcome, took, seen, printed, ...mutation } as const;
     if (task.keep === 'brought') {
       const whole = outcome.valid === true && repeatable ? {} : { history: encodeHistory(history) };
       const judged = judgedWith(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
       return { ...ended, ...whole, judged, run: undefined, notKept: undefined };
     }
-    recorder.finish(outcome, history);
+    if (!isMutant) recorder.finish(outcome, history);
     const judged = judgedOf(outcome.verdicts, history);
     return { ...ended, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {

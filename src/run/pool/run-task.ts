@@ -3,6 +3,8 @@ import type { Outcome, Printed } from '../../spec/outcome.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
 import type { Seed } from '../../world/random.ts';
 import type { Seen } from '../explore/seen.ts';
+import type { Fate } from '../mutate/fate.ts';
+import type { Survey } from '../mutate/survey.ts';
 import type { Blame } from '../perform/describe-error.ts';
 
 /**
@@ -68,6 +70,9 @@ export interface JudgedRun {
   readonly seen?: Seen | undefined;
   /** Output of its programs; only of a function test with the seed of its spec, since that of all runs would be too much. */
   readonly printed?: Printed | undefined;
+  /** In a mutation test: what the unchanged run offers to sabotage, or the result of a mutant. */
+  readonly survey?: Survey | undefined;
+  readonly fate?: Fate | undefined;
   /** Real time that it took, ms. */
   readonly took: number;
   /** Its id in the store, if it was kept. */

@@ -217,6 +217,13 @@ export const SETTINGS = {
     flag: '--strict',
     help: 'treat a pass with a blind spot as unknown (exit code 2)',
   },
+  sabotage: {
+    type: ({ z }) => z.string(),
+    default: 'none',
+    inFunctions: true,
+    flag: '--sabotage <kind:target>',
+    help: 'run one mutant of --mutate, such as old-data:db; the run is not stored',
+  },
   checkers: {
     type: ({ z }) => z.array(z.string()).readonly(),
     inFunctions: 'check(...)',

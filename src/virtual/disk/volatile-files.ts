@@ -55,7 +55,7 @@ export class VolatileFiles implements MachineDisk {
   private readonly random: RandomStream;
   private readonly onPowerLoss: () => void;
   private readonly onRemoval: (removed: Stats) => (restored: Stats) => void;
-  private readonly unsynced = new UnsyncedChanges<string>(JOURNAL_ON_SYNC);
+  private readonly unsynced = new UnsyncedChanges<string>(JOURNAL_ON_SYNC, 0, () => this.policy.sabotage);
   /** Files with unsynced bytes: they are open, so that no other file gets their inodes. */
   private readonly dirty = new Map<string, FileData>();
   /** Removed files, by the names under which they are kept. */

@@ -31,6 +31,7 @@ import { interruptible } from '../../terminal/interrupt.ts';
 import { withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { type ChosenTest, chosenTests, warnOfSkipped } from './chosen-tests.ts';
+import { mutateTests } from './mutate-tests.ts';
 import { performTests } from './perform-tests.ts';
 import { readTest } from './test-input.ts';
 import { verifyDeterminism } from './verify-determinism.ts';
@@ -51,7 +52,7 @@ export async function test(
   if (flags.production) process.env.MOMUS_PRODUCTION = 'yes';
   if (flags.dryRun) process.env.MOMUS_DRY_RUN = 'yes';
   const resolved = await readTest(system, flags);
-  if (flags.dryRun && resolved.kind === 'system') {
+  if (flags.dryRun && resolved.kind === 'system' && !flags.mutate) {
     const { rehearse } = await import('../../../run/worlds/rehearse.ts');
     await rehearse(resolved);
     return EXIT.valid;
@@ -61,14 +62,18 @@ export async function test(
   // A spec file names its test.
   if (resolved.kind === 'system' || flags.spec !== undefined) {
     refuseDryRun([resolved], flags);
-    return runTests(resolved, flags, terminal);
+    const asUsual = () => runTests(resolved, flags, terminal);
+    if (!flags.mutate) return asUsual();
+    const seeds = seedsFrom(resolved.spec.seed, readCount(flags.runs ?? '1', '--runs', MOST_RUNS));
+    return mutateTests([{ resolved, seeds }], flags, terminal, asUsual);
   }
   const tests = chosenTests(resolved, flags);
   refuseDryRun(
     tests.map((one) => one.resolved),
     flags,
   );
-  const code = await runFunctionTests(tests, flags, terminal);
+  const asUsual = (some: readonly ChosenTest[]) => runFunctionTests(some, flags, terminal);
+  const code = await (flags.mutate ? mutateTests(tests, flags, terminal, asUsual) : asUsual(tests));
   if (!flags.json && flags.test === undefined && flags.workload === undefined)
     warnOfSkipped(tests, resolved.file, terminal);
   return code;

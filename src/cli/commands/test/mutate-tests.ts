@@ -1,0 +1,150 @@
+import { printable } from '../../../../histories/text/printable.ts';
+import { formatSabotage } from '../../../faults/sabotage/sabotage.ts';
+import { counted } from '../../../report/counts.ts';
+import { nameText, wrap } from '../../../report/layout.ts';
+import { describeSabotage, mutantLines, mutantTotals } from '../../../report/mutants.ts';
+import {
+  type MutantResult,
+  mutantsOf,
+  type Runner,
+  runBaseline,
+  runMutant,
+  withSabotage,
+} from '../../../run/mutate/mutate.ts';
+import { refuseRealTime } from '../../../run/mutate/sabotage-of.ts';
+import { BlindSpots, evidenceOf } from '../../../spec/blind-spots.ts';
+import { quoted } from '../../../spec/quoted.ts';
+import { testArguments } from '../../../spec/short-form.ts';
+import { isChanged } from '../../../spec/test-spec.ts';
+import { UsageError } from '../../../world/errors/usage-error.ts';
+import { EXIT } from '../../exit-codes.ts';
+import type { TestFlags } from '../../flags/test-flags.ts';
+import { poolFor } from '../../flags/threads.ts';
+import { interruptible } from '../../terminal/interrupt.ts';
+import { jsonOutput } from '../../terminal/json-output.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import type { ChosenTest } from './chosen-tests.ts';
+
+/** The mutation test of one test. */
+interface Mutated {
+  readonly results: readonly MutantResult[];
+  /** Blind spots of the unchanged test. */
+  readonly blindSpots: readonly string[];
+}
+
+interface Session extends Runner {
+  readonly flags: TestFlags;
+  readonly terminal: Terminal;
+  isStopped: boolean;
+}
+
+/**
+ * `momus test --mutate`: runs the mutants of each test that passes. `runAsUsual` runs and reports the other tests. Returns their exit code; if all
+ * pass, 0, or 2 in strict mode where a mutant survived, none was noticed, or the test has a blind spot.
+ */
+export async function mutateTests(
+  tests: readonly ChosenTest[],
+  flags: TestFlags,
+  terminal: Terminal,
+  runAsUsual: (failing: readonly ChosenTest[]) => Promise<number>,
+): Promise<number> {
+  const specs = tests.map(({ resolved }) => resolved.spec);
+  for (const spec of specs) refuseRealTime('--mutate', spec.world);
+  refuseOtherModes(
+    flags,
+    specs.some(({ sabotage }) => sabotage !== undefined),
+  );
+  const pool = poolFor(specs, flags.threads);
+  const session: Session = { pool, store: flags.store, flags, terminal, isStopped: false };
+  const failing: ChosenTest[] = [];
+  let code: number = EXIT.valid;
+  const stop = () => {
+    session.isStopped = true;
+    return pool.stop();
+  };
+  await interruptible(stop, terminal, async () => {
+    for (const test of tests) {
+      const mutated = await mutateTest(test, session);
+      if (session.isStopped) return;
+      if (mutated === undefined) failing.push(test);
+      else if (test.resolved.spec.strict && !isConvincing(mutated)) code = EXIT.unknown;
+    }
+  }).finally(() => pool.close());
+  if (session.isStopped) return EXIT.interrupted;
+  if (failing.length === 0) return code;
+  terminal.err(
+    terminal.paintErr.yellow(
+      `--mutate: ${counted(failing.length, 'test')} did not pass unchanged, and got no mutants\n`,
+    ),
+  );
+  // A test that passes only at the second attempt is not deterministic.
+  return (await runAsUsual(failing)) || EXIT.unknown;
+}
+
+function refuseOtherModes({ explore, verifyDeterminism, dryRun }: TestFlags, isSabotaged: boolean): void {
+  const modes = {
+    '--explore': explore,
+    '--verify-determinism': verifyDeterminism,
+    '--dry-run': dryRun,
+    '--sabotage': isSabotaged,
+  };
+  for (const [flag, isSet] of Object.entries(modes))
+    if (isSet) throw new UsageError(`--mutate cannot be combined with ${flag}`);
+}
+
+function isConvincing({ results, blindSpots }: Mutated): boolean {
+  const statuses = results.map(({ status }) => status);
+  return statuses.includes('noticed') && !statuses.includes('survived') && blindSpots.length === 0;
+}
+
+/** Runs and prints the mutants of a test; undefined if it does not pass unchanged, or the user stopped it. */
+async function mutateTest(test: ChosenTest, session: Session): Promise<Mutated | undefined> {
+  const { resolved, seeds } = test;
+  const { spec } = resolved;
+  const { flags, terminal } = session;
+  const { out, paint, width } = terminal;
+  const baseline = await runBaseline(session, spec, seeds);
+  const mutants = mutantsOf(baseline);
+  if (mutants === undefined || session.isStopped) return undefined;
+  const spots = new BlindSpots<null>();
+  for (const result of baseline)
+    if (result.state === 'judged') spots.add(evidenceOf(result.outcome.verdicts), null);
+  const blindSpots = spots.all.map(({ text }) => text);
+  if (!flags.json) {
+    out(`${paint.bold(nameText(spec.system))} · ${nameText(spec.workload)}`);
+    out(`  passes unchanged with ${seeds.length === 1 ? `seed ${seeds[0]}` : counted(seeds.length, 'seed')}`);
+    for (const spot of blindSpots) out(wrap(paint.yellow(`! ${printable(spot)}`), width, '  '));
+    out('');
+  }
+  const running = mutants.map((mutant) => runMutant(session, spec, mutant));
+  const results: MutantResult[] = [];
+  for (const pending of running) {
+    const result = await pending;
+    if (session.isStopped) return undefined;
+    results.push(result);
+    if (!flags.json) out(mutantLines(result, commandFor(test, result, session), terminal));
+  }
+  if (!flags.json) out(`${results.length === 0 ? '' : '\n'}${mutantTotals(results, terminal)}\n`);
+  else {
+    const records = results.map((result) => ({
+      ...result,
+      sabotage: formatSabotage(result.sabotage),
+      description: describeSabotage(result.sabotage),
+      command: commandFor(test, result, session),
+    }));
+    out(jsonOutput({ system: spec.system, test: spec.workload, seeds, blindSpots, mutants: records }));
+  }
+  return { results, blindSpots };
+}
+
+/** The command that repeats the run of a mutant; undefined if it was not run. */
+function commandFor(
+  { resolved }: ChosenTest,
+  { sabotage, seed }: MutantResult,
+  { flags, terminal }: Session,
+): string | undefined {
+  if (seed === undefined) return undefined;
+  const spec = { ...withSabotage(resolved.spec, sabotage), seed };
+  const file = flags.spec !== undefined && isChanged(spec) ? ['--spec', quoted(flags.spec)] : [];
+  return [terminal.momus, ...testArguments({ ...resolved, spec }), ...file].join(' ');
+}

@@ -1,0 +1,105 @@
+import type { DiskPolicy } from '../disk.ts';
+import type { DiskSabotage } from './disk-sabotage.ts';
+import { ALL_HOSTS, isOfDisks, type Sabotage, type SabotageEffect, type SabotageLog } from './sabotage.ts';
+
+/** Machines by name, as far as sabotage needs them. */
+export type Disks = ReadonlyMap<string, { readonly disk: { policy: DiskPolicy } }>;
+
+/** The change to one operation. It may cross into another realm, so a result is JSON. */
+export type Trick =
+  | { readonly does: 'twice'; onRepeated(): void }
+  /** Without `result` the operation returns its argument. */
+  | { readonly does: 'skip'; readonly result: string | undefined };
+
+interface Operation {
+  readonly f: string;
+  readonly value: unknown;
+  readonly key?: unknown;
+}
+
+/** The first so many calls of an operation are sabotaged, and then every so many: short tests are hit, and long ones still make progress. */
+const STRIDE = 3;
+
+/** Carries out the sabotage of one run, and logs its effects. It uses no random numbers, so a run is unchanged until the first effect. */
+export class Saboteur {
+  private readonly sabotage: Sabotage;
+  private readonly now: () => number;
+  private readonly hosts = new Set<string>();
+  private readonly ready = new Set<string>();
+  private readonly effects: SabotageEffect[] = [];
+  private attempts = 0;
+  private calls = 0;
+  /** The last real result of the target for each key and argument, as JSON. */
+  private readonly results = new Map<string, string>();
+
+  constructor(sabotage: Sabotage, now: () => number) {
+    this.sabotage = sabotage;
+    this.now = now;
+  }
+
+  get log(): SabotageLog {
+    return { hosts: [...this.hosts], effects: this.effects, attempts: this.attempts };
+  }
+
+  /** A host starts a program. Only `empty-data` begins now: the others spare the setup, whose loss would just keep the program from starting. */
+  onStarting(host: string, disks: Disks | undefined): void {
+    this.hosts.add(host);
+    if (this.sabotage.kind === 'empty-data' || this.ready.has(host)) this.attach(host, disks);
+  }
+
+  onReady(host: string, disks: Disks | undefined): void {
+    this.ready.add(host);
+    this.onStarting(host, disks);
+  }
+
+  /** A function of the test acts for a host, and may use its files. */
+  onVisit(host: string, disks: Disks | undefined): void {
+    if (!this.hosts.has(host)) this.attach(host, disks);
+  }
+
+  private attach(host: string, disks: Disks | undefined): void {
+    const { kind, target } = this.sabotage;
+    const disk = disks?.get(host)?.disk;
+    if (disk === undefined || !isOfDisks(kind) || (target !== host && target !== ALL_HOSTS)) return;
+    const sabotage: DiskSabotage = {
+      kind,
+      onIgnored: () => void this.attempts++,
+      onLoss: (count) => void (count > 0 && this.effects.push({ at: this.now(), host, count })),
+    };
+    disk.policy = { ...disk.policy, sabotage };
+  }
+
+  /** Decides what happens to an operation that begins now; null: it runs as it is. */
+  trickFor(operation: Operation): Trick | null {
+    const { kind, target, result } = this.sabotage;
+    if (operation.f !== target || isOfDisks(kind) || kind === 'observe') return null;
+    const previous = kind === 'stale' ? this.results.get(nameOf(operation)) : undefined;
+    if (kind === 'stale' && previous === undefined) return null;
+    if (kind === 'skip' && readsInTransaction(operation.value)) return null;
+    if (++this.calls > STRIDE && this.calls % STRIDE !== 0) return null;
+    this.attempts++;
+    const noteEffect = () => void this.effects.push({ at: this.now(), count: 1 });
+    if (kind === 'twice') return { does: 'twice', onRepeated: noteEffect };
+    noteEffect();
+    return { does: 'skip', result: previous ?? result };
+  }
+
+  /** Remembers the result of a successful operation. Both must be plain data. */
+  onResult(operation: Operation, result: unknown): void {
+    const { kind, target } = this.sabotage;
+    if (kind === 'stale' && operation.f === target)
+      this.results.set(nameOf(operation), JSON.stringify(result ?? null));
+  }
+}
+
+function nameOf({ key, value }: Operation): string {
+  return JSON.stringify([key ?? null, value ?? null]);
+}
+
+/** Whether a value is a transaction with a read, `["r", key, value]`. */
+export function readsInTransaction(value: unknown): boolean {
+  return (
+    Array.isArray(value) &&
+    value.some((micro) => Array.isArray(micro) && ['r', 'read', 'poll'].includes(micro[0]))
+  );
+}

@@ -1,0 +1,21 @@
+import type { Trick } from '../../faults/sabotage/saboteur.ts';
+
+/** The function of a recorded operation, changed as a mutation test asks. */
+export function withTrick<V, R>(
+  act: (value: V) => R | Promise<R>,
+  trick: Trick | null,
+): (value: V) => R | Promise<R> {
+  if (trick === null) return act;
+  if (trick.does === 'skip')
+    return (value) => (trick.result === undefined ? value : JSON.parse(trick.result));
+  return async (value) => {
+    const result = await act(value);
+    try {
+      await act(value);
+      trick.onRepeated();
+    } catch {
+      // The caller of a duplicated request never sees the second response.
+    }
+    return result;
+  };
+}

@@ -1,0 +1,85 @@
+import { propertyOf } from '../../../checkers/glossary/anomalies.ts';
+import type { History } from '../../../histories/history.ts';
+import { NEMESIS } from '../../../histories/op.ts';
+import { ALL_HOSTS, isOfDisks, type Sabotage, type SabotageLog } from '../../faults/sabotage/sabotage.ts';
+import { anomalyKinds, type Outcome } from '../../spec/outcome.ts';
+import type { Performed } from '../judging/judge.ts';
+import { explainSurvival } from './survival.ts';
+
+/** How a mutant can end, the most informative first: of several seeds, the first in this order counts. */
+export const STATUSES = ['noticed', 'survived', 'inconclusive', 'not-applicable'] as const;
+
+/** The result of a mutant. Plain data. */
+export interface Fate {
+  readonly status: (typeof STATUSES)[number];
+  /** The kinds of violation that were found, or a sentence that explains any other status. */
+  readonly reason: string;
+}
+
+/** Checkers that report that something ended or threw, which is also what happens when a program does not start. */
+const OF_CRASHES: readonly string[] = ['crashes', 'failures', 'final-state'];
+
+/** Errors of injected disk faults, at which a program may stop whatever its data. */
+const INJECTED = /\b(EIO|ENOSPC)\b|input\/output error|no space left/i;
+
+/** Kinds of violation that are named for a mutant. */
+const MOST_KINDS = 3;
+
+/** Decides what one sabotaged run says about its test. */
+export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performed, outcome: Outcome): Fate {
+  const { valid, verdicts } = outcome;
+  if (log.effects.length === 0) return { status: 'not-applicable', reason: whyNoEffect(sabotage, log) };
+  const crash = crashAfter(log, performed.history);
+  const anomalies = verdicts.flatMap(({ checker, valid, anomalies }) =>
+    valid === false ? anomalies.map((anomaly) => ({ checker, ...anomaly })) : [],
+  );
+  const isChecked = anomalies.some(
+    ({ checker, kind }) =>
+      !OF_CRASHES.includes(checker) && !['crashed', 'failed'].includes(kind) && propertyOf(kind) === 'safety',
+  );
+  if (valid !== true && crash !== undefined && !isChecked)
+    return { status: 'inconclusive', reason: `${crash}, so the run says nothing about the test's checks` };
+  if (valid === 'unknown') {
+    const { reason = 'no reason is known' } = verdicts.find((verdict) => verdict.valid === 'unknown') ?? {};
+    return { status: 'inconclusive', reason: `the verdict was unknown: ${reason}` };
+  }
+  if (valid === true) return { status: 'survived', reason: explainSurvival(sabotage, log, performed, crash) };
+  const unready = anomalies.find(({ message }) => /\b(not|never|before it was) (\w+ )?ready\b/.test(message));
+  if (isOfDisks(sabotage.kind) && !isChecked && unready !== undefined)
+    return {
+      status: 'inconclusive',
+      reason: `a program failed to start with the damaged data: ${unready.message}`,
+    };
+  const isImitated = sabotage.kind === 'skip' || sabotage.kind === 'stale';
+  if (isImitated && !isChecked && anomalies.some(({ message }) => message.includes('TypeError')))
+    return {
+      status: 'inconclusive',
+      reason: 'the test threw a TypeError, probably because the result was only a copy as JSON',
+    };
+  return { status: 'noticed', reason: anomalyKinds(outcome).slice(0, MOST_KINDS).join(', ') };
+}
+
+/** Describes the first crash of a program on a host whose disk had lost data. */
+function crashAfter({ effects }: SabotageLog, history: History): string | undefined {
+  for (let i = 0; i < history.length; i++) {
+    if (history.process[i] !== NEMESIS || !/^process\/(crash|exit|stop)$/.test(history.fName(i))) continue;
+    if (INJECTED.test(history.error(i) ?? '')) continue;
+    const node = history.node(i);
+    if (node !== undefined && effects.some(({ host, at }) => host === node && at <= history.time[i]!))
+      return `${node} crashed or failed to start with the damaged data (${history.error(i) ?? 'no message'})`;
+  }
+  return undefined;
+}
+
+/** Why a sabotage changed nothing in a run. */
+export function whyNoEffect({ kind, target }: Sabotage, { attempts }: SabotageLog): string {
+  const host = target === ALL_HOSTS ? 'any host' : target;
+  if (kind === 'ignore-fsync')
+    return attempts === 0
+      ? `there was no fsync on ${host} after its start`
+      : `no power loss on ${host} took data that had been synced`;
+  if (isOfDisks(kind))
+    return `nothing was written to disk on ${host} ${kind === 'old-data' ? 'between its start and' : 'before'} a kill`;
+  if (attempts > 0) return `no second execution of ${target} succeeded`;
+  return `no call of ${target} could be intercepted; only calls by the test, its clients and simulated programs can`;
+}

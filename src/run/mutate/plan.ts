@@ -1,0 +1,83 @@
+import { groupBy } from '../../../checkers/history/operations.ts';
+import {
+  ALL_HOSTS,
+  DISK_SABOTAGE,
+  type DiskSabotageKind,
+  type Sabotage,
+} from '../../faults/sabotage/sabotage.ts';
+import type { Seed } from '../../world/random.ts';
+import type { OperationKind, Survey } from './survey.ts';
+
+/** A sabotage to try, with the seeds in which it can take effect. */
+export interface Mutant {
+  readonly sabotage: Sabotage;
+  readonly seeds: readonly Seed[];
+  /** Why there is no such seed. */
+  readonly obstacle: string;
+}
+
+type Surveys = ReadonlyMap<Seed, Survey>;
+
+/** A fixed result longer than this is not put on a command line. */
+const LONGEST_RESULT = 500;
+
+/** The mutants of a test, from its passing runs: three for each host and for all hosts together, and two for each kind of operation. */
+export function planMutants(surveys: Surveys): Mutant[] {
+  const all = [...surveys.values()];
+  const hosts = [...new Set(all.flatMap(({ hosts, killed }) => (hosts.length > 0 ? hosts : killed)))];
+  const kinds = groupBy(
+    all.flatMap(({ operations }) => operations),
+    ({ f }) => f,
+  );
+  return [
+    ...DISK_SABOTAGE.flatMap((kind) => diskMutants(kind, hosts, surveys)),
+    ...[...kinds].flatMap(([f, each]) => operationMutants(f, each, surveys)),
+  ];
+}
+
+function seedsWhere(surveys: Surveys, holds: (survey: Survey) => boolean): Seed[] {
+  return [...surveys].flatMap(([seed, survey]) => (holds(survey) ? [seed] : []));
+}
+
+function diskMutants(kind: DiskSabotageKind, hosts: readonly string[], surveys: Surveys): Mutant[] {
+  const hit = ({ killed, lostPower }: Survey) => (kind === 'ignore-fsync' ? lostPower : killed);
+  const [never, none] =
+    kind === 'ignore-fsync'
+      ? ['never loses power', 'no host loses power']
+      : ['is never killed', 'no host is killed'];
+  const single = hosts.map((target) => ({
+    sabotage: { kind, target },
+    seeds: seedsWhere(surveys, (survey) => hit(survey).includes(target)),
+    obstacle: `${target} ${never}`,
+  }));
+  if (hosts.length < 2) return single;
+  const together = {
+    sabotage: { kind, target: ALL_HOSTS },
+    seeds: seedsWhere(surveys, (survey) => hit(survey).some((host) => hosts.includes(host))),
+    obstacle: none,
+  };
+  const applicable = single.filter(({ seeds }) => seeds.length > 0).length;
+  if (applicable === 0) return [together];
+  // Replication may hide the sabotage of any single host.
+  return applicable === 1 ? single : [...single, together];
+}
+
+function operationMutants(f: string, kinds: readonly OperationKind[], surveys: Surveys): Mutant[] {
+  const seeds = seedsWhere(surveys, ({ operations }) => operations.some((kind) => kind.f === f));
+  const mutant = (sabotage: Omit<Sabotage, 'target'>, obstacle = ''): Mutant => ({
+    sabotage: { ...sabotage, target: f },
+    seeds: obstacle === '' ? seeds : [],
+    obstacle,
+  });
+  const varies = kinds.some((kind) => kind.varies);
+  // A read that is executed twice changes nothing.
+  if (kinds[0]!.isRead)
+    return [mutant({ kind: 'stale' }, varies ? '' : `no ${f} is repeated with another result`)];
+  const twice = mutant({ kind: 'twice' });
+  if (kinds.every(({ echoes }) => echoes)) return [twice, mutant({ kind: 'skip' })];
+  const [result, ...others] = new Set(kinds.flatMap(({ results }) => results));
+  if (others.length === 0 && result!.length <= LONGEST_RESULT)
+    return [twice, mutant({ kind: 'skip', result })];
+  if (varies) return [twice, mutant({ kind: 'stale' })];
+  return [twice, mutant({ kind: 'skip' }, `the result of ${f} cannot be known without executing it`)];
+}

@@ -1,0 +1,58 @@
+import type { Sabotage } from '../../faults/sabotage/sabotage.ts';
+import { Saboteur } from '../../faults/sabotage/saboteur.ts';
+import type { Client, Completion } from '../../world/client.ts';
+import { MILLISECOND } from '../../world/nanos.ts';
+import type { World } from '../../world/world.ts';
+
+/** The world of a spec test with its disks and clients sabotaged; the same world if there is no sabotage. */
+export function sabotagedWorld(
+  world: World,
+  sabotage: Sabotage | undefined,
+): { readonly world: World; readonly saboteur?: Saboteur } {
+  if (sabotage === undefined) return { world };
+  const saboteur = new Saboteur(sabotage, () => world.now());
+  const start = async () => {
+    for (const node of world.nodes) saboteur.onStarting(node, world.disks);
+    await world.start();
+    for (const node of world.nodes) saboteur.onReady(node, world.disks);
+  };
+  const client = (process: number) => sabotagedClient(world.client(process), world, saboteur);
+  return { world: { ...world, start, client }, saboteur };
+}
+
+function sabotagedClient(client: Client, world: World, saboteur: Saboteur): Client {
+  let isOpen = false;
+  return {
+    open(node) {
+      isOpen = true;
+      return client.open(node);
+    },
+    close() {
+      isOpen = false;
+      return client.close();
+    },
+    invoke(operation) {
+      const trick = saboteur.trickFor(operation);
+      if (trick?.does === 'skip') {
+        const value = trick.result === undefined ? operation.value : JSON.parse(trick.result);
+        return new Promise((resolve) => world.after(MILLISECOND, () => resolve({ type: 'ok', value })));
+      }
+      const answered = client.invoke(operation);
+      // The caller gets the client's own promise where it can: another one would change the order of microtasks.
+      if (trick === null) {
+        const remember = (completion: Completion | undefined) => {
+          if (completion?.type === 'ok') saboteur.onResult(operation, completion.value);
+        };
+        Promise.resolve(answered).then(remember, () => {});
+        return answered;
+      }
+      return Promise.resolve(answered).then(async (first) => {
+        if (first?.type !== 'ok' || !isOpen) return first;
+        const second = await client.invoke(operation);
+        if (second.type === 'ok') trick.onRepeated();
+        // After an indeterminate call the connection must not be used again.
+        return second.type === 'info' ? second : first;
+      });
+    },
+  };
+}

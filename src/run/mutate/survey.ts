@@ -1,0 +1,71 @@
+import { identity } from '../../../checkers/history/identity.ts';
+import { groupBy, type Operation, operationsOf } from '../../../checkers/history/operations.ts';
+import type { History } from '../../../histories/history.ts';
+import { INVOKE, NEMESIS } from '../../../histories/op.ts';
+import type { SabotageLog } from '../../faults/sabotage/sabotage.ts';
+import { readsInTransaction } from '../../faults/sabotage/saboteur.ts';
+
+/** The hosts and operations of a passing run that can be sabotaged. Plain data. */
+export interface Survey {
+  readonly hosts: readonly string[];
+  /** Hosts that were killed or lost power, and could restart. */
+  readonly killed: readonly string[];
+  readonly lostPower: readonly string[];
+  readonly operations: readonly OperationKind[];
+}
+
+/** The successful calls of one operation. */
+export interface OperationKind {
+  readonly f: string;
+  readonly isRead: boolean;
+  /** Whether it has calls that read nothing, and each of those returned its argument. */
+  readonly echoes: boolean;
+  /** Up to two different results, as JSON. */
+  readonly results: readonly string[];
+  /** Whether two calls with the same key and argument returned different results. */
+  readonly varies: boolean;
+}
+
+const READ_NAME =
+  /^(r|read|get|list|log|poll|scan|find|query|select|lookup|contains|has|exists|final)(?![a-z])(?!.?[aA]nd|.?[oO]r[A-Z_ -])/;
+
+/** Whether the name of an operation says that it only reads: `read`, `getBalance`, but not `getAndSet`. */
+export function isReadName(f: string): boolean {
+  return READ_NAME.test(f);
+}
+
+export function surveyOf(history: History, { hosts }: SabotageLog): Survey {
+  const [killed, lostPower] = [new Set<string>(), new Set<string>()];
+  for (let i = 0; i < history.length; i++) {
+    if (history.process[i] !== NEMESIS || history.type[i] !== INVOKE) continue;
+    const { node, forever } = (history.value(i) ?? {}) as { node?: string; forever?: boolean };
+    const isPowerLoss = history.fName(i) === 'disk/lose-unsynced';
+    if (node === undefined || forever === true || (!isPowerLoss && history.fName(i) !== 'process/kill'))
+      continue;
+    killed.add(node);
+    if (isPowerLoss) lostPower.add(node);
+  }
+  return { hosts, killed: [...killed], lostPower: [...lostPower], operations: operationKinds(history) };
+}
+
+export function operationKinds(history: History): OperationKind[] {
+  const succeeded = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
+  return [...groupBy(succeeded, ({ f }) => f)].map(([f, calls]) => kindOf(f, calls));
+}
+
+function kindOf(f: string, calls: readonly Operation[]): OperationKind {
+  const writing = calls.filter(({ argument }) => !readsInTransaction(argument));
+  const differ = (same: readonly Operation[]) =>
+    same.some(({ result }) => identity(result) !== identity(same[0]!.result));
+  const other = calls.find(({ result }) => identity(result) !== identity(calls[0]!.result));
+  return {
+    f,
+    isRead: isReadName(f),
+    echoes:
+      writing.length > 0 && writing.every(({ argument, result }) => identity(argument) === identity(result)),
+    results: [calls[0]!, ...(other ? [other] : [])].map(({ result }) => JSON.stringify(result ?? null)),
+    varies: [...groupBy(calls, ({ key, argument }) => identity([key ?? null, argument])).values()].some(
+      differ,
+    ),
+  };
+}

@@ -1,0 +1,74 @@
+import { uncheckedOperations } from '../../../checkers/any-run/unchecked.ts';
+import { count, formatTime } from '../../../checkers/history/describe.ts';
+import { type Operation, operationsOf } from '../../../checkers/history/operations.ts';
+import type { History } from '../../../histories/history.ts';
+import { ALL_HOSTS, isOfDisks, type Sabotage, type SabotageLog } from '../../faults/sabotage/sabotage.ts';
+import { readsInTransaction } from '../../faults/sabotage/saboteur.ts';
+import type { Performed } from '../judging/judge.ts';
+import { isReadName, operationKinds } from './survey.ts';
+
+/** Explains from the history of a passing run why its test missed a sabotage that took effect. `crash`: a crash that the test tolerated. */
+export function explainSurvival(
+  sabotage: Sabotage,
+  log: SabotageLog,
+  performed: Performed,
+  crash: string | undefined,
+): string {
+  return `your test would not notice ${harmOf(sabotage)}: ${causeOf(sabotage, log, performed, crash)}`;
+}
+
+function harmOf({ kind, target }: Sabotage): string {
+  if (isOfDisks(kind)) return `lost writes on ${target === ALL_HOSTS ? 'all hosts' : target}`;
+  if (kind === 'twice') return `a duplicated ${target}`;
+  return isReadName(target) ? `a stale ${target}` : `a lost ${target}`;
+}
+
+function causeOf(
+  sabotage: Sabotage,
+  log: SabotageLog,
+  { history, evidence }: Performed,
+  crash: string | undefined,
+): string {
+  const { kind, target } = sabotage;
+  const [first, last] = [log.effects[0]!.at, log.effects.at(-1)!.at];
+  const total = log.effects.reduce((sum, effect) => sum + effect.count, 0);
+  const effect = isOfDisks(kind)
+    ? `${count(total, 'disk change')} ${total === 1 ? 'was' : 'were'} undone`
+    : `${count(total, 'call')} ${total === 1 ? 'was' : 'were'} sabotaged`;
+  if (crash !== undefined) return `${crash}, and the test still passed`;
+  const operations = operationsOf(history);
+  if (operations.length === 0)
+    return `it records no operations, and its assertions held although ${effect} by ${formatTime(last)}`;
+  const reads = readsAmong(history, operations).filter(({ startTime }) => startTime >= first);
+  if (isOfDisks(kind) && !reads.some(({ startTime }) => startTime >= last))
+    return 'nothing reads after the last fault';
+  if (reads.length === 0) return `nothing reads after the first ${target}`;
+  const isWrittenBefore = operations.some(
+    ({ f, outcome, endTime }) => outcome === 'ok' && endTime <= last && !isReadName(f),
+  );
+  if (isOfDisks(kind) && !isWrittenBefore) return 'no write is acknowledged before the last fault';
+  const later = reads.length === 1 ? 'later read' : count(reads.length, 'later read');
+  if (evidence?.checked.length === 0) return `it calls no checker, and no assertion objected to the ${later}`;
+  const [unchecked] = evidence === undefined ? [] : uncheckedOperations(history, evidence.checked);
+  return unchecked ?? `${effect}, and the checkers accepted the ${later}${excuseFor(sabotage, log)}`;
+}
+
+/** The successful operations whose results depend on the state of the system. */
+function readsAmong(history: History, operations: readonly Operation[]): Operation[] {
+  const observing = operationKinds(history).filter(
+    ({ isRead, echoes, results }) => isRead || (!echoes && results.length > 1),
+  );
+  const names = new Set(observing.map(({ f }) => f));
+  return operations.filter(
+    ({ f, outcome, argument }) => outcome === 'ok' && (names.has(f) || readsInTransaction(argument)),
+  );
+}
+
+/** The usual reason why a sabotage does no visible harm. */
+function excuseFor({ kind, target }: Sabotage, { hosts }: SabotageLog): string {
+  if (kind === 'twice') return `; ${target} may be idempotent`;
+  if (!isOfDisks(kind)) return '';
+  return hosts.length > 1
+    ? '; other hosts may have restored the data'
+    : '; later writes may have replaced the lost ones';
+}
