@@ -27,10 +27,21 @@ function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
  * through a file, and on every machine. Two runs with the same fingerprint had the same history.
  */
 export function fingerprint(history: History): string {
+  return hashOf(history, comparableEvent);
+}
+
+/** Whether a stored fingerprint is that of this history. The first releases hashed all fields of every event but crashes. */
+export function hasFingerprint(history: History, stored: string): boolean {
+  const asFirstReleases = (all: History, i: number) =>
+    all.fName(i).endsWith('/crash') ? comparableEvent(all, i) : encodeEvent(all, i);
+  return fingerprint(history) === stored || hashOf(history, asFirstReleases) === stored;
+}
+
+function hashOf(history: History, encode: (history: History, i: number) => string): string {
   const hash = createHash('sha256');
   let batch = '';
   for (let i = 0; i < history.length; i++) {
-    batch += `${comparableEvent(history, i)}\n`;
+    batch += `${encode(history, i)}\n`;
     if (batch.length >= BATCH) {
       hash.update(batch);
       batch = '';

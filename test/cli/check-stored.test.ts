@@ -1,10 +1,11 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../checkers/checker.ts';
 import { registry } from '../../src/run/registry.ts';
 import { worldsOf } from '../../src/world/system.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { ROOT } from '../source-files.ts';
 import { momus } from './momus.ts';
 
 const temporary = temporaryFolder();
@@ -45,6 +46,20 @@ test.each(SYSTEMS)('a stored run of %s on %s gets the verdict of its test', asyn
   await expectSameVerdict(
     await tested(system!, '--workload', workload!, '--seed', '3', '--time-limit', '1s', '--rate', '20'),
   );
+});
+
+const RELEASES = join(ROOT, 'test/releases/stores');
+
+test.each(readdirSync(RELEASES))('the runs that release %s stored get their verdicts', async (release) => {
+  const runs = join(RELEASES, release, 'store/runs');
+  const finished = readdirSync(runs).filter((id) => existsSync(join(runs, id, 'run.json')));
+  expect(finished).not.toEqual([]);
+  for (const id of finished) {
+    const { valid } = JSON.parse(readFileSync(join(runs, id, 'verdict.json'), 'utf8'));
+    const { out, err } = await momus('check', join(runs, id), '--json');
+    expect(JSON.parse(out).valid, id).toBe(valid);
+    expect(err, id).not.toContain('has changed');
+  }
 });
 
 test('the history inside a stored run is checked as that run, unless flags choose the checker', async () => {

@@ -1,6 +1,6 @@
 import { type Budget, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { runCheckers, together } from '../../../../checkers/compose.ts';
-import { fingerprint } from '../../../../histories/fingerprint.ts';
+import { hasFingerprint } from '../../../../histories/fingerprint.ts';
 import type { History } from '../../../../histories/history.ts';
 import { judgeFunctionTest } from '../../../function-test/judging/judge.ts';
 import { judgedOf } from '../../../report/record/judged.ts';
@@ -27,7 +27,7 @@ export async function judgeStoredRun(folder: string, budget: Budget): Promise<Ju
   const run = openRun(folder);
   const spec = run.spec();
   const history = await run.history();
-  const isIntact = run.record?.fingerprint === fingerprint(history);
+  const isIntact = run.record !== undefined && hasFingerprint(history, run.record.fingerprint);
   const { verdicts: fresh, obstacle } = isFunctionTest(spec)
     ? recheckFunctionTest(spec, history, run)
     : await recheckSystem(spec, history, run, budget);
