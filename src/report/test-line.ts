@@ -17,10 +17,13 @@ export function testLine(
   const ended = results.filter(({ state }) => state !== 'stopped');
   const valid = count(ended, true);
   const unknown = count(ended, 'unknown');
-  const failed = ended.length - valid - unknown;
+  // A usage error, such as a missing program, says nothing about the system.
+  const rejected = ended.filter((result) => result.state === 'crashed' && result.blame === 'user').length;
+  const failed = ended.length - valid - unknown - rejected;
   const isStopped = ended.length < asked;
-  const colour = failed > 0 ? paint.red : isStopped || unknown > 0 ? paint.yellow : paint.green;
-  const mark = failed > 0 ? '✗' : isStopped ? '-' : unknown > 0 ? '?' : '✓';
+  const isOpen = unknown + rejected > 0;
+  const colour = failed > 0 ? paint.red : isStopped || isOpen ? paint.yellow : paint.green;
+  const mark = failed > 0 ? '✗' : isStopped ? '-' : isOpen ? '?' : '✓';
   // A search makes several runs of a seed.
   const isExplored = ended.some((one) => one.state === 'judged' && one.outcome.spec.steering !== undefined);
   const unit = isExplored ? 'run' : 'seed';
@@ -28,6 +31,7 @@ export function testLine(
   const parts = [
     ...(failed > 0 ? [`${failed} of ${seeds} failed`] : []),
     ...(unknown > 0 ? [`${unknown} of ${seeds} unknown`] : []),
+    ...(rejected > 0 ? [`${rejected} of ${seeds} could not run`] : []),
     ...(isStopped ? [stoppedAfter(ended.length, asked, unit)] : []),
   ];
   const found = parts.length === 0 ? paint.dim(seeds) : parts.join(', ');

@@ -83,6 +83,7 @@ test.for([
   const { code, text } = await inShell(folder, first('/opt/mine'), ...testIn(world, context));
   expect(text).toMatch(/no program "no-such-program" on this machine; Momus searched .*: \/opt\/mine, /);
   expect(text).toContain(join(folder, 'node_modules/.bin'));
+  expect(text).not.toContain('failed');
   expect(code).toBe(64);
 });
 

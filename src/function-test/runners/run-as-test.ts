@@ -15,10 +15,11 @@ import type { Printed } from '../../spec/outcome.ts';
 import { quoted } from '../../spec/quoted.ts';
 import { functionTestSpec, usualTracing } from '../../spec/resolve-function-test.ts';
 import { isStrictByEnvironment } from '../../spec/strict-environment.ts';
+import { UsageError } from '../../world/errors/usage-error.ts';
 import { type DeclaredTest, type TestWorld, worldOfTest } from '../../world/function-tests.ts';
+import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import { judgeFunctionTest } from '../judging/judge.ts';
-import type { OpenProvider } from '../real-time/host-provider.ts';
-import { isReal, providerFor } from '../real-time/providers.ts';
+import { isReal, providerFor, type RealWorld } from '../real-time/providers.ts';
 import { RealHosts } from '../real-time/real-hosts.ts';
 import type { ThrownInside } from '../run/failure.ts';
 import type { TestResult, TestTask } from '../run/task.ts';
@@ -67,8 +68,9 @@ export async function runAsTest(
   const traced = usualTracing(chosen);
   const performed =
     here !== undefined && isReal(world)
-      ? await runHere(here, { ...task, timeLimit }, providerFor(world, here), signal)
+      ? await runHere(here, { ...task, timeLimit }, world, signal)
       : await runInWorker({ ...task, world, traced, date, timeLimit, fileSystem }, { signal }, timeZone);
+  if (performed.mistake !== undefined) throw new UsageError(performed.mistake);
   // A test in this process has printed its output already.
   if (here === undefined || !isReal(world)) showPrinted(task.test, performed.printed);
   showServers(performed);
@@ -94,13 +96,17 @@ export async function runAsTest(
 }
 
 /** Runs a test in this very process, in real time. */
-function runHere(
+async function runHere(
   test: Declared,
   task: TestTask,
-  open: OpenProvider,
+  world: RealWorld,
   signal: AbortSignal,
 ): Promise<TestResult> {
-  return new TestRun(task, (run) => new RealHosts(run, { test, open, signal })).perform();
+  const started = new StartedPrograms();
+  const open = providerFor(world, test, started);
+  const run = new TestRun(task, (of) => new RealHosts(of, { test, open, signal }));
+  const result = await run.perform();
+  return { ...result, programs: started.describe(), mistake: started.mistakeBehind(run.failure?.error) };
 }
 
 /** Prints the output of a test and its programs, as other tests do; of many seeds that of the first. */
