@@ -64,10 +64,10 @@ export const NOT_ROOT = excused('a user other than root, who can read every file
 export const CORPUS = excused('the recorded histories in ../shared, which are not in the repository', () =>
   existsSync(join(ROOT, '../shared/corpus')),
 );
-/** A server that CI leaves out, because it takes minutes to install or to start. */
-export function heavyServer(name: string, debian: string): Requirement {
-  return { ...program(name, debian), isExcused: true };
-}
+export const SLOW_SERVERS = excused(
+  'MOMUS_SLOW_SERVERS=1, the server, and minutes of CPU time (see CONTRIBUTING.md)',
+  () => process.env.MOMUS_SLOW_SERVERS !== undefined,
+);
 export const EMULATED_MACHINES = excused(
   'MOMUS_MACHINE_DISK and a quarter of an hour (see CONTRIBUTING.md)',
   () => process.env.MOMUS_MACHINE_DISK !== undefined,

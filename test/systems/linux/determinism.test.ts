@@ -7,6 +7,7 @@ import { type PlainParameters, readPlainParameters } from '../../../src/spec/pla
 import { linuxSystems } from '../../../src/systems/linux/registry.ts';
 import { virtualSupport } from '../../../src/virtual/support.ts';
 import { deploy } from '../../../src/world/deploy.ts';
+import { SLOW_SERVERS } from '../../skips/requirements.ts';
 
 const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
 const canTrace = (await virtualSupport()) === true;
@@ -16,6 +17,9 @@ const CASES: readonly (readonly [title: string, name: string, parameters: PlainP
   ...Object.keys(linuxSystems).map((name) => [name, name, {}] as const),
   ['patroni', 'postgres', { replication: 'async' }],
 ];
+
+/** Cases that take minutes each. They run only on request, so that the time of CI does not depend on what happens to be installed. */
+const SLOW = ['zookeeper', 'rabbitmq', 'mariadb-galera', 'patroni'];
 
 /** The smallest cluster of a system, and the programs that it lacks on this machine. */
 function needsOf(name: string, given: PlainParameters) {
@@ -39,6 +43,7 @@ function verify(flags: readonly string[]): Promise<string> {
 describe.runIf(canTrace)('the first run in a process equals the second, and a run in a fresh process', () => {
   for (const [title, name, parameters] of CASES)
     test(title, { timeout: 1_800_000 }, async ({ skip }) => {
+      skip(SLOW.includes(title) && !SLOW_SERVERS.isMet(), `needs ${SLOW_SERVERS.needs}`);
       const { nodes, missing } = needsOf(name, parameters);
       if (missing.length > 0) skip(`not installed: ${missing.join(', ')}`);
       const output = await verify([
