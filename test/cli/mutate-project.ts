@@ -38,6 +38,7 @@ const steps = (names, program = 'db.mjs') => async ({ host, record, check }) => 
   for (const name of names.split(' ')) {
     if (name === 'add') for (let i = 1; i <= 6; i++) await record('add', i, add);
     if (name === 'read') await record('read', null, read);
+    if (name === 'items') await record('items', null, read);
     if (name === 'check') await check(setFull());
     if (name === 'outage') await db.losePower().then(() => db.restart());
   }
@@ -46,6 +47,7 @@ const steps = (names, program = 'db.mjs') => async ({ host, record, check }) => 
 test('reads last', steps('add outage read check'));
 test('reads first', steps('add read outage check'));
 test('checks nothing', steps('add outage read'));
+test('unusual name', steps('add outage items'));
 test('no faults', steps('add read check'));
 test('writes nothing', steps('outage read'));
 test('fragile', steps('add outage read check', 'fragile.mjs'));

@@ -69,6 +69,12 @@ describe('function tests', () => {
     expect(fates['skip:add']).toMatch(/^survived: your test would not notice a lost add/);
   });
 
+  test('an operation of any name that takes no argument and returns something may be a read', async () => {
+    const { fates } = await ofTest('unusual name');
+    expect(fates['old-data:db']).toContain('no assertion objected to the later read');
+    expect(fates['twice:items']).toContain('if items only reads, this is harmless');
+  });
+
   test('sabotage that cannot take effect is not applicable', async () => {
     expect((await ofTest('no faults')).fates).toMatchObject({
       'ignore-fsync:db': 'not-applicable: db never loses power',

@@ -18,6 +18,8 @@ export interface Survey {
 export interface OperationKind {
   readonly f: string;
   readonly isRead: boolean;
+  /** Whether it takes no argument and returns something, as a read of any name does. */
+  readonly mayRead: boolean;
   /** Whether it has calls that read nothing, and each of those returned its argument. */
   readonly echoes: boolean;
   /** Up to two different results, as JSON. */
@@ -61,6 +63,7 @@ function kindOf(f: string, calls: readonly Operation[]): OperationKind {
   return {
     f,
     isRead: isReadName(f),
+    mayRead: calls.every(({ argument, result }) => argument === null && result !== null),
     echoes:
       writing.length > 0 && writing.every(({ argument, result }) => identity(argument) === identity(result)),
     results: [calls[0]!, ...(other ? [other] : [])].map(({ result }) => JSON.stringify(result ?? null)),

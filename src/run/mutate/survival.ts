@@ -14,7 +14,14 @@ export function explainSurvival(
   performed: Performed,
   crash: string | undefined,
 ): string {
-  return `your test would not notice ${harmOf(sabotage)}: ${causeOf(sabotage, log, performed, crash)}`;
+  const { kind, target } = sabotage;
+  const isAmbiguous =
+    (kind === 'twice' || kind === 'skip') &&
+    operationKinds(performed.history).some(({ f, mayRead }) => f === target && mayRead);
+  const hint = isAmbiguous
+    ? ` (if ${target} only reads, this is harmless; begin its name with "read" or "get")`
+    : '';
+  return `your test would not notice ${harmOf(sabotage)}: ${causeOf(sabotage, log, performed, crash)}${hint}`;
 }
 
 function harmOf({ kind, target }: Sabotage): string {
@@ -56,7 +63,7 @@ function causeOf(
 /** The successful operations whose results depend on the state of the system. */
 function readsAmong(history: History, operations: readonly Operation[]): Operation[] {
   const observing = operationKinds(history).filter(
-    ({ isRead, echoes, results }) => isRead || (!echoes && results.length > 1),
+    ({ isRead, mayRead, echoes, results }) => isRead || mayRead || (!echoes && results.length > 1),
   );
   const names = new Set(observing.map(({ f }) => f));
   return operations.filter(
