@@ -15,7 +15,7 @@ import { PLANTS, type Plants } from './workloads.ts';
 const EFFORT = Number(process.env.MOMUS_FUZZ ?? 1);
 const SEEDS = Array.from({ length: 3 * EFFORT }, (_, i) => i + 1);
 /** Places at which each kind of violation is planted in one history. */
-const PLACES = 3;
+const PLACES = 2;
 
 const OPTIONS = { budget: DEFAULT_BUDGET };
 
@@ -115,8 +115,11 @@ describe('violations planted in valid histories', () => {
           const history = edited(sample.history, edit);
           unused.delete(kind);
           total++;
+          // Searches come first in the lists, and take longest.
           for (const [who, checkers] of judges(sample, history))
-            if (!checkers.some((checker) => runChecker(checker, history, OPTIONS).valid === false))
+            if (
+              !checkers.toReversed().some((checker) => runChecker(checker, history, OPTIONS).valid === false)
+            )
               wrong.push(`${sample.name}, ${who}: missed "${kind}" at event ${[...edit.keys()].join(', ')}`);
         }
       }

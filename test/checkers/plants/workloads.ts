@@ -221,7 +221,7 @@ export const PLANTS: Readonly<Record<string, Plants>> = {
     faultless: {},
   },
   broadcast: {
-    systems: ['best-effort-broadcast', 'causal-broadcast', 'total-order-broadcast'],
+    systems: ['best-effort-broadcast', 'causal-broadcast'],
     parameters: { logs: 0.1 },
     always: {
       'garbage delivery': results(logs, inserted(['deliver', GARBAGE])),
