@@ -319,6 +319,8 @@ export interface Machine {
   readonly onExecute: ((path: string) => void) | undefined;
   /** How long a thread has run that began when the monotonic clock showed `began`. */
   ranFor(began: Nanos): Nanos;
+  /** How often the running thread has read a clock since that showed `began`. */
+  clockReadsSince(began: Nanos): number;
   /** The time of a clock, as a `struct timespec`. */
   readClock(clock: number): Buffer;
   /** So long from now, by the machine's clock. */

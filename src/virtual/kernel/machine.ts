@@ -262,6 +262,10 @@ export class LinuxMachine implements Machine, ProcessMachine {
     return this.clocks.show(this.now);
   }
 
+  clockReadsSince(began: Nanos): number {
+    return (this.page.monotonic - began) / this.pace.look;
+  }
+
   ranFor(began: Nanos): Nanos {
     const { schedule, pace } = this;
     const looks = this.page.monotonic - began;

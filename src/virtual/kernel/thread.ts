@@ -16,11 +16,9 @@ import { ERRNO } from './errno.ts';
 import { type Outcome, type Process, TAKEN, type Thread, WAITS } from './kernel.ts';
 import { bitOf, FAULTS, type Signal } from './signals.ts';
 import { BusyTime } from './time/busy-time.ts';
+import { SpinWatch } from './time/spin-watch.ts';
 import type { Credentials } from './users/credentials.ts';
 import { MASK_BYTES, WaitingThread } from './waiting-thread.ts';
-
-/** A thread spins once it has used so many seconds of processor time without a call. */
-const SPINS_AFTER = 2;
 
 /** A thread that spins is switched away for so long (ns), in which others may do what it waits for. Each time that it spins on, this takes `SPIN_GROWTH` times as long, up to the second that it has computed. */
 const SPIN_PAUSE = 1_000_000;
@@ -179,7 +177,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** Deals with stops until one is a call. `began`: what the clock showed when it began to run. */
   follow(stopped: Stop, began: Nanos): void {
     const { process, tracee } = this;
-    let seconds = 0;
+    let watch: SpinWatch | undefined;
     /** How often its registers were the same at a pause. */
     let rounds = 0;
     for (let stop = stopped; ; ) {
@@ -239,8 +237,8 @@ export class LinuxThread extends WaitingThread implements Thread {
           stop = found;
           continue;
         }
-        seconds++;
-        if (seconds >= SPINS_AFTER || this.spins > 0) {
+        watch ??= new SpinWatch();
+        if (watch.onSecond(process.machine.clockReadsSince(began)) || this.spins > 0) {
           this.spin(began);
           return;
         }
