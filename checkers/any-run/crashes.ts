@@ -107,9 +107,16 @@ function endOf(f: string, value: unknown, error = 'an unknown error'): End | und
   const end = (value ?? {}) as EndValue;
   const { at, stack = [], expected, log = [], process = 'a server' } = end;
   const why = isUnsupportedEnd(f, error) ? 'unsupported' : expected === undefined ? 'mistake' : 'fault';
-  const said = explained(error, end);
+  const said = explained(withoutTolerated(error, log), end);
   if (f === EXIT) return { why, error: `${process}: ${said}`, stack: log };
   return { why, error: at ? `${said} at ${at}` : said, stack: stack.map((frame) => `at ${frame}`) };
+}
+
+/** Momus appends a line about the unsupported calls that a failed program had tolerated. The program's own last line says more. */
+function withoutTolerated(error: string, log: readonly string[]): string {
+  if (!error.startsWith('it last printed: it had asked for ')) return error;
+  const last = log.at(-2);
+  return last === undefined ? 'it printed nothing' : `it last printed: ${last}`;
 }
 
 /** Source of a crash whose event names no node. */

@@ -74,6 +74,8 @@ export interface Owner {
    * says whether this one can't do without. `what`: the feature, or null if a child process used it.
    */
   refused(what: string | null, isMissed?: () => boolean): void;
+  /** Receives the unsupported API of which a child process died. */
+  readonly refusals: { addOfChild(what: string): void };
   /** Handles an uncaught exception or an unhandled rejection, which ends the process unless it has a handler. */
   fail(error: unknown, isRejection?: boolean): void;
   /** Ends the process. Throws, so that its running code is left. */

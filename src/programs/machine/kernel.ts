@@ -60,5 +60,9 @@ export interface ChildListener {
   /** Called when the simulator has refused it something without which it does not run as it is. */
   onRefused(): void;
   /** Called at its end. `signal`: the signal that ended it. */
-  onExit(end: { readonly code: number; readonly signal?: number | undefined }): void;
+  onExit(end: {
+    readonly code: number;
+    readonly signal?: number | undefined;
+    readonly unsupported?: string;
+  }): void;
 }

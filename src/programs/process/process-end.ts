@@ -28,6 +28,8 @@ export interface ProcessEnd {
   readonly on?: string;
   /** Reason found in its output, where no exception was seen. */
   readonly printed?: { readonly error: string; readonly log: readonly string[] };
+  /** The unsupported API of which it died. */
+  readonly unsupported?: string;
   /** Why this is no mistake of the program. */
   readonly expected?: string;
 }

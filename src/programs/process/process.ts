@@ -70,7 +70,7 @@ export class Process implements Owner, Runner {
   /** Whether it still works on the last event. */
   private busy = false;
   private backlog: (() => void)[] = [];
-  private readonly refusals: Refusals;
+  readonly refusals: Refusals;
   private readonly observer: ProcessObserver<Process> | undefined;
 
   constructor(

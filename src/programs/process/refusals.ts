@@ -7,6 +7,10 @@ import type { ProcessEnd, ProcessListener } from './process-end.ts';
 /** Errors that may come of a missing addon: they name it, or find something undefined. */
 const FOR_LACK = /\bTypeError|in a simulation|\.node\b|\bnative|\bbinding|\baddon/i;
 
+function isReportedIn(output: string): boolean {
+  return output.includes("can't be used in a simulation");
+}
+
 /** Finds out whether a process misses what the simulator has refused it. Many only try whether something is there. */
 export class Refusals {
   /** Receives what happens to the process, and passes it on. */
@@ -46,7 +50,6 @@ export class Refusals {
 
   /** `what`: the feature, or null if a child process used it. `isMissed`: asked once the event is over, where programs may do without. */
   add(what: string | null, isMissed?: () => boolean): void {
-    const isReportedIn = (output: string) => output.includes("can't be used in a simulation");
     if (what !== null)
       this.uses.add({ what, isEssential: isMissed === undefined, isReportedIn }, { time: this.now() });
     if (isMissed === undefined) {
@@ -55,6 +58,11 @@ export class Refusals {
     }
     this.hasTried = true;
     if (this.hasBegun) this.fresh.push(isMissed);
+  }
+
+  /** A parent that exits right after such a child has died of the same. */
+  addOfChild(what: string): void {
+    this.uses.add({ what, isEssential: true, isReportedIn: () => false }, { time: this.now() });
   }
 
   /** Call it when an event is over. */
@@ -68,12 +76,14 @@ export class Refusals {
   /** Adds the diagnosis if a program caught the error of an unsupported feature and then gave up. An uncaught error speaks for itself. */
   private diagnosed(end: ProcessEnd): ProcessEnd {
     const { code, signal, error } = end;
-    if (code === 0 || signal !== undefined || error !== undefined) return end;
+    if (code === 0 || signal !== undefined || this.uses.isEmpty) return end;
     const cause = this.uses.causeOfDeath({ time: this.now() }, this.output, true);
     if (cause === null) return end;
+    if (error !== undefined)
+      return isReportedIn(thrownBy(error).error) ? { ...end, unsupported: cause } : end;
     this.listener.onOutput('stderr', diagnosisLine(cause, 'the simulator'));
     const exit = unexpectedExit({ process: '', code, signal: null }, this.output.since(0));
-    return { ...end, printed: { error: exit.error, log: exit.log } };
+    return { ...end, unsupported: cause, printed: { error: exit.error, log: exit.log } };
   }
 
   /**

@@ -58,6 +58,8 @@ const INSPECT = "import { Session } from 'node:inspector'; const use = () => new
 const NODE_PROGRAMS = {
   'uncaught.mjs': `${INSPECT} use();`,
   'caught.mjs': `${INSPECT} try { use(); } catch (error) { console.error(error); process.exit(1); }`,
+  'parent.mjs': `import { fork } from 'node:child_process';
+    fork(new URL('uncaught.mjs', import.meta.url).pathname).on('exit', (code) => process.exit(code));`,
   'throws-later.mjs': `${INSPECT} try { use(); } catch (error) { console.error(error); } setTimeout(() => null.x, 1);`,
   'exits-later.mjs': `${INSPECT} try { use(); } catch {} setTimeout(() => process.exit(1), 500);`,
 };
@@ -107,7 +109,7 @@ describe.runIf(canRun)('features that Momus does not support', () => {
       }),
       'dies-at-start.mjs': system(features('semget perror fail'), false),
       'dies-later.mjs': system(features('listen sleep semget perror fail'), true),
-      'crashes.mjs': system(features('semget listen sleep abort'), true),
+      'crashes.mjs': system(features('semget listen sleep complain abort'), true),
       'threads.mjs': system(features('thread listen accept'), true),
       'node-at-start.mjs': system("[process.execPath, here('uncaught.mjs')]", false),
     });
@@ -159,8 +161,15 @@ describe.runIf(canRun)('features that Momus does not support', () => {
 
   test('the same holds for Node.js APIs in the simulator', async () => {
     const { records } = await momusTest('node.test.mjs', '--world', 'sim');
-    expect(records.map(({ valid }) => valid)).toEqual(['unknown', 'unknown', false, false, 'unknown']);
-    for (const record of records.slice(0, 2)) expect(reasonOf(record)).toContain('node:inspector');
+    expect(records.map(({ valid }) => valid)).toEqual([
+      'unknown',
+      'unknown',
+      'unknown',
+      false,
+      false,
+      'unknown',
+    ]);
+    for (const record of records.slice(0, 3)) expect(reasonOf(record)).toContain('node:inspector');
   });
 
   test.each([
@@ -174,7 +183,9 @@ describe.runIf(canRun)('features that Momus does not support', () => {
   });
 
   test('a server of a spec test that crashes later is a violation', async () => {
-    expect((await specTest('crashes.mjs')).code).toBe(1);
+    const { records, code } = await specTest('crashes.mjs');
+    expect(records[0]?.crashes[0]?.error).toBe('server: it last printed: the balance is wrong');
+    expect(code).toBe(1);
   });
 
   test('a pass lists them as blind spots, and threads that were not preempted', async () => {

@@ -52,9 +52,11 @@ export function startChild(
       onOutput: (stream, text) => printTo(inherited.get(stream === 'stdout' ? 1 : 2), text),
       onListening: () => owner.listening(),
       onRefused: () => owner.refused(null),
-      // The kernel keeps one byte of the code.
-      onExit: ({ code, signal }) =>
-        ended({ code: code & 255, signal: signal === undefined ? '' : nameOf(signal) }),
+      onExit({ code, signal, unsupported }) {
+        if (unsupported !== undefined) owner.refusals.addOfChild(unsupported);
+        // The kernel keeps one byte of the code.
+        ended({ code: code & 255, signal: signal === undefined ? '' : nameOf(signal) });
+      },
     },
   );
 }
