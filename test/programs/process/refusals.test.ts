@@ -9,8 +9,11 @@ test.each([
   ['does without if a signal ends it', { code: 143, signal: 15 }, 0],
 ])('a program that has tried for an addon %s', (_, end, times) => {
   const onRefused = vi.fn();
-  const refusals = new Refusals({ onOutput() {}, onLoaded() {}, onListening() {}, onExit() {}, onRefused });
-  refusals.add(() => false);
+  const refusals = new Refusals(
+    { onOutput() {}, onLoaded() {}, onListening() {}, onExit() {}, onRefused },
+    () => 0,
+  );
+  refusals.add('an addon', () => false);
   refusals.listener.onLoaded();
   refusals.listener.onExit(end);
   expect(onRefused).toHaveBeenCalledTimes(times);
