@@ -84,10 +84,8 @@ test('a test is chosen by a part of its name, and a run of it is the same in ano
 });
 
 test('what a test says itself is refused, and so is a test that is not there', async () => {
-  const rated = await run(
-    ...['test', file, '--rate', '5', '--few-successes', '--beyond-model', '--timing', 'synchronous'],
-  );
-  for (const setting of ['rate', 'fewSuccesses', 'beyondModel', 'model'])
+  const rated = await run(...['test', file, '--rate', '5', '--beyond-model', '--timing', 'synchronous']);
+  for (const setting of ['rate', 'beyondModel', 'model'])
     expect(rated.err).toContain(`${setting}: a test that is a function says this itself`);
   const misspelt = await run('test', file, '-t', 'it anwers');
   expect(misspelt.err).toContain('no test has "it anwers" in its name (did you mean "it answers"?)');
@@ -115,7 +113,9 @@ test('of marked tests only those run that shall, and the others are named', asyn
   write('', '.only.each(2)', '.only', '.skip', '.todo');
   const { code, out, err } = await run('test', marked, '--threads', '1');
   expect(out).toMatch(/^✓ 1 +2 seeds.*\n✓ 2 +1 seed /m);
-  expect(out).toContain('\n1\n! 2 runs (seed 1 ...): nothing was ever added, so the pass proves little');
+  expect(out).toContain(
+    '\n1\nblind spots:\n! 2 runs (seed 1 ...): nothing was ever added, so the pass proves little',
+  );
   expect([code, err.trim()]).toEqual([0, 'skipped: "0", "3", "4"']);
   write('.skip', '.todo');
   const none = await run('test', marked);

@@ -98,7 +98,10 @@ test('a run whose controller was killed is replayed as far as it was recorded', 
 
 test('the recorded history is judged alike by check, in every format', async () => {
   const history = join(store, 'runs', id, 'history.jsonl');
-  const direct = await momus('check', history);
+  // Outside the store, where nothing says which test it is of.
+  const copy = temporary('copy.jsonl');
+  writeFileSync(copy, readFileSync(history));
+  const direct = await momus('check', copy);
   expect(direct.code).toBe(1);
   for (const name of ['h.edn', 'h.edn.gz', 'h.jsonl.gz']) {
     const other = temporary(name);

@@ -117,7 +117,8 @@ test.each([
   ],
 ])('a pass of a test that got nowhere is doubted: %s', async (text, doubt) => {
   const { history, refused } = await run(text);
-  expect(attempts(refused).check(history, { budget: DEFAULT_BUDGET }).vacuous).toEqual([doubt]);
+  const { reason = [], vacuous } = attempts(refused).check(history, { budget: DEFAULT_BUDGET });
+  expect([reason, vacuous].flat()).toEqual([doubt]);
 });
 
 test('a test that has awaited its clients and faults, or had enough of them, is not doubted', async () => {

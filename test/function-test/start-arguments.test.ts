@@ -14,7 +14,10 @@ test.each([
   [[['--port', '80']], /each argument is a text or a number of its own/],
   [[{ args: ['x'] }, 'y'], /each argument is a text or a number of its own/],
   [[undefined, 'y'], /each argument is a text or a number of its own/],
-  [[{ environment: { A: '1' } }], /there is no option environment; there are args and env/],
+  [
+    [{ environment: { A: '1' } }],
+    /there is no option environment \(did you mean "env"\?\); there are args and env/,
+  ],
 ])('%j would be lost, and is refused', (given, why) => {
   expect(() => startArguments('a', given as never)).toThrow(why);
 });

@@ -206,6 +206,7 @@ test('a pass that proves little says so, and why, once', () => {
     '✓ valid, but this pass proves little',
     '',
     '  ✓ c',
+    '  blind spots:',
     '  ! no read saw a value',
   ]);
 });

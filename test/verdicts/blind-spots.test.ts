@@ -17,7 +17,7 @@ const WEAK_PASSES = [
   ['await up(); await adds(); await read();', 'no checker examined 7 operations (add and read)'],
   [`await up(); ${CHECKED} await adds(2);`, '2 operations (add) ended after the last check(...)'],
   [`await up(); await record('Add', 1, () => 1); ${CHECKED}`, 'no checker examined 1 operation (Add)'],
-  [`await faults({ for: '3 s' });`, 'faults(...) names no nemesis, so it injected no fault'],
+  [`await faults({ for: '3 s' });`, 'faults(...) names no nemesis'],
   [`await up(); await faults({ for: 10, kill: ['s'] });`, 'the kill nemesis injected no fault'],
   [`await clients(2, { rate: 1, for: 5 }, assert.fail);`, 'for: 5 means 5 ms'],
   [`if (Date.now() < 0) always('rare', false);`, '"rare" was never checked'],
@@ -44,6 +44,7 @@ test.each(WEAK_PASSES)('%s passes with a blind spot', async (body, blindSpot) =>
 });
 
 const UNKNOWN = [
+  [`await up(); await get('/add'); await check(counter());`, /no operation was recorded/],
   [`host('s'); ${CHECKED}`, /no operation succeeded: ECONNREFUSED/],
   [
     `await up(); await adds(); await host('s').kill(); await read(); await check(counter());`,
@@ -88,7 +89,7 @@ const SERVER = \`let table; require('http').createServer(({ url }, response) => 
   if (url === '/create') table = [];
   if (!table && url !== '/ping') response.statusCode = 404;
   else if (url.startsWith('/add/')) table.push(Number(url.slice(5)));
-  response.end(JSON.stringify(table ?? 'ERROR'));
+  response.end(JSON.stringify(table ?? 'MESSAGE'));
 }).listen(8080, '0.0.0.0')\`;
 const get = ({ address }, path) => fetch('http://' + address + ':8080/' + path);
 export const system = {
@@ -118,7 +119,7 @@ test.each([
   ['no such table', 'acknowledged data is gone'],
   ['still starting', 'The system never recovered'],
 ])('a system whose final reads all fail with "%s" is unknown', async (error, conclusion) => {
-  const folder = projectOf('', { 'system.mjs': FORGETFUL.replace('ERROR', error) });
+  const folder = projectOf('', { 'system.mjs': FORGETFUL.replace('MESSAGE', error) });
   const flags = '--world sim --nemesis kill:interval=3s,duration=500ms --rate 20 --time-limit 6s --seed 1';
   const { exitCode: code, all: out } = await momusIn(folder, 'test', './system.mjs', ...flags.split(' '));
   const text = out.replace(/\s+/g, ' ');

@@ -46,6 +46,12 @@ test.each(FAILING)('%s fails the test', async (_, body, message) => {
 });
 
 const PASSING = [
+  [
+    'has a client that is killed before its assertion',
+    `await up(); let first = true;
+     const act = async () => { if (first) { first = false; await get('/hang').catch(() => { null.killed; }); } };
+     await Promise.all([clients(1, { for: '2 s', on: 'c' }, act), sleep('1 s').then(() => host('c').kill())]);`,
+  ],
   ['only asserts', `await up(); assert.equal(await get('/'), 0);`],
   ['only expects no crash', `await up(); await faults({ for: '20 s', kill: ['s'] });`],
   ['checks all its operations', `await up(); await adds(); await read(); await check(counter());`],

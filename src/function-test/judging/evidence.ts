@@ -24,6 +24,10 @@ export function evidenceVerdicts(
     .filter(([name]) => !evaluated.has(name))
     .map(([name, error]) => `the function of "${name}" never returned an answer: ${error}`);
   if (checked.length > 0) {
+    const needsOperations =
+      !lenient && evaluated.size === 0 && checked.some(({ covers }) => covers.length > 0);
+    if (needsOperations && !history.process.some((process) => process !== NEMESIS))
+      return [nothingVerified('check(...) was called, but no operation was recorded')];
     const final = runChecker(finalState({ finalReads, lenient }), history, { budget: DEFAULT_BUDGET });
     const isQuiet = final.valid === true && final.vacuous.length === 0;
     return [
@@ -35,11 +39,12 @@ export function evidenceVerdicts(
   if (evaluated.size > 0) return blindSpots(silent);
   const unchecked = blindSpots(uncheckedOperations(history, []));
   if (silent.length === 0) return unchecked;
-  const reason = `nothing was verified: ${silent.join('; ')}`;
-  return [
-    inPrint({ checker: 'invariants', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason }),
-    ...unchecked,
-  ];
+  return [nothingVerified(silent.join('; ')), ...unchecked];
+}
+
+function nothingVerified(why: string): Verdict {
+  const reason = `nothing was verified: ${why}`;
+  return inPrint({ checker: 'evidence', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason });
 }
 
 function blindSpots(descriptions: readonly string[]): Verdict[] {

@@ -3,6 +3,7 @@ import { hostsCalled, nemeses } from '../../../nemeses/index.ts';
 import { branching } from '../../controller/branching.ts';
 import { HEAL, Interpreter, type InterpreterOptions } from '../../controller/interpreter.ts';
 import { refuseFaults } from '../../controller/refuse-faults.ts';
+import { errorMessage } from '../../controller/settle.ts';
 import type { Steerer } from '../../controller/steering/steerer.ts';
 import { any } from '../../generator/choice.ts';
 import type { Generator, Planned } from '../../generator/generator.ts';
@@ -49,7 +50,7 @@ export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
 /** Injects faults for a while, then undoes all. Rejects with a `UsageError` for an unknown nemesis. */
 export async function playFaults(plan: readonly AimedNemesis[], options: FaultsOptions): Promise<void> {
   const { world, random, lasts, script, steerer, staged, onEvent } = options;
-  refuseFaults('the script', kindsIn(script), world, policyIn(script));
+  refuseUnsupported('the script', kindsIn(script), world, policyIn(script));
   const dice = steerer?.load(random) ?? random;
   const together = any(...plan.map((aimed, i) => generatorOf(aimed, options, dice.fork(`${i}`))));
   const steered = steerer?.steer(together, () => interpreter.wake()) ?? together;
@@ -69,6 +70,15 @@ export async function playFaults(plan: readonly AimedNemesis[], options: FaultsO
     : timeLimit(most, branching(random.branch, faults));
   await interpreter.play(phases(all, onNemesis(once({ f: HEAL, value: null }))));
   steerer?.end();
+}
+
+/** Rejects faults that the world cannot inject. That is no usage error: a test for several worlds may catch it, and gets a blind spot then. */
+function refuseUnsupported(...faults: Parameters<typeof refuseFaults>): void {
+  try {
+    refuseFaults(...faults);
+  } catch (cause) {
+    throw new Error(errorMessage(cause), { cause });
+  }
 }
 
 /** Delays half of all kills and power failures by a few system calls, so that they also strike between two calls that no time separates. */
@@ -101,8 +111,8 @@ function generatorOf([text, hosts]: AimedNemesis, options: FaultsOptions, random
     ...(links.length > 0 && { between: links.join('+') }),
   });
   const kinds = nemesis.uses(given, MODEL);
-  refuseFaults(`nemesis ${name}`, kinds, world, nemesis.shapes?.(given));
   if (options.script === undefined) options.onNemesis({ name, kinds });
+  refuseUnsupported(`nemesis ${name}`, kinds, world, nemesis.shapes?.(given));
   return nemesis.generator({
     nodes,
     mayFail: nodes,

@@ -37,6 +37,8 @@ export function createClients(
   drawing: (source: () => number) => TestTools['random'],
   /** Collects the hosts that exist only for clients. */
   homes: Set<string>,
+  /** Whether the host of the calling code was killed. */
+  isKilled: () => boolean,
 ): TestTools['clients'] {
   let made = 0;
   return async (count, options, act) => {
@@ -77,7 +79,7 @@ export function createClients(
             await act(client);
           } catch (error) {
             // Only the first error of all clients reaches the test.
-            backend.raise(error, 'clients');
+            if (!isKilled()) backend.raise(error, 'clients');
             throw error;
           }
         }

@@ -172,7 +172,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     },
     async faults(plan: FaultPlan) {
       const nemeses = validated(backend.misuse, () => aimed(plan, [...homes]));
-      if (nemeses.length === 0) backend.blindSpot('faults(...) names no nemesis, so it injected no fault');
+      if (nemeses.length === 0) backend.blindSpot('faults(...) names no nemesis');
       const over = promised((done) => backend.faults(nemeses, timeOf(plan.for ?? '10 s'), done));
       plans.add(over);
       await over.finally(() => plans.delete(over));
@@ -196,7 +196,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
       if (undecided !== null) throw checkError(undecided);
     },
   } satisfies Omit<TestTools, 'clients'>;
-  return { ...tools, clients: createClients(backend, tools, drawing, homes) };
+  return { ...tools, clients: createClients(backend, tools, drawing, homes, isKilled) };
 }
 
 /** Reads the nemeses of a plan. `but`: hosts that are hit only where they are named. */

@@ -27,8 +27,8 @@ export interface TestTools {
   random<T>(among: readonly T[]): T;
   /**
    * Does something, and records it in the history as an operation `f` of the program or client that calls. The answer of `act` is its result; without an
-   * answer that is `value`. An error leaves open whether it took effect, and is not thrown on: the answer is undefined then. Only a failed assertion
-   * and a name that there is not (`ReferenceError`) are thrown on: they are mistakes, whatever the service did.
+   * answer that is `value`. An error leaves open whether it took effect, and is not thrown on: the answer is undefined then. A failed assertion, a checker's
+   * violation and a programming error (`TypeError`, `ReferenceError`) are thrown on, and fail the test even if it catches them.
    */
   record<V, R>(
     f: string,
@@ -43,7 +43,7 @@ export interface TestTools {
   clients(count: number, options: ClientsOptions, act: (client: Client) => unknown): Promise<void>;
   /**
    * A promise that must hold whenever it is asked: now, or for a function again and again until the test ends. An error of the function says
-   * nothing, but for a failed assertion. `details` are shown where it is broken. The test goes on, and fails.
+   * nothing, but for a failed assertion or a programming error. `details` are shown where it is broken. The test goes on, and fails.
    */
   always(name: string, holds: boolean, details?: unknown): void;
   always(name: string, holds: () => boolean | Promise<boolean>): void;
@@ -59,7 +59,7 @@ export interface TestTools {
    * runs that came closest.
    */
   sometimes(name: string, happened?: boolean, closeness?: number): void;
-  /** Runs checkers of `momus/checkers` on the history so far; throws if one finds a violation, or has no verdict. */
+  /** Runs checkers of `momus/checkers` on the history so far; throws if one finds a violation, or has no verdict. That result counts even if the test catches the error. */
   check(...checkers: readonly Checker[]): Promise<void>;
 }
 

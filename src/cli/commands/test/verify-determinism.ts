@@ -3,6 +3,7 @@ import { grouped } from '../../../report/counts.ts';
 import { wrap } from '../../../report/layout.ts';
 import { runInOtherProcess } from '../../../run/perform/other-process.ts';
 import { runSpec } from '../../../run/perform/run-spec.ts';
+import { anomalyKinds } from '../../../spec/outcome.ts';
 import type { ResolvedSpec } from '../../../spec/resolve.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -48,6 +49,11 @@ export async function verifyDeterminism(resolved: ResolvedSpec, terminal: Termin
     // Programs of a function test have the zone and the language that the test gives them.
     const elsewhere = resolved.kind === 'function' ? '' : ', with another time zone, language and date';
     terminal.out(`  ${paint.dim(`one was in another process${elsewhere}`)}`);
+    if (outcome.valid !== true) {
+      const verdict = outcome.valid === false ? `invalid (${anomalyKinds(outcome).join(', ')})` : 'unknown';
+      const text = `! the verdict of this run is ${verdict}; run it without --verify-determinism for the details`;
+      terminal.out(wrap(paint.yellow(text), terminal.width, '  '));
+    }
     return EXIT.valid;
   }
   const at =
