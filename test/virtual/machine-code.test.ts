@@ -27,8 +27,6 @@ test.runIf(can)(
     const ends = [1, 2, 3].map((seed) => runCode(seed, 'chance'));
     expect(new Set(ends.map(({ code }) => code)).size).toBeGreaterThan(1);
     expect(runCode(1, 'chance')).toEqual(ends[0]);
-    expect(ends[0]!.output).toBe(
-      'momus: it ended because io_uring_setup is not supported in virtual time\n',
-    );
+    expect(ends[0]!.output).toBe('momus: it ended because io_uring_setup is not supported in virtual time\n');
   },
 );
