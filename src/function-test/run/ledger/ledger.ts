@@ -39,6 +39,8 @@ export class Ledger {
   readonly diskFaults = new TroubleMet();
   private readonly errors = new RaisedErrors();
   private readonly hadDiskFaults = new Set<string>();
+  /** Hosts on which a traced program was denied an unsupported system call. */
+  private readonly hadUnsupportedCalls = new Set<string>();
   private readonly nemeses: DeclaredNemesis[] = [];
   private readonly blindSpots = new Set<string>();
   private readonly notes = new Set<string>();
@@ -54,6 +56,7 @@ export class Ledger {
   observe(event: Op): void {
     this.inHistory.onEvent(event);
     const { process, type, f, value } = event;
+    if (f === 'process/refused') this.hadUnsupportedCalls.add(event.node ?? '');
     if (process !== 'nemesis' || type !== 'invoke') return;
     const { node = '' } = (value ?? {}) as { readonly node?: string };
     if (f === 'heal') this.diskFaults.healAll();
@@ -86,7 +89,9 @@ export class Ledger {
   addOutput(host: string, output: string): void {
     const report = crashReportIn(output);
     if (report === undefined || this.errors.has(host) || this.hadDiskFaults.has(host)) return;
-    const { error, isCertain } = report;
+    const { error } = report;
+    // The process may have died of such a call.
+    const isCertain = report.isCertain && !this.hadUnsupportedCalls.has(host);
     const how = isCertain ? 'a child process or thread crashed' : 'the output shows an uncaught error';
     this.errors.add(report, {
       kind: isCertain ? 'crashed' : 'blind-spot',
