@@ -37,7 +37,7 @@ export function finalState({ finalReads, lenient = false }: FinalStateOptions): 
       if (lenient || goneForGood(history).size > 0)
         return { ...verdict, valid: true, vacuous: [`every final read failed; ${errors.describe()}`] };
       const failed = reads.length === 1 ? 'the final read failed' : `all ${reads.length} final reads failed`;
-      const reason = `${failed}; ${errors.describe()}. ${conclusion(history, errors, reads[0]!)}`;
+      const reason = `${failed}; ${errors.describe()}. ${conclusion(history, errors, reads)}`;
       return { ...verdict, valid: 'unknown', reason };
     },
   };
@@ -52,8 +52,12 @@ function isAnswered(history: History, invocation: number): boolean {
   );
 }
 
-/** States what the failed reads show. `first`: the index of the first final read. */
-function conclusion(history: History, errors: CommonErrors, first: number): string {
+/** Time for which final reads must have failed before Momus says that the system never recovered, ns. */
+const LASTING = 1e9;
+
+/** States what the failed final reads show. */
+function conclusion(history: History, errors: CommonErrors, reads: readonly number[]): string {
+  const first = reads[0]!;
   let acknowledged = 0;
   let lastSuccess: number | undefined;
   for (let i = 0; i < first; i++) {
@@ -68,5 +72,7 @@ function conclusion(history: History, errors: CommonErrors, first: number): stri
   const repaired = faultsOf(history).spans.reduce((last, { end }) => Math.max(last, end), -1);
   if (lastSuccess === undefined || repaired < 0 || repaired > history.time[first]!)
     return 'Nothing shows that the acknowledged data still exists';
+  if (history.time[reads.at(-1)!]! - history.time[first]! < LASTING)
+    return 'The system may only need time to recover: wait until it is ready, and retry the read';
   return `The system never recovered: the last operation succeeded at ${formatTime(lastSuccess)}, and the last fault ended at ${formatTime(repaired)}`;
 }

@@ -35,6 +35,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
     ...unsuccessful(history, hasCheckers),
     ...(hasCheckers ? [...blind(history), ...unfelt(history, faults)] : []),
     ...neverInjected(faults),
+    ...hitNothing(history, faults),
     ...(sumOf(harm.lostToCuts) === 0 ? ['nobody sent anything over a link while it was cut'] : []),
     ...(sumOf(harm.changes) === 0 ? ['nothing was written to the disks that lost power'] : []),
     ...(hasCheckers ? unread(history, faults) : []),
@@ -116,6 +117,16 @@ const LASTING: ReadonlySet<string> = new Set(['process/kill', 'disk/lose-unsynce
 
 function isBetweenOperations(span: FaultSpan, lastEnd: Int32Array): boolean {
   return overlapsOperation(span, lastEnd) || (lastEnd[span.from]! >= 0 && lastEnd.at(-1)! > span.from);
+}
+
+/** Kinds of faults that never found a running process. */
+function hitNothing(history: History, { spans }: Faults): string[] {
+  const hasHit = new Map<string, boolean>();
+  for (const { kind, from } of spans) {
+    const end = history.pair[from]!;
+    hasHit.set(kind, hasHit.get(kind) === true || end < 0 || history.value(end) !== 'was dead');
+  }
+  return [...hasHit].flatMap(([kind, has]) => (has ? [] : [`no ${kind} hit a running process`]));
 }
 
 function neverInjected({ spans, refused }: Faults): string[] {

@@ -32,6 +32,7 @@ export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
   const known = (state: unknown) => texts.get(state as object) ?? textOf(state);
   const step = (state: S, operation: ModelOperation): S | undefined => {
     const after = model.step(state, operation);
+    refuseMistakenRejection(state, after, operation);
     if (known(state) !== textOf(state))
       throw new TypeError(
         `step changed the state that it was given at ${operation.f}; it must return a new one`,
@@ -57,6 +58,18 @@ export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
       return idle;
     },
   };
+}
+
+/** Throws if `step` returned something in place of `undefined` that cannot be meant as a state. Taken as one, it would make every history legal. */
+function refuseMistakenRejection(before: unknown, after: unknown, { f, argument }: ModelOperation): void {
+  if (kindOf(after) === '[object Promise]')
+    throw new TypeError('step must not be async: it returned a Promise');
+  if ((after !== null && after !== false) || before === null || typeof before === 'boolean') return;
+  const isCollection = ['[object Set]', '[object Map]', '[object Array]'].includes(kindOf(before));
+  // A register may be deleted, or be given this very value.
+  const mayBeState = !/^(read|get)$/.test(f) && (after === null || [argument].flat().includes(false));
+  if (isCollection || !mayBeState)
+    throw new TypeError(`step returned ${after} at ${f}; to reject a result it must return undefined`);
 }
 
 /** The answers to operations of each function. */

@@ -52,7 +52,7 @@ function ask(
   // A function that returns nothing has checked nothing.
   if (!Array.isArray(answer))
     throw new TypeError(
-      `invariant "${name}" answers true, false, or the operations that break it; got ${typeof answer}`,
+      `invariant "${name}" answers true, false, or the operations that break it; got ${typeof (answer as PromiseLike<unknown> | undefined)?.then === 'function' ? 'a Promise, and it must not be async' : typeof answer}`,
     );
   if (answer.length === 0) return { broken: [] };
   return { message: `"${name}" is broken by ${count(answer.length, 'operation')}.`, broken: answer };

@@ -36,9 +36,9 @@ const SIGNATURES: readonly (readonly [
       return { error, isCertain: /\bAssertionError\b/.test(error) };
     },
   ],
-  // A Python traceback that may have been logged, a panic in a Rust thread, and a parent that names a fatal signal.
+  // A Python traceback that may have been logged, `console.assert`, a panic in a Rust thread, and a parent that names a fatal signal.
   [
-    /^AssertionError(: .*)?$|^thread '.*panicked at .*|^Segmentation fault.*|\bterminated by signal (6|11)\b.*/m,
+    /^AssertionError(: .*)?$|^Assertion failed(: .*)?$|^thread '.*panicked at .*|^Segmentation fault.*|\bterminated by signal (6|11)\b.*/m,
     (error) => ({ error, isCertain: false }),
   ],
 ];

@@ -14,6 +14,34 @@ import { momusTest, projectOf, verdictsOfAll } from './run-tests.ts';
 const CHECKED = 'await adds(); await read(); await check(counter());';
 
 const WEAK_PASSES = [
+  [
+    `await up(); await read(); await adds(); await check(counter());`,
+    '6 of 6 acknowledged writes had no later read',
+  ],
+  [
+    `await up(); await adds(); await read(); await host('s').restart(); await check(counter());`,
+    'no read succeeded after the last repair',
+  ],
+  [`await up(); await eventually('up', () => true); await adds();`, 'no checker examined 6 operations'],
+  [
+    `let n = 0; always('it', () => n++ === 0 || JSON.parse('{')); await sleep('1 s');`,
+    'gave no answer at the end of the test',
+  ],
+  [
+    `await up(); await read(); await record('read', null, () => { throw new Error('lost update'); });`,
+    'although no fault had been injected on test: Error: lost update',
+  ],
+  [
+    `await Promise.all([host('a').run(async () => { await sleep('9 s'); assert.fail(); }), sleep('1 s').then(() => host('a').kill())]);`,
+    'a function with assertions was killed with a',
+  ],
+  [
+    `await Promise.allSettled([host('a').run(async () => (await import('vitest')).expect(1).toBe(2))]);`,
+    'a failed assertion was caught on a',
+  ],
+  [`host('idle'); await faults({ for: '30 s', kill: ['idle'] });`, 'no process/kill hit a running process'],
+  [`console.assert(false, 'lost');`, 'Assertion failed: lost'],
+  [`return 1 === 2;`, 'the test returned false'],
   ['await up(); await adds(); await read();', 'no checker examined 7 operations (add and read)'],
   [`await up(); ${CHECKED} await adds(2);`, '2 operations (add) ended after the last check(...)'],
   [`await up(); await record('Add', 1, () => 1); ${CHECKED}`, 'no checker examined 1 operation (Add)'],
@@ -43,7 +71,13 @@ test.each(WEAK_PASSES)('%s passes with a blind spot', async (body, blindSpot) =>
   expect(code).toBe(0);
 });
 
+const MODEL = (rejection: string) =>
+  `await record('take', 1, () => 'taken'); await check(linearizable({ model: { init: () => new Set(), step: ${rejection} } }));`;
+
 const UNKNOWN = [
+  [MODEL('() => null'), /step returned null at take; to reject a result it must return undefined/],
+  [MODEL('() => false'), /step returned false/],
+  [MODEL('async () => undefined'), /step must not be async/],
   [`await up(); await get('/add'); await check(counter());`, /no operation was recorded/],
   [`host('s'); ${CHECKED}`, /no operation succeeded: ECONNREFUSED/],
   [
@@ -69,6 +103,7 @@ test('a test may declare that it expects no operation to succeed', async () => {
 
 test.each([
   [`test('it', { timelimit: '1 s' }, () => {})`, 'no option timelimit (did you mean "timeLimit"?)'],
+  [`test('it', async function* () {})`, 'must not be a generator'],
   [`test('it', { seeds: 50 }, () => {})`, 'no option seeds (use test.each(seeds))'],
   [`test('it', () => clients(2, { duration: '1 s' }, read).catch(() => {}))`, 'no option duration (use for)'],
   [`test('it', () => clients(2, { rte: 1 }, read))`, 'did you mean "rate"?'],

@@ -14,7 +14,7 @@ createServer(({ url }, response) => {
 
 const HEADER = `
 import assert from 'node:assert/strict';
-import { counter, invariant, set } from 'momus/checkers';
+import { counter, invariant, linearizable, set } from 'momus/checkers';
 import { always, check, clients, eventually, faults, host, record, sleep, sometimes, test } from 'momus/test';
 const get = async (path) => Number(await (await fetch('http://s' + path)).text());
 const up = (MODE = 'right') => host('s').start('counter.mjs', { env: { MODE } });

@@ -6,6 +6,12 @@ const LOST = `await up('lossy'); await adds(); await read();`;
 const cannotTrace = (await virtualSupport()) !== true;
 
 const FAILING = [
+  [
+    'an eventually that is called just before faults',
+    `await up(); await adds();
+     await Promise.all([eventually('kept', async () => (await get('/')) === 6), faults({ for: '30 s', kill: ['s'] })]);`,
+    /"kept" had not come true/,
+  ],
   ['a check in record', `${LOST} await record('audit', null, () => check(counter()));`, /exactly 6/],
   ['a check in always', `${LOST} always('ok', async () => (await check(counter()), true));`, /exactly 6/],
   ['a check in allSettled', `${LOST} await Promise.allSettled([check(counter())]);`, /was caught, but/],
@@ -62,7 +68,7 @@ const PASSING = [
   ],
   [
     'retries an assertion in eventually',
-    `let n = 0; await eventually('three', async () => { await record('try', null, () => assert.ok(++n > 3)); return true; });`,
+    `let n = 0; await eventually('three', async () => { await record('try', null, () => assert.ok(++n > 3)); return true; }); always('retried', n === 4);`,
   ],
   [
     'leaves an idle connection open',

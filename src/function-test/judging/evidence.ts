@@ -9,9 +9,7 @@ import { NEMESIS } from '../../../histories/op.ts';
 import { blindSpotVerdicts } from '../../spec/blind-spots.ts';
 import type { LedgerEvidence } from '../run/ledger/ledger.ts';
 import { TESTER } from '../run/tester.ts';
-
-/** Names of operations that only read. */
-const READS = /^(read|get|list|scan|query|select|drain|final)(\b|[A-Z_])|^r$/;
+import { isRead, unreadWrites } from './unread-writes.ts';
 
 /** Judges whether a function test verified what it declared. Returns only the verdicts that have something to say. */
 export function evidenceVerdicts(
@@ -32,14 +30,13 @@ export function evidenceVerdicts(
     const isQuiet = final.valid === true && final.vacuous.length === 0;
     return [
       ...(isQuiet ? [] : [final]),
-      ...blindSpots([...uncheckedOperations(history, checked), ...silent]),
+      ...blindSpots([...uncheckedOperations(history, checked), ...unreadWrites(history), ...silent]),
     ];
   }
-  // Invariants verify the results of operations without a checker.
-  if (evaluated.size > 0) return blindSpots(silent);
-  const unchecked = blindSpots(uncheckedOperations(history, []));
-  if (silent.length === 0) return unchecked;
-  return [nothingVerified(silent.join('; ')), ...unchecked];
+  // `always` may verify the results of operations without a checker. `eventually` is often just a health check.
+  const unchecked = [...evaluated.values()].includes('always') ? [] : uncheckedOperations(history, []);
+  if (evaluated.size > 0 || silent.length === 0) return blindSpots([...unchecked, ...silent]);
+  return [nothingVerified(silent.join('; ')), ...blindSpots(unchecked)];
 }
 
 function nothingVerified(why: string): Verdict {
@@ -51,13 +48,13 @@ function blindSpots(descriptions: readonly string[]): Verdict[] {
   return blindSpotVerdicts('evidence', descriptions).map(inPrint);
 }
 
-/** The names of the `always` and `eventually` invariants that were evaluated at least once. */
-function evaluatedInvariants(history: History): Set<string> {
-  const names = new Set<string>();
+/** The kinds of the `always` and `eventually` invariants that were evaluated at least once, by their names. */
+function evaluatedInvariants(history: History): Map<string, string> {
+  const names = new Map<string, string>();
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.fName(i) !== PROMISE) continue;
     const { promise, name, held } = history.value(i) as Said;
-    if (held !== undefined && (promise === 'always' || promise === 'eventually')) names.add(name);
+    if (held !== undefined && (promise === 'always' || promise === 'eventually')) names.set(name, promise);
   }
   return names;
 }
@@ -68,7 +65,7 @@ function evaluatedInvariants(history: History): Set<string> {
  */
 function finalReads(history: History): number[] {
   const operations = operationsOf(history);
-  const last = operations.findLastIndex(({ f }) => !READS.test(f));
+  const last = operations.findLastIndex(({ f }) => !isRead(f));
   if (last < 0) return [];
   const active = new Set(operations.slice(0, last + 1).map(({ node }) => node));
   const reads = operations.slice(last + 1);

@@ -25,6 +25,7 @@ export function messageRecorder(recording: Recording, ledger: Ledger): MessageRe
       else if ('raised' in message)
         ledger.raise(message.error, message.source, host, `${host}/${message.raised}`);
       else if ('withdrawn' in message) ledger.withdraw(`${host}/${message.withdrawn}`);
+      else if ('blindSpot' in message) ledger.addBlindSpot(message.blindSpot);
       else if ('unanswered' in message) ledger.addUnanswered(message.unanswered, message.why);
       else if ('asked' in message)
         operations.set(`${host}/${message.operation}`, recording.begin(program, host, message.asked));

@@ -13,6 +13,7 @@ export type Message =
 export type LedgerMessage =
   | { readonly raised: string; readonly error: unknown; readonly source: ErrorSource }
   | { readonly withdrawn: string }
+  | { readonly blindSpot: string }
   | { readonly unanswered: string; readonly why: string };
 
 /** Marks the lines of a program's standard error that are messages, if it imports `momus/test` of release 0.2. */

@@ -56,6 +56,7 @@ function sendingBackend(send: Send): Backend {
       if (id !== undefined) send({ withdrawn: id });
     },
     unanswered: (unanswered, why) => send({ unanswered, why }),
+    blindSpot: (blindSpot) => send({ blindSpot }),
     // The tool throws the error itself.
     misuse() {},
   };

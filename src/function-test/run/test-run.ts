@@ -111,7 +111,7 @@ export class TestRun {
       await hosts.play(this.ended.then(async () => void (atReturn = await this.finishPendingWork())));
       output = atReturn?.output ?? this.lastOutput();
       if (this.failure === undefined && this.misuse === undefined)
-        for (const host of hosts.names) if (host !== TESTER) ledger.addOutput(host, hosts.outputOf(host));
+        for (const host of hosts.names) ledger.addOutput(host, hosts.outputOf(host));
     } finally {
       this.isOver = true;
       counts = await hosts.stop().catch((error) => {

@@ -188,7 +188,12 @@ export function runTest(
   announcePromises(backend, text);
   Promise.resolve()
     .then(() => act({ ...tools, parameters: { ...parameters, ...given } }))
-    .then(() => allSettled(AFTERWARDS))
+    .then((result) => {
+      if (result === false) backend.blindSpot('the test returned false, which does not fail it');
+      if (/Generator\]$/.test(Object.prototype.toString.call(result)))
+        throw new MisuseError('the function of a test must not be a generator: its body would never run');
+      return allSettled(AFTERWARDS);
+    })
     .then(() => {
       if (areClientsLeft()) backend.note(UNFINISHED, { what: 'clients(...)' });
     })

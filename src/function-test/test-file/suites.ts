@@ -14,7 +14,7 @@ export interface Suites {
   /** Gives the name of a test with those of the groups around it: `accounts > no deposit is lost`. */
   fullName(test: string): string;
   /** Adds the hooks of the groups around it to a test. */
-  withHooks<T>(act: (tools: T) => unknown): (tools: T) => Promise<void>;
+  withHooks<T>(act: (tools: T) => unknown): (tools: T) => Promise<unknown>;
   describe(name: string, define: () => unknown): void;
   before(hook: Hook): void;
   after(hook: Hook): void;
@@ -34,7 +34,7 @@ export function createSuites(): Suites {
       return async (tools) => {
         for (const { before } of around) for (const hook of before) await hook();
         try {
-          await act(tools);
+          return await act(tools);
         } finally {
           for (const { after } of around.toReversed()) for (const hook of after) await hook();
         }

@@ -22,13 +22,14 @@ export interface CheckFailure {
 }
 
 /**
- * Where an error was seen: in the function of a tool; at its creation, before any `catch` (`caught`); by an `uncaughtException` handler; or
+ * Where an error was seen: in the function of a tool; by a tool that takes it for the effect of a fault (`ignored`); at its creation, before any `catch` (`caught`); by an `uncaughtException` handler; or
  * uncaught in a child process, a worker thread, or a child process of the test itself (`command`).
  */
 export type ErrorSource =
   | 'record'
   | 'always'
   | 'clients'
+  | 'ignored'
   | 'caught'
   | 'handler'
   | 'process'

@@ -98,10 +98,10 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
   const here = () => where.getStore()?.name;
   backend.setWhere(here);
   let areApart = false;
-  const visit: Visiting = (name, act) => {
+  const visit: Visiting = (name, act, source) => {
     if (!areApart) keepApart(here);
     areApart = true;
-    return visiting(name, backend, where, act);
+    return visiting(name, backend, where, act, source);
   };
 
   const sleeping = (keepsAlive: boolean) => (time: Time) =>
@@ -180,7 +180,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     sleep,
     random: drawing(() => backend.random()),
     record: createRecord(backend, { isKilled, countSent: () => countSent(here) }),
-    ...createPromises(backend, { sleep, rest: sleeping(false) }, () => Promise.all(plans)),
+    ...createPromises(backend, { sleep, rest: sleeping(false) }, plans),
     async check(...checkers) {
       if (checkers.length === 0)
         throw new TypeError('check() was given no checker, so it would check nothing');
@@ -221,8 +221,8 @@ interface Visit {
 
 type CurrentVisit = AsyncLocalStorage<Visit>;
 
-/** Calls a function that acts for the host with this name. */
-type Visiting = <R>(name: string, act: () => R) => R;
+/** Calls a function that acts for the host with this name. `source`: the text of the user's function. */
+type Visiting = <R>(name: string, act: () => R, source: string) => R;
 
 function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => void): TestHost {
   return {
@@ -236,7 +236,7 @@ function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => 
       return followed(promised((done) => backend.start(name, program, args.map(String), env, done)));
     },
     run: ((act: string | ((...args: readonly unknown[]) => unknown), ...given: readonly unknown[]) => {
-      if (typeof act === 'function') return visit(name, () => act(...given));
+      if (typeof act === 'function') return visit(name, () => act(...given), String(act));
       const { args, env } = validated(backend.misuse, () =>
         startArguments(act, given as readonly (string | StartOptions)[], 'run'),
       );
@@ -269,12 +269,17 @@ function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => 
   };
 }
 
+/** Calls in a source text that verify something. */
+const VERIFIES = /\b(assert(\.\w+)*|expect|check)\(/;
+
 /** Calls a function that acts for a host. If that is killed meanwhile, its promise has no value, and the function no effect any more. */
-function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: () => R): R {
+function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: () => R, source: string): R {
   const visit: Visit = { name, isKilled: false };
   let killed = () => {};
   const end = backend.visit(name, () => {
     visit.isKilled = true;
+    if (VERIFIES.test(source))
+      backend.blindSpot(`a function with assertions was killed with ${name} before it ended`);
     killed();
   });
   let result: R;
@@ -292,7 +297,10 @@ function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: (
     new Promise((resolve, reject) => {
       killed = () => resolve(undefined);
       if (visit.isKilled) killed();
-      result.finally(end).then(resolve, reject);
+      result.finally(end).then(resolve, (error) => {
+        if (!visit.isKilled) backend.raise(error, 'caught');
+        reject(error);
+      });
     });
   // Made there, a rejection that nobody handles is reported for that host.
   return where.run(visit, () => followed(whole())) as R;

@@ -17,13 +17,13 @@ const EVERY: Time = '100 ms';
 const ANSWERED_WITHIN: Time = '5 s';
 
 /** Checks of conditions that must always hold: they go on until the test ends, and are made once more then. */
-const watched = new Set<() => Promise<void>>();
+const watched = new Set<(isLast?: boolean) => Promise<void>>();
 
 /** Checks each condition of `always` for the last time. */
 export async function lastChecks(): Promise<void> {
   const checks = [...watched];
   stopWatching();
-  for (const check of checks) await check();
+  for (const check of checks) await check(true);
 }
 
 /** Stops all checks: the next test in this process must not go on with those of one that has failed. */
@@ -38,11 +38,11 @@ interface Pauses {
   rest(time: Time): Promise<void>;
 }
 
-/** Creates the tools by which code makes promises about itself. `faultsOver` resolves once no `faults(...)` are under way. */
+/** Creates the tools by which code makes promises about itself. `plans`: the calls of `faults(...)` that are under way. */
 export function createPromises(
-  backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'misuse'>,
+  backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'misuse'>,
   { sleep, rest }: Pauses,
-  faultsOver: () => Promise<unknown>,
+  plans: ReadonlySet<Promise<void>>,
 ): Pick<TestTools, 'always' | 'eventually' | 'sometimes'> {
   /** Findings that the history has already: the first of each kind is enough. */
   const recorded = new Set<string>();
@@ -101,12 +101,13 @@ export function createPromises(
     // While `eventually` waits, a response may lack the fields that its function reads.
     const isFatal = kind === 'always' || propertyOf(error, 'name') === 'ReferenceError';
     if (error instanceof NotBoolean || (isFatal && backend.raise(error, 'always'))) throw error;
-    backend.withdraw(error);
+    if (kind === 'always') backend.raise(error, 'ignored');
+    else backend.withdraw(error);
     return { why: messagesOf(error) };
   }
 
   function watch(name: string, holds: Condition, place: Error): void {
-    const check = async () => {
+    const check = async (isLast = false) => {
       // An answer that comes too late to be waited for still counts if it is false.
       const onAnswer = (answer: Answer) => {
         if ('holds' in answer && !answer.holds) record('always', name, false, place, answer.why);
@@ -114,6 +115,8 @@ export function createPromises(
       const answer = await ask('always', name, holds, onAnswer);
       if ('holds' in answer) record('always', name, answer.holds, place, answer.why);
       else if (!lastHeld.has(name)) backend.unanswered(name, String(answer.why));
+      else if (isLast)
+        backend.blindSpot(`the function of "${name}" gave no answer at the end of the test: ${answer.why}`);
     };
     watched.add(check);
     const checkAll = async () => {
@@ -151,7 +154,10 @@ export function createPromises(
         throw new TypeError(
           `eventually('${name}', holds) needs a function that is asked until it answers true`,
         );
-      await faultsOver();
+      const hadFaults = plans.size > 0;
+      await Promise.all(plans);
+      // In `Promise.all([eventually(...), faults(...)])` the faults begin after this call.
+      if (!hadFaults && plans.size > 0) await Promise.all(plans);
       const until = performance.now() + timeOf(within);
       for (;;) {
         const answer = await ask('eventually', name, holds);

@@ -57,6 +57,7 @@ export function createRecord(
         backend.end(operation, { type, error: reasonOf(error) });
       }
       if (isFatal) throw error;
+      if (type === 'info') backend.raise(error, 'ignored');
       return undefined;
     }
     if (isKilled()) return never();

@@ -73,6 +73,10 @@ export function entryFor(error: unknown, source: ErrorSource): RaisedError | und
     case 'always':
     case 'clients':
       return isBug(error) ? inTool() : undefined;
+    case 'ignored':
+      return isThrownByUser(error) || propertyOf(error, 'name') === 'SyntaxError'
+        ? entry('blind-spot', 'an error was ignored although no fault had been injected')
+        : undefined;
     case 'caught':
       return isAssertion(error) && isFromUserCode(error)
         ? entry('blind-spot', 'a failed assertion was caught')

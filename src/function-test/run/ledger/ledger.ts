@@ -41,6 +41,7 @@ export class Ledger {
   private readonly hadDiskFaults = new Set<string>();
   /** Hosts on which a traced program was denied an unsupported system call. */
   private readonly hadUnsupportedCalls = new Set<string>();
+  private hadFaults = false;
   private readonly nemeses: DeclaredNemesis[] = [];
   private readonly blindSpots = new Set<string>();
   private readonly notes = new Set<string>();
@@ -58,6 +59,7 @@ export class Ledger {
     const { process, type, f, value } = event;
     if (f === 'process/refused') this.hadUnsupportedCalls.add(event.node ?? '');
     if (process !== 'nemesis' || type !== 'invoke') return;
+    this.hadFaults = true;
     const { node = '' } = (value ?? {}) as { readonly node?: string };
     if (f === 'heal') this.diskFaults.healAll();
     else if (f === 'process/start') this.diskFaults.start(node);
@@ -79,6 +81,7 @@ export class Ledger {
    * itself does not.
    */
   raise(error: unknown, source: ErrorSource, host: string, id: unknown = error): boolean {
+    if (source === 'ignored' && this.hadFaults) return false;
     if (isDiskError(error) && this.diskFaults.of(host) !== undefined) return false;
     const entry = entryFor(error, source === 'process' && host === TESTER ? 'command' : source);
     if (entry !== undefined) this.errors.add(id, { ...entry, host, time: this.now() });
@@ -91,7 +94,7 @@ export class Ledger {
     if (report === undefined || this.errors.has(host) || this.hadDiskFaults.has(host)) return;
     const { error } = report;
     // The process may have died of such a call.
-    const isCertain = report.isCertain && !this.hadUnsupportedCalls.has(host);
+    const isCertain = report.isCertain && host !== TESTER && !this.hadUnsupportedCalls.has(host);
     const how = isCertain ? 'a child process or thread crashed' : 'the output shows an uncaught error';
     this.errors.add(report, {
       kind: isCertain ? 'crashed' : 'blind-spot',
