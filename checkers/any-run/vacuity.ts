@@ -126,6 +126,8 @@ function hitNothing(history: History, { spans }: Faults): string[] {
     const end = history.pair[from]!;
     hasHit.set(kind, hasHit.get(kind) === true || end < 0 || history.value(end) !== 'was dead');
   }
+  // A restart after a power loss begins with a kill, which finds nothing.
+  if (hasHit.has('disk/lose-unsynced')) hasHit.delete('process/kill');
   return [...hasHit].flatMap(([kind, has]) => (has ? [] : [`no ${kind} hit a running process`]));
 }
 

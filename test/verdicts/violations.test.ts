@@ -53,6 +53,10 @@ test.each(FAILING)('%s fails the test', async (_, body, message) => {
 
 const PASSING = [
   [
+    'restarts after a power loss',
+    `await up(); await host('s').run(async () => (await import('node:fs')).writeFileSync('a', 'b')); await host('s').losePower(); await host('s').restart();`,
+  ],
+  [
     'has a client that is killed before its assertion',
     `await up(); let first = true;
      const act = async () => { if (first) { first = false; await get('/hang').catch(() => { null.killed; }); } };
