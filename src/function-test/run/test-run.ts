@@ -15,6 +15,7 @@ import { thrownBy } from '../../world/errors/thrown.ts';
 import { UsageError } from '../../world/errors/usage-error.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { type RandomStream, randomOf } from '../../world/random.ts';
+import { isSimulated } from '../../world/world.ts';
 import { failFastOf } from '../judging/judge.ts';
 import type { AimedNemesis, Backend, Done } from '../tools/backend.ts';
 import { UNFINISHED } from '../tools/clients.ts';
@@ -152,8 +153,11 @@ export class TestRun {
   /** Lets pending work of a test that has returned go on. Returns the run as it was before that; undefined if nothing was pending. */
   private async finishPendingWork(): Promise<AtReturn | undefined> {
     const { hosts, recording, ledger } = this;
-    if (this.plan !== null && hosts.now() - this.plan.began < this.plan.lasts * HARDLY_BEGUN)
+    if (this.plan !== null && hosts.now() - this.plan.began < this.plan.lasts * HARDLY_BEGUN) {
       recording.observe({ f: UNFINISHED, value: { what: 'faults(...)' } });
+      // The run cannot pass any more, so it injects no further faults into real processes.
+      if (!isSimulated(hosts.asWorld().kind)) return undefined;
+    }
     if (!this.hasReturned || hosts.pendingWork().length === 0 || this.hasFailed()) return undefined;
     const atReturn = { history: recording.history, time: hosts.now(), faults: this.drawn.length };
     const output = this.lastOutput();
