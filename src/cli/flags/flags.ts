@@ -41,7 +41,7 @@ export const CHECK = {
   '--checker <name>': 'which checker; see momus list checkers',
   '--model <name>':
     'linearizability of a register, queue, set, mutex ..., or snapshot-isolation, serializable ...',
-  '--initial <json>': 'the initial value of every register (default: null) or counter (default: 0)',
+  '--initial <json>': 'the initial value of every register or counter (default: null, or 0 for a counter)',
   '--initial-keys <json>': 'what single registers of transactions hold at first: {"x":0,"1":4}',
   '--format <name>': 'the format of the file, where its name and content do not show it',
   '--tuples <answer>':
