@@ -99,8 +99,10 @@ test('SIGKILL loses no event but the one being written', async () => {
   await until(() => existsSync(history) && readFileSync(history).length > 10_000);
   running.kill('SIGKILL');
   await running;
-  const { code } = await momus('check', history);
-  expect(code).toBe(0);
+  const { code, out } = await momus('check', history);
+  expect(out).toContain('✓ linearizable');
+  expect(out).toContain('the run did not finish');
+  expect(code).toBe(2);
 });
 
 test('a run in a process of its own has the fingerprint that it has in a worker thread of this one', async () => {
