@@ -249,6 +249,8 @@ export class TestRun {
   private playFaults(nemeses: readonly AimedNemesis[], ms: number, done: Done): void {
     if (this.isOver) return;
     const { hosts, recording, random, task } = this;
+    if (nemeses.length === 0 && task.script === undefined)
+      this.ledger.addBlindSpot('faults(...) names no nemesis');
     const plan = { began: hosts.now(), lasts: ms * 1e6 };
     this.plan = plan;
     const call = this.plans.push(plan.began);

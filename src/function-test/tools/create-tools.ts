@@ -172,7 +172,6 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     },
     async faults(plan: FaultPlan) {
       const nemeses = validated(backend.misuse, () => aimed(plan, [...homes]));
-      if (nemeses.length === 0) backend.blindSpot('faults(...) names no nemesis');
       const over = promised((done) => backend.faults(nemeses, timeOf(plan.for ?? '10 s'), done));
       plans.add(over);
       await over.finally(() => plans.delete(over));
