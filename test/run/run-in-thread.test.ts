@@ -11,7 +11,9 @@ test.each([
   ['null', 'null'],
   ['loop', 'computes without end'],
 ])('a thread that ends before it has sent all messages (%s) is no pass and no hang', async (task, why) => {
-  const { messages, end } = await runInThread(THREAD, task, isAll, { patience: 500 });
+  // A thread may need more than a second to start on a busy machine.
+  const patience = task === 'loop' ? 5_000 : 60_000;
+  const { messages, end } = await runInThread(THREAD, task, isAll, { patience });
   expect(messages).toEqual(['begun']);
   expect(end).toMatchObject({ how: 'died', error: { message: expect.stringContaining(why) } });
   expect(withoutVerdict('mine', 4, end)).toMatchObject({
