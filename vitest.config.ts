@@ -6,14 +6,15 @@ import { LeftOut, quickTests, slowTests } from './test/slow-tests.ts';
 
 /** Real servers, processes and browsers, and what dead runs have left: one at a time, so that they have the machine to themselves. */
 const REAL = [
-  ...['linux', 'remote', 'stdio', 'virtual', 'conformance', 'page/browser', 'function-test/real-time'].map(
-    (folder) => `test/${folder}/**/*.test.ts`,
+  ...['local', 'remote', 'stdio', 'traced', 'conformance', 'hosts/real-time'].map(
+    (world) => `test/worlds/${world}/**/*.test.ts`,
   ),
+  'test/report/browser/chromium/*.test.ts',
   'test/cli/doctor.test.ts',
 ];
 
 /** Unmodified programs: their threads must see Node's inside. */
-const PROGRAMS = ['test/programs/**/*.test.ts'];
+const PROGRAMS = ['test/worlds/node/**/*.test.ts'];
 
 const SHARED = {
   pool: 'threads',
@@ -61,7 +62,7 @@ export default defineConfig({
           name: 'programs',
           include: PROGRAMS,
           exclude: LEFT_OUT,
-          // As in INTERNALS_FLAGS of src/programs/realm/internals.ts.
+          // As in INTERNALS_FLAGS of src/worlds/node/realm/internals.ts.
           execArgv: ['--expose-internals', '--no-warnings'],
           maxWorkers: '100%',
           sequence: { groupOrder: 0 },

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { waitpid } from '../src/virtual/trace/libc.ts';
-import { ANY_THREAD } from '../src/virtual/trace/tracee.ts';
-import { openKoffi } from '../src/world/koffi.ts';
+import { openKoffi } from '../src/core/runtime/koffi.ts';
+import { waitpid } from '../src/worlds/traced/trace/libc.ts';
+import { ANY_THREAD } from '../src/worlds/traced/trace/tracee.ts';
 
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 

@@ -2,17 +2,17 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { cpus, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { runInVirtualTime } from '../src/function-test/virtual-time/run-in-virtual-time.ts';
-import { HostFolder } from '../src/programs/files/host-folder.ts';
-import { Host } from '../src/programs/machine/host.ts';
-import { lanIn } from '../src/programs/machine/lan-in.ts';
+import { resolveSpec } from '../src/core/spec/resolve.ts';
+import { SECOND } from '../src/core/world/nanos.ts';
+import { randomOf } from '../src/core/world/random.ts';
 import { table } from '../src/report/layout.ts';
 import { runSpec } from '../src/run/perform/run-spec.ts';
 import { registry } from '../src/run/registry.ts';
-import { Simulation } from '../src/sim/simulation.ts';
-import { resolveSpec } from '../src/spec/resolve.ts';
-import { SECOND } from '../src/world/nanos.ts';
-import { randomOf } from '../src/world/random.ts';
+import { runInVirtualTime } from '../src/worlds/hosts/virtual-time/run-in-virtual-time.ts';
+import { HostFolder } from '../src/worlds/node/files/host-folder.ts';
+import { Host } from '../src/worlds/node/machine/host.ts';
+import { lanIn } from '../src/worlds/node/machine/lan-in.ts';
+import { Simulation } from '../src/worlds/sim/simulation.ts';
 import type { Measure } from './sim.ts';
 
 /** `npm run bench:programs [-- WORD ...]`: what unmodified Node programs cost in the simulator, in CPU time on one core. */

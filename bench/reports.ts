@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { linearizable } from '../checkers/linearizable/linearizable.ts';
+import { html } from '../src/report/html/html.ts';
+import { PageMaker } from '../src/report/html/page.ts';
 import { table } from '../src/report/layout.ts';
-import { html } from '../src/report/page/html.ts';
-import { PageMaker } from '../src/report/page/page.ts';
 import { registerHistory } from './histories/register-histories.ts';
 import { cpuSeconds } from './measuring.ts';
 

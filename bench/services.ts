@@ -30,7 +30,7 @@ export async function fiveServices(): Promise<string> {
   let measured = '';
   for (let i = 0; i < 2; i++) {
     const folder = newProject('votes');
-    cpSync(join(ROOT, 'test/compose/votes'), folder, { recursive: true });
+    cpSync(join(ROOT, 'test/worlds/compose/votes'), folder, { recursive: true });
     // It finds a bug; a report would repeat the run.
     const used = await runMomus(folder, ['test', 'votes.test.mjs', '--seed', '1', '--no-report']);
     const [, virtual] = /([\d.]+)s of virtual time/.exec(used.printed) ?? [];

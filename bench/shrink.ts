@@ -1,12 +1,12 @@
 import { parseArgs } from 'node:util';
+import { SECOND } from '../src/core/world/nanos.ts';
+import { worldsOf } from '../src/core/world/system.ts';
 import { table } from '../src/report/layout.ts';
 import { runSpec } from '../src/run/perform/run-spec.ts';
 import { RunPool } from '../src/run/pool/run-pool.ts';
 import { registry } from '../src/run/registry.ts';
 import { shrinkRun } from '../src/run/shrink/shrink-run.ts';
-import { SECOND } from '../src/world/nanos.ts';
-import { worldsOf } from '../src/world/system.ts';
-import { firstFailing, MOST_SEEDS } from './first-failing.ts';
+import { firstFailing, MAX_SEEDS } from './first-failing.ts';
 
 /**
  * `npm run bench:shrink [-- SYSTEM ...]`: how small the first failing run of each bug becomes, and how long that takes. Each bug
@@ -23,7 +23,7 @@ for (const system of Object.values(registry.systems)) {
   for (const bug of Object.keys(bugs)) {
     const failing = await firstFailing(pool, name, bug, 10 * SECOND);
     if (failing === undefined) {
-      rows.push([name, bug, `not found in ${MOST_SEEDS} runs of 10 s`]);
+      rows.push([name, bug, `not found in ${MAX_SEEDS} runs of 10 s`]);
       continue;
     }
     const { outcome, history } = await runSpec(failing);

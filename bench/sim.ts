@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { type ResolvedSpec, resolveSpec } from '../src/core/spec/resolve.ts';
+import type { SpecInput } from '../src/core/spec/schema.ts';
 import { judge } from '../src/run/judging/judge.ts';
 import { performTest } from '../src/run/perform/perform-test.ts';
 import { registry } from '../src/run/registry.ts';
-import { type ResolvedSpec, resolveSpec } from '../src/spec/resolve.ts';
-import type { SpecInput } from '../src/spec/schema.ts';
 
 /** One line of a table of measures. */
 export interface Measure {

@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { resolveSpec } from '../src/core/spec/resolve.ts';
+import { randomOf } from '../src/core/world/random.ts';
 import { runSpec } from '../src/run/perform/run-spec.ts';
 import { registry } from '../src/run/registry.ts';
-import { resolveSpec } from '../src/spec/resolve.ts';
-import { MessageNetwork } from '../src/stdio/message-network.ts';
-import { NodeProcess } from '../src/stdio/node-process.ts';
-import { Post } from '../src/stdio/post.ts';
-import { Watchdog } from '../src/stdio/watchdog.ts';
-import { randomOf } from '../src/world/random.ts';
+import { MessageNetwork } from '../src/worlds/stdio/message-network.ts';
+import { NodeProcess } from '../src/worlds/stdio/node-process.ts';
+import { Post } from '../src/worlds/stdio/post.ts';
+import { Watchdog } from '../src/worlds/stdio/watchdog.ts';
 import { cpuSeconds, type Measure } from './measuring.ts';
 
 const SECONDS = 5;
@@ -66,7 +66,7 @@ async function firstOperation(): Promise<Measure> {
   const spec = resolveSpec(
     {
       system: 'maelstrom',
-      systemParameters: { bin: 'test/stdio/nodes/unique_ids.py' },
+      systemParameters: { bin: 'test/worlds/stdio/nodes/unique_ids.py' },
       ...{ workload: 'unique-ids', nodes: PYTHON_NODES, nemeses: [], seed: 1 },
     },
     registry,

@@ -1,8 +1,8 @@
+import { resolveSpec } from '../src/core/spec/resolve.ts';
+import { MILLISECOND, SECOND } from '../src/core/world/nanos.ts';
 import { table } from '../src/report/layout.ts';
 import { runSpec } from '../src/run/perform/run-spec.ts';
 import { registry } from '../src/run/registry.ts';
-import { resolveSpec } from '../src/spec/resolve.ts';
-import { MILLISECOND, SECOND } from '../src/world/nanos.ts';
 import { cpuTime, isWanted, type Measure } from './measuring.ts';
 import { fiveServices, startOfDatabase } from './services.ts';
 import { onMachine } from './virtual-time/on-machine.ts';
@@ -34,7 +34,7 @@ await measure('etcd, 3 nodes, 1 operation/s', () => etcd(1, 60 * SECOND));
 await measure('etcd, 3 nodes, 100 operations/s', () => etcd(100, 20 * SECOND));
 await measure('a correct wallet on PostgreSQL, 25 seeds', () => wallet());
 await measure('PostgreSQL of a compose file, ready: the first time, then', startOfDatabase);
-await measure('the five services of test/compose/votes, 32 faults', fiveServices);
+await measure('the five services of test/worlds/compose/votes, 32 faults', fiveServices);
 await measure('the same, all programs real', () => wallet('--world', 'virtual'));
 if (isWanted('schedules')) measures.push(...schedules());
 // Minutes long, so only when asked for.

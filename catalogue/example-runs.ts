@@ -1,3 +1,9 @@
+import { UsageError } from '../src/core/errors/usage-error.ts';
+import type { Outcome } from '../src/core/spec/outcome.ts';
+import { nodeNames, type ResolvedSpec, resolveSpec } from '../src/core/spec/resolve.ts';
+import type { SpecInput } from '../src/core/spec/schema.ts';
+import { keepSent, type Sent } from '../src/core/world/happening.ts';
+import type { System } from '../src/core/world/system.ts';
 import { judgedRun } from '../src/report/judged-run.ts';
 import { type Judged, judgedOf } from '../src/report/record/judged.ts';
 import { recordOf } from '../src/report/record/record.ts';
@@ -6,12 +12,6 @@ import { type Observed, sceneOfProof } from '../src/report/space-time/scene.ts';
 import type { Style } from '../src/report/style.ts';
 import { runSpec } from '../src/run/perform/run-spec.ts';
 import { registry } from '../src/run/registry.ts';
-import type { Outcome } from '../src/spec/outcome.ts';
-import { nodeNames, type ResolvedSpec, resolveSpec } from '../src/spec/resolve.ts';
-import type { SpecInput } from '../src/spec/schema.ts';
-import { UsageError } from '../src/world/errors/usage-error.ts';
-import { keepSent, type Sent } from '../src/world/happening.ts';
-import type { System } from '../src/world/system.ts';
 
 /** How large a test is; the rest of its spec follows from the system. */
 type Size = Pick<SpecInput, 'nodes' | 'concurrency' | 'rate' | 'nemeses'>;

@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander';
-import { ALL_SETTINGS } from '../src/spec/settings/settings.ts';
+import { ALL_SETTINGS } from '../src/core/spec/settings/settings.ts';
 import { tableOf } from './table-places.ts';
 
 /** Tables of the flags that commands declare, by the names of the commands: `maelstrom test`. */

@@ -1,10 +1,10 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { Chalk } from 'chalk';
+import { LECTURES, type System, worldsOf } from '../src/core/world/system.ts';
 import { explanationPage } from '../src/report/explain/markdown.ts';
 import { explainSystem } from '../src/report/explain/system.ts';
 import { registry } from '../src/run/registry.ts';
-import { LECTURES, type System, worldsOf } from '../src/world/system.ts';
 import { bugRun, type ExampleRun, rightRun } from './example-runs.ts';
 import { broadcastLadder, objectLattice, transactionLattice } from './lattices.ts';
 import { workloadsPage } from './workloads-page.ts';

@@ -1,5 +1,5 @@
-import { grouped } from '../src/report/counts.ts';
-import { formatDuration } from '../src/world/nanos.ts';
+import { grouped } from '../src/core/text/counts.ts';
+import { formatDuration } from '../src/core/world/nanos.ts';
 import { type BugProof, median, type RightProof, type SystemProof } from './prove.ts';
 
 /** Where and how proofs were made. */

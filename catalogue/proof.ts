@@ -2,11 +2,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { parseDuration } from '../src/core/world/nanos.ts';
+import { worldsOf } from '../src/core/world/system.ts';
 import { RunPool } from '../src/run/pool/run-pool.ts';
 import { registry } from '../src/run/registry.ts';
 import { Store } from '../src/store/store.ts';
-import { parseDuration } from '../src/world/nanos.ts';
-import { worldsOf } from '../src/world/system.ts';
 import { proofPage } from './proof-page.ts';
 import { prove, type SystemProof } from './prove.ts';
 

@@ -1,24 +1,24 @@
+import { evidenceOf } from '../src/core/spec/blind-spots.ts';
+import { resolveSpec } from '../src/core/spec/resolve.ts';
+import { shortNemesis } from '../src/core/spec/short-form.ts';
+import type { Nanos } from '../src/core/world/nanos.ts';
+import type { System } from '../src/core/world/system.ts';
+import type { SystemModel } from '../src/core/world/system-model.ts';
 import type { RunPool } from '../src/run/pool/run-pool.ts';
 import type { JudgedRun, RunResult } from '../src/run/pool/run-task.ts';
 import { registry } from '../src/run/registry.ts';
-import { evidenceOf } from '../src/spec/blind-spots.ts';
-import { resolveSpec } from '../src/spec/resolve.ts';
-import { shortNemesis } from '../src/spec/short-form.ts';
-import type { Nanos } from '../src/world/nanos.ts';
-import type { System } from '../src/world/system.ts';
-import type { SystemModel } from '../src/world/system-model.ts';
 
 /** From each of these on, seeds are tried until the bug is found. */
 const STARTS = [1, 1001, 2001, 3001, 4001];
 
 /** A bug that needs more seeds than these counts as not found. */
-const MOST_SEEDS = 200;
+const MAX_SEEDS = 200;
 
 /** Of the seeds with the faults that a system assumes at most, one in so many is tried with lesser ones too. */
 const FEWER = 4;
 
 /** Until as many runs as are wanted have proved something, at most this many times as many seeds are tried. */
-const MOST_TRIES = 4;
+const MAX_TRIES = 4;
 
 /** The results of running one system under many seeds. Plain data. */
 export interface SystemProof {
@@ -102,7 +102,7 @@ async function proveRight(
   const start = performance.now();
   const results: RunResult[] = [];
   let missing = wanted;
-  while (missing > 0 && results.length < MOST_TRIES * wanted) {
+  while (missing > 0 && results.length < MAX_TRIES * wanted) {
     const seeds = Array.from({ length: missing }, (_, i) => results.length + i + 1);
     // What clients write after the healing shows progress, and hides what the faults left behind: half of the runs do without.
     const halves = await Promise.all([
@@ -146,7 +146,7 @@ async function proveBug(system: string, bug: string, { pool, store }: ProofOptio
   const { spec } = resolved;
   const tries = await Promise.all(
     STARTS.map(async (from) => {
-      const seeds = Array.from({ length: MOST_SEEDS }, (_, i) => from + i);
+      const seeds = Array.from({ length: MAX_SEEDS }, (_, i) => from + i);
       const start = performance.now();
       const results = await pool.run({ spec, seeds, store, keep: 'failures', untilInvalid: true });
       const found = results.filter(isJudged).find(({ outcome }) => outcome.valid === false);

@@ -1,7 +1,7 @@
-import { HANDLERS } from '../src/virtual/calls/answer.ts';
-import { missed, REFUSED_PARTS, type Refusal, refusalBy } from '../src/virtual/calls/refusals.ts';
-import { CALL } from '../src/virtual/trace/calls.ts';
-import { FREE } from '../src/virtual/trace/filter.ts';
+import { HANDLERS } from '../src/worlds/traced/calls/answer.ts';
+import { missed, REFUSED_PARTS, type Refusal, refusalBy } from '../src/worlds/traced/calls/refusals.ts';
+import { CALL } from '../src/worlds/traced/trace/calls.ts';
+import { FREE } from '../src/worlds/traced/trace/filter.ts';
 import { tableOf } from './table-places.ts';
 
 /** Results of refused calls, and what that means for programs. */

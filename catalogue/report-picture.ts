@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { chromium } from 'playwright-core';
-import { html } from '../src/report/page/html.ts';
+import { resolveSpec } from '../src/core/spec/resolve.ts';
+import { html } from '../src/report/html/html.ts';
 import { newRun } from '../src/run/page/new-run.ts';
 import { registry } from '../src/run/registry.ts';
-import { resolveSpec } from '../src/spec/resolve.ts';
 
 /**
  * `npm run picture`: takes the picture of a report that stands in the README. It wants Chromium, and looks as it should where Inter and

@@ -1,7 +1,7 @@
+import { promisesInTime } from '../src/core/world/liveness.ts';
+import { type AnyParameterValues, formatDefault, readParameters } from '../src/core/world/parameters.ts';
+import { type System, worldsOf } from '../src/core/world/system.ts';
 import { registry } from '../src/run/registry.ts';
-import { promisesInTime } from '../src/world/liveness.ts';
-import { type AnyParameterValues, formatDefault, readParameters } from '../src/world/parameters.ts';
-import { type System, worldsOf } from '../src/world/system.ts';
 import type { Workload } from '../workloads/shared/workload.ts';
 
 const INTRODUCTION = `# Workloads

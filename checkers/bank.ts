@@ -48,7 +48,7 @@ function rechecked(this: Checker): OnlineChecker {
 }
 
 /** The most changes of the total that are explained by a lost transfer, as each search takes time. */
-const MOST_EXPLAINED = 100;
+const MAX_EXPLAINED = 100;
 
 function checkBanks(history: History, { total, negativeBalances = false }: BankOptions): Verdict {
   const findings = new Findings(history);
@@ -68,7 +68,7 @@ function checkBanks(history: History, { total, negativeBalances = false }: BankO
       const expected = total ?? usual?.total;
       if (expected === undefined || Number.isNaN(statement.total) || statement.total === expected) continue;
       if (at > lastRight && statement.total !== statements[at - 1]?.total)
-        lost = explained++ < MOST_EXPLAINED ? lostTransfer(statements, at, expected, transfers) : undefined;
+        lost = explained++ < MAX_EXPLAINED ? lostTransfer(statements, at, expected, transfers) : undefined;
       reportTotal(history, findings, { statement, expected, usual, transfers, lost });
     }
   }

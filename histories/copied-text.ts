@@ -2,7 +2,7 @@ import type { ReadWarning } from './decoder.ts';
 import { formatByContent } from './format.ts';
 
 /** Lines that may stand before a history: a title, a comment, the fence of a code block. */
-const MOST_BEFORE = 20;
+const MAX_BEFORE = 20;
 
 /** The fence of a code block in Markdown. */
 const FENCE = /^[ \t]*```.*$/gm;
@@ -33,7 +33,7 @@ export class CopiedText {
   }
 
   private withoutTitle(text: string): string {
-    const lines = text.split('\n', MOST_BEFORE + 1);
+    const lines = text.split('\n', MAX_BEFORE + 1);
     let at = 0;
     for (const [before, line] of lines.entries()) {
       const rest = text.slice(at);

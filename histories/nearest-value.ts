@@ -4,12 +4,12 @@ import { hasToJson, NotPlain, PART_OF_ITSELF, PlainText } from './plain-text.ts'
 import { isPlain } from './plain-value.ts';
 
 /** Parts of a value that are kept at all: the text of many more would outgrow a JavaScript string. */
-const MOST_PARTS = 10_000_000;
+const MAX_PARTS = 10_000_000;
 
 /**
  * The most parts that are kept of a value with cycles, as clients and their connections have: the rest is only named.
  */
-const MOST_WITH_CYCLE = 10_000;
+const MAX_WITH_CYCLE = 10_000;
 
 /**
  * A copy of any value at all as the plain data that comes nearest to it: what `plainValue` makes of it, where that refuses nothing. Methods
@@ -53,7 +53,7 @@ class NearestText extends PlainText {
     const isObject = typeof data === 'object' && data !== null;
     this.count(isObject && 'length' in data ? Number(data.length) : 1);
     if (!isObject || isData(data)) return data;
-    const isCut = this.hasCycle && this.parts > MOST_WITH_CYCLE;
+    const isCut = this.hasCycle && this.parts > MAX_WITH_CYCLE;
     return isCut || showsNothing(data) ? titleOf(data) : data;
   }
 
@@ -65,7 +65,7 @@ class NearestText extends PlainText {
   /** Counts all elements of a list at once, before any is copied. */
   private count(parts: number): void {
     this.parts += parts;
-    if (this.parts > MOST_PARTS) throw new NotPlain(`more than ${MOST_PARTS} values`);
+    if (this.parts > MAX_PARTS) throw new NotPlain(`more than ${MAX_PARTS} values`);
   }
 }
 

@@ -8,7 +8,7 @@ import { types } from 'node:util';
 export const DEEPEST = 400;
 
 /** Levels that are kept at all: to write more, again and again, takes so long that a run seems to hang. */
-const MOST_LEVELS = 10_000;
+const MAX_LEVELS = 10_000;
 
 /** A value that no JSON stands for. The message names its place and what it is: `value.rows[3] is a Map`. */
 export class NotPlain extends Error {
@@ -69,8 +69,8 @@ export class PlainText {
     const data = this.attempt(() => this.dataOf(value));
     if (typeof data !== 'object' || data === null) this.text += this.leaf(data);
     else if (this.open.has(data)) this.text += this.leaf(this.refuse(PART_OF_ITSELF));
-    else if (this.levels.length === MOST_LEVELS)
-      this.text += this.leaf(this.refuse(`is nested more than ${MOST_LEVELS} deep`));
+    else if (this.levels.length === MAX_LEVELS)
+      this.text += this.leaf(this.refuse(`is nested more than ${MAX_LEVELS} deep`));
     else this.begin(data);
   }
 

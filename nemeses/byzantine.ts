@@ -1,8 +1,8 @@
-import type { NodeId } from '../src/faults/fault.ts';
-import { LIES } from '../src/faults/lie.ts';
-import { UsageError } from '../src/world/errors/usage-error.ts';
-import type { Parameters } from '../src/world/parameters.ts';
-import { BENIGN } from '../src/world/system-model.ts';
+import { UsageError } from '../src/core/errors/usage-error.ts';
+import type { NodeId } from '../src/core/faults/fault.ts';
+import { LIES } from '../src/core/faults/lie.ts';
+import type { Parameters } from '../src/core/world/parameters.ts';
+import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 

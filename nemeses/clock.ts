@@ -1,9 +1,9 @@
-import type { Fault, FaultKind, NodeId } from '../src/faults/fault.ts';
-import { UsageError } from '../src/world/errors/usage-error.ts';
-import { HOUR, MILLISECOND, type Nanos, SECOND } from '../src/world/nanos.ts';
-import type { Parameters } from '../src/world/parameters.ts';
-import type { RandomStream } from '../src/world/random.ts';
-import { BENIGN } from '../src/world/system-model.ts';
+import { UsageError } from '../src/core/errors/usage-error.ts';
+import type { Fault, FaultKind, NodeId } from '../src/core/faults/fault.ts';
+import { HOUR, MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
+import type { Parameters } from '../src/core/world/parameters.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { logScale } from './shared/log-scale.ts';
 import { lasting, PACE } from './shared/pace.ts';

@@ -1,8 +1,8 @@
-import type { Fault, FaultKind, NodeId } from '../src/faults/fault.ts';
-import { MILLISECOND, type Nanos } from '../src/world/nanos.ts';
-import type { Parameters } from '../src/world/parameters.ts';
-import type { RandomStream } from '../src/world/random.ts';
-import { BENIGN, type SystemModel, wilder } from '../src/world/system-model.ts';
+import type { Fault, FaultKind, NodeId } from '../src/core/faults/fault.ts';
+import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
+import type { Parameters } from '../src/core/world/parameters.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+import { BENIGN, type SystemModel, wilder } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';

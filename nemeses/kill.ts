@@ -1,7 +1,7 @@
-import type { FaultKind, NodeId } from '../src/faults/fault.ts';
-import { UsageError } from '../src/world/errors/usage-error.ts';
-import type { Parameters } from '../src/world/parameters.ts';
-import { BENIGN } from '../src/world/system-model.ts';
+import { UsageError } from '../src/core/errors/usage-error.ts';
+import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
+import type { Parameters } from '../src/core/world/parameters.ts';
+import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';

@@ -1,9 +1,9 @@
-import type { FaultKind, NodeId } from '../src/faults/fault.ts';
-import type { LinkPolicy } from '../src/faults/link.ts';
-import type { Generator } from '../src/generator/generator.ts';
-import type { AnyParameterValues, Parameters } from '../src/world/parameters.ts';
-import type { RandomStream } from '../src/world/random.ts';
-import type { SystemModel } from '../src/world/system-model.ts';
+import type { FaultKind, NodeId } from '../src/core/faults/fault.ts';
+import type { LinkPolicy } from '../src/core/faults/link.ts';
+import type { Generator } from '../src/core/generator/generator.ts';
+import type { AnyParameterValues, Parameters } from '../src/core/world/parameters.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+import type { SystemModel } from '../src/core/world/system-model.ts';
 
 export interface NemesisOptions {
   readonly nodes: readonly NodeId[];

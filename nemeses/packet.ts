@@ -1,8 +1,8 @@
-import type { FaultKind, Link, NodeId } from '../src/faults/fault.ts';
-import type { LinkPolicy } from '../src/faults/link.ts';
-import { MILLISECOND } from '../src/world/nanos.ts';
-import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
-import { BENIGN, type SystemModel, wilder } from '../src/world/system-model.ts';
+import type { FaultKind, Link, NodeId } from '../src/core/faults/fault.ts';
+import type { LinkPolicy } from '../src/core/faults/link.ts';
+import { MILLISECOND } from '../src/core/world/nanos.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { BENIGN, type SystemModel, wilder } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { drawTargets, feasible, nodesForTarget } from './shared/targets.ts';

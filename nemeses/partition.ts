@@ -1,10 +1,10 @@
-import type { Grudge, NodeId } from '../src/faults/fault.ts';
-import type { CutMode } from '../src/faults/link.ts';
-import { UsageError } from '../src/world/errors/usage-error.ts';
-import { MILLISECOND } from '../src/world/nanos.ts';
-import type { Parameters } from '../src/world/parameters.ts';
-import type { RandomStream } from '../src/world/random.ts';
-import { BENIGN } from '../src/world/system-model.ts';
+import { UsageError } from '../src/core/errors/usage-error.ts';
+import type { Grudge, NodeId } from '../src/core/faults/fault.ts';
+import type { CutMode } from '../src/core/faults/link.ts';
+import { MILLISECOND } from '../src/core/world/nanos.ts';
+import type { Parameters } from '../src/core/world/parameters.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+import { BENIGN } from '../src/core/world/system-model.ts';
 import type { NemesisOptions } from './nemesis.ts';
 import { someOf } from './shared/aim.ts';
 import { episodic } from './shared/episodes.ts';

@@ -1,5 +1,5 @@
-import type { Parameters } from '../src/world/parameters.ts';
-import { BENIGN } from '../src/world/system-model.ts';
+import type { Parameters } from '../src/core/world/parameters.ts';
+import { BENIGN } from '../src/core/world/system-model.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';

@@ -1,8 +1,8 @@
-import { LIES } from '../src/faults/lie.ts';
-import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../src/world/nanos.ts';
-import { type AnyParameterValues, readParameters } from '../src/world/parameters.ts';
-import type { RandomStream } from '../src/world/random.ts';
-import { beyond, type SystemModel } from '../src/world/system-model.ts';
+import { LIES } from '../src/core/faults/lie.ts';
+import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../src/core/world/nanos.ts';
+import { type AnyParameterValues, readParameters } from '../src/core/world/parameters.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+import { beyond, type SystemModel } from '../src/core/world/system-model.ts';
 import { byzantine } from './byzantine.ts';
 import { clock, SOUND_PPM } from './clock.ts';
 import { disk } from './disk.ts';

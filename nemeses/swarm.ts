@@ -1,10 +1,10 @@
-import { any } from '../src/generator/choice.ts';
-import type { Generator } from '../src/generator/generator.ts';
-import { UsageError } from '../src/world/errors/usage-error.ts';
-import { type Nanos, SECOND } from '../src/world/nanos.ts';
-import { type Parameters, type ParameterValues, readParameters } from '../src/world/parameters.ts';
-import type { RandomStream } from '../src/world/random.ts';
-import { BENIGN, formatModel } from '../src/world/system-model.ts';
+import { UsageError } from '../src/core/errors/usage-error.ts';
+import { any } from '../src/core/generator/choice.ts';
+import type { Generator } from '../src/core/generator/generator.ts';
+import { type Nanos, SECOND } from '../src/core/world/nanos.ts';
+import { type Parameters, type ParameterValues, readParameters } from '../src/core/world/parameters.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+import { BENIGN, formatModel } from '../src/core/world/system-model.ts';
 import type { Nemesis, NemesisOptions } from './nemesis.ts';
 import { aimed } from './shared/aim.ts';
 import type { Episodes } from './shared/episodes.ts';

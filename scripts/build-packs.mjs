@@ -12,17 +12,17 @@ const MAIN = [
   'src/cli/main.ts',
   'src/cli/commands/test/test.ts',
   'src/run/pool/run-seeds.ts',
-  'src/function-test/index.ts',
-  'src/function-test/worker-process/serve.ts',
+  'src/test-api/index.ts',
+  'src/worlds/hosts/worker-process/serve.ts',
   // Those that `provide-modules.ts` loads in simulated processes.
-  'src/function-test/tools/create-tools.ts',
-  'src/function-test/tools/promises.ts',
-  'src/function-test/tools/connections.ts',
-  'src/function-test/test-file/declared-tests.ts',
-  'src/function-test/test-file/suites.ts',
-  'src/function-test/test-file/runner-imports.ts',
-  'src/programs/servers/control-process/main.ts',
-  'src/systems/linux/antietcd/antietcd.ts',
+  'src/core/function-test/tools/create-tools.ts',
+  'src/core/function-test/tools/promises.ts',
+  'src/core/function-test/tools/connections.ts',
+  'src/core/function-test/test-file/declared-tests.ts',
+  'src/core/function-test/test-file/suites.ts',
+  'src/core/function-test/test-file/runner-imports.ts',
+  'src/worlds/node/servers/control-process/main.ts',
+  'src/systems/servers/antietcd/antietcd.ts',
   'checkers/index.ts',
   'histories/index.ts',
 ].map(absolute);
@@ -34,7 +34,9 @@ const PACKAGES = ['yaml', 'zod'];
 const SMALL = 200_000;
 
 /** Stacks are read by the places of these modules (`own-frames.ts`), so each stays a file. */
-const IN_STACKS = ['src/programs/process/current-process.ts', 'src/programs/realm/realm.ts'].map(absolute);
+const IN_STACKS = ['src/worlds/node/process/current-process.ts', 'src/worlds/node/realm/realm.ts'].map(
+  absolute,
+);
 
 /** Systems under test count as programs of a user, by their folder (`stack-frames.ts`). */
 const SYSTEMS = absolute('src/systems/');
@@ -96,7 +98,7 @@ function pathOf(id) {
 function modulesIn(folder) {
   return readdirSync(absolute(folder), { recursive: true })
     .map((path) => absolute(join(folder, path)))
-    .filter((path) => path.endsWith('.ts') && !path.startsWith(absolute('src/page/')));
+    .filter((path) => path.endsWith('.ts') && !path.startsWith(absolute('src/report/browser/')));
 }
 
 /** Lets `import.meta.url` be the place of a module, and not of its pack. */

@@ -1,4 +1,4 @@
-// Makes a script and a style sheet of src/page for each kind of page: for reports, which must open without a network, from any disk, and for
+// Makes a script and a style sheet of src/report/browser for each kind of page: for reports, which must open without a network, from any disk, and for
 // those that `momus serve` gives.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -13,8 +13,8 @@ const license = readFileSync(join(ROOT, 'node_modules/preact/LICENSE'), 'utf8').
 const labels = {
   name: 'labels',
   setup({ onLoad }) {
-    onLoad({ filter: /src\/faults\/labels\.ts$/ }, async () => {
-      const values = await import('../dist/src/faults/labels.js');
+    onLoad({ filter: /src\/core\/faults\/labels\.ts$/ }, async () => {
+      const values = await import('../dist/src/core/faults/labels.js');
       return {
         contents: Object.entries(values)
           .map(([name, value]) => `export const ${name} = ${JSON.stringify(value)};`)
@@ -30,8 +30,8 @@ await page('served', 'ts');
 async function page(name, type, more = {}) {
   await build({
     absWorkingDir: ROOT,
-    entryPoints: [`src/page/${name}.${type}`, `src/page/${name}.css`],
-    outdir: 'dist/src/page',
+    entryPoints: [`src/report/browser/${name}.${type}`, `src/report/browser/${name}.css`],
+    outdir: 'dist/src/report/browser',
     bundle: true,
     minify: true,
     format: 'esm',

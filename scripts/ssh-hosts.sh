@@ -6,7 +6,7 @@
 #   ssh-hosts.sh run FOLDER COMMAND    runs a command where Momus is to run: in a namespace of its own beside them
 #   ssh-hosts.sh down FOLDER           takes everything away again
 set -euo pipefail
-STAND_INS=$(realpath "$(dirname "$0")/../test/remote/stand-ins")
+STAND_INS=$(realpath "$(dirname "$0")/../test/worlds/remote/stand-ins")
 action=$1 folder=$(realpath -m "$2")
 shift 2
 # Several folders can have hosts at the same time.

@@ -15,6 +15,6 @@ export const compiledModules: Plugin = {
     if (importer === undefined || !/^\..*\.ts$/.test(source)) return undefined;
     const path = relative(ROOT, resolve(dirname(importer), source));
     const compiled = join(ROOT, 'dist', path.replace(/ts$/, 'js'));
-    return path.startsWith(join('src/page/')) || !existsSync(compiled) ? undefined : compiled;
+    return path.startsWith(join('src/report/browser/')) || !existsSync(compiled) ? undefined : compiled;
   },
 };

@@ -4,12 +4,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, type TestContext, test } from 'vitest';
-import { linuxSupport } from '../src/linux/support.ts';
-import { virtualSupport } from '../src/virtual/support.ts';
-import { WORLD_KINDS, type WorldKind } from '../src/world/world.ts';
+import { WORLD_KINDS, type WorldKind } from '../src/core/world/world.ts';
+import { linuxSupport } from '../src/worlds/local/support.ts';
+import { virtualSupport } from '../src/worlds/traced/support.ts';
 import { momus } from './cli/momus.ts';
-import { projectWith } from './function-test/project-with.ts';
-import { runNodes } from './stdio/run-nodes.ts';
+import { projectWith } from './worlds/hosts/project-with.ts';
+import { runNodes } from './worlds/stdio/run-nodes.ts';
 
 const SERVER = `
 import { createServer } from 'node:http';

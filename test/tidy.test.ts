@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT, type SourceFile, sourceFiles } from './source-files.ts';
@@ -7,120 +7,54 @@ const PARTS = ['src', 'checkers', 'histories', 'nemeses', 'workloads'];
 const SOURCES = sourceFiles(...PARTS);
 const ALL = [...SOURCES, ...sourceFiles('bench', 'catalogue', 'test', 'scripts')];
 
-/** Whom each part may import; `types` are parts of which it may know the types alone. */
-const MAY_IMPORT: Readonly<
-  Record<string, { readonly all?: readonly string[]; readonly types?: readonly string[] }>
-> = {
-  histories: {},
-  checkers: { all: ['src/faults', 'histories'] },
-  'src/faults': {},
-  'src/world': { all: ['src/faults', 'histories'] },
-  'src/generator': { all: ['src/world', 'histories'], types: ['src/faults'] },
-  'src/life': { all: ['src/world'] },
-  'src/sim': { all: ['src/world', 'src/faults', 'histories'] },
-  'src/programs': {
-    all: ['src/servers', 'src/sim', 'src/world', 'src/faults', 'histories'],
-  },
-  'src/servers': { all: ['src/world'], types: ['src/faults'] },
-  'src/maelstrom': { all: ['src/world', 'histories'], types: ['src/faults'] },
-  'src/stdio': { all: ['src/servers', 'src/life', 'src/world', 'src/faults'] },
-  'src/linux': { all: ['src/servers', 'src/life', 'src/world', 'src/faults', 'histories'] },
-  'src/remote': { all: ['src/servers', 'src/life', 'src/world', 'src/faults'] },
-  'src/compose': { all: ['src/linux', 'src/servers', 'src/life', 'src/spec', 'src/world'] },
-  'src/container': { all: ['src/compose', 'src/servers', 'src/store', 'src/world', 'src/version.ts'] },
-  'src/virtual': {
-    all: [
-      'src/programs',
-      'src/servers',
-      'src/linux',
-      'src/stdio',
-      'src/sim',
-      'src/life',
-      'src/world',
-      'src/faults',
-    ],
-  },
-  nemeses: { all: ['src/world', 'src/faults', 'src/generator', 'histories', 'checkers'] },
-  workloads: { all: ['src/world', 'src/faults', 'src/generator', 'histories', 'checkers'] },
-  'src/controller': { all: ['src/world', 'src/faults', 'src/generator', 'histories', 'checkers'] },
-  'src/systems': {
-    all: ['src/maelstrom', 'src/world', 'src/systems/linux'],
-    types: ['src/faults', 'histories'],
-  },
-  'src/systems/linux': { all: ['src/servers', 'src/world'], types: ['src/faults', 'histories'] },
-  'src/spec': {
-    all: ['src/world', 'src/faults', 'histories'],
-    types: ['nemeses', 'workloads', 'checkers'],
-  },
-  'src/store': { all: ['src/spec', 'src/world', 'histories', 'src/version.ts'], types: ['checkers'] },
-  'src/page': { all: ['src/faults'] },
-  'src/report': {
-    // Of the page it writes the format that both know.
-    all: ['src/page', 'src/spec', 'src/world', 'src/faults', 'histories', 'checkers'],
-    types: ['src/run', 'src/campaign'],
-  },
-  'src/serve': {
-    all: [
-      ...['src/campaign', 'src/run', 'src/store', 'src/report', 'src/page', 'src/spec', 'src/world'],
-      ...['checkers', 'histories'],
-    ],
-  },
-  'src/vitest': {
-    all: [
-      ...['src/run', 'src/linux', 'src/report', 'src/sim', 'src/spec', 'src/world'],
-      ...['checkers', 'histories'],
-    ],
-  },
-  'src/function-test': {
-    all: [
-      ...[
-        'src/programs',
-        'src/sim',
-        'src/life',
-        'src/world',
-        'src/faults',
-        'src/generator',
-        'src/controller',
-      ],
-      ...['src/spec', 'src/report', 'nemeses', 'checkers', 'histories', 'src/function-test/runners'],
-      ...['src/virtual', 'src/servers', 'src/linux', 'src/remote', 'src/compose'],
-    ],
-  },
-  // What test runners run is on top of all.
-  'src/function-test/runners': {
-    all: [
-      'src/function-test',
-      'src/run',
-      'src/report',
-      'src/spec',
-      'src/virtual',
-      'src/linux',
-      'src/world',
-      'checkers',
-      'histories',
-    ],
-  },
-  'src/campaign': {
-    all: [
-      ...['src/run', 'src/linux', 'src/spec', 'src/store', 'src/report', 'src/world', 'src/version.ts'],
-      ...['checkers', 'histories'],
-    ],
-  },
-  'src/run': {
-    all: [
-      ...['src/function-test', 'src/programs', 'src/virtual', 'src/life'],
-      ...['src/faults', 'src/world', 'src/generator', 'src/controller', 'src/sim', 'src/linux', 'src/stdio'],
-      'src/remote',
-      ...['src/systems', 'src/spec', 'src/store', 'src/report', 'src/version.ts'],
-      ...['nemeses', 'workloads', 'checkers', 'histories'],
-    ],
-  },
+/** The directories of `src`, lowest layer first. A layer imports only the layers before it. */
+const LAYERS = ['core', 'worlds', 'systems', 'store', 'report', 'run', 'test-api', 'cli'];
+
+const BASICS = ['src/core/faults', 'src/core/world', 'src/core/errors', 'src/core/text', 'src/core/runtime'];
+const UNDER_WORLDS = [
+  'histories',
+  ...BASICS,
+  'src/core/coverage',
+  'src/core/determinism',
+  'src/core/watchdog',
+  'src/core/ledger',
+];
+const worlds = (...names: readonly string[]) => names.map((name) => `src/worlds/${name}`);
+
+/** Stricter rules than the layers: these directories import nothing but themselves and what is listed. */
+const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
+  histories: [],
+  checkers: ['histories', 'src/core/faults'],
+  nemeses: ['histories', 'checkers', ...BASICS, 'src/core/generator'],
+  workloads: ['histories', 'checkers', ...BASICS, 'src/core/generator'],
+  'src/core/faults': [],
+  'src/core/world': ['histories', ...BASICS, 'src/core/coverage'],
+  'src/core/generator': ['histories', ...BASICS],
+  'src/core/controller': ['histories', 'checkers', ...BASICS, 'src/core/generator', 'src/core/coverage'],
+  'src/worlds/sim': UNDER_WORLDS,
+  'src/worlds/servers': UNDER_WORLDS,
+  'src/worlds/node': [...UNDER_WORLDS, ...worlds('sim', 'servers')],
+  'src/worlds/stdio': [...UNDER_WORLDS, ...worlds('servers')],
+  'src/worlds/local': [...UNDER_WORLDS, ...worlds('servers')],
+  'src/worlds/remote': [...UNDER_WORLDS, ...worlds('servers')],
+  'src/worlds/traced': [...UNDER_WORLDS, ...worlds('sim', 'node', 'servers', 'local', 'stdio')],
+  'src/worlds/compose': [...UNDER_WORLDS, 'src/core/spec', ...worlds('servers', 'local')],
+  'src/systems': ['histories', ...BASICS, ...worlds('servers', 'stdio/maelstrom')],
+  'src/store': ['histories', 'checkers', 'src/core', 'src/version.ts'],
+  'src/report': ['histories', 'checkers', 'src/core'],
+  'src/report/browser': ['src/core/faults'],
 };
 
-/** Parts whose work must follow from the seed alone. */
+/** Directories whose behaviour must follow from the seed alone. */
 const DETERMINISTIC = [
-  ...['histories', 'checkers', 'nemeses', 'workloads'],
-  ...['src/faults', 'src/world', 'src/generator', 'src/sim', 'src/controller', 'src/systems', 'src/spec'],
+  'histories',
+  'checkers',
+  'nemeses',
+  'workloads',
+  ...BASICS,
+  ...['coverage', 'generator', 'controller', 'spec'].map((name) => `src/core/${name}`),
+  'src/worlds/sim',
+  'src/systems/algorithms',
 ];
 
 /** Calls that such a part must not make, and what to use in their place. */
@@ -131,17 +65,16 @@ const BANNED: readonly (readonly [call: RegExp, instead: string])[] = [
   [/\b(setTimeout|setInterval|setImmediate)\b/, 'context.setTimer() or world.after()'],
   [
     /\bMath\.(log|log2|log10|log1p|exp|expm1|pow|sin|cos|tan|cbrt|hypot)\b/,
-    'src/faults/latency.ts: bits that no engine changes',
+    'src/core/faults/latency.ts: bits that no engine changes',
   ],
 ];
 
 /** Files that must know what the others must not. */
 const EXEMPT: Readonly<Record<string, string>> = {
-  'src/sim/guard/clocks.ts': 'takes the real clocks away, so it names them',
-  'src/sim/guard/timers.ts': 'takes the real timers away',
-  'src/sim/guard/guard-thread.ts': 'takes real chance away',
-  'src/sim/guard/seeded-crypto.ts': 'puts chance from the seed in the place of the real one',
-  'src/sim/guard/thread-state.ts': 'lets the event loop of the host turn between two simulated events',
+  'src/worlds/sim/guard/clocks.ts': 'takes the real clocks away, so it names them',
+  'src/worlds/sim/guard/timers.ts': 'takes the real timers away',
+  'src/worlds/sim/guard/guard-thread.ts': 'takes real chance away',
+  'src/worlds/sim/guard/seeded-crypto.ts': 'puts chance from the seed in the place of the real one',
 };
 
 /** How a doc comment must not begin. */
@@ -178,48 +111,59 @@ test('names and comments use the words of the field', () => {
   expect(wrong).toEqual([]);
 });
 
-test('each part imports only those that the design lets it know', () => {
-  const wrong = SOURCES.flatMap(({ path, imports }) => {
-    const part = partOf(path);
-    const may = MAY_IMPORT[part];
-    if (may === undefined) return [];
-    return imports
-      .filter(({ target }) => target.endsWith('.ts'))
-      .filter(({ target, typeOnly }) => {
-        const other = partOf(target);
-        if (other === part || may.all?.includes(other)) return false;
-        return !(typeOnly && may.types?.includes(other));
-      })
-      .map(({ target }) => `${path} must not import ${target}`);
-  });
+test('no layer imports a higher one, not even for a type', () => {
+  const layerOf = (path: string) =>
+    Math.max(
+      0,
+      LAYERS.findIndex((layer) => isIn(path, `src/${layer}`)),
+    );
+  const upward = SOURCES.filter(({ path }) => path !== 'src/index.ts').flatMap(({ path, imports }) =>
+    imports
+      .filter(({ target }) => layerOf(target) > layerOf(path))
+      .map(({ target }) => `${path} must not import ${target}`),
+  );
+  expect(upward).toEqual([]);
+});
+
+test('every directory of src is a layer', () => {
+  const directories = readdirSync(join(ROOT, 'src'), { withFileTypes: true }).filter((entry) =>
+    entry.isDirectory(),
+  );
+  expect(directories.map(({ name }) => name).sort()).toEqual(LAYERS.toSorted());
+});
+
+test('each directory with a rule imports only what the rule lists', () => {
+  const wrong = Object.entries(MAY_IMPORT).flatMap(([directory, allowed]) =>
+    SOURCES.filter(({ path }) => isIn(path, directory)).flatMap(({ path, imports }) =>
+      imports
+        .filter(({ target }) => target.endsWith('.ts') && !isIn(target, directory, ...allowed))
+        .map(({ target }) => `${path} must not import ${target}`),
+    ),
+  );
   expect(wrong).toEqual([]);
 });
 
-test('every part has its rule', () => {
-  const free = ['src/cli', 'src/version.ts', 'src/index.ts'];
-  const parts = new Set(SOURCES.map(({ path }) => partOf(path)));
-  expect([...parts].filter((part) => MAY_IMPORT[part] === undefined && !free.includes(part))).toEqual([]);
-});
-
 test('nothing on the path of a simulated run asks the real world for time, chance or timers', () => {
-  const wrong = SOURCES.filter(
-    ({ path }) => DETERMINISTIC.includes(partOf(path)) && !(path in EXEMPT),
-  ).flatMap(({ path, code }) =>
-    BANNED.filter(([call]) => call.test(code)).map(
-      ([call, instead]) => `${path}: ${call.exec(code)![0]} is banned; use ${instead}`,
-    ),
+  const wrong = SOURCES.filter(({ path }) => isIn(path, ...DETERMINISTIC) && !(path in EXEMPT)).flatMap(
+    ({ path, code }) =>
+      BANNED.filter(([call]) => call.test(code)).map(
+        ([call, instead]) => `${path}: ${call.exec(code)![0]} is banned; use ${instead}`,
+      ),
   );
   expect(wrong).toEqual([]);
 });
 
 test('nothing waits for an abort that may have come already', () => {
   const listening = SOURCES.filter(({ text }) => text.includes("addEventListener('abort'"));
-  expect(listening.map(({ path }) => path)).toEqual(['src/world/on-abort.ts']);
+  expect(listening.map(({ path }) => path)).toEqual(['src/core/runtime/on-abort.ts']);
 });
 
 test('files are removed by removeFile and removeTree, since rmSync follows links in some versions of Node', () => {
   const removing = SOURCES.filter(({ code }) => /\brmSync\(/.test(code));
-  expect(removing.map(({ path }) => path)).toEqual(['src/linux/nodes/end.ts', 'src/world/remove.ts']);
+  expect(removing.map(({ path }) => path)).toEqual([
+    'src/core/runtime/remove.ts',
+    'src/worlds/local/nodes/end.ts',
+  ]);
 });
 
 test('no file imports itself by a detour, for a type alone either', () => {
@@ -255,7 +199,7 @@ test('every file is used by another, or is where users come in', () => {
 });
 
 test('files stay within 400 lines', () => {
-  const files = ALL.filter(({ path }) => partOf(path) !== 'test');
+  const files = ALL.filter(({ path }) => !isIn(path, 'test'));
   const long = files
     .map(({ path, text }) => ({ path, lines: text.split('\n').length }))
     .filter(({ lines }) => lines > 400);
@@ -273,19 +217,13 @@ test('there are no default exports, unfinished marks or tests switched off', () 
   expect(wrong).toEqual([]);
 });
 
-/** `histories`, `src/world`, `src/index.ts` ... */
-function partOf(path: string): string {
-  const own = ['src/systems/linux', 'src/function-test/runners'].find((folder) =>
-    path.startsWith(`${folder}/`),
-  );
-  if (own !== undefined) return own;
-  const [first, second] = path.split('/');
-  return first === 'src' ? `src/${second}` : first!;
+function isIn(path: string, ...places: readonly string[]): boolean {
+  return places.some((place) => path === place || path.startsWith(`${place}/`));
 }
 
 /** The sources of what package.json offers or runs, and what browsers run. */
 function entryPoints(): string[] {
   const manifest = readFileSync(join(ROOT, 'package.json'), 'utf8');
   const paths = [...manifest.matchAll(/dist\/([\w/-]+)\.js/g)].map(([, path]) => `${path}.ts`);
-  return [...new Set([...paths, 'src/page/main.tsx', 'src/page/served.ts'])];
+  return [...new Set([...paths, 'src/report/browser/main.tsx', 'src/report/browser/served.ts'])];
 }

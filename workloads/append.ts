@@ -1,8 +1,8 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { listAppend } from '../checkers/transactions/list-append.ts';
 import type { Key } from '../histories/op.ts';
-import { operations } from '../src/generator/operations.ts';
-import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
+import { operations } from '../src/core/generator/operations.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { ActiveKeys, readTouchedKeys } from './shared/active-keys.ts';
 import { promisedModel } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';

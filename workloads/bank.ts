@@ -1,8 +1,8 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { bank as accounts } from '../checkers/bank.ts';
-import { operations } from '../src/generator/operations.ts';
-import { ALL_MONEY } from '../src/world/bank-accounts.ts';
-import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
+import { operations } from '../src/core/generator/operations.ts';
+import { ALL_MONEY } from '../src/core/world/bank-accounts.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { promisesSnapshots } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';

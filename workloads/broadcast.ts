@@ -1,8 +1,8 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { broadcast as delivering } from '../checkers/broadcast/broadcast.ts';
 import { BROADCAST_LEVELS } from '../checkers/broadcast/levels.ts';
-import { operations } from '../src/generator/operations.ts';
-import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
+import { operations } from '../src/core/generator/operations.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { judgedInTime } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';

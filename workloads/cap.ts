@@ -3,7 +3,7 @@ import { measured } from '../checkers/any-run/measured.ts';
 import { stats } from '../checkers/any-run/stats.ts';
 import { linearizable } from '../checkers/linearizable/linearizable.ts';
 import { convergence } from '../checkers/replicated/convergence.ts';
-import type { Parameters } from '../src/world/parameters.ts';
+import type { Parameters } from '../src/core/world/parameters.ts';
 import { register } from './register.ts';
 import { deadlineFor, judgedInTime, promisesLinearizability } from './shared/promises.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';

@@ -1,9 +1,9 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { clock as clockChecker } from '../checkers/clock/clock.ts';
 import { synchronization } from '../checkers/clock/synchronization.ts';
-import { operations } from '../src/generator/operations.ts';
-import { MILLISECOND, SECOND } from '../src/world/nanos.ts';
-import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
+import { operations } from '../src/core/generator/operations.ts';
+import { MILLISECOND, SECOND } from '../src/core/world/nanos.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { deadlineFor } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';

@@ -1,6 +1,6 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { echo as unchanged } from '../checkers/echo.ts';
-import { operations } from '../src/generator/operations.ts';
+import { operations } from '../src/core/generator/operations.ts';
 import type { Workload } from './shared/workload.ts';
 
 /** Texts that are to come back (Maelstrom's `echo`). `echo`: a text → the same text. */

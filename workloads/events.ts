@@ -1,7 +1,7 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { clockCondition } from '../checkers/clock-condition/clock-condition.ts';
-import { operations } from '../src/generator/operations.ts';
-import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
+import { operations } from '../src/core/generator/operations.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import type { Workload } from './shared/workload.ts';
 

@@ -1,9 +1,9 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { linearizable } from '../checkers/linearizable/linearizable.ts';
 import type { Key } from '../histories/op.ts';
-import type { Generator } from '../src/generator/generator.ts';
-import { type Draft, operations } from '../src/generator/operations.ts';
-import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
+import type { Generator } from '../src/core/generator/generator.ts';
+import { type Draft, operations } from '../src/core/generator/operations.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { ActiveKeys } from './shared/active-keys.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { promisesLinearizability } from './shared/promises.ts';

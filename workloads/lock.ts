@@ -1,9 +1,9 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { lock as exclusive } from '../checkers/locks/lock.ts';
 import type { Key } from '../histories/op.ts';
-import type { Generator, Thread } from '../src/generator/generator.ts';
-import { operations } from '../src/generator/operations.ts';
-import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
+import type { Generator, Thread } from '../src/core/generator/generator.ts';
+import { operations } from '../src/core/generator/operations.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
 

@@ -1,12 +1,12 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { linearizable } from '../checkers/linearizable/linearizable.ts';
 import { totalQueue } from '../checkers/queues/total-queue.ts';
-import type { Generator } from '../src/generator/generator.ts';
-import { timeLimit } from '../src/generator/limits.ts';
-import { operations, repeat } from '../src/generator/operations.ts';
-import { delay } from '../src/generator/pace.ts';
-import { MILLISECOND } from '../src/world/nanos.ts';
-import type { Parameters, ParameterValues } from '../src/world/parameters.ts';
+import type { Generator } from '../src/core/generator/generator.ts';
+import { timeLimit } from '../src/core/generator/limits.ts';
+import { operations, repeat } from '../src/core/generator/operations.ts';
+import { delay } from '../src/core/generator/pace.ts';
+import { MILLISECOND } from '../src/core/world/nanos.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { FINALE_BOUND, persistent } from './shared/final-reads.ts';
 import { promisesLinearizability } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';

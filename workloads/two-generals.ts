@@ -1,7 +1,7 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { apart } from '../checkers/deadline.ts';
 import { coordinatedAttack } from '../checkers/generals/coordinated-attack.ts';
-import { operations } from '../src/generator/operations.ts';
+import { operations } from '../src/core/generator/operations.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { deadlineFor } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';

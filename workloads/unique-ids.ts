@@ -1,6 +1,6 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { uniqueIds as distinct } from '../checkers/unique-ids.ts';
-import { repeat } from '../src/generator/operations.ts';
+import { repeat } from '../src/core/generator/operations.ts';
 import type { Workload } from './shared/workload.ts';
 
 /** Ids that no two clients get (Jepsen's and Maelstrom's `unique-ids`). `generate`: null → the id. */

@@ -23,9 +23,9 @@ jobs:
       - name: Install and build
         run: node scripts/setup.mjs
       - name: Programs in virtual time
-        run: npx vitest run test/virtual/ test/campaign/golden.test.ts
+        run: npx vitest run test/worlds/traced/ test/run/campaign/golden.test.ts
       - name: Skewed clocks
-        run: sudo env "PATH=$PATH" npx vitest run test/linux/clock
+        run: sudo env "PATH=$PATH" npx vitest run test/worlds/local/clock
 
   simulator:
     strategy:
@@ -51,11 +51,11 @@ jobs:
         run: node scripts/setup.mjs
       - name: The same fingerprints as on Linux, and the rules for paths
         run: >-
-          npx vitest run test/campaign/golden.test.ts test/generator test/controller test/store/other-systems.test.ts
-          test/container/other-systems.test.ts test/container/projects.test.ts
+          npx vitest run test/run/campaign/golden.test.ts test/core/generator test/core/controller test/store/other-systems.test.ts
+          test/cli/container/other-systems.test.ts test/cli/container/projects.test.ts
       - name: Unmodified programs
         if: runner.os == 'macOS'
-        run: npx vitest run test/function-test/functions-on-hosts.test.ts
+        run: npx vitest run test/worlds/hosts/functions-on-hosts.test.ts
       - name: The package, in a folder with a space and an accent
         run: |
           tarball=$PWD/$(npm pack --silent --ignore-scripts | tail -n 1)

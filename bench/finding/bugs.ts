@@ -1,6 +1,6 @@
-import { parseNemeses } from '../../src/spec/nemesis-text.ts';
-import type { SpecInput } from '../../src/spec/schema.ts';
-import { SECOND } from '../../src/world/nanos.ts';
+import { parseNemeses } from '../../src/core/spec/nemesis-text.ts';
+import type { SpecInput } from '../../src/core/spec/schema.ts';
+import { SECOND } from '../../src/core/world/nanos.ts';
 
 /** A test as somebody writes it who doesn't know where the bug is. */
 export type Test = SpecInput & { readonly system: string };

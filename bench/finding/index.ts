@@ -1,11 +1,11 @@
 import { parseArgs } from 'node:util';
-import { errorMessage } from '../../src/controller/settle.ts';
+import { errorMessage } from '../../src/core/controller/settle.ts';
+import { type ResolvedSpec, resolveSpec } from '../../src/core/spec/resolve.ts';
+import { NO_STEERING } from '../../src/core/world/steering.ts';
 import { table } from '../../src/report/layout.ts';
 import { unpacked } from '../../src/run/explore/seen.ts';
 import { RunPool } from '../../src/run/pool/run-pool.ts';
 import { registryWith } from '../../src/run/user-files/registry-with.ts';
-import { type ResolvedSpec, resolveSpec } from '../../src/spec/resolve.ts';
-import { NO_STEERING } from '../../src/world/steering.ts';
 import { BUGS, CORRECT, type Test } from './bugs.ts';
 import { type Median, type Method, medianOf, Start } from './start.ts';
 

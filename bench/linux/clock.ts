@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { NodeClock } from '../../src/linux/clock/clock.ts';
-import { probeClock } from '../../src/linux/clock/probe.ts';
-import { clockSupport } from '../../src/linux/clock/support.ts';
-import { HOUR } from '../../src/world/nanos.ts';
+import { HOUR } from '../../src/core/world/nanos.ts';
+import { NodeClock } from '../../src/worlds/local/clock/clock.ts';
+import { probeClock } from '../../src/worlds/local/clock/probe.ts';
+import { clockSupport } from '../../src/worlds/local/clock/support.ts';
 import type { Measure } from '../measuring.ts';
 
 const READS = 5_000_000;

@@ -10,8 +10,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { NodeDisk } from '../../src/linux/disk/disk.ts';
-import { diskSupport } from '../../src/linux/disk/support.ts';
+import { NodeDisk } from '../../src/worlds/local/disk/disk.ts';
+import { diskSupport } from '../../src/worlds/local/disk/support.ts';
 import type { Measure } from '../measuring.ts';
 
 const KIB = 1024;

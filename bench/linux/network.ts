@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
-import { addressOf, claimLease, type Lease, marksOf, namespaceOf } from '../../src/linux/lease.ts';
-import { loadLibc } from '../../src/linux/libc.ts';
-import { makeNamespaces } from '../../src/linux/network/namespaces.ts';
-import { Switch } from '../../src/linux/network/switch.ts';
-import { linuxSupport } from '../../src/linux/support.ts';
-import { undo } from '../../src/linux/undo.ts';
+import { addressOf, claimLease, type Lease, marksOf, namespaceOf } from '../../src/worlds/local/lease.ts';
+import { loadLibc } from '../../src/worlds/local/libc.ts';
+import { makeNamespaces } from '../../src/worlds/local/network/namespaces.ts';
+import { Switch } from '../../src/worlds/local/network/switch.ts';
+import { linuxSupport } from '../../src/worlds/local/support.ts';
+import { undo } from '../../src/worlds/local/undo.ts';
 import type { Measure } from '../measuring.ts';
 
 const ROUND_TRIPS = 3_000;

@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BEGINNING } from '../../src/programs/machine/host.ts';
-import { lanIn } from '../../src/programs/machine/lan-in.ts';
-import { Simulation } from '../../src/sim/simulation.ts';
-import { LinuxMachine } from '../../src/virtual/kernel/machine.ts';
-import type { Scheduling } from '../../src/virtual/schedule/scheduling.ts';
-import { stayOnCore } from '../../src/virtual/trace/core.ts';
-import { randomOf } from '../../src/world/random.ts';
+import { randomOf } from '../../src/core/world/random.ts';
+import { BEGINNING } from '../../src/worlds/node/machine/host.ts';
+import { lanIn } from '../../src/worlds/node/machine/lan-in.ts';
+import { Simulation } from '../../src/worlds/sim/simulation.ts';
+import { LinuxMachine } from '../../src/worlds/traced/kernel/machine.ts';
+import type { Scheduling } from '../../src/worlds/traced/schedule/scheduling.ts';
+import { stayOnCore } from '../../src/worlds/traced/trace/core.ts';
 
 /** Runs a program to its end, and gives its exit code. */
 type Run = (path: string, ...args: readonly string[]) => number;

@@ -1,4 +1,4 @@
-import type { FaultKind } from '../../src/faults/fault.ts';
+import type { FaultKind } from '../../src/core/faults/fault.ts';
 
 /**
  * The last fault of these kinds before the operation that shows the violation, or the next after the one whose effect was lost. `always`: ordinary

@@ -1,12 +1,12 @@
 import { parseArgs } from 'node:util';
-import type { Fault } from '../../src/faults/fault.ts';
+import type { Fault } from '../../src/core/faults/fault.ts';
+import { inSeconds, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import { table } from '../../src/report/layout.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { RunPool } from '../../src/run/pool/run-pool.ts';
 import { findTurn } from '../../src/run/why/search.ts';
 import { Turns } from '../../src/run/why/turns.ts';
-import { inSeconds, type Nanos, SECOND } from '../../src/world/nanos.ts';
-import { firstFailing, MOST_SEEDS } from '../first-failing.ts';
+import { firstFailing, MAX_SEEDS } from '../first-failing.ts';
 import { CAUSES, type Cause } from './causes.ts';
 
 /**
@@ -26,7 +26,7 @@ for (const [system, bugs] of Object.entries(CAUSES)) {
   for (const [bug, cause] of Object.entries(bugs)) {
     const failing = await firstFailing(pool, system, bug, 20 * SECOND);
     if (failing === undefined) {
-      rows.push([system, bug, `not found in ${MOST_SEEDS} runs of 20 s`]);
+      rows.push([system, bug, `not found in ${MAX_SEEDS} runs of 20 s`]);
       continue;
     }
     const turns = new Turns();

@@ -130,10 +130,10 @@ function mapEntries<V, W>(map: ReadonlyMap<string, V>, of: (value: V) => W): Rec
 }
 
 const SECOND = 1_000_000_000;
-const MOST_INTERVALS = 10_000;
+const MAX_INTERVALS = 10_000;
 
 function timelineOf(history: History, begin: Nanos, end: Nanos): Timeline {
-  const width = SECOND * Math.max(1, Math.ceil((end - begin + 1) / SECOND / MOST_INTERVALS));
+  const width = SECOND * Math.max(1, Math.ceil((end - begin + 1) / SECOND / MAX_INTERVALS));
   const intervals = history.length === 0 ? 0 : Math.floor((end - begin) / width) + 1;
   const columns = mapOutcomes(() => new Array<number>(intervals).fill(0));
   eachOperation(history, (i, outcome) => {

@@ -31,7 +31,7 @@ export const ANSWERS: ReadonlySet<string> = new Set([
 export const YIELDED: ReadonlySet<string> = new Set(['held']);
 
 /** If so many tries in a row, and no other, had to yield, then none of them makes progress. */
-const MOST_YIELDS = 20;
+const MAX_YIELDS = 20;
 
 /**
  * Progress: once every fault is over and the bound has passed, each operation that a client begins at a node that lives is
@@ -71,7 +71,7 @@ function checkProgress(history: History, { within, tolerates, faultsExpected }: 
   for (const tries of groupBy(due, ({ begin }) =>
     JSON.stringify([history.fName(begin), history.key(begin)]),
   ).values())
-    if (tries.length >= MOST_YIELDS && tries.every(({ outcome }) => outcome === 'yielded'))
+    if (tries.length >= MAX_YIELDS && tries.every(({ outcome }) => outcome === 'yielded'))
       findings.add(
         'no-progress',
         [tries[0]!, tries.at(-1)!].flatMap(({ begin }) => eventsOf(history, begin)),

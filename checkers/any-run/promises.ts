@@ -37,10 +37,10 @@ export interface Said {
   readonly heldBefore?: number;
 }
 
-const MOST_VALUES = 8;
+const MAX_VALUES = 8;
 
 /** The most operations that are shown of the time in which a promise broke. */
-const MOST_OPERATIONS = 8;
+const MAX_OPERATIONS = 8;
 
 /**
  * Promises that a test or its programs have made in their own words, by `always`, `eventually` and `sometimes`. A broken one is an anomaly
@@ -93,7 +93,7 @@ function checkPromises(history: History): Verdict {
 /** The last operations that were under way or answered after `since` and before an event. */
 function operationsFrom(history: History, since: number, before: number): number[] {
   const found: number[] = [];
-  for (let i = before - 1; i >= 0 && history.time[i]! > since && found.length < MOST_OPERATIONS; i--) {
+  for (let i = before - 1; i >= 0 && history.time[i]! > since && found.length < MAX_OPERATIONS; i--) {
     const isWhole = history.type[i] === INVOKE && history.pair[i]! >= 0 && history.pair[i]! < before;
     if (history.process[i] !== NEMESIS && !isWhole) found.push(i);
   }
@@ -104,7 +104,7 @@ function operationsFrom(history: History, since: number, before: number): number
 function valuesIn(details: string): string[] {
   const found = [...details.matchAll(/'((?:[^'\\\n]|\\.)+)'|"((?:[^"\\\n]|\\.)+)"|(-?\d+(?:\.\d+)?)/g)];
   const texts = found.map(([, ...groups]) => groups.find((group) => group !== undefined)!);
-  return [...new Set(texts)].filter((text) => text.length > 1).slice(0, MOST_VALUES);
+  return [...new Set(texts)].filter((text) => text.length > 1).slice(0, MAX_VALUES);
 }
 
 function watchPromises(): OnlineChecker {

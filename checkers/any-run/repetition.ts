@@ -6,7 +6,7 @@ import type { Checker, Verdict } from '../checker.ts';
 const SPIN = 'process/spin';
 const REFUSED = 'process/refused';
 
-/** Prefixes of the counts by which a world reports the same kind of limits without an event (`src/virtual/kernel/run-state.ts`). */
+/** Prefixes of the counts by which a world reports the same kind of limits without an event (`src/worlds/traced/kernel/run-state.ts`). */
 const THREADS = 'threads: ';
 const UNSUPPORTED = 'unsupported: ';
 

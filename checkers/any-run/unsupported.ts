@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import type { Anomaly, Verdict } from '../checker.ts';
 
-/** The error of a program that Momus saw die of an unsupported feature (`src/servers/unsupported-features.ts`). */
+/** The error of a program that Momus saw die of an unsupported feature (`src/worlds/servers/unsupported-features.ts`). */
 const DIAGNOSIS = /^it (ended because .+ is not supported in (virtual time|the simulator))$/;
 
 /** The exception that the simulator throws for a Node.js API that it does not support. */

@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS } from '../../histories/op.ts';
-import { faultCalled } from '../../src/faults/kinds.ts';
-import { REPAIRS } from '../../src/faults/repair.ts';
+import { faultCalled } from '../../src/core/faults/kinds.ts';
+import { REPAIRS } from '../../src/core/faults/repair.ts';
 
 /** One fault, from its injection to its repair. */
 export interface FaultSpan {

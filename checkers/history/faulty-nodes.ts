@@ -1,6 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
-import { faultCalled } from '../../src/faults/kinds.ts';
+import { faultCalled } from '../../src/core/faults/kinds.ts';
 
 /** The nodes that lied or failed at any time, by the nemesis's operations: the honest are the others. */
 export function faultyNodes(history: History): Set<string> {

@@ -12,7 +12,7 @@ import type { AnyModel, Model, ModelOperation } from './model.ts';
 export type OwnModel<S> = Pick<Model<S>, 'init' | 'step'> & Partial<Model<S>>;
 
 /** Results of each function that are tried for an operation whose result is unknown. */
-const MOST_RESULTS = 50;
+const MAX_RESULTS = 50;
 
 /** The model with all that a search needs. One that says what equal states are is whole already. */
 export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
@@ -81,7 +81,7 @@ function resultsOf(history: History): ReadonlyMap<string, readonly unknown[]> {
     const known = byFunction.get(f) ?? new Map();
     byFunction.set(f, known);
     const result = history.value(i);
-    if (known.size < MOST_RESULTS) known.set(identity(result), result);
+    if (known.size < MAX_RESULTS) known.set(identity(result), result);
   }
   return new Map([...byFunction].map(([f, known]) => [f, [...known.values()]]));
 }

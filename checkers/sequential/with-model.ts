@@ -20,7 +20,7 @@ interface Step {
 }
 
 /** Operations that are named where no sequence goes on. */
-const MOST_NAMED = 6;
+const MAX_NAMED = 6;
 
 /** Bytes that one remembered state takes besides its text. */
 const STATE_BYTES = 80;
@@ -140,7 +140,7 @@ function interleave(
 }
 
 function anomalyOf(history: History, { longest, stuckAt }: Found, operations: number): Anomaly {
-  const named = stuckAt.slice(0, MOST_NAMED).map(({ call }) => describeOp(history, call));
+  const named = stuckAt.slice(0, MAX_NAMED).map(({ call }) => describeOp(history, call));
   const text = phrase`No sequence of the operations that keeps the order of each process fits the model. The longest has ${longest} of
       ${operations}, and can go on with none of these: ${listed(named)}.`;
   return {

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../src/faults/fault.ts';
-import { UsageError } from '../../src/world/errors/usage-error.ts';
-import type { RandomStream } from '../../src/world/random.ts';
+import { UsageError } from '../../src/core/errors/usage-error.ts';
+import type { NodeId } from '../../src/core/faults/fault.ts';
+import type { RandomStream } from '../../src/core/world/random.ts';
 import type { NemesisOptions } from '../nemesis.ts';
 
 /** Restricts the nodes that may go wrong to those that faults are aimed at. */

@@ -1,10 +1,10 @@
 import type { Op } from '../../histories/op.ts';
-import type { FaultKind } from '../../src/faults/fault.ts';
-import type { LinkPolicy } from '../../src/faults/link.ts';
-import type { Nanos } from '../../src/world/nanos.ts';
-import type { Parameters, ParameterValues } from '../../src/world/parameters.ts';
-import type { RandomStream } from '../../src/world/random.ts';
-import type { SystemModel } from '../../src/world/system-model.ts';
+import type { FaultKind } from '../../src/core/faults/fault.ts';
+import type { LinkPolicy } from '../../src/core/faults/link.ts';
+import type { Nanos } from '../../src/core/world/nanos.ts';
+import type { Parameters, ParameterValues } from '../../src/core/world/parameters.ts';
+import type { RandomStream } from '../../src/core/world/random.ts';
+import type { SystemModel } from '../../src/core/world/system-model.ts';
 import type { Nemesis, NemesisOptions } from '../nemesis.ts';
 import { aimed } from './aim.ts';
 import { around, type PACE, requirePace } from './pace.ts';

@@ -1,4 +1,4 @@
-import type { Grudge, NodeId } from '../../src/faults/fault.ts';
+import type { Grudge, NodeId } from '../../src/core/faults/fault.ts';
 import { majority } from './targets.ts';
 
 /** Nodes receive nothing from outside their own component (Jepsen's complete grudge). */

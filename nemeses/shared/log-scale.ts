@@ -1,4 +1,4 @@
-import type { RandomStream } from '../../src/world/random.ts';
+import type { RandomStream } from '../../src/core/world/random.ts';
 
 /**
  * A whole number in [from, to], 0 < from, small ones as likely as large: each doubling of `from` has the same chance.

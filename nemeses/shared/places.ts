@@ -1,7 +1,7 @@
-import { CLIENTS, type NodeId } from '../../src/faults/fault.ts';
-import { UsageError } from '../../src/world/errors/usage-error.ts';
-import { didYouMean } from '../../src/world/text/did-you-mean.ts';
-import { inQuotes } from '../../src/world/text/in-quotes.ts';
+import { UsageError } from '../../src/core/errors/usage-error.ts';
+import { CLIENTS, type NodeId } from '../../src/core/faults/fault.ts';
+import { didYouMean } from '../../src/core/text/did-you-mean.ts';
+import { inQuotes } from '../../src/core/text/in-quotes.ts';
 import type { NemesisOptions } from '../nemesis.ts';
 
 /** Target of the faults of one episode: `aim`, among `nodes`. */
@@ -11,7 +11,7 @@ export interface Place {
 }
 
 /** Most links between two roles that each have many hosts. */
-const MOST_LINKS = 1_000;
+const MAX_LINKS = 1_000;
 
 /**
  * Targets that the parameters of a nemesis name, as in `hosts=api+db` or `between=api/db`: each fault hits one of them. Empty where they
@@ -41,7 +41,7 @@ function between(link: string, ends: readonly NodeId[], where: string): Place[] 
     right.filter((b) => b !== a).map((b): Place => ({ nodes: [a, b], aim: [a === CLIENTS ? b : a] })),
   );
   if (links.length === 0) throw new UsageError(`${where}: ${inQuotes(link)} has the same host at both ends`);
-  return links.slice(0, MOST_LINKS);
+  return links.slice(0, MAX_LINKS);
 }
 
 /**

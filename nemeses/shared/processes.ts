@@ -1,5 +1,5 @@
 import type { Op } from '../../histories/op.ts';
-import { faultOfOp, type NodeId } from '../../src/faults/fault.ts';
+import { faultOfOp, type NodeId } from '../../src/core/faults/fault.ts';
 
 /** State of the nodes' processes, by the operations of nemeses in the history. */
 export interface Processes {

@@ -1,7 +1,7 @@
 import type { Op } from '../../histories/op.ts';
-import type { Fault } from '../../src/faults/fault.ts';
-import type { Generator } from '../../src/generator/generator.ts';
-import type { Nanos } from '../../src/world/nanos.ts';
+import type { Fault } from '../../src/core/faults/fault.ts';
+import type { Generator } from '../../src/core/generator/generator.ts';
+import type { Nanos } from '../../src/core/world/nanos.ts';
 
 /** Next step of a script: a fault or a repair to inject, or time to let pass. */
 export type Move = Fault | { readonly wait: Nanos };

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../src/faults/fault.ts';
-import { UsageError } from '../../src/world/errors/usage-error.ts';
-import type { RandomStream } from '../../src/world/random.ts';
+import { UsageError } from '../../src/core/errors/usage-error.ts';
+import type { NodeId } from '../../src/core/faults/fault.ts';
+import type { RandomStream } from '../../src/core/world/random.ts';
 
 /** Choices of nodes to hit. `leader` is a node that believes it leads, or any node while none is known. */
 export const TARGETS = ['one', 'leader', 'minority', 'majority', 'all'] as const;

@@ -1,9 +1,9 @@
 import { Command, CommanderError } from 'commander';
 import { printable } from '../../histories/text/printable.ts';
-import { runAgainAsRoot } from '../linux/ordinary-user.ts';
+import { own } from '../core/world/own.ts';
 import { describeError, isUsage } from '../run/perform/describe-error.ts';
 import { VERSION } from '../version.ts';
-import { own } from '../world/own.ts';
+import { runAgainAsRoot } from '../worlds/local/ordinary-user.ts';
 import { EXIT } from './exit-codes.ts';
 import { choose } from './flags/choose.ts';
 import { type Finish, IN_CONTAINER_FLAG } from './flags/flags.ts';

@@ -1,5 +1,5 @@
-import type { BlindSpot } from '../spec/blind-spots.ts';
-import { counted } from './counts.ts';
+import type { BlindSpot } from '../core/spec/blind-spots.ts';
+import { counted } from '../core/text/counts.ts';
 import { cutMiddle } from './layout.ts';
 
 /** The most columns of a sentence, which may hold long names of the user's. */

@@ -1,8 +1,8 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
-import type { Fault, UnsyncedFate } from '../faults/fault.ts';
-import { MILLISECOND, SECOND } from '../world/nanos.ts';
-import { counted } from './counts.ts';
+import type { Fault, UnsyncedFate } from '../core/faults/fault.ts';
+import { counted } from '../core/text/counts.ts';
+import { MILLISECOND, SECOND } from '../core/world/nanos.ts';
 import { describeFault } from './fault-table.ts';
 import { cutTable } from './layout.ts';
 import { rowOf } from './proof.ts';
@@ -14,7 +14,7 @@ const HEAL = 'heal';
 const FAILED = 'test/failed';
 
 /** The most lines that are shown; of a longer run there are none. */
-const MOST_LINES = 30;
+const MAX_LINES = 30;
 
 /** All that happened in a small run, a line each: when, where, what. Nothing for a longer one. */
 export function courseOf(history: History, { paint, width }: Style, indent = ''): string {
@@ -23,7 +23,7 @@ export function courseOf(history: History, { paint, width }: Style, indent = '')
     const line = lineOf(history, i);
     if (line !== null) lines.push([(history.time[i]! / SECOND).toFixed(3), ...line]);
   }
-  if (lines.length === 0 || lines.length > MOST_LINES) return '';
+  if (lines.length === 0 || lines.length > MAX_LINES) return '';
   return `${indent}${paint.dim('what happened (s)')}\n${cutTable(lines, width, indent)}`;
 }
 

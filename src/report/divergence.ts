@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS, OP_TYPES } from '../../histories/op.ts';
-import { SECOND } from '../world/nanos.ts';
-import { grouped } from './counts.ts';
+import { grouped } from '../core/text/counts.ts';
+import { SECOND } from '../core/world/nanos.ts';
 import { cut, table } from './layout.ts';
 import type { Style } from './style.ts';
 

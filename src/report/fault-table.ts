@@ -1,6 +1,6 @@
 import { formatTime } from '../../checkers/history/describe.ts';
-import type { Grudge, Link, NodeId } from '../faults/fault.ts';
-import { withTimes } from '../faults/times.ts';
+import type { Grudge, Link, NodeId } from '../core/faults/fault.ts';
+import { withTimes } from '../core/faults/times.ts';
 import { cutTable } from './layout.ts';
 import type { Proof, ProofFault } from './proof.ts';
 import type { Style } from './style.ts';

@@ -1,5 +1,5 @@
 import { jsonOf } from '../../histories/plain-value.ts';
-import type { Endpoint, Happening } from '../world/happening.ts';
+import type { Endpoint, Happening } from '../core/world/happening.ts';
 import { describeFault } from './fault-table.ts';
 import { cut, padded, widthOf } from './layout.ts';
 import type { Style } from './style.ts';

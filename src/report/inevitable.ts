@@ -1,6 +1,6 @@
-import type { Inevitability } from '../spec/inevitability.ts';
-import type { FailureRate } from '../spec/past-failure.ts';
-import { inSeconds } from '../world/nanos.ts';
+import type { Inevitability } from '../core/spec/inevitability.ts';
+import type { FailureRate } from '../core/spec/past-failure.ts';
+import { inSeconds } from '../core/world/nanos.ts';
 import { wrap } from './layout.ts';
 import type { Style } from './style.ts';
 

@@ -1,6 +1,6 @@
-import { formatDuration, type Nanos, SECOND } from '../world/nanos.ts';
-import { isSimulated, type WorldKind } from '../world/world.ts';
-import { counted, grouped } from './counts.ts';
+import { counted, grouped } from '../core/text/counts.ts';
+import { formatDuration, type Nanos, SECOND } from '../core/world/nanos.ts';
+import { isSimulated, type WorldKind } from '../core/world/world.ts';
 import { inevitableText } from './inevitable.ts';
 import { judgement } from './judgement.ts';
 import { wrap } from './layout.ts';

@@ -1,7 +1,7 @@
 import { formatTime } from '../../checkers/history/describe.ts';
-import type { LastOutput } from '../spec/outcome.ts';
+import type { LastOutput } from '../core/spec/outcome.ts';
+import { counted } from '../core/text/counts.ts';
 import { BLIND_SPOTS } from './blind-spots.ts';
-import { counted } from './counts.ts';
 import { faultTable } from './fault-table.ts';
 import { cut, cutMiddle, nameText, wrap } from './layout.ts';
 import { proofTable } from './proof-table.ts';
@@ -29,7 +29,7 @@ const QUIET: ReadonlySet<string> = new Set([
 ]);
 
 /** Lines of details that are shown; the run's record has all. */
-const MOST_DETAILS = 50;
+const MAX_DETAILS = 50;
 /** Columns of a message that are shown; the record has all of it. */
 const LONGEST_MESSAGE = 2_000;
 
@@ -94,8 +94,8 @@ function sinceText({ since }: Finding): string {
 
 /** Details that a test gave with a broken promise: whole lines, since nothing else shows them. */
 function detailLines(lines: readonly string[], { width }: Style): string[] {
-  const more = lines.length - MOST_DETAILS;
-  const shown = more > 0 ? [...lines.slice(0, MOST_DETAILS), `... ${counted(more, 'more line')}`] : lines;
+  const more = lines.length - MAX_DETAILS;
+  const shown = more > 0 ? [...lines.slice(0, MAX_DETAILS), `... ${counted(more, 'more line')}`] : lines;
   return shown.flatMap((line) => {
     const indent = /^ */.exec(line)![0];
     const [first = '', ...rest] = wrap(line.trimStart(), width - 4 - indent.length).split('\n');

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Printed } from '../spec/outcome.ts';
-import { SECOND } from '../world/nanos.ts';
-import { counted } from './counts.ts';
+import type { Printed } from '../core/spec/outcome.ts';
+import { counted } from '../core/text/counts.ts';
+import { SECOND } from '../core/world/nanos.ts';
 import { table } from './layout.ts';
 import type { Style } from './style.ts';
 

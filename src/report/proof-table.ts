@@ -1,7 +1,7 @@
 import { essence } from '../../checkers/history/describe.ts';
 import type { Key } from '../../histories/op.ts';
 import { printable } from '../../histories/text/printable.ts';
-import { grouped } from './counts.ts';
+import { grouped } from '../core/text/counts.ts';
 import { cut, table, widthOf } from './layout.ts';
 import type { Proof, ProofRow } from './proof.ts';
 import type { Style } from './style.ts';
@@ -14,7 +14,7 @@ const LEAST_ROOM = 20;
 const GAP = 2;
 
 /** Operations that are shown of a proof that is too long to follow: what went wrong is at its end. */
-const MOST_ROWS = 24;
+const MAX_ROWS = 24;
 
 /** The operations of a proof, a line each, the earliest first. */
 export function proofTable(proof: Proof, { paint, width }: Style, indent: string): string {
@@ -33,7 +33,7 @@ export function proofLines({ operations: all, untimed, key }: Proof): {
   readonly lines: readonly string[][];
   readonly left: number;
 } {
-  const rows = all.slice(-MOST_ROWS);
+  const rows = all.slice(-MAX_ROWS);
   const time = timeScale(rows, untimed);
   const header = ['', time.name, 'process', 'node', 'operation', 'answer'];
   const lines = rows.map((row) =>

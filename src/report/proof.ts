@@ -3,7 +3,7 @@ import { isUntimed } from '../../checkers/history/describe.ts';
 import type { FaultSpan } from '../../checkers/history/fault-spans.ts';
 import type { History } from '../../histories/history.ts';
 import { INVOKE, type Key, NEMESIS, OP_TYPES, type OpType, type Process } from '../../histories/op.ts';
-import type { Nanos } from '../world/nanos.ts';
+import type { Nanos } from '../core/world/nanos.ts';
 
 /** One operation of a proof, its two events together. Plain data, so that it can leave a worker thread. */
 export interface ProofRow {
@@ -49,7 +49,7 @@ export interface Proof {
   readonly moreFaults: number;
 }
 
-const MOST_FAULTS = 4;
+const MAX_FAULTS = 4;
 
 /** `spans`: the faults of the history. */
 export function proofOf(anomaly: Anomaly, history: History, spans: readonly FaultSpan[]): Proof {
@@ -64,7 +64,7 @@ export function proofOf(anomaly: Anomaly, history: History, spans: readonly Faul
       begin: span.begin,
       end: Number.isFinite(span.end) ? span.end : undefined,
     }));
-  const faults = meanwhile.slice(-MOST_FAULTS);
+  const faults = meanwhile.slice(-MAX_FAULTS);
   return {
     key: anomaly.key,
     operations: rows,

@@ -1,6 +1,6 @@
 import type { Verdict } from '../../checkers/checker.ts';
-import { BlindSpots, evidenceOf, strictVerdicts } from '../spec/blind-spots.ts';
-import type { Seed } from '../world/random.ts';
+import { BlindSpots, evidenceOf, strictVerdicts } from '../core/spec/blind-spots.ts';
+import type { Seed } from '../core/world/random.ts';
 import { BLIND_SPOTS, blindSpotLine } from './blind-spots.ts';
 import { harmless } from './harmless.ts';
 

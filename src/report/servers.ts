@@ -1,4 +1,4 @@
-import type { Servers } from '../spec/outcome.ts';
+import type { Servers } from '../core/spec/outcome.ts';
 
 /** Lists the servers of some runs, each once: `db: PostgreSQL 15.18`. Undefined where there were none. */
 export function serversText(all: readonly (Servers | undefined)[]): string | undefined {

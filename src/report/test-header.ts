@@ -1,7 +1,7 @@
-import type { ResolvedSpec } from '../spec/resolve.ts';
-import { shortNemesis, shortWorkload } from '../spec/short-form.ts';
-import { formatDuration } from '../world/nanos.ts';
-import { counted, grouped } from './counts.ts';
+import type { ResolvedSpec } from '../core/spec/resolve.ts';
+import { shortNemesis, shortWorkload } from '../core/spec/short-form.ts';
+import { counted, grouped } from '../core/text/counts.ts';
+import { formatDuration } from '../core/world/nanos.ts';
 import { nameText, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 

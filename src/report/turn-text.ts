@@ -1,8 +1,8 @@
 import { formatTime } from '../../checkers/history/describe.ts';
-import type { Fault, Grudge, NodeId } from '../faults/fault.ts';
-import { faultName } from '../page/format/names.ts';
-import type { Endpoint, Happening } from '../world/happening.ts';
-import type { Nanos } from '../world/nanos.ts';
+import type { Fault, Grudge, NodeId } from '../core/faults/fault.ts';
+import type { Endpoint, Happening } from '../core/world/happening.ts';
+import type { Nanos } from '../core/world/nanos.ts';
+import { faultName } from './browser/format/names.ts';
 import { describeFault } from './fault-table.ts';
 import { messageName } from './message-name.ts';
 

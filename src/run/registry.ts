@@ -1,7 +1,7 @@
 import { CATALOGUE } from '../../checkers/catalogue.ts';
 import { nemeses } from '../../nemeses/index.ts';
 import { workloads } from '../../workloads/index.ts';
-import type { Registry } from '../spec/registry.ts';
+import type { Registry } from '../core/spec/registry.ts';
 import { systems } from '../systems/index.ts';
 
 /** Everything built in that a spec can name. This is the only place where names are joined to what they stand for. */

@@ -1,5 +1,5 @@
 import { renameSync, writeFileSync } from 'node:fs';
-import { removeFile } from '../world/remove.ts';
+import { removeFile } from '../core/runtime/remove.ts';
 
 /** Writes a file so that a reader, or a process killed midway, finds either all of it or none. */
 export function writeAtomically(path: string, content: string): void {

@@ -2,8 +2,8 @@ import { appendFileSync, existsSync, readFileSync, statSync, truncateSync } from
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { versionOf, whyTooNew } from '../../histories/stored-version.ts';
-import { UsageError } from '../world/errors/usage-error.ts';
-import { removeFile } from '../world/remove.ts';
+import { UsageError } from '../core/errors/usage-error.ts';
+import { removeFile } from '../core/runtime/remove.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { eachLine } from './each-line.ts';
 import { type FileLock, lockFile } from './file-lock.ts';

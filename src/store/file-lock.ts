@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, ftruncateSync, openSync, statSync, writeSync } from 'node:fs';
-import { refuseWithoutLibrary } from '../world/errors/without-library.ts';
-import { openKoffi } from '../world/koffi.ts';
-import { removeFile } from '../world/remove.ts';
+import { refuseWithoutLibrary } from '../core/errors/without-library.ts';
+import { openKoffi } from '../core/runtime/koffi.ts';
+import { removeFile } from '../core/runtime/remove.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 

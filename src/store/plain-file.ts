@@ -1,6 +1,6 @@
 import { readFileSync, type Stats, statSync } from 'node:fs';
-import { UsageError } from '../world/errors/usage-error.ts';
-import { statsAt } from '../world/stats-at.ts';
+import { UsageError } from '../core/errors/usage-error.ts';
+import { statsAt } from '../core/runtime/stats-at.ts';
 
 // Anything may lie in the folder of a store: a pipe, whose reader would wait for ever, or a link that leads to itself.
 

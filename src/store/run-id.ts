@@ -1,5 +1,5 @@
 import { basename, extname } from 'node:path';
-import { isFunctionTest, type TestSpec } from '../spec/test-spec.ts';
+import { isFunctionTest, type TestSpec } from '../core/spec/test-spec.ts';
 
 /** Longest id: file systems take names of 255 bytes, and files are named after the run, with an ending. */
 const LONGEST = 160;

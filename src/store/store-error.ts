@@ -1,4 +1,4 @@
-import { UsageError } from '../world/errors/usage-error.ts';
+import { UsageError } from '../core/errors/usage-error.ts';
 
 const HINTS: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',

@@ -1,7 +1,7 @@
-import { maelstrom } from '../maelstrom/system.ts';
-import type { System } from '../world/system.ts';
-import { linuxSystems } from './linux/registry.ts';
-import { simSystems } from './sim/registry.ts';
+import type { System } from '../core/world/system.ts';
+import { maelstrom } from '../worlds/stdio/maelstrom/system.ts';
+import { simSystems } from './algorithms/registry.ts';
+import { linuxSystems } from './servers/registry.ts';
 
 /** Every built-in system by its name. */
 export const systems: Readonly<Record<string, System>> = { ...simSystems, ...linuxSystems, maelstrom };

@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../checkers/checker.ts';
+import { worldsOf } from '../../src/core/world/system.ts';
 import { registry } from '../../src/run/registry.ts';
-import { worldsOf } from '../../src/world/system.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
 import { momus } from './momus.ts';

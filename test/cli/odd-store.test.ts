@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Served, serveStore } from '../../src/serve/serve-store.ts';
+import { type Served, serveStore } from '../../src/cli/serve/serve-store.ts';
 import { Store } from '../../src/store/store.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { momus } from './momus.ts';

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { project } from '../programs/project.ts';
+import { project } from '../worlds/node/project.ts';
 
 const DIST = join(import.meta.dirname, '../../dist/src');
 const TEST_FILE = `

@@ -2,10 +2,10 @@ import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
 import { whatChanged } from '../../src/cli/commands/replay/what-changed.ts';
-import { linuxSupport } from '../../src/linux/support.ts';
 import { COMMIT, VERSION } from '../../src/version.ts';
-import { virtualSupport } from '../../src/virtual/support.ts';
-import { projectWith } from '../function-test/project-with.ts';
+import { linuxSupport } from '../../src/worlds/local/support.ts';
+import { virtualSupport } from '../../src/worlds/traced/support.ts';
+import { projectWith } from '../worlds/hosts/project-with.ts';
 import { inShell, storedRun } from './in-shell.ts';
 
 const tracing = await virtualSupport();

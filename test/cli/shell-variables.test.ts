@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { isSecret } from '../../src/spec/secrets.ts';
-import { projectWith } from '../function-test/project-with.ts';
+import { isSecret } from '../../src/core/spec/secrets.ts';
+import { projectWith } from '../worlds/hosts/project-with.ts';
 import { inShell, storedRun } from './in-shell.ts';
 
 const testFile = (top: string, body: string, options = '{}') => `

@@ -1,5 +1,5 @@
-import type { Fault } from '../../src/faults/fault.ts';
-import { cutLinks } from '../../src/faults/grudge.ts';
+import type { Fault } from '../../src/core/faults/fault.ts';
+import { cutLinks } from '../../src/core/faults/grudge.ts';
 import type { TimedFault } from './schedule.ts';
 
 /** What is still wrong with the world after some faults: one line for each thing that needs repair. */

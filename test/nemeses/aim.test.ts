@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
-import type { Link, NodeId } from '../../src/faults/fault.ts';
-import { cutLinks } from '../../src/faults/grudge.ts';
+import type { Link, NodeId } from '../../src/core/faults/fault.ts';
+import { cutLinks } from '../../src/core/faults/grudge.ts';
 import { schedule } from './schedule.ts';
 
 const SEEDS = Array.from({ length: 40 }, (_, seed) => seed);

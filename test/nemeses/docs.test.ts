@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
-import { readNemesisParameters } from '../../src/spec/nemesis-parameters.ts';
-import { parseNemeses } from '../../src/spec/nemesis-text.ts';
-import { formatDefault } from '../../src/world/parameters.ts';
-import { formatModel } from '../../src/world/system-model.ts';
+import { readNemesisParameters } from '../../src/core/spec/nemesis-parameters.ts';
+import { parseNemeses } from '../../src/core/spec/nemesis-text.ts';
+import { formatDefault } from '../../src/core/world/parameters.ts';
+import { formatModel } from '../../src/core/world/system-model.ts';
 import { generatorOf, valuesOf } from './schedule.ts';
 
 const page = readFileSync(new URL('../../docs/nemeses.md', import.meta.url), 'utf8');

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
-import { FAULT_KINDS, type FaultKind, faultCalled } from '../../src/faults/kinds.ts';
+import { FAULT_KINDS, type FaultKind, faultCalled } from '../../src/core/faults/kinds.ts';
 import { valuesOf } from './schedule.ts';
 
 // What the compiler can't see when a kind of fault is added: see "Add a fault" in CONTRIBUTING.md.
@@ -28,7 +28,7 @@ test('a repair is no fault itself', () => {
 const SHOWN_ELSEWHERE: readonly FaultKind[] = ['members/leave', 'members/join'];
 
 test('a conformance test shows the harm of every other kind, the same one in every world', () => {
-  const cases = readFileSync(new URL('../conformance/cases.ts', import.meta.url), 'utf8');
+  const cases = readFileSync(new URL('../worlds/conformance/cases.ts', import.meta.url), 'utf8');
   const missing = FAULT_KINDS.filter((kind) => !cases.includes(`'${kind}'`));
   expect(missing).toEqual(SHOWN_ELSEWHERE);
 });

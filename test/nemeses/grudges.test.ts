@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bridge, halves, isolate, oneWay, ring } from '../../nemeses/shared/grudges.ts';
 import { majority } from '../../nemeses/shared/targets.ts';
-import type { Grudge, NodeId } from '../../src/faults/fault.ts';
-import { cutLinks } from '../../src/faults/grudge.ts';
+import type { Grudge, NodeId } from '../../src/core/faults/fault.ts';
+import { cutLinks } from '../../src/core/faults/grudge.ts';
 import { nodeIds } from './schedule.ts';
 
 /** Some nodes in any order. */

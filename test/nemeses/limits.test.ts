@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
 import { minority } from '../../nemeses/shared/targets.ts';
-import { UsageError } from '../../src/world/errors/usage-error.ts';
-import { formatModel } from '../../src/world/system-model.ts';
+import { UsageError } from '../../src/core/errors/usage-error.ts';
+import { formatModel } from '../../src/core/world/system-model.ts';
 import { generatorOf, type Setting, schedule, valuesOf } from './schedule.ts';
 
 test('killed for ever, never more than a minority dies, and nobody starts again', () => {

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
 import { hostsCalled } from '../../nemeses/shared/places.ts';
-import type { Fault } from '../../src/faults/fault.ts';
-import { cutLinks } from '../../src/faults/grudge.ts';
+import type { Fault } from '../../src/core/faults/fault.ts';
+import { cutLinks } from '../../src/core/faults/grudge.ts';
+import { readNemesisParameters } from '../../src/core/spec/nemesis-parameters.ts';
+import { parseNemesis } from '../../src/core/spec/nemesis-text.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import { shortNemeses } from '../../src/core/spec/short-form.ts';
 import { registry } from '../../src/run/registry.ts';
-import { readNemesisParameters } from '../../src/spec/nemesis-parameters.ts';
-import { parseNemesis } from '../../src/spec/nemesis-text.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
-import { shortNemeses } from '../../src/spec/short-form.ts';
 import { schedule } from './schedule.ts';
 
 const SEEDS = Array.from({ length: 20 }, (_, seed) => seed);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Fault } from '../../src/faults/fault.ts';
-import { MILLISECOND, type Nanos, SECOND } from '../../src/world/nanos.ts';
+import type { Fault } from '../../src/core/faults/fault.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import { type Setting, schedule } from './schedule.ts';
 
 const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);

@@ -1,14 +1,14 @@
 import type { Nemesis } from '../../nemeses/nemesis.ts';
 import { nemeses } from '../../nemeses/registry.ts';
-import { type Fault, faultOfOp, type NodeId } from '../../src/faults/fault.ts';
-import { any } from '../../src/generator/choice.ts';
-import type { Generator } from '../../src/generator/generator.ts';
-import { timeLimit } from '../../src/generator/limits.ts';
-import { simulateGenerator } from '../../src/generator/simulate.ts';
-import { type Nanos, SECOND } from '../../src/world/nanos.ts';
-import { type AnyParameterValues, readParameters } from '../../src/world/parameters.ts';
-import { RandomStream, type Seed } from '../../src/world/random.ts';
-import type { SystemModel } from '../../src/world/system-model.ts';
+import { type Fault, faultOfOp, type NodeId } from '../../src/core/faults/fault.ts';
+import { any } from '../../src/core/generator/choice.ts';
+import type { Generator } from '../../src/core/generator/generator.ts';
+import { timeLimit } from '../../src/core/generator/limits.ts';
+import { simulateGenerator } from '../../src/core/generator/simulate.ts';
+import { type Nanos, SECOND } from '../../src/core/world/nanos.ts';
+import { type AnyParameterValues, readParameters } from '../../src/core/world/parameters.ts';
+import { RandomStream, type Seed } from '../../src/core/world/random.ts';
+import type { SystemModel } from '../../src/core/world/system-model.ts';
 
 export const WILDEST: SystemModel = { network: 'arbitrary', nodes: 'byzantine', timing: 'asynchronous' };
 

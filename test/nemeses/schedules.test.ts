@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
-import { MILLISECOND, type Nanos, SECOND } from '../../src/world/nanos.ts';
-import type { AnyParameterValues, Parameter } from '../../src/world/parameters.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
+import type { AnyParameterValues, Parameter } from '../../src/core/world/parameters.ts';
 import { Ailments } from './ailments.ts';
 import { generatorOf, schedule, together, valuesOf } from './schedule.ts';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { logScale } from '../../nemeses/shared/log-scale.ts';
-import { cutLinks } from '../../src/faults/grudge.ts';
-import { HOUR, MILLISECOND, SECOND } from '../../src/world/nanos.ts';
-import { RandomStream } from '../../src/world/random.ts';
+import { cutLinks } from '../../src/core/faults/grudge.ts';
+import { HOUR, MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
+import { RandomStream } from '../../src/core/world/random.ts';
 import { schedule } from './schedule.ts';
 
 const SEEDS = Array.from({ length: 20 }, (_, seed) => seed);

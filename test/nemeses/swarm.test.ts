@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
 import { minority } from '../../nemeses/shared/targets.ts';
 import { drawSwarm, SWARM_NEMESES } from '../../nemeses/swarm-draw.ts';
-import { UsageError } from '../../src/world/errors/usage-error.ts';
-import { MILLISECOND, type Nanos, SECOND } from '../../src/world/nanos.ts';
-import { RandomStream } from '../../src/world/random.ts';
+import { UsageError } from '../../src/core/errors/usage-error.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
+import { RandomStream } from '../../src/core/world/random.ts';
 import {
   BENIGN,
   beyond,
@@ -14,7 +14,7 @@ import {
   NODE_MODELS,
   type SystemModel,
   TIMING_MODELS,
-} from '../../src/world/system-model.ts';
+} from '../../src/core/world/system-model.ts';
 import { healthySpells } from './ailments.ts';
 import { schedule, WILDEST } from './schedule.ts';
 

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { project } from '../programs/project.ts';
 import { ROOT } from '../source-files.ts';
+import { project } from '../worlds/node/project.ts';
 
 const { commitOf } = await import(join(ROOT, 'scripts/commit.mjs'));
 

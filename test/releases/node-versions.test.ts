@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { refuseUnknownNode } from '../../src/programs/realm/internals.ts';
+import { refuseUnknownNode } from '../../src/worlds/node/realm/internals.ts';
 import { ROOT } from '../source-files.ts';
 
 const { NODE_VERSIONS, whyUnsupported } = await import(join(ROOT, 'bin/node-version.mjs'));

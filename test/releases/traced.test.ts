@@ -3,11 +3,11 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openRun } from '../../src/store/recorded-run.ts';
-import { virtualSupport } from '../../src/virtual/support.ts';
+import { virtualSupport } from '../../src/worlds/traced/support.ts';
 import { inShell } from '../cli/in-shell.ts';
 import { momus } from '../cli/momus.ts';
-import { projectWith } from '../function-test/project-with.ts';
-import { canBuild } from '../virtual/behaviours/build.ts';
+import { projectWith } from '../worlds/hosts/project-with.ts';
+import { canBuild } from '../worlds/traced/behaviours/build.ts';
 
 const RELEASE = join(import.meta.dirname, 'stores/0.2.0-7107256');
 

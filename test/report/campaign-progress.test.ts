@@ -1,10 +1,10 @@
 import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
-import { CampaignRun } from '../../src/campaign/run-campaign.ts';
-import { liveView, progressLine } from '../../src/report/campaign-progress.ts';
+import { liveView, progressLine } from '../../src/cli/reports/campaign-progress.ts';
+import { CampaignRun } from '../../src/run/campaign/run-campaign.ts';
 import { Store } from '../../src/store/store.ts';
-import { campaignOf, fakeExecutor } from '../campaign/fake-executor.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
+import { campaignOf, fakeExecutor } from '../run/campaign/fake-executor.ts';
 
 const temporary = temporaryFolder();
 

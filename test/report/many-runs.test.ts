@@ -1,11 +1,11 @@
 import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
 import { historyOf } from '../../histories/builder.ts';
-import { manyRuns, type RunDescriptions } from '../../src/report/many-runs.ts';
+import { manyRuns, type RunDescriptions } from '../../src/cli/reports/many-runs.ts';
+import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { judgedOf } from '../../src/report/record/judged.ts';
 import { recordOf } from '../../src/report/record/record.ts';
 import type { CrashedRun, JudgedRun } from '../../src/run/pool/run-task.ts';
-import type { TestSpec } from '../../src/spec/test-spec.ts';
 
 const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
 const model = { network: 'fair-loss', nodes: 'crash-stop', timing: 'asynchronous' } as const;

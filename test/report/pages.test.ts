@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { workloadsPage } from '../../catalogue/workloads-page.ts';
+import { worldsOf } from '../../src/core/world/system.ts';
 import { explanationPage } from '../../src/report/explain/markdown.ts';
 import { explainSystem } from '../../src/report/explain/system.ts';
 import { registry } from '../../src/run/registry.ts';
-import { worldsOf } from '../../src/world/system.ts';
 import { ROOT } from '../source-files.ts';
 
 const SIMULATED = Object.values(registry.systems).filter((system) => worldsOf(system)[0] === 'sim');

@@ -1,6 +1,6 @@
 import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
-import { caseOf } from '../../src/report/regression.ts';
+import { caseOf } from '../../src/cli/reports/regression.ts';
 import type { RunResult } from '../../src/run/pool/run-task.ts';
 
 const telling = {

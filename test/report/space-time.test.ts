@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
+import { nodeNames, resolveSpec } from '../../src/core/spec/resolve.ts';
+import { keepSent, type Sent } from '../../src/core/world/happening.ts';
 import { judgedOf } from '../../src/report/record/judged.ts';
 import { diagramOf } from '../../src/report/space-time/diagram.ts';
 import { sceneOfProof } from '../../src/report/space-time/scene.ts';
 import { timeAxis } from '../../src/report/space-time/time-axis.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
-import { nodeNames, resolveSpec } from '../../src/spec/resolve.ts';
-import { keepSent, type Sent } from '../../src/world/happening.ts';
 import { parseXml } from './xml.ts';
 
 async function observe(bugs: readonly string[], seed: number) {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { printable, printableLines } from '../../histories/text/printable.ts';
-import { grouped } from '../../src/report/counts.ts';
+import { grouped } from '../../src/core/text/counts.ts';
 import { annotations, stepSummary } from '../../src/report/formats/github.ts';
 import { junit } from '../../src/report/formats/junit.ts';
 import { sarif } from '../../src/report/formats/sarif.ts';

@@ -1,6 +1,6 @@
 import { Chalk } from 'chalk';
 import { expect, test } from 'vitest';
-import { testLine } from '../../src/report/test-line.ts';
+import { testLine } from '../../src/cli/reports/test-line.ts';
 import type { CrashedRun, RunResult } from '../../src/run/pool/run-task.ts';
 
 const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };

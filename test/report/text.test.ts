@@ -4,7 +4,7 @@ import type { Verdict } from '../../checkers/checker.ts';
 import { faultsOf } from '../../checkers/history/fault-spans.ts';
 import { historyOf } from '../../histories/builder.ts';
 import type { OpEvent } from '../../histories/op.ts';
-import { counted } from '../../src/report/counts.ts';
+import { counted } from '../../src/core/text/counts.ts';
 import { describeFault, faultTable } from '../../src/report/fault-table.ts';
 import { judgement } from '../../src/report/judgement.ts';
 import { table, widthOf, wrap } from '../../src/report/layout.ts';

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { History } from '../../histories/history.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import type { SpecInput } from '../../src/core/spec/schema.ts';
+import type { Nanos } from '../../src/core/world/nanos.ts';
+import { SECOND } from '../../src/core/world/nanos.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registryWith } from '../../src/run/user-files/registry-with.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
-import type { SpecInput } from '../../src/spec/schema.ts';
-import type { Nanos } from '../../src/world/nanos.ts';
-import { SECOND } from '../../src/world/nanos.ts';
 
 const AT = 2 * SECOND;
 const RAFT = { system: 'raft', timeLimit: 4 * SECOND, settle: SECOND } as const;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { parseNemeses } from '../../src/core/spec/nemesis-text.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import { SECOND } from '../../src/core/world/nanos.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
-import { parseNemeses } from '../../src/spec/nemesis-text.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
-import { SECOND } from '../../src/world/nanos.ts';
 
 const WRONG = {
   system: 'state-machine-replication',

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { readCampaign } from '../../src/core/spec/campaign/campaign-file.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registryWith, registryWithAll } from '../../src/run/user-files/registry-with.ts';
-import { readCampaign } from '../../src/spec/campaign/campaign-file.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
 import { writeProject } from '../cli/function-test-project.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 

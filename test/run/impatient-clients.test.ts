@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../checkers/checker.ts';
 import { HistoryBuilder } from '../../histories/builder.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import type { TestSpec } from '../../src/core/spec/test-spec.ts';
+import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import { withoutImpatience } from '../../src/run/judging/impatient-clients.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
-import type { TestSpec } from '../../src/spec/test-spec.ts';
-import { MILLISECOND, SECOND } from '../../src/world/nanos.ts';
 
 const validOf = async (settings: Partial<TestSpec> & Pick<TestSpec, 'system'>) => {
   const { outcome } = await runSpec(resolveSpec({ seed: 1, timeLimit: 8 * SECOND, ...settings }, registry));

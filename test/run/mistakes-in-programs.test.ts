@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import type { NodeContext, NodeProgram, RequestId } from '../../src/core/world/node-program.ts';
+import type { ClientContext } from '../../src/core/world/system.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { withSystem } from '../../src/run/user-files/registry-with.ts';
 import type { UserSystem } from '../../src/run/user-files/system-file.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
-import { type Query, requestClient } from '../../src/systems/sim/shared/request-client.ts';
-import type { NodeContext, NodeProgram, RequestId } from '../../src/world/node-program.ts';
-import type { ClientContext } from '../../src/world/system.ts';
+import { type Query, requestClient } from '../../src/systems/algorithms/shared/request-client.ts';
 
 /** A register on one node, right but for what `mistake` does when the tenth request comes. */
 class Register implements NodeProgram<never, Query> {

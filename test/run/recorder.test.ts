@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { historyOf } from '../../histories/builder.ts';
 import { HistoryFileError } from '../../histories/history-file-error.ts';
+import type { Outcome } from '../../src/core/spec/outcome.ts';
+import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { Recorder } from '../../src/run/pool/recorder.ts';
-import type { Outcome } from '../../src/spec/outcome.ts';
-import type { TestSpec } from '../../src/spec/test-spec.ts';
 import type { RunFolder } from '../../src/store/run-folder.ts';
 import type { Store } from '../../src/store/store.ts';
 

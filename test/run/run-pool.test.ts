@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { afterEach, expect, test } from 'vitest';
+import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { RunPool, type RunPoolOptions } from '../../src/run/pool/run-pool.ts';
 import type { RunResult } from '../../src/run/pool/run-task.ts';
-import type { TestSpec } from '../../src/spec/test-spec.ts';
 
 const BAD = { worker: new URL('bad-worker.mjs', import.meta.url), threads: 2 };
 const pools: RunPool[] = [];

@@ -2,10 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
+import { parseNemeses } from '../../src/core/spec/nemesis-text.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registryWith } from '../../src/run/user-files/registry-with.ts';
-import { parseNemeses } from '../../src/spec/nemesis-text.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { TestSpec } from '../../src/spec/test-spec.ts';
+import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { renamePatiently } from '../../src/store/atomic-write.ts';
 import { runId } from '../../src/store/run-id.ts';
 

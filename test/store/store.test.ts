@@ -4,14 +4,14 @@ import { expect, test } from 'vitest';
 import { historyOf } from '../../histories/builder.ts';
 import { fingerprint } from '../../histories/fingerprint.ts';
 import type { OpEvent } from '../../histories/op.ts';
-import type { Outcome } from '../../src/spec/outcome.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
+import type { Outcome } from '../../src/core/spec/outcome.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import type { Seed } from '../../src/core/world/random.ts';
 import { openRun } from '../../src/store/recorded-run.ts';
 import { runId } from '../../src/store/run-id.ts';
 import { Store } from '../../src/store/store.ts';
-import type { Seed } from '../../src/world/random.ts';
+import { toyRegistry } from '../core/spec/toy-registry.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
-import { toyRegistry } from '../spec/toy-registry.ts';
 
 const temporary = temporaryFolder();
 let stores = 0;

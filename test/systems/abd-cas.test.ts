@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Message } from '../../src/systems/sim/abd-cas/coordinator.ts';
-import { AbdCasNode } from '../../src/systems/sim/abd-cas/program.ts';
-import type { Query } from '../../src/systems/sim/shared/request-client.ts';
-import { MILLISECOND } from '../../src/world/nanos.ts';
+import { MILLISECOND } from '../../src/core/world/nanos.ts';
+import type { Message } from '../../src/systems/algorithms/abd-cas/coordinator.ts';
+import { AbdCasNode } from '../../src/systems/algorithms/abd-cas/program.ts';
+import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { capAp } from '../../src/systems/sim/cap/cap-ap.ts';
-import { capCp } from '../../src/systems/sim/cap/cap-cp.ts';
-import type { Message } from '../../src/systems/sim/quorum-register/messages.ts';
-import type { Query } from '../../src/systems/sim/shared/request-client.ts';
-import { SECOND } from '../../src/world/nanos.ts';
-import { readParameters } from '../../src/world/parameters.ts';
-import type { System } from '../../src/world/system.ts';
+import { SECOND } from '../../src/core/world/nanos.ts';
+import { readParameters } from '../../src/core/world/parameters.ts';
+import type { System } from '../../src/core/world/system.ts';
+import { capAp } from '../../src/systems/algorithms/cap/cap-ap.ts';
+import { capCp } from '../../src/systems/algorithms/cap/cap-cp.ts';
+import type { Message } from '../../src/systems/algorithms/quorum-register/messages.ts';
+import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 

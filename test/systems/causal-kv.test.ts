@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { type Session, SessionClient } from '../../src/systems/sim/causal-kv/client.ts';
-import type { Message, Query, Reply, Write } from '../../src/systems/sim/causal-kv/messages.ts';
-import { CausalNode } from '../../src/systems/sim/causal-kv/program.ts';
-import { Replica } from '../../src/systems/sim/causal-kv/replica.ts';
-import { covers, merge, NOTHING, type Vector } from '../../src/systems/sim/shared/vector.ts';
-import { ConnectionError } from '../../src/world/client.ts';
-import { SECOND } from '../../src/world/nanos.ts';
-import { randomOf } from '../../src/world/random.ts';
+import { ConnectionError } from '../../src/core/world/client.ts';
+import { SECOND } from '../../src/core/world/nanos.ts';
+import { randomOf } from '../../src/core/world/random.ts';
+import { type Session, SessionClient } from '../../src/systems/algorithms/causal-kv/client.ts';
+import type { Message, Query, Reply, Write } from '../../src/systems/algorithms/causal-kv/messages.ts';
+import { CausalNode } from '../../src/systems/algorithms/causal-kv/program.ts';
+import { Replica } from '../../src/systems/algorithms/causal-kv/replica.ts';
+import { covers, merge, NOTHING, type Vector } from '../../src/systems/algorithms/shared/vector.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { Replica, Server } from '../../src/systems/sim/collab-text/replica.ts';
-import { type Edit, perform, transform } from '../../src/systems/sim/collab-text/transform.ts';
-import { randomOf } from '../../src/world/random.ts';
+import { randomOf } from '../../src/core/world/random.ts';
+import { Replica, Server } from '../../src/systems/algorithms/collab-text/replica.ts';
+import { type Edit, perform, transform } from '../../src/systems/algorithms/collab-text/transform.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 const TEXT = ['a', 'b', 'c'];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { EventualNode, type Message } from '../../src/systems/sim/eventual-kv/program.ts';
-import type { Query } from '../../src/systems/sim/shared/request-client.ts';
-import { MILLISECOND, SECOND } from '../../src/world/nanos.ts';
+import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
+import { EventualNode, type Message } from '../../src/systems/algorithms/eventual-kv/program.ts';
+import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { RpcMessage } from '../../src/systems/sim/idempotent-rpc/messages.ts';
-import { RpcNode } from '../../src/systems/sim/idempotent-rpc/program.ts';
-import type { Query } from '../../src/systems/sim/shared/log-client.ts';
-import { MILLISECOND, SECOND } from '../../src/world/nanos.ts';
+import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
+import type { RpcMessage } from '../../src/systems/algorithms/idempotent-rpc/messages.ts';
+import { RpcNode } from '../../src/systems/algorithms/idempotent-rpc/program.ts';
+import type { Query } from '../../src/systems/algorithms/shared/log-client.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Locks } from '../../src/systems/sim/lock-service/locks.ts';
-import type { Answer } from '../../src/systems/sim/shared/state-machine.ts';
+import { Locks } from '../../src/systems/algorithms/lock-service/locks.ts';
+import type { Answer } from '../../src/systems/algorithms/shared/state-machine.ts';
 import { findings, run } from './run.ts';
 
 /** Locks with a clock that the test sets. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { LamportClock } from '../../src/systems/sim/lamport-clock/clock.ts';
-import { VectorClock } from '../../src/systems/sim/vector-clock/clock.ts';
-import { SECOND } from '../../src/world/nanos.ts';
+import { SECOND } from '../../src/core/world/nanos.ts';
+import { LamportClock } from '../../src/systems/algorithms/lamport-clock/clock.ts';
+import { VectorClock } from '../../src/systems/algorithms/vector-clock/clock.ts';
 import { findings, run } from './run.ts';
 
 const NO_BUGS: ReadonlySet<string> = new Set();

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import type { Nemesis } from '../../nemeses/nemesis.ts';
-import type { FaultKind } from '../../src/faults/fault.ts';
-import { limit } from '../../src/generator/limits.ts';
-import { repeat } from '../../src/generator/operations.ts';
+import type { FaultKind } from '../../src/core/faults/fault.ts';
+import { limit } from '../../src/core/generator/limits.ts';
+import { repeat } from '../../src/core/generator/operations.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import type { Happening } from '../../src/core/world/happening.ts';
+import { BENIGN } from '../../src/core/world/system-model.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { scriptOf } from '../../src/run/perform/script-of.ts';
 import { registry } from '../../src/run/registry.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
-import type { Happening } from '../../src/world/happening.ts';
-import { BENIGN } from '../../src/world/system-model.ts';
 
 const spec = (system: string, more: object = {}) =>
   resolveSpec(

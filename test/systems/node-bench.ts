@@ -1,13 +1,13 @@
-import type { UnsyncedFate } from '../../src/faults/fault.ts';
-import { programDisk, SimDisk, type Sync } from '../../src/sim/disk.ts';
-import type { Nanos } from '../../src/world/nanos.ts';
+import type { UnsyncedFate } from '../../src/core/faults/fault.ts';
+import type { Nanos } from '../../src/core/world/nanos.ts';
 import {
   type NodeContext,
   type NodeProgram,
   type RequestId,
   StoppedError,
-} from '../../src/world/node-program.ts';
-import { randomOf } from '../../src/world/random.ts';
+} from '../../src/core/world/node-program.ts';
+import { randomOf } from '../../src/core/world/random.ts';
+import { programDisk, SimDisk, type Sync } from '../../src/worlds/sim/disk.ts';
 
 /** One node on a bench: the test is its network and its clock, and decides when its syncs are done. */
 export class NodeBench<M, Q> {

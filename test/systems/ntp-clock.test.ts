@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { TimeClient } from '../../src/systems/sim/ntp-clock/client-node.ts';
-import { DisciplinedClock } from '../../src/systems/sim/ntp-clock/disciplined-clock.ts';
-import type { TimeMessage, TimeRequest } from '../../src/systems/sim/ntp-clock/messages.ts';
-import { sampleOf } from '../../src/systems/sim/ntp-clock/sample.ts';
-import { PARAMETERS } from '../../src/systems/sim/ntp-clock/settings.ts';
-import type { Query } from '../../src/systems/sim/shared/request-client.ts';
-import { MILLISECOND, type Nanos, SECOND } from '../../src/world/nanos.ts';
-import { readParameters } from '../../src/world/parameters.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
+import { readParameters } from '../../src/core/world/parameters.ts';
+import { TimeClient } from '../../src/systems/algorithms/ntp-clock/client-node.ts';
+import { DisciplinedClock } from '../../src/systems/algorithms/ntp-clock/disciplined-clock.ts';
+import type { TimeMessage, TimeRequest } from '../../src/systems/algorithms/ntp-clock/messages.ts';
+import { sampleOf } from '../../src/systems/algorithms/ntp-clock/sample.ts';
+import { PARAMETERS } from '../../src/systems/algorithms/ntp-clock/settings.ts';
+import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import { worldsOf } from '../../src/core/world/system.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
-import { worldsOf } from '../../src/world/system.ts';
 
 const PROGRAMS = Object.values(registry.systems).filter((system) => worldsOf(system)[0] === 'sim');
 

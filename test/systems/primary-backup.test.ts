@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { PrimaryBackupNode } from '../../src/systems/sim/primary-backup/program.ts';
-import type { Query } from '../../src/systems/sim/shared/log-client.ts';
-import type { TotalOrderMessage } from '../../src/systems/sim/shared/total-order/state.ts';
-import { MILLISECOND, SECOND } from '../../src/world/nanos.ts';
+import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
+import { PrimaryBackupNode } from '../../src/systems/algorithms/primary-backup/program.ts';
+import type { Query } from '../../src/systems/algorithms/shared/log-client.ts';
+import type { TotalOrderMessage } from '../../src/systems/algorithms/shared/total-order/state.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 

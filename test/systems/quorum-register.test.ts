@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Message } from '../../src/systems/sim/quorum-register/messages.ts';
-import type { QuorumOptions } from '../../src/systems/sim/quorum-register/options.ts';
-import { QuorumNode } from '../../src/systems/sim/quorum-register/program.ts';
-import type { Query } from '../../src/systems/sim/shared/request-client.ts';
-import { MILLISECOND, SECOND } from '../../src/world/nanos.ts';
+import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
+import type { Message } from '../../src/systems/algorithms/quorum-register/messages.ts';
+import type { QuorumOptions } from '../../src/systems/algorithms/quorum-register/options.ts';
+import { QuorumNode } from '../../src/systems/algorithms/quorum-register/program.ts';
+import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { SECOND } from '../../src/core/world/nanos.ts';
 import { systems } from '../../src/systems/index.ts';
-import { SECOND } from '../../src/world/nanos.ts';
 import { findings, run } from './run.ts';
 
 /** Each mistake, and the anomalies of which one must come to light. */

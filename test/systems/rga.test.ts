@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Edit, GrowableArray } from '../../src/systems/sim/rga/growable-array.ts';
-import { randomOf } from '../../src/world/random.ts';
+import { randomOf } from '../../src/core/world/random.ts';
+import { type Edit, GrowableArray } from '../../src/systems/algorithms/rga/growable-array.ts';
 
 function array(...bugs: readonly string[]): GrowableArray {
   return new GrowableArray(new Set(bugs));

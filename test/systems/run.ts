@@ -1,9 +1,9 @@
+import { parseNemeses } from '../../src/core/spec/nemesis-text.ts';
+import type { Outcome } from '../../src/core/spec/outcome.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import type { SpecInput } from '../../src/core/spec/schema.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
-import { parseNemeses } from '../../src/spec/nemesis-text.ts';
-import type { Outcome } from '../../src/spec/outcome.ts';
-import { resolveSpec } from '../../src/spec/resolve.ts';
-import type { SpecInput } from '../../src/spec/schema.ts';
 
 export interface Run extends Omit<SpecInput, 'system' | 'bugs' | 'nemeses'> {
   readonly system: string;

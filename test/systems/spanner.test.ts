@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { Locks } from '../../src/systems/sim/spanner/locks.ts';
-import type { Entry, Part } from '../../src/systems/sim/spanner/messages.ts';
-import { Replica } from '../../src/systems/sim/spanner/replica.ts';
-import { SECOND } from '../../src/world/nanos.ts';
+import { SECOND } from '../../src/core/world/nanos.ts';
+import { Locks } from '../../src/systems/algorithms/spanner/locks.ts';
+import type { Entry, Part } from '../../src/systems/algorithms/spanner/messages.ts';
+import { Replica } from '../../src/systems/algorithms/spanner/replica.ts';
 import { findings, run } from './run.ts';
 
 /** A lock table that tells what becomes of each request, as `old x` or `not old x`. */

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../checkers/checker.ts';
 import { historyOf } from '../../histories/builder.ts';
-import type { Planned } from '../../src/generator/generator.ts';
-import { limit } from '../../src/generator/limits.ts';
-import { stagger } from '../../src/generator/pace.ts';
-import { phases } from '../../src/generator/sequence.ts';
-import { type SimulatedCompletion, simulateGenerator } from '../../src/generator/simulate.ts';
-import { onClients } from '../../src/generator/threads.ts';
-import { MILLISECOND } from '../../src/world/nanos.ts';
+import type { Planned } from '../../src/core/generator/generator.ts';
+import { limit } from '../../src/core/generator/limits.ts';
+import { stagger } from '../../src/core/generator/pace.ts';
+import { phases } from '../../src/core/generator/sequence.ts';
+import { type SimulatedCompletion, simulateGenerator } from '../../src/core/generator/simulate.ts';
+import { onClients } from '../../src/core/generator/threads.ts';
+import { MILLISECOND } from '../../src/core/world/nanos.ts';
 import { append } from '../../workloads/append.ts';
 import { optionsFor } from './options.ts';
 

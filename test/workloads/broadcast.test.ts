@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../checkers/checker.ts';
 import { historyOf } from '../../histories/builder.ts';
-import type { Planned } from '../../src/generator/generator.ts';
-import { limit } from '../../src/generator/limits.ts';
-import { stagger } from '../../src/generator/pace.ts';
-import { phases } from '../../src/generator/sequence.ts';
-import { type SimulatedCompletion, simulateGenerator } from '../../src/generator/simulate.ts';
-import { onClients } from '../../src/generator/threads.ts';
-import { MILLISECOND } from '../../src/world/nanos.ts';
-import type { Guarantee } from '../../src/world/system.ts';
+import type { Planned } from '../../src/core/generator/generator.ts';
+import { limit } from '../../src/core/generator/limits.ts';
+import { stagger } from '../../src/core/generator/pace.ts';
+import { phases } from '../../src/core/generator/sequence.ts';
+import { type SimulatedCompletion, simulateGenerator } from '../../src/core/generator/simulate.ts';
+import { onClients } from '../../src/core/generator/threads.ts';
+import { MILLISECOND } from '../../src/core/world/nanos.ts';
+import type { Guarantee } from '../../src/core/world/system.ts';
 import { broadcast } from '../../workloads/broadcast.ts';
 import { optionsFor } from './options.ts';
 

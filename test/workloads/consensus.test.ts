@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { limit } from '../../src/generator/limits.ts';
-import { phases } from '../../src/generator/sequence.ts';
-import { simulateGenerator } from '../../src/generator/simulate.ts';
-import { onClients } from '../../src/generator/threads.ts';
+import { limit } from '../../src/core/generator/limits.ts';
+import { phases } from '../../src/core/generator/sequence.ts';
+import { simulateGenerator } from '../../src/core/generator/simulate.ts';
+import { onClients } from '../../src/core/generator/threads.ts';
 import { consensus } from '../../workloads/consensus.ts';
 import { optionsFor } from './options.ts';
 

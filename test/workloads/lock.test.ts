@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../histories/op.ts';
-import type { Planned } from '../../src/generator/generator.ts';
-import { limit } from '../../src/generator/limits.ts';
-import { type SimulatedCompletion, simulateGenerator } from '../../src/generator/simulate.ts';
-import { onClients } from '../../src/generator/threads.ts';
-import { MILLISECOND } from '../../src/world/nanos.ts';
+import type { Planned } from '../../src/core/generator/generator.ts';
+import { limit } from '../../src/core/generator/limits.ts';
+import { type SimulatedCompletion, simulateGenerator } from '../../src/core/generator/simulate.ts';
+import { onClients } from '../../src/core/generator/threads.ts';
+import { MILLISECOND } from '../../src/core/world/nanos.ts';
 import { lock } from '../../workloads/lock.ts';
 import { optionsFor } from './options.ts';
 

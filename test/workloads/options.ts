@@ -1,4 +1,4 @@
-import { readParameters } from '../../src/world/parameters.ts';
+import { readParameters } from '../../src/core/world/parameters.ts';
 import type { Workload, WorkloadOptions } from '../../workloads/shared/workload.ts';
 
 /** Options for three nodes and four clients, and whatever is given. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { limit } from '../../src/generator/limits.ts';
-import { simulateGenerator } from '../../src/generator/simulate.ts';
-import { onClients } from '../../src/generator/threads.ts';
+import { limit } from '../../src/core/generator/limits.ts';
+import { simulateGenerator } from '../../src/core/generator/simulate.ts';
+import { onClients } from '../../src/core/generator/threads.ts';
 import { transfer } from '../../workloads/transfer.ts';
 import { optionsFor } from './options.ts';
 

@@ -1,7 +1,7 @@
 import { stats } from '../../checkers/any-run/stats.ts';
 import { replicatedSet as addWins } from '../../checkers/replicated/set.ts';
-import { operations } from '../../src/generator/operations.ts';
-import type { Parameters, ParameterValues } from '../../src/world/parameters.ts';
+import { operations } from '../../src/core/generator/operations.ts';
+import type { Parameters, ParameterValues } from '../../src/core/world/parameters.ts';
 import { readEverywhere } from '../shared/final-reads.ts';
 import type { Workload } from '../shared/workload.ts';
 import { READS, strongEventually } from './replicated.ts';

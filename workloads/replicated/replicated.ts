@@ -1,7 +1,7 @@
 import type { Checker } from '../../checkers/checker.ts';
 import { strongEventual } from '../../checkers/replicated/strong-eventual.ts';
 import type { Key } from '../../histories/op.ts';
-import type { Parameter } from '../../src/world/parameters.ts';
+import type { Parameter } from '../../src/core/world/parameters.ts';
 import { judgedInTime } from '../shared/promises.ts';
 import type { WorkloadOptions } from '../shared/workload.ts';
 

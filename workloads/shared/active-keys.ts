@@ -1,6 +1,6 @@
 import type { Key } from '../../histories/op.ts';
-import type { Generator } from '../../src/generator/generator.ts';
-import type { Draft } from '../../src/generator/operations.ts';
+import type { Generator } from '../../src/core/generator/generator.ts';
+import type { Draft } from '../../src/core/generator/operations.ts';
 import { readEverywhere } from './final-reads.ts';
 import type { WorkloadOptions } from './workload.ts';
 

@@ -1,11 +1,11 @@
-import type { Generator } from '../../src/generator/generator.ts';
-import { limit, timeLimit } from '../../src/generator/limits.ts';
-import { type Draft, repeat } from '../../src/generator/operations.ts';
-import { delay } from '../../src/generator/pace.ts';
-import { sequence } from '../../src/generator/sequence.ts';
-import { eachThread } from '../../src/generator/threads.ts';
-import { untilOk } from '../../src/generator/until-ok.ts';
-import { MILLISECOND, SECOND } from '../../src/world/nanos.ts';
+import type { Generator } from '../../src/core/generator/generator.ts';
+import { limit, timeLimit } from '../../src/core/generator/limits.ts';
+import { type Draft, repeat } from '../../src/core/generator/operations.ts';
+import { delay } from '../../src/core/generator/pace.ts';
+import { sequence } from '../../src/core/generator/sequence.ts';
+import { eachThread } from '../../src/core/generator/threads.ts';
+import { untilOk } from '../../src/core/generator/until-ok.ts';
+import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import type { WorkloadOptions } from './workload.ts';
 
 /** A system that is healed and settled should answer at once; one that needs an election may need a few tries. */

@@ -1,6 +1,6 @@
 import type { Op } from '../../histories/op.ts';
-import { threadOf } from '../../src/generator/context.ts';
-import type { GeneratorContext, Thread } from '../../src/generator/generator.ts';
+import { threadOf } from '../../src/core/generator/context.ts';
+import type { GeneratorContext, Thread } from '../../src/core/generator/generator.ts';
 
 /** From each log that a client polls, the offset at which it goes on. */
 export type Position = Readonly<Record<string, number>>;

@@ -1,8 +1,8 @@
 import type { Checker } from '../../checkers/checker.ts';
 import { AT_ONCE, apart, type Deadline } from '../../checkers/deadline.ts';
 import type { ConsistencyModel } from '../../checkers/transactions/models.ts';
-import type { LivenessProperty } from '../../src/world/liveness.ts';
-import type { Guarantee } from '../../src/world/system.ts';
+import type { LivenessProperty } from '../../src/core/world/liveness.ts';
+import type { Guarantee } from '../../src/core/world/system.ts';
 import type { WorkloadOptions } from './workload.ts';
 
 /** Whether single operations must look as if they took effect one by one, each between its call and its answer. */

@@ -1,5 +1,5 @@
 import type { Key } from '../../histories/op.ts';
-import type { RandomStream } from '../../src/world/random.ts';
+import type { RandomStream } from '../../src/core/world/random.ts';
 
 /** How many values of a key are remembered. */
 const REMEMBERED = 4;

@@ -1,8 +1,8 @@
 import type { Checker } from '../../checkers/checker.ts';
-import type { Generator, Planned } from '../../src/generator/generator.ts';
-import type { Promised } from '../../src/world/liveness.ts';
-import type { AnyParameterValues, Parameters } from '../../src/world/parameters.ts';
-import type { Guarantee } from '../../src/world/system.ts';
+import type { Generator, Planned } from '../../src/core/generator/generator.ts';
+import type { Promised } from '../../src/core/world/liveness.ts';
+import type { AnyParameterValues, Parameters } from '../../src/core/world/parameters.ts';
+import type { Guarantee } from '../../src/core/world/system.ts';
 
 export interface WorkloadOptions {
   readonly nodes: readonly string[];

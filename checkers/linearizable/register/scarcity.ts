@@ -10,7 +10,7 @@ interface Return {
 }
 
 /** The most values times operations for which this is tried: beyond that it would take longer than the search. */
-const MOST_WORK = 20_000_000;
+const MAX_WORK = 20_000_000;
 
 /**
  * Shows that a value came back more often than there were operations that could have put it there. Of unanswered ones a search tries
@@ -21,7 +21,7 @@ export function scarceValue(ops: RegisterOperations, values: readonly unknown[])
   for (let i = 0; i < ops.kind.length; i++) {
     if (observes(ops, i)) seen.set(ops.value[i]!, (seen.get(ops.value[i]!) ?? 0) + 1);
   }
-  if (seen.size * ops.kind.length > MOST_WORK) return undefined;
+  if (seen.size * ops.kind.length > MAX_WORK) return undefined;
   const observers = Array.from(ops.kind.keys()).filter((i) => observes(ops, i));
   observers.sort((a, b) => ops.ret[a]! - ops.ret[b]!);
   for (const value of seen.keys()) {

@@ -34,7 +34,7 @@ export function registerTask(history: History, registers: Registers, n: number):
       const unseen = unseenValues(ops, problem.ret[outcome.stuck]!).map((id) => formatValue(values[id]));
       const describe = (state: number) => {
         if (names[state] !== UNSEEN) return formatValue(values[names[state]!]);
-        return unseen.length <= MOST_UNSEEN ? unseen.join(' or ') : 'a value that nobody saw';
+        return unseen.length <= MAX_UNSEEN ? unseen.join(' or ') : 'a value that nobody saw';
       };
       const sourceOf = (call: number) => sourceOfRead(ops, call);
       return explainSearch(history, key, problem, outcome, { describe, sourceOf });
@@ -87,7 +87,7 @@ function stateNames({ kind, value }: RegisterOperations): number[] {
 }
 
 /** Values that nobody saw and that are named nevertheless. */
-const MOST_UNSEEN = 3;
+const MAX_UNSEEN = 3;
 
 /** Ids of the values that were written before event `until`, and that nobody read or expected. */
 function unseenValues(ops: RegisterOperations, until: number): number[] {

@@ -9,7 +9,7 @@ import type { SearchProblem } from './problem.ts';
 import type { SearchOutcome } from './search.ts';
 
 /** Operations that the message names; the proof itself may have more. */
-const MOST_NAMED = 8;
+const MAX_NAMED = 8;
 const MAX_STATES = 4;
 
 /** The knowledge of an object that puts a proof in words. */
@@ -32,7 +32,7 @@ export function explainSearch(
   const matter = operationsThatMatter(problem, stuck);
   const others = matter.filter((op) => op !== stuck);
   const say = (op: number) => describeOp(history, problem.call[op]!);
-  const named = others.slice(-MOST_NAMED).map(say);
+  const named = others.slice(-MAX_NAMED).map(say);
   const left = others.length - named.length;
   const source = sourceOf?.(problem.call[stuck]!);
   const text = joined(

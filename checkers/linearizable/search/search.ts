@@ -28,7 +28,7 @@ const STEPS_OF_STATE = 16;
 const COMPARISONS_OF_STEP = 16;
 
 /** Sets kept to be used again. */
-const MOST_SPARE = 16;
+const MAX_SPARE = 16;
 
 /** The configurations possible before event `position`, of which those before row `done` were followed up. */
 interface Layer {
@@ -193,7 +193,7 @@ export class Search {
   }
 
   private release(set: ConfigurationSet): void {
-    if (this.spare.length < MOST_SPARE) this.spare.push(set);
+    if (this.spare.length < MAX_SPARE) this.spare.push(set);
   }
 
   /** Whether memory runs out, even after giving up what is only kept to save work. */

@@ -47,7 +47,7 @@ const DEADLOCKS = 5;
 /** Transactions of a deadlock, beyond which it isn't looked into. */
 const LARGEST = 150;
 /** Transactions of a history, beyond which not all orders are tried. */
-const MOST_DECIDED = 100_000;
+const MAX_DECIDED = 100_000;
 /** Steps that go into one deadlock. */
 const STEPS_FOR_DEADLOCK = 2_000_000;
 
@@ -181,7 +181,7 @@ class Search {
   /** Tries all orders, and looks into the transactions that allow none. */
   decide(level: Level, mode: Mode): boolean | 'undecided' {
     const committed = this.committed();
-    if (committed.length > MOST_DECIDED) return 'undecided';
+    if (committed.length > MAX_DECIDED) return 'undecided';
     const order = (nodes: Int32Array, steps: number) =>
       totalOrder(this.problem(nodes), this.versionPairs(nodes), level, mode, new Steps(steps));
     const found = order(committed, this.input.budget.steps);

@@ -14,7 +14,7 @@ import { VersionReaders, type VersionReads } from '../input/version-readers.ts';
 import type { OlderWriters } from './witness.ts';
 
 /** Ways in which the history so far can have gone that are kept at a time. */
-const MOST_STATES = 1 << 16;
+const MAX_STATES = 1 << 16;
 
 /** So many comparisons of states, as a power of two, count as one step. */
 const COMPARISONS_A_STEP = 3;
@@ -109,7 +109,7 @@ class WindowSearch {
     let count = 0;
     const todo = [...states];
     for (let state = todo.pop(); state !== undefined; state = todo.pop()) {
-      if (count > MOST_STATES || this.steps.exhausted) return 'undecided';
+      if (count > MAX_STATES || this.steps.exhausted) return 'undecided';
       const { taken } = state;
       const others = listOf(seen, versionsOf(state));
       this.steps.spend(others.length >> COMPARISONS_A_STEP);

@@ -25,7 +25,7 @@ export interface Among {
 }
 
 /** Violations of each kind that are reported. */
-export const MOST_REPORTED = 10;
+export const MAX_REPORTED = 10;
 
 /** The violations of a model in which one order of commits must explain all that was read. */
 export function commitViolations(model: WeakModel, among: Among): WeakViolation[] {
@@ -46,7 +46,7 @@ export function commitViolations(model: WeakModel, among: Among): WeakViolation[
   });
   const orders = { kinds: WW | WR | COMMIT, session: model.order === 'session-commits', realtime: false };
   const tangles = components(graph, orders).sort((a, b) => a.length - b.length);
-  for (const nodes of tangles.slice(0, Math.max(0, MOST_REPORTED - violations.length))) {
+  for (const nodes of tangles.slice(0, Math.max(0, MAX_REPORTED - violations.length))) {
     const sub = induced(graph, nodes);
     const whole = (v: number) => part.nodes[sub.nodes[v]!]!;
     const cycle = anyCycle(sub.graph, { ...orders, blocks: 0 }, steps) ?? [];
@@ -60,7 +60,7 @@ export function commitViolations(model: WeakModel, among: Among): WeakViolation[
 export function staleReads(model: WeakModel, among: Among): WeakViolation[] {
   const violations: WeakViolation[] = [];
   for (const read of among.stale) {
-    if (violations.length >= MOST_REPORTED || among.steps.exhausted) break;
+    if (violations.length >= MAX_REPORTED || among.steps.exhausted) break;
     let missed = -1;
     model.seen(among.views, read, (t) => {
       if (missed < 0 && isOther(among, t, read)) missed = t;

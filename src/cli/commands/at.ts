@@ -1,10 +1,10 @@
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { inSeconds, MILLISECOND } from '../../core/world/nanos.ts';
 import { cutToDifference } from '../../report/layout.ts';
 import { enterPast } from '../../run/past/enter-past.ts';
 import { judgedRun, readMoment } from '../../run/past/moment.ts';
 import type { Difference } from '../../run/stored-runs/compare-runs.ts';
 import { Store } from '../../store/store.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { inSeconds, MILLISECOND } from '../../world/nanos.ts';
 import type { AtFlags } from '../flags/flags.ts';
 import { printOutput } from '../terminal/program-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';

@@ -1,9 +1,9 @@
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { didYouMean } from '../../core/text/did-you-mean.ts';
+import { inQuotes } from '../../core/text/in-quotes.ts';
 import { explanationText } from '../../report/explain/terminal.ts';
 import { topicsOf } from '../../report/explain/topics.ts';
 import { registryWith } from '../../run/user-files/registry-with.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { didYouMean } from '../../world/text/did-you-mean.ts';
-import { inQuotes } from '../../world/text/in-quotes.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 

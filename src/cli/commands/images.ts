@@ -1,9 +1,9 @@
-import { ImageCache, type ServiceImage } from '../../compose/images/cache.ts';
-import { findEngine } from '../../compose/images/engines/find-engine.ts';
-import { ImageFinder } from '../../compose/images/image-finder.ts';
-import { loadImages } from '../../compose/images/load.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
 import { table } from '../../report/layout.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
+import { ImageCache, type ServiceImage } from '../../worlds/compose/images/cache.ts';
+import { findEngine } from '../../worlds/compose/images/engines/find-engine.ts';
+import { ImageFinder } from '../../worlds/compose/images/image-finder.ts';
+import { loadImages } from '../../worlds/compose/images/load.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { ImagesFlags, LoadImagesFlags } from '../flags/flags.ts';
 import { jsonOutput } from '../terminal/json-output.ts';

@@ -1,10 +1,10 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { firstTest } from '../../compose/first-test.ts';
-import { readCompose } from '../../compose/read/read-compose.ts';
-import { quoted } from '../../spec/quoted.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { quoted } from '../../core/spec/quoted.ts';
+import { firstTest } from '../../worlds/compose/first-test.ts';
+import { readCompose } from '../../worlds/compose/read/read-compose.ts';
 import { EXIT } from '../exit-codes.ts';
 import { choose } from '../flags/choose.ts';
 import type { InitFlags } from '../flags/flags.ts';

@@ -1,30 +1,24 @@
 import { Chalk } from 'chalk';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { strictly } from '../../core/spec/resolve.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import { BLIND_SPOTS } from '../../report/blind-spots.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from '../../report/formats/suite-case.ts';
 import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
 import { columnAfter, nameText, wrap } from '../../report/layout.ts';
 import { ofRun } from '../../report/record/commands.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
-import {
-  caseOf,
-  NO_LONGER_FAILS,
-  refusedCase,
-  type TriedTest,
-  type Wanted,
-} from '../../report/regression.ts';
 import { acrossRuns } from '../../run/judging/across-runs.ts';
 import { describeError, isUsage } from '../../run/perform/describe-error.ts';
 import { otherRuns, performOthers } from '../../run/pool/other-runs.ts';
 import type { RunPool } from '../../run/pool/run-pool.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
 import { savedSpecs } from '../../run/stored-runs/saved-specs.ts';
-import { strictly } from '../../spec/resolve.ts';
 import { Store } from '../../store/store.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { isSimulated } from '../../world/world.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { RegressFlags } from '../flags/flags.ts';
 import { poolFor } from '../flags/threads.ts';
+import { caseOf, NO_LONGER_FAILS, refusedCase, type TriedTest, type Wanted } from '../reports/regression.ts';
 import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import { jsonOutput } from '../terminal/json-output.ts';

@@ -1,10 +1,10 @@
-import { serveStore } from '../../serve/serve-store.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { statsAt } from '../../core/runtime/stats-at.ts';
 import { Store } from '../../store/store.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { statsAt } from '../../world/stats-at.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { ServeFlags } from '../flags/flags.ts';
 import { readCount } from '../flags/read-count.ts';
+import { serveStore } from '../serve/serve-store.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** `momus serve`: shows the store in the browser until it is interrupted, which is no failure. */

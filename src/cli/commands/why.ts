@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import type { Validity } from '../../../checkers/checker.ts';
-import { counted } from '../../report/counts.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { counted } from '../../core/text/counts.ts';
 import { inevitableText } from '../../report/inevitable.ts';
 import { ofRun } from '../../report/record/commands.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
@@ -10,7 +11,6 @@ import { findTurn } from '../../run/why/search.ts';
 import { Turns } from '../../run/why/turns.ts';
 import { REPORT_FILE, writeInevitability } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
 import { EXIT, exitCode } from '../exit-codes.ts';
 import type { WhyFlags } from '../flags/flags.ts';
 import { poolOf } from '../flags/threads.ts';

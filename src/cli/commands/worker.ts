@@ -1,7 +1,7 @@
-import { onlySystemsIn } from '../../campaign/queue/own-systems.ts';
-import { serveQueue } from '../../campaign/queue/serve.ts';
-import { counted } from '../../report/counts.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { counted } from '../../core/text/counts.ts';
+import { onlySystemsIn } from '../../run/campaign/queue/own-systems.ts';
+import { serveQueue } from '../../run/campaign/queue/serve.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { WorkerFlags } from '../flags/flags.ts';
 import { poolForAny } from '../flags/threads.ts';

@@ -1,6 +1,6 @@
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { didYouMean } from '../../world/text/did-you-mean.ts';
-import { inQuotes } from '../../world/text/in-quotes.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { didYouMean } from '../../core/text/did-you-mean.ts';
+import { inQuotes } from '../../core/text/in-quotes.ts';
 
 /** Finds the name that a flag gives among the known ones. Throws a `UsageError` that begins with the flag for any other. */
 export function choose<T extends string>(name: string, known: readonly T[], flag: string): T {

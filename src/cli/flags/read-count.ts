@@ -1,5 +1,5 @@
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { inQuotes } from '../../world/text/in-quotes.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { inQuotes } from '../../core/text/in-quotes.ts';
 
 /** Reads a whole number from 1 to `most`, for flags that are no settings of a spec; `flag` begins the message of the `UsageError`. */
 export function readCount(text: string, flag: string, most = Number.MAX_SAFE_INTEGER): number {

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { ALL_SETTINGS, plainValue, type Settings } from '../../spec/settings/settings.ts';
+import { ALL_SETTINGS, plainValue, type Settings } from '../../core/spec/settings/settings.ts';
 import type { Flag, Typed } from './flag.ts';
 import { IN_CONTAINER, STORE, THREADS } from './flags.ts';
 

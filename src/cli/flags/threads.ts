@@ -1,13 +1,13 @@
-import { undoOwn } from '../../linux/undo.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import { REAL_GRACE, RunPool } from '../../run/pool/run-pool.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { isSimulated } from '../../world/world.ts';
+import { undoOwn } from '../../worlds/local/undo.ts';
 import { becomeRoot } from '../terminal/need-root.ts';
 import { readCount } from './read-count.ts';
 
 /** Largest number of worker threads: each has a V8 of its own, and its memory. */
-const MOST_THREADS = 1_000;
+const MAX_THREADS = 1_000;
 
 /** The worker threads that `--threads` asks for, for runs of the simulator; without it one for each core. */
 export function poolOf(threads: string | undefined): RunPool {
@@ -36,5 +36,5 @@ function realPool(options: { readonly threads?: number }): RunPool {
 }
 
 function given(threads: string | undefined): { readonly threads?: number } {
-  return threads === undefined ? {} : { threads: readCount(threads, '--threads', MOST_THREADS) };
+  return threads === undefined ? {} : { threads: readCount(threads, '--threads', MAX_THREADS) };
 }

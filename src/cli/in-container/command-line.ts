@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import type { Computer } from '../../container/computer.ts';
-import type { Shared } from '../../container/mounts.ts';
-import { inside, pathsOf } from '../../container/paths.ts';
+import type { Computer } from '../container/computer.ts';
+import type { Shared } from '../container/mounts.ts';
+import { inside, pathsOf } from '../container/paths.ts';
 import { IN_CONTAINER_FLAG } from '../flags/flags.ts';
 
 /** A path in a command line, as it was typed. */

@@ -1,4 +1,4 @@
-import { withDriveLetters } from '../../container/paths.ts';
+import { withDriveLetters } from '../container/paths.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** The terminal of Momus in its container, which prints commands and paths that work outside. `momus`: how the user calls it there. */

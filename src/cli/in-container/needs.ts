@@ -1,22 +1,22 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
-import type { Abilities } from '../../container/privileges.ts';
+import { requirementsOf } from '../../core/spec/requirements.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { type System, worldsOf } from '../../core/world/system.ts';
+import { isUsage } from '../../run/perform/describe-error.ts';
+import { registry } from '../../run/registry.ts';
+import { hasFunctionTests } from '../../run/user-files/declared-tests.ts';
+import { isPath } from '../../run/user-files/user-module.ts';
+import { SERVER_PROGRAMS } from '../../worlds/hosts/installed-programs/servers.ts';
+import type { Abilities } from '../container/privileges.ts';
 import {
   type PackageTable,
   programsIn,
   type RealProgram,
   realProgram,
   USUAL_PROGRAMS,
-} from '../../container/programs.ts';
-import { SERVER_PROGRAMS } from '../../function-test/installed-programs/servers.ts';
-import { isUsage } from '../../run/perform/describe-error.ts';
-import { registry } from '../../run/registry.ts';
-import { hasFunctionTests } from '../../run/user-files/declared-tests.ts';
-import { isPath } from '../../run/user-files/user-module.ts';
-import { requirementsOf } from '../../spec/requirements.ts';
-import type { ResolvedSpec } from '../../spec/resolve.ts';
-import { type System, worldsOf } from '../../world/system.ts';
+} from '../container/programs.ts';
 import type { AtFlags, ConfirmFlags, MaelstromFlags } from '../flags/flags.ts';
 import { type NamedTest, namedTests, resolvedTests, worldsIn } from './tests-of.ts';
 

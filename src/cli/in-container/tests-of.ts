@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { readCampaignFile } from '../../core/spec/campaign/campaign-file.ts';
+import { readSpecFile } from '../../core/spec/file/read-spec.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import type { SpecInput } from '../../core/spec/schema.ts';
 import { registry } from '../../run/registry.ts';
 import { savedSpecs } from '../../run/stored-runs/saved-specs.ts';
 import { registryWithAll } from '../../run/user-files/registry-with.ts';
-import { readCampaignFile } from '../../spec/campaign/campaign-file.ts';
-import { readSpecFile } from '../../spec/file/read-spec.ts';
-import type { ResolvedSpec } from '../../spec/resolve.ts';
-import type { SpecInput } from '../../spec/schema.ts';
 import { isFile } from '../../store/plain-file.ts';
 import { SPEC_FILE } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { anomalyKinds } from '../../core/spec/outcome.ts';
 import { ofRun } from '../../report/record/commands.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
-import { anomalyKinds } from '../../spec/outcome.ts';
 import { REPORT_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import type { Terminal } from '../terminal/terminal.ts';

@@ -1,4 +1,4 @@
-import { UsageError } from '../../world/errors/usage-error.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
 
 /** Where a report is to be written: where `--report` says, or else `otherwise`. */
 export function reportFile(flag: string | true, otherwise: string): string {

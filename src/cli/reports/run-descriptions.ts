@@ -1,12 +1,12 @@
-import type { RunDescriptions } from '../../report/many-runs.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { testArguments } from '../../core/spec/short-form.ts';
+import { isChanged } from '../../core/spec/test-spec.ts';
 import { recordOf } from '../../report/record/record.ts';
 import { testedOf } from '../../report/record/tested.ts';
-import type { ResolvedSpec } from '../../spec/resolve.ts';
-import { testArguments } from '../../spec/short-form.ts';
-import { isChanged } from '../../spec/test-spec.ts';
 import type { Store } from '../../store/store.ts';
 import { replayOf } from '../commands/replay/replay-of.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import type { RunDescriptions } from './many-runs.ts';
 
 /** Makes the descriptions of runs that have just been performed. `explored`: how many there were, if a search has drawn them. */
 export function descriptionsOf(

@@ -1,14 +1,14 @@
 import { together } from '../../../checkers/compose.ts';
-import { counted, stoppedAfter } from '../../report/counts.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { counted, stoppedAfter } from '../../core/text/counts.ts';
 import { wrap } from '../../report/layout.ts';
-import type { RunDescriptions } from '../../report/many-runs.ts';
 import { serversText } from '../../report/servers.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
 import type { Store } from '../../store/store.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
 import { EXIT, exitCode } from '../exit-codes.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import type { RunDescriptions } from './many-runs.ts';
 
 /** A line of JSON for each run that began: its record, and all that its checkers said. */
 export function printJson(

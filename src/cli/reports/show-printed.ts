@@ -1,8 +1,8 @@
-import { TESTER } from '../../function-test/run/tester.ts';
+import { TESTER } from '../../core/function-test/run/tester.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import { lastOutput } from '../../report/judgement.ts';
 import { printedText } from '../../report/printed.ts';
 import type { JudgedRun } from '../../run/pool/run-task.ts';
-import { isSimulated } from '../../world/world.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { namespacesSupport } from '../../linux/ordinary-user.ts';
+import { namespacesSupport } from '../../worlds/local/ordinary-user.ts';
 
 /** Thrown where the command line has to be run again as root, before anything is printed or written. */
 export class NeedsRoot extends Error {}

@@ -1,6 +1,6 @@
-import { type Frame, framesOf } from '../../world/errors/stack-frames.ts';
-import { thrownBy } from '../../world/errors/thrown.ts';
-import { placeText } from '../../world/text/place.ts';
+import { type Frame, framesOf } from '../../core/errors/stack-frames.ts';
+import { thrownBy } from '../../core/errors/thrown.ts';
+import { placeText } from '../../core/text/place.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 

@@ -1,7 +1,7 @@
 import { basename, relative } from 'node:path';
 import { Chalk, type ChalkInstance, supportsColor, supportsColorStderr } from 'chalk';
+import { quoted } from '../../core/spec/quoted.ts';
 import { harmless, harmlessPainted, workflowCommand } from '../../report/harmless.ts';
-import { quoted } from '../../spec/quoted.ts';
 
 const NARROWEST = 40;
 const WIDEST = 100;

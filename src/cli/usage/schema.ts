@@ -21,7 +21,7 @@ export function schemaCommand(program: Command, terminal: Terminal, finish: Fini
     .action(async (file: string) => {
       const kind = choose(file, FILES, 'schema');
       const [{ jsonSchema }, { registry }] = await Promise.all([
-        import('../../spec/file/json-schema.ts'),
+        import('../../core/spec/file/json-schema.ts'),
         import('../../run/registry.ts'),
       ]);
       terminal.out(JSON.stringify(jsonSchema(kind, registry), null, 2));

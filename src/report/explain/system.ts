@@ -1,9 +1,9 @@
-import { GUARANTEES } from '../../world/guarantee.ts';
-import { LIVENESS, promisesInTime } from '../../world/liveness.ts';
-import { formatDuration } from '../../world/nanos.ts';
-import { formatDefault, type Parameters } from '../../world/parameters.ts';
-import type { Bug, System } from '../../world/system.ts';
-import { MODEL_TERMS } from '../../world/system-model.ts';
+import { GUARANTEES } from '../../core/world/guarantee.ts';
+import { LIVENESS, promisesInTime } from '../../core/world/liveness.ts';
+import { formatDuration } from '../../core/world/nanos.ts';
+import { formatDefault, type Parameters } from '../../core/world/parameters.ts';
+import type { Bug, System } from '../../core/world/system.ts';
+import { MODEL_TERMS } from '../../core/world/system-model.ts';
 import type { Block, Explanation, Section } from './explanation.ts';
 
 /** Explains a system: how it works, its promises and system model, and its seeded bugs. */

@@ -1,5 +1,5 @@
-import { type DeclaredTest, type FunctionTests, testsToRun } from '../../world/function-tests.ts';
-import { counted } from '../counts.ts';
+import { counted } from '../../core/text/counts.ts';
+import { type DeclaredTest, type FunctionTests, testsToRun } from '../../core/world/function-tests.ts';
 import type { Explanation } from './explanation.ts';
 
 /** Explains a file of function tests. `path`: as commands name it. */

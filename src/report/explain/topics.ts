@@ -1,11 +1,11 @@
 import { ANOMALIES, type AnomalyName } from '../../../checkers/glossary/anomalies.ts';
 import { OBJECT_MODELS } from '../../../checkers/glossary/object-models.ts';
 import { CONSISTENCY_MODELS, MODEL_ALIASES } from '../../../checkers/transactions/models.ts';
-import type { Registry, TestRegistry } from '../../spec/registry.ts';
-import { GUARANTEES, type Guarantee } from '../../world/guarantee.ts';
-import { LIVENESS, type LivenessProperty, promisesInTime } from '../../world/liveness.ts';
-import { formatDuration, type Nanos } from '../../world/nanos.ts';
-import { MODEL_TERMS } from '../../world/system-model.ts';
+import type { Registry, TestRegistry } from '../../core/spec/registry.ts';
+import { GUARANTEES, type Guarantee } from '../../core/world/guarantee.ts';
+import { LIVENESS, type LivenessProperty, promisesInTime } from '../../core/world/liveness.ts';
+import { formatDuration, type Nanos } from '../../core/world/nanos.ts';
+import { MODEL_TERMS } from '../../core/world/system-model.ts';
 import type { Explanation } from './explanation.ts';
 import { explainAnomaly, explainObjectModel, explainTransactionModel } from './models.ts';
 import { explainBug, explainSystem } from './system.ts';

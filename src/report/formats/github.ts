@@ -1,10 +1,10 @@
-import { counted, grouped } from '../counts.ts';
+import { counted, grouped } from '../../core/text/counts.ts';
 import { cut } from '../layout.ts';
 import { type CaseState, countOf, isTrouble, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
 import { xmlText } from './xml.ts';
 
 /** Limits of GitHub's runner for a step: annotations of each level, and characters of each message and title; it drops the rest. */
-const MOST_ANNOTATIONS = 10;
+const MAX_ANNOTATIONS = 10;
 const LONGEST_ANNOTATION = 4_096;
 const LONGEST_TITLE = 255;
 
@@ -23,9 +23,9 @@ export function annotations({ cases }: Suite): string[] {
     const alike = troubles.filter((other) => levelOf(other) === levelOf(one));
     const place = alike.indexOf(one) + 1;
     const more = alike.length - place;
-    if (place > MOST_ANNOTATIONS) return [];
-    if (place < MOST_ANNOTATIONS || more === 0) return [annotation(one)];
-    const rest = `and ${counted(more, 'spec')} more: GitHub shows ${MOST_ANNOTATIONS} of a step; its log and summary have the others`;
+    if (place > MAX_ANNOTATIONS) return [];
+    if (place < MAX_ANNOTATIONS || more === 0) return [annotation(one)];
+    const rest = `and ${counted(more, 'spec')} more: GitHub shows ${MAX_ANNOTATIONS} of a step; its log and summary have the others`;
     return [annotation(one, rest)];
   });
 }

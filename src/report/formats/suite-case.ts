@@ -1,4 +1,4 @@
-import { grouped } from '../counts.ts';
+import { grouped } from '../../core/text/counts.ts';
 import type { Pointer } from '../judged-run.ts';
 
 /**

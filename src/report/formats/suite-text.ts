@@ -1,4 +1,4 @@
-import { counted } from '../counts.ts';
+import { counted } from '../../core/text/counts.ts';
 import { nameText, padded } from '../layout.ts';
 import type { Style } from '../style.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from './suite-case.ts';

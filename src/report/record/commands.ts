@@ -1,9 +1,9 @@
 import type { Validity } from '../../../checkers/checker.ts';
-import type { LastOutput } from '../../spec/outcome.ts';
-import { runsToConfirm } from '../../spec/past-failure.ts';
-import { quoted } from '../../spec/quoted.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { isSimulated } from '../../world/world.ts';
+import type { LastOutput } from '../../core/spec/outcome.ts';
+import { runsToConfirm } from '../../core/spec/past-failure.ts';
+import { quoted } from '../../core/spec/quoted.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { isSimulated } from '../../core/world/world.ts';
 
 /** The place where a run is kept, and the command by which this user calls Momus. */
 export interface Place {

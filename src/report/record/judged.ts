@@ -6,10 +6,10 @@ import { ANOMALIES, propertyOf } from '../../../checkers/glossary/anomalies.ts';
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Key } from '../../../histories/op.ts';
-import { blindSpotsOf } from '../../spec/blind-spots.ts';
-import type { LastOutput } from '../../spec/outcome.ts';
-import type { Nanos } from '../../world/nanos.ts';
-import { own } from '../../world/own.ts';
+import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
+import type { LastOutput } from '../../core/spec/outcome.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import { own } from '../../core/world/own.ts';
 import { describeFault } from '../fault-table.ts';
 import { type Proof, type ProofFault, proofOf } from '../proof.ts';
 

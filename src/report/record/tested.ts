@@ -1,6 +1,6 @@
 import { printable } from '../../../histories/text/printable.ts';
-import { isFunctionTest, type TestSpec } from '../../spec/test-spec.ts';
-import { counted } from '../counts.ts';
+import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
+import { counted } from '../../core/text/counts.ts';
 
 /** The test of a run in a line; its spec has all of it. */
 export function testedOf(spec: TestSpec): string {

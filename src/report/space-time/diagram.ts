@@ -1,4 +1,4 @@
-import type { TestSpec } from '../../spec/test-spec.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Judged } from '../record/judged.ts';
 import { type Observed, sceneOfBeginning, sceneOfProof } from './scene.ts';
 import { spaceTimeSvg } from './svg.ts';

@@ -1,14 +1,14 @@
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
-import type { NodeId } from '../../faults/fault.ts';
-import type { Endpoint, Sent } from '../../world/happening.ts';
-import type { Nanos } from '../../world/nanos.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { Endpoint, Sent } from '../../core/world/happening.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import { describeFault } from '../fault-table.ts';
 import { type Proof, type ProofRow, rowOf } from '../proof.ts';
 
 /** Messages that a picture can bear; of more, the last ones are left out. */
-const MOST_MESSAGES = 160;
+const MAX_MESSAGES = 160;
 
 /** Operations of a picture of a run in which nothing is wrong. */
 const FEW_OPERATIONS = 6;
@@ -74,7 +74,7 @@ function sceneOf(operations: readonly ProofRow[], { history, messages, nodes }: 
     end,
     lanes,
     operations,
-    messages: shown.slice(0, MOST_MESSAGES),
+    messages: shown.slice(0, MAX_MESSAGES),
     faults: faultsWithin(history, begin, end),
   };
 }

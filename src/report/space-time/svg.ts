@@ -1,6 +1,6 @@
 import { jsonOf } from '../../../histories/plain-value.ts';
-import { faultCalled } from '../../faults/kinds.ts';
-import type { Endpoint, Sent } from '../../world/happening.ts';
+import { faultCalled } from '../../core/faults/kinds.ts';
+import type { Endpoint, Sent } from '../../core/world/happening.ts';
 import { xmlText } from '../formats/xml.ts';
 import { cut } from '../layout.ts';
 import { answerOf, askedOf } from '../proof-table.ts';
@@ -12,12 +12,12 @@ const LEFT = 90;
 const RIGHT = WIDTH - 30;
 const LANE = 46;
 const FAULT_ROW = 16;
-const MOST_FAULT_ROWS = 5;
+const MAX_FAULT_ROWS = 5;
 /** Columns that have room beside a lane, and above the picture. */
 const LONGEST_LANE = 13;
 const LONGEST_TITLE = 140;
 /** With more messages than these their names would cover each other. */
-const MOST_LABELS = 30;
+const MAX_LABELS = 30;
 
 const INK = '#1b1f24';
 const FAINT = '#8b949e';
@@ -34,12 +34,12 @@ const DOWN = { killed: '#ffd8d3', paused: '#e6e8eb' } as const;
  */
 export function spaceTimeSvg(scene: Scene, title: string): string {
   const overhead = scene.faults.filter(({ kind, node }) => node === undefined || !faultCalled(kind)?.process);
-  const rows = overhead.slice(0, MOST_FAULT_ROWS);
+  const rows = overhead.slice(0, MAX_FAULT_ROWS);
   const top = 44 + rows.length * FAULT_ROW;
   const height = top + scene.lanes.length * LANE + 24;
   const x = timeAxis(scene, LEFT, RIGHT);
   const y = (lane: Endpoint) => top + scene.lanes.indexOf(lane) * LANE + LANE / 2;
-  const labels = scene.messages.length <= MOST_LABELS;
+  const labels = scene.messages.length <= MAX_LABELS;
   const parts = [
     text(12, 22, cut(title, LONGEST_TITLE), INK, 14),
     ...rows.map((fault, i) => faultRow(fault, x, 34 + i * FAULT_ROW)),

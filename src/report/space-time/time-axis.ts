@@ -1,4 +1,4 @@
-import type { Nanos } from '../../world/nanos.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import type { Scene } from './scene.ts';
 
 /** Where each moment of a scene stands on paper. */

@@ -2,17 +2,17 @@ import { closeSync, fsyncSync, mkdirSync, openSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import type { Key } from '../../../histories/op.ts';
-import type { NodeId } from '../../faults/fault.ts';
-import type { TestTools } from '../../function-test/tools/test-tools.ts';
-import { nodeProgramsDeployment } from '../../linux/nodes/deployment.ts';
-import { simSystems } from '../../systems/sim/registry.ts';
-import type { Client } from '../../world/client.ts';
-import { own } from '../../world/own.ts';
-import { readParameters } from '../../world/parameters.ts';
-import type { NodeSite } from '../../world/process-deployment.ts';
-import { randomOf } from '../../world/random.ts';
-import type { SimDeployment } from '../../world/system.ts';
-import { didYouMean } from '../../world/text/did-you-mean.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { TestTools } from '../../core/function-test/tools/test-tools.ts';
+import { didYouMean } from '../../core/text/did-you-mean.ts';
+import type { Client } from '../../core/world/client.ts';
+import { own } from '../../core/world/own.ts';
+import { readParameters } from '../../core/world/parameters.ts';
+import type { NodeSite } from '../../core/world/process-deployment.ts';
+import { randomOf } from '../../core/world/random.ts';
+import type { SimDeployment } from '../../core/world/system.ts';
+import { simSystems } from '../../systems/algorithms/registry.ts';
+import { nodeProgramsDeployment } from '../../worlds/local/nodes/deployment.ts';
 import { nodeCommand } from '../perform/node-command.ts';
 
 export interface ClusterOptions {

@@ -1,5 +1,5 @@
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { JudgedRun } from '../pool/run-task.ts';
 import { type Failure, isLike, performOne } from '../shrink/shrink-run.ts';

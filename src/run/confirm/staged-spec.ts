@@ -1,9 +1,9 @@
 import type { History } from '../../../histories/history.ts';
-import { OperationCounts } from '../../function-test/run/operation-counts.ts';
-import type { Moment, ScriptedFault } from '../../spec/script.ts';
-import { isFunctionTest, type TestSpec } from '../../spec/test-spec.ts';
-import { usualTimeLimit } from '../../world/function-tests.ts';
-import type { Nanos } from '../../world/nanos.ts';
+import { OperationCounts } from '../../core/function-test/run/operation-counts.ts';
+import type { Moment, ScriptedFault } from '../../core/spec/script.ts';
+import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
+import { usualTimeLimit } from '../../core/world/function-tests.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import type { Performed } from '../judging/judge.ts';
 import { scriptOf } from '../perform/script-of.ts';
 

@@ -1,6 +1,6 @@
-import type { TestSpec } from '../../spec/test-spec.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { endlessSeeds } from '../../core/world/random.ts';
 import { Store } from '../../store/store.ts';
-import { endlessSeeds } from '../../world/random.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult, SeedRuns } from '../pool/run-task.ts';
 import type { ExploredTest } from './tactics.ts';

@@ -1,6 +1,6 @@
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { MILLISECOND, type Nanos } from '../../world/nanos.ts';
-import type { RandomStream, Seed } from '../../world/random.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
+import type { RandomStream, Seed } from '../../core/world/random.ts';
 import { RareMoments } from './rare-moments.ts';
 import type { Seen } from './seen.ts';
 import { branched, type ExploredTest, type SteeredSpec, steered } from './tactics.ts';

@@ -1,5 +1,5 @@
-import type { Nanos } from '../../world/nanos.ts';
-import type { RandomStream } from '../../world/random.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import type { RandomStream } from '../../core/world/random.ts';
 import { isGoal, packed, type Seen, unpacked } from './seen.ts';
 import { canBranchAt, type SteeredSpec } from './tactics.ts';
 
@@ -7,7 +7,7 @@ import { canBranchAt, type SteeredSpec } from './tactics.ts';
 const RARE = 6;
 
 /** Features that are counted, besides goals: a campaign may never end, so its memory needs a bound. */
-const MOST_FEATURES = 100_000;
+const MAX_FEATURES = 100_000;
 
 /** Number of moments of which the best is chosen. */
 const CANDIDATES = 32;
@@ -75,7 +75,7 @@ export class RareMoments {
 
   /** Runs that have shown a feature; infinite for a new one that there is no room for. */
   private countOf(feature: number): number {
-    const hasRoom = this.counts.size < MOST_FEATURES || isGoal(feature);
+    const hasRoom = this.counts.size < MAX_FEATURES || isGoal(feature);
     return this.counts.get(feature) ?? (hasRoom ? 0 : Number.POSITIVE_INFINITY);
   }
 

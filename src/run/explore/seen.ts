@@ -1,10 +1,10 @@
 import { PROMISE, type Said } from '../../../checkers/any-run/promises.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE } from '../../../histories/op.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { coverageOf, type Moments } from '../../world/coverage/coverage.ts';
-import { mix, nameHash, textHash } from '../../world/coverage/feature-hash.ts';
-import { MILLISECOND, type Nanos } from '../../world/nanos.ts';
+import { coverageOf, type Moments } from '../../core/coverage/coverage.ts';
+import { mix, nameHash, textHash } from '../../core/coverage/feature-hash.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
 import type { Performed } from '../judging/judge.ts';
 
 /** The coverage of a run. Plain JSON data, and small, since a campaign stores it for each run. */

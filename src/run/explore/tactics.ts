@@ -1,7 +1,7 @@
-import { isFunctionTest, isUnderSwarm, type TestSpec } from '../../spec/test-spec.ts';
-import { type Nanos, SECOND } from '../../world/nanos.ts';
-import type { Branch, RandomStream, Seed } from '../../world/random.ts';
-import { NO_STEERING, type Steering } from '../../world/steering.ts';
+import { isFunctionTest, isUnderSwarm, type TestSpec } from '../../core/spec/test-spec.ts';
+import { type Nanos, SECOND } from '../../core/world/nanos.ts';
+import type { Branch, RandomStream, Seed } from '../../core/world/random.ts';
+import { NO_STEERING, type Steering } from '../../core/world/steering.ts';
 
 // The choices below are those with which `npm run bench:finding` found most for its CPU time. Each is drawn as often as it stands there.
 

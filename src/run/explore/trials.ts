@@ -1,5 +1,5 @@
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { randomOf, type Seed } from '../../world/random.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { randomOf, type Seed } from '../../core/world/random.ts';
 import { Explorer } from './explorer.ts';
 import type { Seen } from './seen.ts';
 import type { ExploredTest } from './tactics.ts';

@@ -1,10 +1,10 @@
 import { Worker } from 'node:worker_threads';
-import { say } from '../../function-test/worker-process/conversation.ts';
-import { setBeforeCode } from '../../programs/process/current-process.ts';
-import { internals } from '../../programs/realm/internals.ts';
-import { THREAD } from '../../sim/guard/thread-state.ts';
-import type { AtHalt, HaltedRun } from '../../sim/moments/halt.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
+import { THREAD } from '../../core/determinism/thread-state.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { say } from '../../worlds/hosts/worker-process/conversation.ts';
+import { setBeforeCode } from '../../worlds/node/process/current-process.ts';
+import { internals } from '../../worlds/node/realm/internals.ts';
+import type { AtHalt, HaltedRun } from '../../worlds/sim/moments/halt.ts';
 import {
   INSPECTED_RUN,
   type InspectedRun,

@@ -1,6 +1,6 @@
 import { Session } from 'node:inspector';
 import type { WebSocket } from 'ws';
-import { inSeconds } from '../../world/nanos.ts';
+import { inSeconds } from '../../core/world/nanos.ts';
 import type { FirstStop } from './first-stop.ts';
 import { KnownScripts, NOT_OF_USER } from './known-scripts.ts';
 import { INSPECTED_RUN, type InspectedRun, type Position } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { Nanos } from '../../world/nanos.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import type { PerformListeners } from '../perform/perform-test.ts';
 import type { Inspection, InspectionNews } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import type { Nanos } from '../../world/nanos.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 
 /** Where a run waits for a debugger, and where it stops first. Plain data. */
 export interface Inspection {

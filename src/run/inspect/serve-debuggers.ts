@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { type AddressInfo, isIP } from 'node:net';
 import { parentPort, workerData } from 'node:worker_threads';
 import { WebSocketServer } from 'ws';
-import { EVENTS } from '../../sim/guard/thread-state.ts';
+import { EVENTS } from '../../core/determinism/thread-state.ts';
 import { DebuggerSession } from './debugger-session.ts';
 import { FirstStop } from './first-stop.ts';
 import type { InspectionNews, ServerMessage, ServerTask } from './messages.ts';

@@ -1,5 +1,5 @@
+import { BlindSpots, evidenceOf, strictVerdicts } from '../../core/spec/blind-spots.ts';
 import { judgedWith } from '../../report/record/judged.ts';
-import { BlindSpots, evidenceOf, strictVerdicts } from '../../spec/blind-spots.ts';
 import type { RunResult } from '../pool/run-task.ts';
 
 /**

@@ -4,8 +4,8 @@ import type { Checker } from '../../../checkers/checker.ts';
 import { healingOf } from '../../../checkers/history/final-reads.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
-import type { SystemTest } from '../../spec/resolve.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 
 /** Compares a spec test with its history, and reports as blind spots the operations that `checkers` ignore and the nemeses that stayed idle. */
 export function evidence({ spec, nemeses }: SystemTest, checkers: readonly Checker[]): Checker {

@@ -1,6 +1,6 @@
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import type { History } from '../../../histories/history.ts';
-import { formatDuration, type Nanos, SECOND } from '../../world/nanos.ts';
+import { formatDuration, type Nanos, SECOND } from '../../core/world/nanos.ts';
 
 /** The least time-out after which a missing answer is evidence: correct systems need up to some hundred ms when nothing is wrong. */
 const LEAST_TIMEOUT: Nanos = SECOND;

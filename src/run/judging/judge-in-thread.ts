@@ -1,7 +1,7 @@
 import type { Verdict } from '../../../checkers/checker.ts';
-import { CHECKS_FOR } from '../../life/standstill.ts';
-import type { Outcome } from '../../spec/outcome.ts';
-import type { ResolvedSpec } from '../../spec/resolve.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { CHECKS_FOR } from '../../core/watchdog/standstill.ts';
 import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { runInThread, withoutVerdict } from '../pool/run-in-thread.ts';
 import { checkersOf, judge, outcomeOf, type Performed } from './judge.ts';

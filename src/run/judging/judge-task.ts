@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import type { Columns } from '../../../histories/history.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 
 /** The run that a thread is to judge. Plain data. */
 export interface JudgeTask {

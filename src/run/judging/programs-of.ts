@@ -1,11 +1,11 @@
 import { isAbsolute } from 'node:path';
-import { describePrograms } from '../../linux/programs/describe-program.ts';
-import { commandsWith, placeOf } from '../../linux/programs/required.ts';
-import type { SystemTest } from '../../spec/resolve.ts';
-import { versionOf } from '../../virtual/platform.ts';
-import { deploy } from '../../world/deploy.ts';
-import { firstCommands, nodeScript } from '../../world/node-script.ts';
-import type { UsedProgram } from '../../world/used-program.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import { deploy } from '../../core/world/deploy.ts';
+import { firstCommands, nodeScript } from '../../core/world/node-script.ts';
+import type { UsedProgram } from '../../core/world/used-program.ts';
+import { describePrograms } from '../../worlds/local/programs/describe-program.ts';
+import { commandsWith, placeOf } from '../../worlds/local/programs/required.ts';
+import { versionOf } from '../../worlds/traced/platform.ts';
 
 /** The programs of this machine that a system runs: those that it requires, and those of its first start. Undefined for actors and on remote hosts. */
 export function usedProgramsOf({ spec, system, systemParameters }: SystemTest): UsedProgram[] | undefined {

@@ -1,8 +1,13 @@
 import { propertyOf } from '../../../checkers/glossary/anomalies.ts';
 import type { History } from '../../../histories/history.ts';
 import { NEMESIS } from '../../../histories/op.ts';
-import { ALL_HOSTS, isOfDisks, type Sabotage, type SabotageLog } from '../../faults/sabotage/sabotage.ts';
-import { anomalyKinds, type Outcome } from '../../spec/outcome.ts';
+import {
+  ALL_HOSTS,
+  isOfDisks,
+  type Sabotage,
+  type SabotageLog,
+} from '../../core/faults/sabotage/sabotage.ts';
+import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import type { Performed } from '../judging/judge.ts';
 import { explainSurvival } from './survival.ts';
 
@@ -23,7 +28,7 @@ const OF_CRASHES: readonly string[] = ['crashes', 'failures', 'final-state'];
 const INJECTED = /\b(EIO|ENOSPC)\b|input\/output error|no space left/i;
 
 /** Kinds of violation that are named for a mutant. */
-const MOST_KINDS = 3;
+const MAX_KINDS = 3;
 
 /** Decides what one sabotaged run says about its test. */
 export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performed, outcome: Outcome): Fate {
@@ -56,7 +61,7 @@ export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performe
       status: 'inconclusive',
       reason: 'the test threw a TypeError, probably because the result was only a copy as JSON',
     };
-  return { status: 'noticed', reason: anomalyKinds(outcome).slice(0, MOST_KINDS).join(', ') };
+  return { status: 'noticed', reason: anomalyKinds(outcome).slice(0, MAX_KINDS).join(', ') };
 }
 
 /** Describes the first crash of a program on a host whose disk had lost data. */

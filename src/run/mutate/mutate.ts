@@ -1,6 +1,6 @@
-import { formatSabotage, type Sabotage } from '../../faults/sabotage/sabotage.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
-import type { Seed } from '../../world/random.ts';
+import { formatSabotage, type Sabotage } from '../../core/faults/sabotage/sabotage.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { Seed } from '../../core/world/random.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
 import { type Fate, STATUSES } from './fate.ts';

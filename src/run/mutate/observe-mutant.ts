@@ -1,6 +1,6 @@
 import { inPrint } from '../../../checkers/compose.ts';
-import { blindSpotVerdicts } from '../../spec/blind-spots.ts';
-import type { Outcome } from '../../spec/outcome.ts';
+import { blindSpotVerdicts } from '../../core/spec/blind-spots.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
 import type { Performed } from '../judging/judge.ts';
 import { type Fate, fateOf } from './fate.ts';
 import { sabotageOf } from './sabotage-of.ts';

@@ -4,8 +4,8 @@ import {
   DISK_SABOTAGE,
   type DiskSabotageKind,
   type Sabotage,
-} from '../../faults/sabotage/sabotage.ts';
-import type { Seed } from '../../world/random.ts';
+} from '../../core/faults/sabotage/sabotage.ts';
+import type { Seed } from '../../core/world/random.ts';
 import type { OperationKind, Survey } from './survey.ts';
 
 /** A sabotage to try, with the seeds in which it can take effect. */

@@ -1,13 +1,13 @@
+import { UsageError } from '../../core/errors/usage-error.ts';
 import {
   DISK_SABOTAGE,
   OPERATION_SABOTAGE,
   parseSabotage,
   type Sabotage,
-} from '../../faults/sabotage/sabotage.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { inQuotes } from '../../world/text/in-quotes.ts';
-import { isSimulated } from '../../world/world.ts';
+} from '../../core/faults/sabotage/sabotage.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { inQuotes } from '../../core/text/in-quotes.ts';
+import { isSimulated } from '../../core/world/world.ts';
 
 /** The sabotage that a spec asks for. Throws a `UsageError` if its text is invalid, or its world runs in real time. */
 export function sabotageOf({ sabotage: text, world }: TestSpec): Sabotage | undefined {

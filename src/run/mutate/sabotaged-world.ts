@@ -1,8 +1,8 @@
-import type { Sabotage } from '../../faults/sabotage/sabotage.ts';
-import { Saboteur } from '../../faults/sabotage/saboteur.ts';
-import type { Client, Completion } from '../../world/client.ts';
-import { MILLISECOND } from '../../world/nanos.ts';
-import type { World } from '../../world/world.ts';
+import type { Sabotage } from '../../core/faults/sabotage/sabotage.ts';
+import { Saboteur } from '../../core/faults/sabotage/saboteur.ts';
+import type { Client, Completion } from '../../core/world/client.ts';
+import { MILLISECOND } from '../../core/world/nanos.ts';
+import type { World } from '../../core/world/world.ts';
 
 /** The world of a spec test with its disks and clients sabotaged; the same world if there is no sabotage. */
 export function sabotagedWorld(

@@ -2,8 +2,8 @@ import { identity } from '../../../checkers/history/identity.ts';
 import { groupBy, type Operation, operationsOf } from '../../../checkers/history/operations.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
-import type { SabotageLog } from '../../faults/sabotage/sabotage.ts';
-import { readsInTransaction } from '../../faults/sabotage/saboteur.ts';
+import type { SabotageLog } from '../../core/faults/sabotage/sabotage.ts';
+import { readsInTransaction } from '../../core/faults/sabotage/saboteur.ts';
 
 /** The hosts and operations of a passing run that can be sabotaged. Plain data. */
 export interface Survey {

@@ -2,8 +2,13 @@ import { uncheckedOperations } from '../../../checkers/any-run/unchecked.ts';
 import { count, formatTime } from '../../../checkers/history/describe.ts';
 import { type Operation, operationsOf } from '../../../checkers/history/operations.ts';
 import type { History } from '../../../histories/history.ts';
-import { ALL_HOSTS, isOfDisks, type Sabotage, type SabotageLog } from '../../faults/sabotage/sabotage.ts';
-import { readsInTransaction } from '../../faults/sabotage/saboteur.ts';
+import {
+  ALL_HOSTS,
+  isOfDisks,
+  type Sabotage,
+  type SabotageLog,
+} from '../../core/faults/sabotage/sabotage.ts';
+import { readsInTransaction } from '../../core/faults/sabotage/saboteur.ts';
 import type { Performed } from '../judging/judge.ts';
 import { isReadName, operationKinds } from './survey.ts';
 

@@ -1,5 +1,5 @@
-import { shownRun } from '../../report/page/shown-run.ts';
-import { resolveSpec } from '../../spec/resolve.ts';
+import { resolveSpec } from '../../core/spec/resolve.ts';
+import { shownRun } from '../../report/html/shown-run.ts';
 import { VERSION } from '../../version.ts';
 import { judge } from '../judging/judge.ts';
 import { performTest } from '../perform/perform-test.ts';

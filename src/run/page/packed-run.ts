@@ -1,5 +1,5 @@
-import { PageMaker } from '../../report/page/page.ts';
-import { nodesOf, type ResolvedSpec } from '../../spec/resolve.ts';
+import { nodesOf, type ResolvedSpec } from '../../core/spec/resolve.ts';
+import { PageMaker } from '../../report/html/page.ts';
 
 /** A run in the packed form that a page holds. */
 export interface PackedRun {

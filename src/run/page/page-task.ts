@@ -1,7 +1,7 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import type { HistoryFormat } from '../../../histories/format.ts';
-import type { Shown } from '../../report/page/page.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { Shown } from '../../report/html/page.ts';
 
 /** The runs that a page is to show, and the file of the page. Plain data. */
 export interface PageTask {

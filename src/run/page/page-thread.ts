@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
-import { borrowProcesses } from '../../function-test/worker-process/run-in-worker.ts';
-import { html } from '../../report/page/html.ts';
+import { html } from '../../report/html/html.ts';
+import { borrowProcesses } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { describeError } from '../perform/describe-error.ts';
 import { beginTask } from '../pool/begin-task.ts';
 import { newRun } from './new-run.ts';

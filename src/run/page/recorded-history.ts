@@ -5,9 +5,9 @@ import { renumbered } from '../../../checkers/renumbered.ts';
 import { withCallsApart } from '../../../histories/concurrent-calls.ts';
 import type { History } from '../../../histories/history.ts';
 import { readHistory } from '../../../histories/read.ts';
-import { PageMaker } from '../../report/page/page.ts';
-import { worldEvents } from '../../report/page/recorded.ts';
-import { quoted } from '../../spec/quoted.ts';
+import { quoted } from '../../core/spec/quoted.ts';
+import { PageMaker } from '../../report/html/page.ts';
+import { worldEvents } from '../../report/html/recorded.ts';
 import type { PackedRun } from './packed-run.ts';
 import type { RecordedHistory } from './page-task.ts';
 

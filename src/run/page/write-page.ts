@@ -1,4 +1,4 @@
-import { lendProcesses } from '../../function-test/worker-process/run-in-worker.ts';
+import { lendProcesses } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { runInThread } from '../pool/run-in-thread.ts';
 import type { PageMessage, PageTask, PageThreadTask } from './page-task.ts';
 

@@ -1,14 +1,14 @@
 // Works at a halt of a run, in the process of the run: a command in the past.
-import type { NodeId } from '../../faults/fault.ts';
-import { ask, say } from '../../function-test/worker-process/conversation.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import { formatDuration, MINUTE, type Nanos } from '../../core/world/nanos.ts';
+import { ask, say } from '../../worlds/hosts/worker-process/conversation.ts';
 import {
   type AtHalt,
   type Evaluated,
   type HaltedRun,
   type HostsOfRun,
   holdTime,
-} from '../../sim/moments/halt.ts';
-import { formatDuration, MINUTE, type Nanos } from '../../world/nanos.ts';
+} from '../../worlds/sim/moments/halt.ts';
 import type { FromPast, PastTask } from './messages.ts';
 import { evaluateInNode, stateOfNodes } from './nodes.ts';
 

@@ -1,9 +1,9 @@
 import { HistoryBuilder } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
-import type { ResolvedSpec } from '../../spec/resolve.ts';
-import { virtualSupport } from '../../virtual/support.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import type { Nanos } from '../../world/nanos.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import { virtualSupport } from '../../worlds/traced/support.ts';
 import { performTest } from '../perform/perform-test.ts';
 import { type Difference, differenceBefore } from '../stored-runs/compare-runs.ts';
 import type { FromPast, PastEnd, PastTask } from './messages.ts';

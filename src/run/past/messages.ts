@@ -1,5 +1,5 @@
-import type { NodeId } from '../../faults/fault.ts';
-import type { Nanos } from '../../world/nanos.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 
 /** Work for a moment of a run: a command, or an expression for the Node program of a host. Plain data. */
 export interface PastTask {

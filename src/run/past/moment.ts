@@ -1,9 +1,9 @@
 import type { Verdict } from '../../../checkers/checker.ts';
 import type { History } from '../../../histories/history.ts';
-import type { ResolvedSpec } from '../../spec/resolve.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { type Nanos, parseDuration } from '../../core/world/nanos.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { type Nanos, parseDuration } from '../../world/nanos.ts';
 import { runJudgedInThread } from '../judging/judge-in-thread.ts';
 import { violationOf } from '../why/violation.ts';
 

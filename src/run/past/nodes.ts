@@ -1,8 +1,8 @@
 import { inspect } from 'node:util';
-import type { NodeId } from '../../faults/fault.ts';
-import type { Evaluated } from '../../sim/moments/halt.ts';
-import type { Simulation } from '../../sim/simulation.ts';
-import { stateOf } from '../../sim/trace/state-of.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { Evaluated } from '../../worlds/sim/moments/halt.ts';
+import type { Simulation } from '../../worlds/sim/simulation.ts';
+import { stateOf } from '../../worlds/sim/trace/state-of.ts';
 
 /** The nodes of a simulated algorithm as data: the state of their programs, as logs and reports show it, and the sizes of their files. */
 export function stateOfNodes({ nodes }: Simulation, only: NodeId | undefined): unknown {

@@ -1,8 +1,8 @@
 import { HistoryFileError } from '../../../histories/history-file-error.ts';
-import { errorMessage } from '../../controller/settle.ts';
-import { StartError } from '../../world/errors/start-error.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { ProtocolError } from '../../world/message-deployment.ts';
+import { errorMessage } from '../../core/controller/settle.ts';
+import { StartError } from '../../core/errors/start-error.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { ProtocolError } from '../../core/world/message-deployment.ts';
 
 /** Whether an error is a mistake of the user's, so that its message is all they need. */
 export function isUsage(error: unknown): error is UsageError | HistoryFileError {
@@ -30,13 +30,13 @@ export function describeError(error: unknown): string {
 }
 
 /** Number of causes that are followed, because an error may be its own cause. */
-const MOST_CAUSES = 5;
+const MAX_CAUSES = 5;
 
 /** Error codes of a real disk that takes nothing more. */
 const DISK_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', 'EROFS'];
 
 /** Whether the disk of this machine failed. Errors of a simulated disk have the same codes, but no system call. */
-function isOfDisk(error: unknown, causes = MOST_CAUSES): boolean {
+function isOfDisk(error: unknown, causes = MAX_CAUSES): boolean {
   if (!(error instanceof Error) || causes < 0) return false;
   const { code, syscall } = error as NodeJS.ErrnoException;
   return (syscall !== undefined && DISK_CODES.includes(code)) || isOfDisk(error.cause, causes - 1);

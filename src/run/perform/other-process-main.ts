@@ -1,8 +1,8 @@
 // The process in which `--verify-determinism` repeats a test.
 import { once } from 'node:events';
 import { jsonOf } from '../../../histories/plain-value.ts';
-import { resolveSpec } from '../../spec/resolve.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
+import { resolveSpec } from '../../core/spec/resolve.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { describeError } from './describe-error.ts';
 import type { OtherProcessMessage } from './other-process-message.ts';

@@ -1,6 +1,6 @@
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { TestSpec } from '../../spec/test-spec.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { OtherProcessMessage } from './other-process-message.ts';
 
 const PROGRAM = new URL('./other-process-main.js', import.meta.url);

@@ -1,9 +1,9 @@
-import { isReal } from '../../function-test/real-time/providers.ts';
-import { runInRealTime } from '../../function-test/real-time/run-in-real-time.ts';
-import { runInWorker, type WorkerListeners } from '../../function-test/worker-process/run-in-worker.ts';
-import type { FunctionTest } from '../../spec/resolve-function-test.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import type { Counts, TestWorld } from '../../world/function-tests.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
+import type { Counts, TestWorld } from '../../core/world/function-tests.ts';
+import { isReal } from '../../worlds/hosts/real-time/providers.ts';
+import { runInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
+import { runInWorker, type WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import type { Performed } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 

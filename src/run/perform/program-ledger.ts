@@ -3,15 +3,15 @@ import { DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runChecker } from '../../../checkers/compose.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
-import type { NodeId } from '../../faults/fault.ts';
-import { unreadLines } from '../../function-test/judging/unread-lines.ts';
-import { LineInbox } from '../../function-test/program-messages/line-inbox.ts';
-import { messageRecorder } from '../../function-test/program-messages/message-recorder.ts';
-import { withSpecInvariants } from '../../function-test/program-messages/spec-invariants.ts';
-import { Ledger } from '../../function-test/run/ledger/ledger.ts';
-import { Recording } from '../../function-test/run/recording.ts';
-import { PROGRAM_LINE, PROGRAM_OUTPUT } from '../../world/program-lines.ts';
-import type { Observation, World } from '../../world/world.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import { unreadLines } from '../../core/function-test/judging/unread-lines.ts';
+import { LineInbox } from '../../core/function-test/program-messages/line-inbox.ts';
+import { messageRecorder } from '../../core/function-test/program-messages/message-recorder.ts';
+import { withSpecInvariants } from '../../core/function-test/program-messages/spec-invariants.ts';
+import { Recording } from '../../core/function-test/run/recording.ts';
+import { Ledger } from '../../core/ledger/ledger.ts';
+import { PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
+import type { Observation, World } from '../../core/world/world.ts';
 
 /** Time between two reads of the files of real processes, ms. */
 const POLL_INTERVAL = 100;

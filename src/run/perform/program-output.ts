@@ -1,7 +1,7 @@
 import { format } from 'node:util';
 import { printable } from '../../../histories/text/printable.ts';
+import { CONSOLE_LEVELS } from '../../core/world/happening.ts';
 import { harmless } from '../../report/harmless.ts';
-import { CONSOLE_LEVELS } from '../../world/happening.ts';
 
 /**
  * Directs `console` in this thread to standard error, and escapes its text as all text from outside. Standard output is for the results of a command,

@@ -1,8 +1,9 @@
 // The process of one node of a simulator's system in the linux world. It is started after each crash, so it imports no more than it needs.
-import { hostNode } from '../../linux/nodes/host.ts';
-import type { NodeTask } from '../../linux/nodes/task.ts';
-import { deploy } from '../../world/deploy.ts';
-import type { System } from '../../world/system.ts';
+
+import { deploy } from '../../core/world/deploy.ts';
+import type { System } from '../../core/world/system.ts';
+import { hostNode } from '../../worlds/local/nodes/host.ts';
+import type { NodeTask } from '../../worlds/local/nodes/task.ts';
 import { exportedBy, isPath } from '../user-files/user-module.ts';
 
 const task: NodeTask = JSON.parse(process.argv[2]!);
@@ -16,6 +17,6 @@ if (kind !== 'programs') throw new Error(`${task.system} deploys servers, not no
 await hostNode(deployment, task);
 
 async function builtIn(name: string) {
-  const { simSystems } = await import('../../systems/sim/registry.ts');
+  const { simSystems } = await import('../../systems/algorithms/registry.ts');
   return simSystems[name]!;
 }

@@ -1,8 +1,8 @@
 import type { History } from '../../../histories/history.ts';
-import type { Outcome } from '../../spec/outcome.ts';
-import type { ResolvedSpec } from '../../spec/resolve.ts';
-import { type EarlierListeners, forEarlier } from '../../world/earlier-listeners.ts';
-import { allOf } from '../../world/happening.ts';
+import { type EarlierListeners, forEarlier } from '../../core/runtime/earlier-listeners.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { allOf } from '../../core/world/happening.ts';
 import { judge } from '../judging/judge.ts';
 import { type PerformListeners, performTest } from './perform-test.ts';
 

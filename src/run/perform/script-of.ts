@@ -1,8 +1,8 @@
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
-import { HEAL } from '../../controller/interpreter.ts';
-import type { ScriptedFault, ScriptedOperation, WholeScript } from '../../spec/script.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
+import { HEAL } from '../../core/controller/interpreter.ts';
+import type { ScriptedFault, ScriptedOperation, WholeScript } from '../../core/spec/script.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 
 /** A script that repeats the operations and faults of a run, without its final reads. */
 export function scriptOf(

@@ -1,16 +1,16 @@
-import type { TestPlan } from '../../controller/run-test.ts';
-import { type Steerer, steererOf } from '../../controller/steering/steerer.ts';
-import { any } from '../../generator/choice.ts';
-import type { Generator } from '../../generator/generator.ts';
-import { sleep } from '../../generator/pace.ts';
-import { timeline } from '../../generator/timeline.ts';
-import { faultyNodes } from '../../spec/faulty-nodes.ts';
-import type { SystemTest } from '../../spec/resolve.ts';
-import { nemesisMoves, type Script } from '../../spec/script.ts';
-import type { Cues } from '../../world/coverage/coverage.ts';
-import type { RandomStream } from '../../world/random.ts';
-import { wilder } from '../../world/system-model.ts';
-import type { World } from '../../world/world.ts';
+import type { TestPlan } from '../../core/controller/run-test.ts';
+import { type Steerer, steererOf } from '../../core/controller/steering/steerer.ts';
+import type { Cues } from '../../core/coverage/coverage.ts';
+import { any } from '../../core/generator/choice.ts';
+import type { Generator } from '../../core/generator/generator.ts';
+import { sleep } from '../../core/generator/pace.ts';
+import { timeline } from '../../core/generator/timeline.ts';
+import { faultyNodes } from '../../core/spec/faulty-nodes.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import { nemesisMoves, type Script } from '../../core/spec/script.ts';
+import type { RandomStream } from '../../core/world/random.ts';
+import { wilder } from '../../core/world/system-model.ts';
+import type { World } from '../../core/world/world.ts';
 
 /** The plan of a test in this world: clients and nemeses by the spec, or by its script. */
 export function planFor(resolved: SystemTest, world: World, random: RandomStream, cues?: Cues): TestPlan {

@@ -1,5 +1,5 @@
 import { workerData } from 'node:worker_threads';
-import { threadNumber } from '../../life/processor-time.ts';
+import { threadNumber } from '../../core/watchdog/cpu-time.ts';
 
 /** The data with which a thread for one task is started. */
 export interface ThreadData {

@@ -1,6 +1,6 @@
-import type { ScriptedFault } from '../../spec/script.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { type Seed, seedsFrom } from '../../world/random.ts';
+import type { ScriptedFault } from '../../core/spec/script.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { type Seed, seedsFrom } from '../../core/world/random.ts';
 import type { RunPool } from './run-pool.ts';
 import type { RunResult, SeedRuns } from './run-task.ts';
 

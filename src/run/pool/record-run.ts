@@ -1,10 +1,10 @@
 import { encodeHistory } from '../../../histories/encode.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
+import type { Seed } from '../../core/world/random.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import { judgedOf, judgedWith } from '../../report/record/judged.ts';
-import type { Outcome } from '../../spec/outcome.ts';
-import { type ResolvedSpec, resolveSpec } from '../../spec/resolve.ts';
 import type { Store } from '../../store/store.ts';
-import type { Seed } from '../../world/random.ts';
-import { isSimulated } from '../../world/world.ts';
 import { seenIn } from '../explore/seen.ts';
 import { judge, type Performed } from '../judging/judge.ts';
 import { judgeInThread } from '../judging/judge-in-thread.ts';

@@ -1,7 +1,7 @@
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
-import type { Outcome } from '../../spec/outcome.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { describeError, isUsage } from '../perform/describe-error.ts';

@@ -1,10 +1,10 @@
 import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import type { Verdict } from '../../../checkers/checker.ts';
-import { errorMessage } from '../../controller/settle.ts';
-import { describeHang } from '../../life/hang.ts';
-import { watchThread } from '../../life/standstill.ts';
-import { counted } from '../../report/counts.ts';
+import { errorMessage } from '../../core/controller/settle.ts';
+import { counted } from '../../core/text/counts.ts';
+import { describeHang } from '../../core/watchdog/hang.ts';
+import { watchThread } from '../../core/watchdog/standstill.ts';
 import type { ThreadData } from './begin-task.ts';
 
 /** The end of a thread. `died`: by an uncaught error, `process.exit`, a hang, or a message that can't be read here. */

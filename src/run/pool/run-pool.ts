@@ -2,14 +2,13 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { deserialize } from 'node:v8';
 import { Piscina } from 'piscina';
-import { errorMessage } from '../../controller/settle.ts';
-import { describeHang, type Hang } from '../../life/hang.ts';
-import { watchThread } from '../../life/standstill.ts';
-import { whereIsWorker } from '../../life/where.ts';
-import { counted } from '../../report/counts.ts';
-import { isFunctionTest } from '../../spec/test-spec.ts';
-import { isSimulated } from '../../world/world.ts';
-import { InTurn } from './in-turn.ts';
+import { errorMessage } from '../../core/controller/settle.ts';
+import { isFunctionTest } from '../../core/spec/test-spec.ts';
+import { counted } from '../../core/text/counts.ts';
+import { describeHang, type Hang } from '../../core/watchdog/hang.ts';
+import { watchThread } from '../../core/watchdog/standstill.ts';
+import { whereIsWorker } from '../../core/watchdog/where.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import { moreMemory } from './run-in-thread.ts';
 import {
   type CrashedRun,
@@ -25,15 +24,16 @@ import {
   THREAD_NUMBER,
   WORKER_ID,
 } from './run-task.ts';
+import { Semaphore } from './semaphore.ts';
 
 const WORKER = new URL('./run-seeds.js', import.meta.url);
 const POOL_THREAD = fileURLToPath(new URL('./pool-thread.cjs', import.meta.url));
 
 /** Runs in one task of a worker: enough that its transport doesn't count, few enough to share the work well. */
-const MOST_RUNS_A_TASK = 20;
+const MAX_RUNS_A_TASK = 20;
 
 /** Runs at once that this thread can record by itself, where others perform them. */
-const MOST_HERE = 8;
+const MAX_HERE = 8;
 
 /** Grace period of the runs under way when the user stops everything (ms). */
 const GRACE = 2_000;
@@ -59,7 +59,7 @@ export class RunPool {
   private readonly grace: number;
   private readonly worker: URL;
   private piscina: Piscina<RunTask, Uint8Array[]> | undefined;
-  private readonly here: InTurn;
+  private readonly here: Semaphore;
   private readonly underWay = new Set<RunTask['signs']>();
   private finished = 0;
   private stopping = false;
@@ -74,7 +74,7 @@ export class RunPool {
     this.patience = patience;
     this.grace = grace;
     this.worker = worker;
-    this.here = new InTurn(threads);
+    this.here = new Semaphore(threads);
   }
 
   /** Number of runs of this pool that are over. */
@@ -89,7 +89,7 @@ export class RunPool {
    * stopped.
    */
   async run(runs: SeedRuns): Promise<RunResult[]> {
-    const share = Math.min(MOST_RUNS_A_TASK, Math.ceil(runs.seeds.length / (2 * this.threads)));
+    const share = Math.min(MAX_RUNS_A_TASK, Math.ceil(runs.seeds.length / (2 * this.threads)));
     // Seeds after the first violation are not wanted.
     const size = runs.untilInvalid ? runs.seeds.length : share;
     const results = await Promise.all(
@@ -171,7 +171,7 @@ export class RunPool {
    */
   private async perform(task: RunTask, signal: AbortSignal): Promise<Uint8Array[]> {
     const isApart = isFunctionTest(task.spec) && isSimulated(task.spec.world);
-    if (!isApart || this.threads > MOST_HERE) return this.workers().run(task, { signal });
+    if (!isApart || this.threads > MAX_HERE) return this.workers().run(task, { signal });
     const { runSeeds } = (await import(this.worker.href)) as typeof import('./run-seeds.ts');
     return this.here.run(() => runSeeds(task));
   }

@@ -1,8 +1,8 @@
 import { serialize } from 'node:v8';
 import { threadId } from 'node:worker_threads';
-import { errorMessage } from '../../controller/settle.ts';
-import { threadNumber } from '../../life/processor-time.ts';
-import { THREAD } from '../../sim/guard/thread-state.ts';
+import { errorMessage } from '../../core/controller/settle.ts';
+import { THREAD } from '../../core/determinism/thread-state.ts';
+import { threadNumber } from '../../core/watchdog/cpu-time.ts';
 import { Store } from '../../store/store.ts';
 import { showProgramOutput } from '../perform/program-output.ts';
 import { recordRun } from './record-run.ts';

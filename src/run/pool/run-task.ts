@@ -1,7 +1,7 @@
+import type { Outcome, Printed } from '../../core/spec/outcome.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { Seed } from '../../core/world/random.ts';
 import type { Judged } from '../../report/record/judged.ts';
-import type { Outcome, Printed } from '../../spec/outcome.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
-import type { Seed } from '../../world/random.ts';
 import type { Seen } from '../explore/seen.ts';
 import type { Fate } from '../mutate/fate.ts';
 import type { Survey } from '../mutate/survey.ts';

@@ -1,5 +1,5 @@
-import type { Grudge, NodeId } from '../../faults/fault.ts';
-import type { ScriptedFault } from '../../spec/script.ts';
+import type { Grudge, NodeId } from '../../core/faults/fault.ts';
+import type { ScriptedFault } from '../../core/spec/script.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 
 /** The test without its last node: clients send their operations to other nodes, and faults that hit it are left out. */

@@ -1,8 +1,8 @@
-import { MILLISECOND, type Nanos, SECOND } from '../../world/nanos.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 
 /** Number of gaps in the schedule that are shortened, the longest first. */
-const MOST_GAPS = 12;
+const MAX_GAPS = 12;
 
 /** Time between the last operation or fault and the end, in which these can have their effect. */
 const AFTERMATH: Nanos = SECOND;
@@ -32,7 +32,7 @@ export function longGaps({ script: { operations, faults } }: ScriptedSpec): Nano
     .map((end, i) => ({ end, gap: end - (times[i - 1] ?? end) }))
     .filter(({ gap }) => gap > 100 * MILLISECOND)
     .sort((a, b) => b.gap - a.gap)
-    .slice(0, MOST_GAPS)
+    .slice(0, MAX_GAPS)
     .map(({ end }) => end);
 }
 

@@ -1,8 +1,8 @@
-import type { Outcome } from '../../spec/outcome.ts';
-import type { ScriptedFault } from '../../spec/script.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { ScriptedFault } from '../../core/spec/script.ts';
 import { minimize } from './minimize.ts';
 import { seedsLike } from './shrink.ts';
-import { firstFailing, likeFirst, MOST_EVENTS, type ShrinkRunOptions } from './shrink-run.ts';
+import { firstFailing, likeFirst, MAX_EVENTS, type ShrinkRunOptions } from './shrink-run.ts';
 import {
   type FunctionSpec,
   sooner,
@@ -43,7 +43,7 @@ export async function shrinkFunctionTest(
   let best: SmallRun = { spec: { ...withoutPace(spec), script: { ...spec.script, faults } }, counts };
   /** Takes the first of these tests that fails; returns its index, or -1. */
   const attempt = async (candidates: readonly FunctionSpec[]): Promise<number> => {
-    const { found, tried, spent } = await firstFailing(candidates, failure, pool, MOST_EVENTS - events);
+    const { found, tried, spent } = await firstFailing(candidates, failure, pool, MAX_EVENTS - events);
     runs += tried;
     events += spent;
     if (found === undefined) return -1;

@@ -2,9 +2,9 @@ import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import type { History } from '../../../histories/history.ts';
 import { JsonlDecoder } from '../../../histories/json/jsonl-decoder.ts';
 import { INVOKE } from '../../../histories/op.ts';
-import type { Outcome } from '../../spec/outcome.ts';
-import type { ScriptedOperation } from '../../spec/script.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { ScriptedOperation } from '../../core/spec/script.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { scriptOf } from '../perform/script-of.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
@@ -41,7 +41,7 @@ export function likeFirst(outcome: Pick<Outcome, 'verdicts'>): Failure {
 }
 
 /** Budget of a search, in simulated events of all runs. Time would give another result on each machine. */
-export const MOST_EVENTS = 20_000_000;
+export const MAX_EVENTS = 20_000_000;
 /** Cost of starting a run, in events. */
 const EVENTS_OF_A_START = 1_000;
 
@@ -78,7 +78,7 @@ export async function shrinkRun(
   onStep?.('steady', spec, runs);
   if (steady.found !== undefined) onSmaller?.(spec, failure.kind);
   const firstThatFails: FirstThatShows<ScriptedSpec> = async (candidates) => {
-    const { found, tried, spent } = await firstFailing(candidates, failure, pool, MOST_EVENTS - events);
+    const { found, tried, spent } = await firstFailing(candidates, failure, pool, MAX_EVENTS - events);
     runs += tried;
     events += spent;
     if (found === undefined) return -1;

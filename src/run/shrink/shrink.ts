@@ -1,6 +1,6 @@
-import type { ScriptedOperation } from '../../spec/script.ts';
-import type { Nanos } from '../../world/nanos.ts';
-import type { Seed } from '../../world/random.ts';
+import type { ScriptedOperation } from '../../core/spec/script.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import type { Seed } from '../../core/world/random.ts';
 import { withoutLastNode } from './fewer-nodes.ts';
 import { broughtForward, endedEarly, longGaps, settledLess, withoutRecovery } from './less-time.ts';
 import { type FirstThatShows, minimize } from './minimize.ts';

@@ -1,6 +1,6 @@
-import type { Script, ScriptedFault } from '../../spec/script.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { MILLISECOND, type Nanos, SECOND } from '../../world/nanos.ts';
+import type { Script, ScriptedFault } from '../../core/spec/script.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { withoutNode } from './fewer-nodes.ts';
 
 /** A function test with a script, whose faults it injects in the place of those that it would draw. */

@@ -1,5 +1,5 @@
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { NO_STEERING } from '../../world/steering.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { NO_STEERING } from '../../core/world/steering.ts';
 
 /** A spec whose faults are to come from a script. Of its steering only the branches still count. */
 export function withoutPace({ steering, ...spec }: TestSpec): TestSpec {

@@ -1,7 +1,7 @@
 import { comparableEvent } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
-import type { Nanos } from '../../world/nanos.ts';
 
 /** The comparison of a replay with the recorded run. */
 export type Comparison =

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import type { History } from '../../../histories/history.ts';
-import { anomalyKinds, type Outcome } from '../../spec/outcome.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import { REPORT_FILE } from '../../store/run-folder.ts';
 import { DEFAULT_STORE, Store } from '../../store/store.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
 import { writePage } from '../page/write-page.ts';
 
 /** Time limit for the page of a failure, since the test that failed waits for it (ms). */

@@ -1,5 +1,5 @@
-import type { PastFailure } from '../../spec/past-failure.ts';
-import { isFunctionTest } from '../../spec/test-spec.ts';
+import type { PastFailure } from '../../core/spec/past-failure.ts';
+import { isFunctionTest } from '../../core/spec/test-spec.ts';
 import type { RecordedRun } from '../../store/recorded-run.ts';
 import { scriptOf } from '../perform/script-of.ts';
 

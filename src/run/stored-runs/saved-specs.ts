@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { statsAt } from '../../world/stats-at.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { statsAt } from '../../core/runtime/stats-at.ts';
 
 /** The spec files of a folder, sorted by name. Throws a `UsageError` when there is no such folder or nothing in it. */
 export function savedSpecs(dir: string): string[] {

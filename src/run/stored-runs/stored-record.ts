@@ -1,4 +1,4 @@
-import { activity } from '../../controller/activity.ts';
+import { activity } from '../../core/controller/activity.ts';
 import { judgedOf } from '../../report/record/judged.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
 import { openRun } from '../../store/recorded-run.ts';

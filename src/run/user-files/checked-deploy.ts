@@ -1,6 +1,6 @@
-import { thrownBy } from '../../world/errors/thrown.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import type { Deployment } from '../../world/system.ts';
+import { thrownBy } from '../../core/errors/thrown.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Deployment } from '../../core/world/system.ts';
 
 /** The result of a user's `deploy`, checked. Throws a `UsageError` that begins with `where` if it has the wrong shape, or `deploy` throws. */
 export function checkedDeploy(deploy: () => Deployment, where: string): Deployment {

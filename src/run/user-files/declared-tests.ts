@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { isReal } from '../../function-test/real-time/providers.ts';
-import { declaredInRealTime } from '../../function-test/real-time/run-in-real-time.ts';
-import { declaredInWorker, prepareProcess } from '../../function-test/worker-process/run-in-worker.ts';
-import type { UsedVariables } from '../../spec/test-spec.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import type { FunctionTests } from '../../world/function-tests.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { UsedVariables } from '../../core/spec/test-spec.ts';
+import type { FunctionTests } from '../../core/world/function-tests.ts';
+import { isReal } from '../../worlds/hosts/real-time/providers.ts';
+import { declaredInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
+import { declaredInWorker, prepareProcess } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { stampOf } from './follow-imports.ts';
 
 /** An import of `momus/test`, by which files of function tests are known: they can only be loaded inside the simulation. */

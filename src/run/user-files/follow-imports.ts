@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import type { MessagePort } from 'node:worker_threads';
-import { statsAt } from '../../world/stats-at.ts';
+import { statsAt } from '../../core/runtime/stats-at.ts';
 
 /** A file of the user's that was imported, with a stamp of its version. */
 export interface Followed {

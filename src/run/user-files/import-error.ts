@@ -4,11 +4,11 @@ import { createRequire } from 'node:module';
 import { basename, dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { framesOf } from '../../world/errors/stack-frames.ts';
-import { thrownBy } from '../../world/errors/thrown.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { didYouMean } from '../../world/text/did-you-mean.ts';
-import { placeText, shownFile } from '../../world/text/place.ts';
+import { framesOf } from '../../core/errors/stack-frames.ts';
+import { thrownBy } from '../../core/errors/thrown.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { didYouMean } from '../../core/text/did-you-mean.ts';
+import { placeText, shownFile } from '../../core/text/place.ts';
 import { placeOf } from './place.ts';
 
 /**

@@ -1,7 +1,7 @@
 import module, { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
-import { runTypeScript } from '../../world/run-typescript.ts';
+import { runTypeScript } from '../../core/runtime/run-typescript.ts';
 import { type Followed, follow, stampOf } from './follow-imports.ts';
 import { importError } from './import-error.ts';
 import { settled } from './settled.ts';

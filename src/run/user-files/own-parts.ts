@@ -1,15 +1,15 @@
 import type { Checker } from '../../../checkers/checker.ts';
 import type { Nemesis } from '../../../nemeses/nemesis.ts';
 import type { Workload } from '../../../workloads/shared/workload.ts';
-import type { Generator } from '../../generator/generator.ts';
-import { guardThread } from '../../sim/guard/guard-thread.ts';
-import type { TestRegistry } from '../../spec/registry.ts';
-import type { UsedVariables } from '../../spec/test-spec.ts';
-import { thrownBy } from '../../world/errors/thrown.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { own } from '../../world/own.ts';
-import type { System } from '../../world/system.ts';
-import { didYouMean } from '../../world/text/did-you-mean.ts';
+import { thrownBy } from '../../core/errors/thrown.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Generator } from '../../core/generator/generator.ts';
+import type { TestRegistry } from '../../core/spec/registry.ts';
+import type { UsedVariables } from '../../core/spec/test-spec.ts';
+import { didYouMean } from '../../core/text/did-you-mean.ts';
+import { own } from '../../core/world/own.ts';
+import type { System } from '../../core/world/system.ts';
+import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import { exportedBy, isPath } from './user-module.ts';
 
 /** Parts of a test that may be files of the user's, named by their paths. */

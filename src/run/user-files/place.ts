@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { placeText } from '../../world/text/place.ts';
+import { placeText } from '../../core/text/place.ts';
 
 /** The place of the first match in a file; undefined where there is none, or the file can't be read. */
 export function placeOf(file: string, pattern: RegExp): string | undefined {

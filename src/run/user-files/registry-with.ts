@@ -1,7 +1,7 @@
-import { guardThread } from '../../sim/guard/guard-thread.ts';
-import type { Registry, TestRegistry } from '../../spec/registry.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import type { System } from '../../world/system.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Registry, TestRegistry } from '../../core/spec/registry.ts';
+import type { System } from '../../core/world/system.ts';
+import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import { registry } from '../registry.ts';
 import { declaredTests } from './declared-tests.ts';
 import { type Named, withOwnParts } from './own-parts.ts';

@@ -1,5 +1,5 @@
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { shownFile } from '../../world/text/place.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { shownFile } from '../../core/text/place.ts';
 
 /**
  * Criteria of an import that never ends: in so many checks, ms apart, this process has used less than so much processor time (µs). Real time is no

@@ -1,13 +1,13 @@
 import * as z from 'zod';
-import type { Registry } from '../../spec/registry.ts';
-import { oneOf } from '../../spec/settings/values.ts';
-import { thrownBy } from '../../world/errors/thrown.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { GUARANTEES } from '../../world/guarantee.ts';
-import { LIVENESS } from '../../world/liveness.ts';
-import { NETWORK_MODELS, NODE_MODELS, TIMING_MODELS } from '../../world/system-model.ts';
-import { didYouMean } from '../../world/text/did-you-mean.ts';
-import { WORLD_KINDS } from '../../world/world.ts';
+import { thrownBy } from '../../core/errors/thrown.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Registry } from '../../core/spec/registry.ts';
+import { oneOf } from '../../core/spec/settings/values.ts';
+import { didYouMean } from '../../core/text/did-you-mean.ts';
+import { GUARANTEES } from '../../core/world/guarantee.ts';
+import { LIVENESS } from '../../core/world/liveness.ts';
+import { NETWORK_MODELS, NODE_MODELS, TIMING_MODELS } from '../../core/world/system-model.ts';
+import { WORLD_KINDS } from '../../core/world/world.ts';
 
 const texts = z.array(z.string('expected a text'), 'expected a list of texts');
 const time = z.number('expected a time in ns').nonnegative('expected a time in ns');

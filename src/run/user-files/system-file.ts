@@ -1,8 +1,8 @@
-import { deploy } from '../../world/deploy.ts';
-import type { MessageDeployment } from '../../world/message-deployment.ts';
-import { type AnyParameterValues, readParameters } from '../../world/parameters.ts';
-import type { ProcessDeployment } from '../../world/process-deployment.ts';
-import type { DeployOptions, SimDeployment, System } from '../../world/system.ts';
+import { deploy } from '../../core/world/deploy.ts';
+import type { MessageDeployment } from '../../core/world/message-deployment.ts';
+import { type AnyParameterValues, readParameters } from '../../core/world/parameters.ts';
+import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
+import type { DeployOptions, SimDeployment, System } from '../../core/world/system.ts';
 import { worldsFor } from '../worlds/table.ts';
 import { checkedDeploy } from './checked-deploy.ts';
 

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { statsAt } from '../../world/stats-at.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { statsAt } from '../../core/runtime/stats-at.ts';
 import { importOwn } from './import-own.ts';
 
 const MODULE = /\.[cm]?[jt]s$/;

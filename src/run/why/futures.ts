@@ -1,5 +1,5 @@
-import { isFunctionTest, type TestSpec } from '../../spec/test-spec.ts';
-import type { Nanos } from '../../world/nanos.ts';
+import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import { historyOf, performOne } from '../shrink/shrink-run.ts';
 import { isShown, LATER, type Violation } from './violation.ts';

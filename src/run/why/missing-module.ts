@@ -1,5 +1,5 @@
-import type { Outcome } from '../../spec/outcome.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
 import { isError } from '../shrink/shrink-run.ts';
 
 const MISSING = /(?:Cannot find (?:package|module)|No module named) '([^']+)'/;

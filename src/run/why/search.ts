@@ -1,10 +1,10 @@
 import type { History } from '../../../histories/history.ts';
+import type { Inevitability, Share } from '../../core/spec/inevitability.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { FailureRate } from '../../core/spec/past-failure.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { turnText } from '../../report/turn-text.ts';
-import type { Inevitability, Share } from '../../spec/inevitability.ts';
-import type { Outcome } from '../../spec/outcome.ts';
-import type { FailureRate } from '../../spec/past-failure.ts';
-import type { TestSpec } from '../../spec/test-spec.ts';
-import { type Nanos, SECOND } from '../../world/nanos.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import { Futures } from './futures.ts';
 import { refuseMissingModule } from './missing-module.ts';
@@ -22,14 +22,14 @@ const LIKELY = 0.6;
 /** From this one on it is the answer. */
 const SURE = 0.9;
 /** Least share of futures that fail after the cause, and the least difference that it must make. */
-const MOST_FAIL = 0.5;
+const MAX_FAIL = 0.5;
 const DIFFERENCE = 0.4;
 /** Least share that fail where chance makes no difference at all. */
 const NEARLY_ALL = 0.8;
 
 /** Most that an answer may cost, in runs: real programs take much longer. */
 const MOST = 26;
-const MOST_OF_SERVERS = 8;
+const MAX_OF_SERVERS = 8;
 
 export interface SearchOptions {
   readonly pool: RunPool;
@@ -63,7 +63,7 @@ export async function findTurn(
   const at = (branch: number) => results.get(branch) ?? { failed: 0, runs: 0 };
 
   const isShort = hasServers(spec);
-  const most = isShort ? MOST_OF_SERVERS : MOST;
+  const most = isShort ? MAX_OF_SERVERS : MOST;
   const atOnce = isShort ? FEW : AT_ONCE;
   while ((futures.count + atOnce) * futures.cost <= most) {
     const branches = nextBranches(suspicion, at, { atOnce, enough: isShort ? FEW : ENOUGH });
@@ -128,7 +128,7 @@ function nextBranches(
 function answerOf(turn: number, before: FailureRate, after: FailureRate): Inevitability['answer'] {
   const share = ({ failed, runs }: FailureRate) => (runs === 0 ? 0 : failed / runs);
   if (turn === 0) return share(after) < NEARLY_ALL ? 'unclear' : 'always';
-  return share(after) < MOST_FAIL || share(after) - share(before) < DIFFERENCE ? 'unclear' : 'moment';
+  return share(after) < MAX_FAIL || share(after) - share(before) < DIFFERENCE ? 'unclear' : 'moment';
 }
 
 function together(rates: readonly FailureRate[]): FailureRate {

@@ -1,6 +1,6 @@
-import { REPAIRS } from '../../faults/repair.ts';
-import type { Happening } from '../../world/happening.ts';
-import type { Nanos } from '../../world/nanos.ts';
+import { REPAIRS } from '../../core/faults/repair.ts';
+import type { Happening } from '../../core/world/happening.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
 
 /** A moment of a run at which chance decided something that may have led to its violation. */
 export interface Candidate {

@@ -1,8 +1,8 @@
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
-import { HEAL } from '../../controller/interpreter.ts';
-import { type Nanos, SECOND } from '../../world/nanos.ts';
+import { HEAL } from '../../core/controller/interpreter.ts';
+import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { type Failure, isLike, likeFirst } from '../shrink/shrink-run.ts';
 
 /** The violation of a run for which a cause is looked for. */

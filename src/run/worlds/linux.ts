@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
-import { nodeProgramsDeployment } from '../../linux/nodes/deployment.ts';
-import { linuxWorld } from '../../linux/world.ts';
-import { LINUX_DEFAULTS } from '../../spec/test-spec.ts';
+import { LINUX_DEFAULTS } from '../../core/spec/test-spec.ts';
+import { nodeProgramsDeployment } from '../../worlds/local/nodes/deployment.ts';
+import { linuxWorld } from '../../worlds/local/world.ts';
 import { nodeCommand } from '../perform/node-command.ts';
 import { isPath } from '../user-files/user-module.ts';
-import type { WorldMaker } from './door.ts';
 import { withLineFiles } from './with-line-files.ts';
+import type { WorldMaker } from './world-factory.ts';
 
 /** Real servers on this machine. */
 export const servers: WorldMaker<'servers'> = (deployment, setting) => {

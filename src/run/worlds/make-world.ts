@@ -1,14 +1,14 @@
-import { refuseFaults } from '../../controller/refuse-faults.ts';
-import { guardedCall } from '../../sim/guard/guarded-call.ts';
-import { nodesOf, type SystemTest } from '../../spec/resolve.ts';
-import { kindsIn, policyIn } from '../../spec/script.ts';
-import { coverHappenings } from '../../world/coverage/happenings.ts';
-import { deploy } from '../../world/deploy.ts';
-import { allOf } from '../../world/happening.ts';
-import type { RandomStream } from '../../world/random.ts';
-import type { World } from '../../world/world.ts';
-import type { WorldListeners } from './door.ts';
+import { refuseFaults } from '../../core/controller/refuse-faults.ts';
+import { coverHappenings } from '../../core/coverage/happenings.ts';
+import { nodesOf, type SystemTest } from '../../core/spec/resolve.ts';
+import { kindsIn, policyIn } from '../../core/spec/script.ts';
+import { deploy } from '../../core/world/deploy.ts';
+import { allOf } from '../../core/world/happening.ts';
+import type { RandomStream } from '../../core/world/random.ts';
+import type { World } from '../../core/world/world.ts';
+import { guardedCall } from '../../worlds/sim/guard/guarded-call.ts';
 import { openWorld } from './table.ts';
+import type { WorldListeners } from './world-factory.ts';
 
 /** The world that a spec asks for, with the system deployed in it. Throws a `UsageError` for a fault that it can't do. */
 export async function makeWorld(

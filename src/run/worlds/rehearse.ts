@@ -1,15 +1,15 @@
-import { faultOfOp } from '../../faults/fault.ts';
-import { simulateGenerator } from '../../generator/simulate.ts';
-import { onNemesis } from '../../generator/threads.ts';
-import type { SystemTest } from '../../spec/resolve.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { formatDuration, MILLISECOND } from '../../world/nanos.ts';
-import { randomOf } from '../../world/random.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { faultOfOp } from '../../core/faults/fault.ts';
+import { simulateGenerator } from '../../core/generator/simulate.ts';
+import { onNemesis } from '../../core/generator/threads.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import { formatDuration, MILLISECOND } from '../../core/world/nanos.ts';
+import { randomOf } from '../../core/world/random.ts';
 import { planFor } from '../perform/test-plan.ts';
 import { makeWorld } from './make-world.ts';
 
 /** Most events of the nemeses that are looked through. */
-const MOST_EVENTS = 2_000;
+const MAX_EVENTS = 2_000;
 
 /** Prints every command for the hosts of a test and runs none: how its servers are started, and the first fault of each kind that its seed draws. */
 export async function rehearse(resolved: SystemTest): Promise<void> {
@@ -22,7 +22,7 @@ export async function rehearse(resolved: SystemTest): Promise<void> {
     const { nemesis } = planFor(resolved, world, random);
     const { nodes } = world;
     const events =
-      nemesis === null ? [] : simulateGenerator(onNemesis(nemesis), { nodes, maxEvents: MOST_EVENTS });
+      nemesis === null ? [] : simulateGenerator(onNemesis(nemesis), { nodes, maxEvents: MAX_EVENTS });
     const shown = new Set<string>();
     for (const { type, f, value, time } of events) {
       if (type !== 'invoke' || shown.has(f)) continue;

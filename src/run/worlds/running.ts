@@ -1,6 +1,6 @@
-import { refuseMissing } from '../../linux/npm-packages.ts';
-import { remoteWorld } from '../../remote/world.ts';
-import type { WorldMaker } from './door.ts';
+import { refuseMissing } from '../../worlds/local/npm-packages.ts';
+import { remoteWorld } from '../../worlds/remote/world.ts';
+import type { WorldMaker } from './world-factory.ts';
 
 /** Servers that Momus starts on hosts of the user's. */
 export const startedServers: WorldMaker<'servers'> = (deployment, setting) => {

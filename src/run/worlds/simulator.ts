@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { refuseMissing } from '../../linux/npm-packages.ts';
-import type { ServersOptions } from '../../programs/servers/servers-world.ts';
-import { outsider } from '../../sim/guard/thread-state.ts';
-import { simWorld } from '../../sim/world.ts';
-import type { SystemTest } from '../../spec/resolve.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import type { ProcessDeployment } from '../../world/process-deployment.ts';
+import { outsider } from '../../core/determinism/thread-state.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
+import { refuseMissing } from '../../worlds/local/npm-packages.ts';
+import type { ServersOptions } from '../../worlds/node/servers/servers-world.ts';
+import { simWorld } from '../../worlds/sim/world.ts';
 import { isPath } from '../user-files/user-module.ts';
-import type { WorldMaker, WorldSetting } from './door.ts';
+import type { WorldMaker, WorldSetting } from './world-factory.ts';
 
 /** Node programs in the simulator. */
 export const simulatedPrograms: WorldMaker<'programs'> = (deployment, setting) => {
@@ -23,7 +23,7 @@ export const simulatedPrograms: WorldMaker<'programs'> = (deployment, setting) =
 /** Servers that are Node programs, in the simulator. */
 export const simulatedServers: WorldMaker<'servers'> = async (deployment, setting) => {
   const options = serversOptions(deployment, setting);
-  const { serversWorld } = await import('../../programs/servers/servers-world.ts');
+  const { serversWorld } = await import('../../worlds/node/servers/servers-world.ts');
   return serversWorld(options);
 };
 

@@ -1,6 +1,6 @@
-import { stdioWorld } from '../../stdio/world.ts';
-import type { WorldMaker } from './door.ts';
+import { stdioWorld } from '../../worlds/stdio/world.ts';
 import { withLineFiles } from './with-line-files.ts';
+import type { WorldMaker } from './world-factory.ts';
 
 /** Programs that talk over stdin and stdout, in real time. */
 export const messages: WorldMaker<'messages'> = (deployment, setting) => {

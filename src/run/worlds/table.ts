@@ -1,11 +1,11 @@
-import type { Deployed, DeploymentKind } from '../../world/deploy.ts';
-import { UsageError } from '../../world/errors/usage-error.ts';
-import { runsOnNode } from '../../world/node-script.ts';
-import type { World, WorldKind } from '../../world/world.ts';
-import type { WorldDoor, WorldMaker, WorldSetting } from './door.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Deployed, DeploymentKind } from '../../core/world/deploy.ts';
+import { runsOnNode } from '../../core/world/node-script.ts';
+import type { World, WorldKind } from '../../core/world/world.ts';
+import type { WorldFactory, WorldMaker, WorldSetting } from './world-factory.ts';
 
 /** All worlds, by what they can run. */
-export const WORLDS: Readonly<Record<WorldKind, WorldDoor>> = {
+export const WORLDS: Readonly<Record<WorldKind, WorldFactory>> = {
   sim: {
     programs: async () => (await import('./simulator.ts')).simulatedPrograms,
     servers: async () => (await import('./simulator.ts')).simulatedServers,

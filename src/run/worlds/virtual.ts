@@ -1,16 +1,16 @@
-import { refuseMissingPrograms } from '../../linux/programs/missing.ts';
-import { outsider } from '../../sim/guard/thread-state.ts';
-import { schedulingOf } from '../../virtual/schedule/scheduling.ts';
-import { refuseWithoutSupport } from '../../virtual/support.ts';
-import type { WorldMaker } from './door.ts';
+import { outsider } from '../../core/determinism/thread-state.ts';
+import { refuseMissingPrograms } from '../../worlds/local/programs/missing.ts';
+import { schedulingOf } from '../../worlds/traced/schedule/scheduling.ts';
+import { refuseWithoutSupport } from '../../worlds/traced/support.ts';
 import { serversOptions } from './simulator.ts';
+import type { WorldMaker } from './world-factory.ts';
 
 /** Real servers in virtual time. */
 export const virtualServers: WorldMaker<'servers'> = async (deployment, setting) => {
   const options = serversOptions(deployment, setting);
   await refuseWithoutSupport();
   refuseMissingPrograms(deployment.requires);
-  const { virtualWorld } = await import('../../virtual/world.ts');
+  const { virtualWorld } = await import('../../worlds/traced/world.ts');
   return virtualWorld({ ...options, scheduling: schedulingOf(setting.resolved.spec) });
 };
 
@@ -19,7 +19,7 @@ export const virtualMessages: WorldMaker<'messages'> = async (deployment, settin
   const { resolved, nodes, random, folder = null, onHappening, halt } = setting;
   const { script } = resolved.spec;
   await refuseWithoutSupport();
-  const { virtualMessagesWorld } = await import('../../virtual/messages-world.ts');
+  const { virtualMessagesWorld } = await import('../../worlds/traced/messages-world.ts');
   return virtualMessagesWorld({
     ...{ deployment, nodes, random, folder, halt },
     steady: script?.steady,

@@ -1,6 +1,6 @@
-import type { ProcessDeployment } from '../../world/process-deployment.ts';
-import { LINES_TO } from '../../world/program-lines.ts';
-import type { WorldListeners } from './door.ts';
+import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
+import { LINES_TO } from '../../core/world/program-lines.ts';
+import type { WorldListeners } from './world-factory.ts';
 
 /** Adds `MOMUS_OUTPUT` to the environment of each process of a deployment. */
 export function withLineFiles<D extends Pick<ProcessDeployment, 'processes'>>(

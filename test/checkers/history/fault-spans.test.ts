@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import { phaseAt, phasesOf } from '../../../checkers/history/phases.ts';
 import { historyOf } from '../../../histories/builder.ts';
-import { REPAIRS } from '../../../src/faults/repair.ts';
+import { REPAIRS } from '../../../src/core/faults/repair.ts';
 import { historyWith, type StoryOp } from '../story.ts';
 
 const MS = 1_000_000;

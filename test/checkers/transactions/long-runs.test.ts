@@ -10,12 +10,12 @@ import { windowSearch } from '../../../checkers/transactions/orders/window-searc
 import { registerReads } from '../../../checkers/transactions/registers/reads.ts';
 import { rwRegister } from '../../../checkers/transactions/rw-register.ts';
 import { historyOf } from '../../../histories/builder.ts';
-import { limit } from '../../../src/generator/limits.ts';
-import { stagger } from '../../../src/generator/pace.ts';
-import { simulateGenerator } from '../../../src/generator/simulate.ts';
-import { onClients } from '../../../src/generator/threads.ts';
-import { MILLISECOND } from '../../../src/world/nanos.ts';
-import { randomOf } from '../../../src/world/random.ts';
+import { limit } from '../../../src/core/generator/limits.ts';
+import { stagger } from '../../../src/core/generator/pace.ts';
+import { simulateGenerator } from '../../../src/core/generator/simulate.ts';
+import { onClients } from '../../../src/core/generator/threads.ts';
+import { MILLISECOND } from '../../../src/core/world/nanos.ts';
+import { randomOf } from '../../../src/core/world/random.ts';
 import { rwRegister as workload } from '../../../workloads/rw-register.ts';
 import { optionsFor } from '../../workloads/options.ts';
 import { fuzz } from '../effort.ts';

@@ -1,4 +1,11 @@
 import { afterAll, expect, test } from 'vitest';
+import { formatSpec } from '../../../src/core/spec/file/format.ts';
+import { readYaml } from '../../../src/core/spec/file/yaml-file.ts';
+import { parseNemeses } from '../../../src/core/spec/nemesis-text.ts';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { type SpecInput, specSchema } from '../../../src/core/spec/schema.ts';
+import { endlessSeeds } from '../../../src/core/world/random.ts';
+import { NO_STEERING, type Steering } from '../../../src/core/world/steering.ts';
 import { explore } from '../../../src/run/explore/explore.ts';
 import { Trials } from '../../../src/run/explore/trials.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
@@ -6,13 +13,6 @@ import { scriptOf } from '../../../src/run/perform/script-of.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import type { JudgedRun } from '../../../src/run/pool/run-task.ts';
 import { registry } from '../../../src/run/registry.ts';
-import { formatSpec } from '../../../src/spec/file/format.ts';
-import { readYaml } from '../../../src/spec/file/yaml-file.ts';
-import { parseNemeses } from '../../../src/spec/nemesis-text.ts';
-import { resolveSpec } from '../../../src/spec/resolve.ts';
-import { type SpecInput, specSchema } from '../../../src/spec/schema.ts';
-import { endlessSeeds } from '../../../src/world/random.ts';
-import { NO_STEERING, type Steering } from '../../../src/world/steering.ts';
 
 const [one, two] = [new RunPool({ threads: 1 }), new RunPool({ threads: 2 })];
 afterAll(() => Promise.all([one.close(), two.close()]));

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { NO_STEERING, type Steering } from '../../../src/core/world/steering.ts';
 import { explore } from '../../../src/run/explore/explore.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import type { JudgedRun } from '../../../src/run/pool/run-task.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
-import { resolveSpec } from '../../../src/spec/resolve.ts';
-import { NO_STEERING, type Steering } from '../../../src/world/steering.ts';
-import { projectWith } from '../../function-test/project-with.ts';
+import { projectWith } from '../../worlds/hosts/project-with.ts';
 
 const pool = new RunPool({ threads: 1 });
 afterAll(() => pool.close());

@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import type { SpecInput } from '../../../src/core/spec/schema.ts';
+import { SECOND } from '../../../src/core/world/nanos.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
-import { resolveSpec } from '../../../src/spec/resolve.ts';
-import type { SpecInput } from '../../../src/spec/schema.ts';
-import { SECOND } from '../../../src/world/nanos.ts';
 
 const AT = 2 * SECOND;
 const MODULE = new URL('./look-around.mjs', import.meta.url).href;

@@ -33,7 +33,7 @@ export async function withCompiledLoader(folder: string, script: string): Promis
     file,
     `import { writeFileSync as write } from 'node:fs';
 import { registryWith } from ${url('dist/src/run/user-files/registry-with.js')};
-import { thrownBy } from ${url('dist/src/world/errors/thrown.js')};
+import { thrownBy } from ${url('dist/src/core/errors/thrown.js')};
 const load = async (path) => (await registryWith({ system: path })).systems[path];
 const tell = (answer) => console.log(JSON.stringify(answer));
 ${script}`,

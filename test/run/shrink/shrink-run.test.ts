@@ -1,14 +1,14 @@
 import { afterAll, expect, test } from 'vitest';
+import { formatSpec } from '../../../src/core/spec/file/format.ts';
+import { readYaml } from '../../../src/core/spec/file/yaml-file.ts';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { specSchema } from '../../../src/core/spec/schema.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { scriptOf } from '../../../src/run/perform/script-of.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { minimize } from '../../../src/run/shrink/minimize.ts';
 import { failureOf, shrinkRun } from '../../../src/run/shrink/shrink-run.ts';
-import { formatSpec } from '../../../src/spec/file/format.ts';
-import { readYaml } from '../../../src/spec/file/yaml-file.ts';
-import { resolveSpec } from '../../../src/spec/resolve.ts';
-import { specSchema } from '../../../src/spec/schema.ts';
 
 const [pool, single] = [new RunPool({ threads: 2 }), new RunPool({ threads: 1 })];
 afterAll(() => Promise.all([pool.close(), single.close()]));

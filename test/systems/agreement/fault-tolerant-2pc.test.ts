@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { count, newTally } from '../../../src/systems/sim/fault-tolerant-2pc/votes.ts';
-import { SECOND } from '../../../src/world/nanos.ts';
+import { SECOND } from '../../../src/core/world/nanos.ts';
+import { count, newTally } from '../../../src/systems/algorithms/fault-tolerant-2pc/votes.ts';
 import { findings, run } from '../run.ts';
 
 const vote = (node: string, what: 'yes' | 'no') => ({

@@ -1,14 +1,17 @@
 import { expect, test } from 'vitest';
-import type { Council, Deliberation } from '../../../src/systems/sim/byzantine-generals/council.ts';
+import { sign } from '../../../src/core/text/signature.ts';
+import { SECOND } from '../../../src/core/world/nanos.ts';
+import type { Council, Deliberation } from '../../../src/systems/algorithms/byzantine-generals/council.ts';
 import {
   majority,
   type OralMessage,
   oralMessages,
-} from '../../../src/systems/sim/byzantine-generals/oral.ts';
-import type { Order } from '../../../src/systems/sim/byzantine-generals/order.ts';
-import { type SignedMessage, signedMessages } from '../../../src/systems/sim/byzantine-generals/signed.ts';
-import { SECOND } from '../../../src/world/nanos.ts';
-import { sign } from '../../../src/world/text/signature.ts';
+} from '../../../src/systems/algorithms/byzantine-generals/oral.ts';
+import type { Order } from '../../../src/systems/algorithms/byzantine-generals/order.ts';
+import {
+  type SignedMessage,
+  signedMessages,
+} from '../../../src/systems/algorithms/byzantine-generals/signed.ts';
 import { findings, type Run, run } from '../run.ts';
 
 const NO_BUGS: ReadonlySet<string> = new Set();

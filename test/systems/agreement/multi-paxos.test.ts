@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { Query } from '../../../src/systems/sim/shared/log-client.ts';
-import type { Accept, Message, Value } from '../../../src/systems/sim/shared/multi-paxos/messages.ts';
-import { MultiPaxosProgram } from '../../../src/systems/sim/shared/multi-paxos/program.ts';
-import { PARAMETERS, type Settings } from '../../../src/systems/sim/shared/multi-paxos/settings.ts';
-import { emptyStateMachine, perform } from '../../../src/systems/sim/shared/state-machine.ts';
-import { MILLISECOND } from '../../../src/world/nanos.ts';
-import { readParameters } from '../../../src/world/parameters.ts';
+import { MILLISECOND } from '../../../src/core/world/nanos.ts';
+import { readParameters } from '../../../src/core/world/parameters.ts';
+import type { Query } from '../../../src/systems/algorithms/shared/log-client.ts';
+import type { Accept, Message, Value } from '../../../src/systems/algorithms/shared/multi-paxos/messages.ts';
+import { MultiPaxosProgram } from '../../../src/systems/algorithms/shared/multi-paxos/program.ts';
+import { PARAMETERS, type Settings } from '../../../src/systems/algorithms/shared/multi-paxos/settings.ts';
+import { emptyStateMachine, perform } from '../../../src/systems/algorithms/shared/state-machine.ts';
 import { NodeBench } from '../node-bench.ts';
 import { findings, run } from '../run.ts';
 

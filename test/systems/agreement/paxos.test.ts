@@ -1,10 +1,15 @@
 import { expect, test } from 'vitest';
-import { PaxosNode } from '../../../src/systems/sim/paxos/program.ts';
-import type { Query } from '../../../src/systems/sim/shared/request-client.ts';
-import { accept, newAcceptor, promise } from '../../../src/systems/sim/shared/synod/acceptor.ts';
-import { begin, newProposer, notePromise, propose } from '../../../src/systems/sim/shared/synod/proposer.ts';
-import type { SynodMessage } from '../../../src/systems/sim/shared/synod/synod.ts';
-import { MILLISECOND, SECOND } from '../../../src/world/nanos.ts';
+import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
+import { PaxosNode } from '../../../src/systems/algorithms/paxos/program.ts';
+import type { Query } from '../../../src/systems/algorithms/shared/request-client.ts';
+import { accept, newAcceptor, promise } from '../../../src/systems/algorithms/shared/synod/acceptor.ts';
+import {
+  begin,
+  newProposer,
+  notePromise,
+  propose,
+} from '../../../src/systems/algorithms/shared/synod/proposer.ts';
+import type { SynodMessage } from '../../../src/systems/algorithms/shared/synod/synod.ts';
 import { NodeBench } from '../node-bench.ts';
 import { findings, run } from '../run.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Query } from '../../../src/systems/sim/shared/request-client.ts';
-import type { Message } from '../../../src/systems/sim/two-phase-commit/messages.ts';
-import { CommitNode } from '../../../src/systems/sim/two-phase-commit/program.ts';
-import { MILLISECOND, SECOND } from '../../../src/world/nanos.ts';
+import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
+import type { Query } from '../../../src/systems/algorithms/shared/request-client.ts';
+import type { Message } from '../../../src/systems/algorithms/two-phase-commit/messages.ts';
+import { CommitNode } from '../../../src/systems/algorithms/two-phase-commit/program.ts';
 import { NodeBench } from '../node-bench.ts';
 import { findings, run } from '../run.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SECOND } from '../../../src/world/nanos.ts';
+import { SECOND } from '../../../src/core/world/nanos.ts';
 import { findings, run } from '../run.ts';
 
 const RELIABLE = ['best-effort', 'reliable'];

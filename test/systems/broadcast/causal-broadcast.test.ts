@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
-import { CausalOrder, type CausalPayload } from '../../../src/systems/sim/causal-broadcast/causal-order.ts';
-import type { Message } from '../../../src/systems/sim/shared/broadcast/message.ts';
-import type { Vector } from '../../../src/systems/sim/shared/vector.ts';
+import {
+  CausalOrder,
+  type CausalPayload,
+} from '../../../src/systems/algorithms/causal-broadcast/causal-order.ts';
+import type { Message } from '../../../src/systems/algorithms/shared/broadcast/message.ts';
+import type { Vector } from '../../../src/systems/algorithms/shared/vector.ts';
 
 const message = (origin: string, n: number, after: Vector): Message<CausalPayload> => ({
   origin,

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { Gossip, type GossipPacket } from '../../../src/systems/sim/gossip-broadcast/gossip.ts';
-import { BroadcastNode } from '../../../src/systems/sim/shared/broadcast/broadcast-node.ts';
-import type { Message, Payload } from '../../../src/systems/sim/shared/broadcast/message.ts';
-import { UNORDERED } from '../../../src/systems/sim/shared/broadcast/order.ts';
-import type { Query } from '../../../src/systems/sim/shared/request-client.ts';
-import { MILLISECOND } from '../../../src/world/nanos.ts';
+import { MILLISECOND } from '../../../src/core/world/nanos.ts';
+import { Gossip, type GossipPacket } from '../../../src/systems/algorithms/gossip-broadcast/gossip.ts';
+import { BroadcastNode } from '../../../src/systems/algorithms/shared/broadcast/broadcast-node.ts';
+import type { Message, Payload } from '../../../src/systems/algorithms/shared/broadcast/message.ts';
+import { UNORDERED } from '../../../src/systems/algorithms/shared/broadcast/order.ts';
+import type { Query } from '../../../src/systems/algorithms/shared/request-client.ts';
 import { NodeBench } from '../node-bench.ts';
 
 type Packet = GossipPacket<Payload>;

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import {
   LamportOrder,
   type TimedPayload,
-} from '../../../src/systems/sim/lamport-total-order-broadcast/lamport-order.ts';
-import type { Message } from '../../../src/systems/sim/shared/broadcast/message.ts';
+} from '../../../src/systems/algorithms/lamport-total-order-broadcast/lamport-order.ts';
+import type { Message } from '../../../src/systems/algorithms/shared/broadcast/message.ts';
 
 const says = (origin: string, n: number, time: number): Message<TimedPayload> => ({
   origin,

@@ -1,21 +1,26 @@
-import type { UnsyncedFate } from '../../../src/faults/fault.ts';
-import { programDisk, SimDisk, type Sync } from '../../../src/sim/disk.ts';
-import { type BugName, switches } from '../../../src/systems/sim/raft/bugs.ts';
-import type { Body, Entry } from '../../../src/systems/sim/raft/entry.ts';
-import type { Append, Appended, Message, VoteRequest } from '../../../src/systems/sim/raft/messages.ts';
-import type { RaftNode } from '../../../src/systems/sim/raft/node.ts';
-import { RaftProgram } from '../../../src/systems/sim/raft/program.ts';
-import { PARAMETERS } from '../../../src/systems/sim/raft/settings.ts';
-import type { Operation } from '../../../src/systems/sim/shared/state-machine.ts';
-import { MILLISECOND, type Nanos } from '../../../src/world/nanos.ts';
+import type { UnsyncedFate } from '../../../src/core/faults/fault.ts';
+import { MILLISECOND, type Nanos } from '../../../src/core/world/nanos.ts';
 import {
   DiskError,
   type NodeContext,
   type RequestId,
   StoppedError,
-} from '../../../src/world/node-program.ts';
-import { readParameters } from '../../../src/world/parameters.ts';
-import { randomOf } from '../../../src/world/random.ts';
+} from '../../../src/core/world/node-program.ts';
+import { readParameters } from '../../../src/core/world/parameters.ts';
+import { randomOf } from '../../../src/core/world/random.ts';
+import { type BugName, switches } from '../../../src/systems/algorithms/raft/bugs.ts';
+import type { Body, Entry } from '../../../src/systems/algorithms/raft/entry.ts';
+import type {
+  Append,
+  Appended,
+  Message,
+  VoteRequest,
+} from '../../../src/systems/algorithms/raft/messages.ts';
+import type { RaftNode } from '../../../src/systems/algorithms/raft/node.ts';
+import { RaftProgram } from '../../../src/systems/algorithms/raft/program.ts';
+import { PARAMETERS } from '../../../src/systems/algorithms/raft/settings.ts';
+import type { Operation } from '../../../src/systems/algorithms/shared/state-machine.ts';
+import { programDisk, SimDisk, type Sync } from '../../../src/worlds/sim/disk.ts';
 
 export interface BenchOptions {
   readonly id?: string;

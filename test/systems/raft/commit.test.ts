@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MILLISECOND } from '../../../src/world/nanos.ts';
+import { MILLISECOND } from '../../../src/core/world/nanos.ts';
 import { append, Bench, commands, writeX } from './bench.ts';
 
 test('a write is answered once a majority has it on disk, the leader among them', () => {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Entry } from '../../../src/systems/sim/raft/entry.ts';
-import { lastIndex, termAt } from '../../../src/systems/sim/raft/log.ts';
-import { MILLISECOND } from '../../../src/world/nanos.ts';
-import type { RandomStream } from '../../../src/world/random.ts';
-import { randomOf } from '../../../src/world/random.ts';
+import { MILLISECOND } from '../../../src/core/world/nanos.ts';
+import type { RandomStream } from '../../../src/core/world/random.ts';
+import { randomOf } from '../../../src/core/world/random.ts';
+import type { Entry } from '../../../src/systems/algorithms/raft/entry.ts';
+import { lastIndex, termAt } from '../../../src/systems/algorithms/raft/log.ts';
 import { append, Bench, commands, voteRequest } from './bench.ts';
 
 const small = { parameters: { 'snapshot-every': 5 } };

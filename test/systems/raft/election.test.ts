@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MILLISECOND, SECOND } from '../../../src/world/nanos.ts';
+import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
 import { append, Bench, commands, voteRequest } from './bench.ts';
 
 const GRANTED = { type: 'vote', pre: false, granted: true };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Message } from '../../../src/systems/sim/raft/messages.ts';
+import type { Message } from '../../../src/systems/algorithms/raft/messages.ts';
 import { append, appended, Bench, commands, terms } from './bench.ts';
 
 const messages = (bench: Bench): Message[] => bench.take().map(({ message }) => message);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { lastIndex } from '../../../src/systems/sim/raft/log.ts';
-import { MILLISECOND, SECOND } from '../../../src/world/nanos.ts';
+import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
+import { lastIndex } from '../../../src/systems/algorithms/raft/log.ts';
 import { append, Bench, commands, voteRequest } from './bench.ts';
 
 /** Lets time pass while some followers answer every heartbeat, with all they were sent or with no more than `index`. */

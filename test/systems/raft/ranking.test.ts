@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Ranking } from '../../../src/systems/sim/raft/leader/ranking.ts';
+import { Ranking } from '../../../src/systems/algorithms/raft/leader/ranking.ts';
 
 test('a ranking says what so many followers have reached, as sorting them anew does', () => {
   const first = fc.array(fc.nat(5), { minLength: 1, maxLength: 12 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { emptyLog } from '../../../src/systems/sim/raft/log.ts';
-import { checksum } from '../../../src/systems/sim/raft/storage/checksum.ts';
+import { emptyLog } from '../../../src/systems/algorithms/raft/log.ts';
+import { checksum } from '../../../src/systems/algorithms/raft/storage/checksum.ts';
 import {
   CorruptionError,
   entryRecord,
@@ -8,8 +8,8 @@ import {
   logFileText,
   parseLogFile,
   termRecord,
-} from '../../../src/systems/sim/raft/storage/records.ts';
-import { parseSnapshot, snapshotText } from '../../../src/systems/sim/raft/storage/snapshot-file.ts';
+} from '../../../src/systems/algorithms/raft/storage/records.ts';
+import { parseSnapshot, snapshotText } from '../../../src/systems/algorithms/raft/storage/snapshot-file.ts';
 import { write } from './bench.ts';
 
 /** Records as a running node appends them: each says how much was synced before it. */

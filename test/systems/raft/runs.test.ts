@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import { parseNemeses } from '../../../src/core/spec/nemesis-text.ts';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import { type Nanos, SECOND } from '../../../src/core/world/nanos.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
-import { parseNemeses } from '../../../src/spec/nemesis-text.ts';
-import { resolveSpec } from '../../../src/spec/resolve.ts';
-import { BUGS, type BugName } from '../../../src/systems/sim/raft/bugs.ts';
-import { raft } from '../../../src/systems/sim/raft/raft.ts';
-import { type Nanos, SECOND } from '../../../src/world/nanos.ts';
+import { BUGS, type BugName } from '../../../src/systems/algorithms/raft/bugs.ts';
+import { raft } from '../../../src/systems/algorithms/raft/raft.ts';
 
 async function run(input: {
   seed: number;

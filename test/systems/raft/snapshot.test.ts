@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { lastIndex } from '../../../src/systems/sim/raft/log.ts';
-import type { Snapshot } from '../../../src/systems/sim/raft/messages.ts';
-import { SECOND } from '../../../src/world/nanos.ts';
+import { SECOND } from '../../../src/core/world/nanos.ts';
+import { lastIndex } from '../../../src/systems/algorithms/raft/log.ts';
+import type { Snapshot } from '../../../src/systems/algorithms/raft/messages.ts';
 import { append, appended, Bench, commands, terms, writeX } from './bench.ts';
 
 const small = { parameters: { 'snapshot-every': 8 } };

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { BroadcastNode } from '../../../src/systems/sim/shared/broadcast/broadcast-node.ts';
-import { FifoOrder } from '../../../src/systems/sim/shared/broadcast/fifo-order.ts';
-import { Flooding, type FloodPacket } from '../../../src/systems/sim/shared/broadcast/flooding.ts';
-import type { Message, Payload } from '../../../src/systems/sim/shared/broadcast/message.ts';
-import type { Query } from '../../../src/systems/sim/shared/request-client.ts';
-import { MILLISECOND } from '../../../src/world/nanos.ts';
+import { MILLISECOND } from '../../../src/core/world/nanos.ts';
+import { BroadcastNode } from '../../../src/systems/algorithms/shared/broadcast/broadcast-node.ts';
+import { FifoOrder } from '../../../src/systems/algorithms/shared/broadcast/fifo-order.ts';
+import { Flooding, type FloodPacket } from '../../../src/systems/algorithms/shared/broadcast/flooding.ts';
+import type { Message, Payload } from '../../../src/systems/algorithms/shared/broadcast/message.ts';
+import type { Query } from '../../../src/systems/algorithms/shared/request-client.ts';
 import { NodeBench } from '../node-bench.ts';
 
 type Packet = FloodPacket<Payload>;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Query, Reply } from '../../../src/systems/sim/shared/log-client.ts';
-import { LogClient } from '../../../src/systems/sim/shared/log-client.ts';
-import type { Invocation } from '../../../src/world/client.ts';
-import { ConnectionError } from '../../../src/world/client.ts';
-import { randomOf } from '../../../src/world/random.ts';
+import type { Invocation } from '../../../src/core/world/client.ts';
+import { ConnectionError } from '../../../src/core/world/client.ts';
+import { randomOf } from '../../../src/core/world/random.ts';
+import type { Query, Reply } from '../../../src/systems/algorithms/shared/log-client.ts';
+import { LogClient } from '../../../src/systems/algorithms/shared/log-client.ts';
 
 type Try = Reply | 'refused' | 'reset' | 'silence';
 

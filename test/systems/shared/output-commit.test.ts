@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { OutputCommit } from '../../../src/systems/sim/shared/output-commit.ts';
-import { readRecords } from '../../../src/systems/sim/shared/record-file.ts';
-import { DiskError, type NodeContext, type NodeProgram } from '../../../src/world/node-program.ts';
+import { DiskError, type NodeContext, type NodeProgram } from '../../../src/core/world/node-program.ts';
+import { OutputCommit } from '../../../src/systems/algorithms/shared/output-commit.ts';
+import { readRecords } from '../../../src/systems/algorithms/shared/record-file.ts';
 import { NodeBench } from '../node-bench.ts';
 
 type Message = string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { StubbornLinks } from '../../../src/systems/sim/shared/stubborn-links.ts';
+import { StubbornLinks } from '../../../src/systems/algorithms/shared/stubborn-links.ts';
 
 function links() {
   const sent: [to: string, messages: readonly string[]][] = [];

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { TotalOrderMessage } from '../../../src/systems/sim/shared/total-order/state.ts';
-import { TotalOrder } from '../../../src/systems/sim/shared/total-order/total-order.ts';
-import { MILLISECOND } from '../../../src/world/nanos.ts';
-import type { NodeContext, NodeProgram, RequestId } from '../../../src/world/node-program.ts';
+import { MILLISECOND } from '../../../src/core/world/nanos.ts';
+import type { NodeContext, NodeProgram, RequestId } from '../../../src/core/world/node-program.ts';
+import type { TotalOrderMessage } from '../../../src/systems/algorithms/shared/total-order/state.ts';
+import { TotalOrder } from '../../../src/systems/algorithms/shared/total-order/total-order.ts';
 import { NodeBench } from '../node-bench.ts';
 
 type Message = TotalOrderMessage<string>;

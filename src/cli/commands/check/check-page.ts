@@ -1,5 +1,5 @@
 import type { Verdict } from '../../../../checkers/checker.ts';
-import { counted } from '../../../report/counts.ts';
+import { counted } from '../../../core/text/counts.ts';
 import { VERSION } from '../../../version.ts';
 import { reportFile } from '../../reports/report-file.ts';
 import { reportPage } from '../../reports/report-page.ts';

@@ -1,9 +1,9 @@
 import { DEFAULT_BUDGET } from '../../../../checkers/checker.ts';
 import { HISTORY_FORMATS } from '../../../../histories/format.ts';
 import { printable } from '../../../../histories/text/printable.ts';
-import { counted } from '../../../report/counts.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { counted } from '../../../core/text/counts.ts';
 import { judgement } from '../../../report/judgement.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
 import { EXIT, exitCode } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { CheckFlags } from '../../flags/flags.ts';

@@ -16,9 +16,9 @@ import { serializable } from '../../../../checkers/transactions/serializable.ts'
 import type { History } from '../../../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../../../histories/op.ts';
 import { printable } from '../../../../histories/text/printable.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
-import { own } from '../../../world/own.ts';
-import { inQuotes } from '../../../world/text/in-quotes.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { inQuotes } from '../../../core/text/in-quotes.ts';
+import { own } from '../../../core/world/own.ts';
 import { choose } from '../../flags/choose.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
 

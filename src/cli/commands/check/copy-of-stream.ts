@@ -1,8 +1,8 @@
 import { createReadStream, createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { newRunFolder, removeRunFolder } from '../../../virtual/run-folder.ts';
-import { statsAt } from '../../../world/stats-at.ts';
+import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { newRunFolder, removeRunFolder } from '../../../worlds/traced/run-folder.ts';
 
 /** Standard input, by its names on the command line. */
 const INPUT = ['-', '/dev/stdin', '/dev/fd/0'];

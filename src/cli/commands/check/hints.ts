@@ -2,7 +2,7 @@ import type { Verdict } from '../../../../checkers/checker.ts';
 import { identity } from '../../../../checkers/history/identity.ts';
 import type { History } from '../../../../histories/history.ts';
 import { INVOKE, type Key, NEMESIS, OK } from '../../../../histories/op.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
 import { choice } from './chosen-checkers.ts';
 

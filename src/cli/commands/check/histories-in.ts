@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '../../../world/errors/usage-error.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
 
 /** The history of a run by its file name, the best first: Jepsen's, and Momus's own. */
 const NAMES = [

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Verdict } from '../../../../checkers/checker.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { type Finding, type Judged, judgedWith } from '../../../report/record/judged.ts';
 import {
   moreMemory,
@@ -7,8 +9,6 @@ import {
   type ThreadResult,
   withoutVerdict,
 } from '../../../run/pool/run-in-thread.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
-import { statsAt } from '../../../world/stats-at.ts';
 import type { CheckNews, CheckTask } from './check-task.ts';
 
 const THREAD = new URL('./check-thread.js', import.meta.url);

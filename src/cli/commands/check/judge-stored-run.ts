@@ -2,14 +2,14 @@ import { type Budget, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/
 import { runCheckers, together } from '../../../../checkers/compose.ts';
 import { hasFingerprint } from '../../../../histories/fingerprint.ts';
 import type { History } from '../../../../histories/history.ts';
-import { judgeFunctionTest } from '../../../function-test/judging/judge.ts';
+import { judgeFunctionTest } from '../../../core/function-test/judging/judge.ts';
+import { resolveSpec } from '../../../core/spec/resolve.ts';
+import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { judgedOf } from '../../../report/record/judged.ts';
 import { checkersOf, outcomeOf } from '../../../run/judging/judge.ts';
 import { judgeInThread } from '../../../run/judging/judge-in-thread.ts';
 import { isUsage } from '../../../run/perform/describe-error.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
-import { resolveSpec } from '../../../spec/resolve.ts';
-import { isFunctionTest, type TestSpec } from '../../../spec/test-spec.ts';
 import { openRun, type RecordedRun } from '../../../store/recorded-run.ts';
 import type { JudgedFile } from './judge-file.ts';
 

@@ -1,3 +1,6 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { formatDuration, MINUTE, SECOND } from '../../../core/world/nanos.ts';
+import { isSimulated } from '../../../core/world/world.ts';
 import { ofRun } from '../../../report/record/commands.ts';
 import { type StagedRuns, stageRuns } from '../../../run/confirm/stage-runs.ts';
 import { STAGE, stagedSpec } from '../../../run/confirm/staged-spec.ts';
@@ -5,9 +8,6 @@ import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { likeFirst } from '../../../run/shrink/shrink-run.ts';
 import { Store } from '../../../store/store.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
-import { formatDuration, MINUTE, SECOND } from '../../../world/nanos.ts';
-import { isSimulated } from '../../../world/world.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { ConfirmFlags } from '../../flags/flags.ts';
 import { readCount } from '../../flags/read-count.ts';

@@ -1,4 +1,5 @@
-import { counted, grouped } from '../../../report/counts.ts';
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { counted, grouped } from '../../../core/text/counts.ts';
 import { judgedRun } from '../../../report/judged-run.ts';
 import { wrap } from '../../../report/layout.ts';
 import { judgedOf } from '../../../report/record/judged.ts';
@@ -7,7 +8,6 @@ import type { StagedRuns } from '../../../run/confirm/stage-runs.ts';
 import type { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { JudgedRun } from '../../../run/pool/run-task.ts';
 import { historyOf } from '../../../run/shrink/shrink-run.ts';
-import type { ResolvedSpec } from '../../../spec/resolve.ts';
 import { Store } from '../../../store/store.ts';
 import type { ConfirmFlags } from '../../flags/flags.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';

@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { grouped } from '../../../report/counts.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
+import { grouped } from '../../../core/text/counts.ts';
 import { wrap } from '../../../report/layout.ts';
 import {
   FIRST_LINE,
@@ -15,9 +17,7 @@ import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { shrinkFunctionTest } from '../../../run/shrink/shrink-function-test.ts';
 import { likeFirst } from '../../../run/shrink/shrink-run.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
-import { type ResolvedSpec, resolveSpec } from '../../../spec/resolve.ts';
 import { isFile } from '../../../store/plain-file.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { ConfirmFlags } from '../../flags/flags.ts';
 import { poolOf } from '../../flags/threads.ts';

@@ -1,5 +1,5 @@
-import { clean } from '../../../linux/dead-runs.ts';
-import { counted } from '../../../report/counts.ts';
+import { counted } from '../../../core/text/counts.ts';
+import { clean } from '../../../worlds/local/dead-runs.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

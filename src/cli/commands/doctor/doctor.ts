@@ -1,21 +1,26 @@
-import { imageSupport } from '../../../compose/images/support.ts';
-import { deadRuns, remains } from '../../../linux/dead-runs.ts';
-import { install } from '../../../linux/debian/install.ts';
+import { requirementsOf } from '../../../core/spec/requirements.ts';
+import type { NpmPackage } from '../../../core/world/process-deployment.ts';
+import { worldsOf } from '../../../core/world/system.ts';
+import { table } from '../../../report/layout.ts';
+import { registry } from '../../../run/registry.ts';
+import { imageSupport } from '../../../worlds/compose/images/support.ts';
+import { deadRuns, remains } from '../../../worlds/local/dead-runs.ts';
+import { install } from '../../../worlds/local/debian/install.ts';
 import {
   examineBinary,
   examineMachine,
   type Finding,
   type FoundBinary,
   finding,
-} from '../../../linux/doctor.ts';
-import { installBeside } from '../../../linux/npm-install.ts';
-import { examinePackage, type FoundPackage, isTooOld, npmInstall } from '../../../linux/npm-packages.ts';
-import { table } from '../../../report/layout.ts';
-import { registry } from '../../../run/registry.ts';
-import { requirementsOf } from '../../../spec/requirements.ts';
-import { virtualSupport } from '../../../virtual/support.ts';
-import type { NpmPackage } from '../../../world/process-deployment.ts';
-import { worldsOf } from '../../../world/system.ts';
+} from '../../../worlds/local/doctor.ts';
+import { installBeside } from '../../../worlds/local/npm-install.ts';
+import {
+  examinePackage,
+  type FoundPackage,
+  isTooOld,
+  npmInstall,
+} from '../../../worlds/local/npm-packages.ts';
+import { virtualSupport } from '../../../worlds/traced/support.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { DoctorFlags } from '../../flags/flags.ts';

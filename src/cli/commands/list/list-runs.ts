@@ -1,18 +1,18 @@
-import { counted } from '../../../report/counts.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { counted } from '../../../core/text/counts.ts';
 import { nameText, table, widthOf } from '../../../report/layout.ts';
 import { openRun } from '../../../store/recorded-run.ts';
 import type { Store } from '../../../store/store.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Runs that are listed for a person, who looks for one of the newest. */
-const MOST_LISTED = 50;
+const MAX_LISTED = 50;
 
 /** `momus list runs`: prints the stored runs with their verdicts, the newest first. Returns the exit code. */
 export function listRuns(store: Store, json: boolean, terminal: Terminal): number {
   const runs = store.ids();
-  const shown = (json ? runs : runs.slice(0, MOST_LISTED)).map((run) => {
+  const shown = (json ? runs : runs.slice(0, MAX_LISTED)).map((run) => {
     try {
       const { valid = 'unknown', anomalies } = openRun(store.folderOf(run));
       return { run, valid, anomalies };

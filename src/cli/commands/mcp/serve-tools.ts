@@ -7,7 +7,7 @@ import type { McpFlags } from '../../flags/flags.ts';
 import { TOOLS } from './tools.ts';
 
 /** Characters of an answer: agents read all of it, each time anew. The end has the verdict and what to do next. */
-const MOST_TEXT = 30_000;
+const MAX_TEXT = 30_000;
 
 const INSTRUCTIONS = `Momus tests programs under injected faults in virtual time, and repeats every failure from its seed.
 Write a test as node_modules/momus/docs/for-agents.md says, run it with "test", read what failed with "show", look into it with "log", show with "confirm" that it happens in real time, and prove a fix with "replay".
@@ -46,8 +46,8 @@ async function perform(commandLine: readonly string[], cancelSignal: AbortSignal
 }
 
 function shortened(text: string): string {
-  if (text.length <= MOST_TEXT) return text;
-  const left = text.length - MOST_TEXT;
-  const half = MOST_TEXT / 2;
+  if (text.length <= MAX_TEXT) return text;
+  const left = text.length - MAX_TEXT;
+  const half = MAX_TEXT / 2;
   return `${text.slice(0, half)}\n... ${left.toLocaleString('en')} characters left out: ask for less ...\n${text.slice(-half)}`;
 }

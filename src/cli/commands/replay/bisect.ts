@@ -1,8 +1,8 @@
+import { anomalyKinds } from '../../../core/spec/outcome.ts';
 import { nameText } from '../../../report/layout.ts';
 import { describeError } from '../../../run/perform/describe-error.ts';
 import { RunPool } from '../../../run/pool/run-pool.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
-import { anomalyKinds } from '../../../spec/outcome.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

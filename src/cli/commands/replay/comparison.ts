@@ -1,9 +1,9 @@
-import { grouped } from '../../../report/counts.ts';
+import type { Outcome } from '../../../core/spec/outcome.ts';
+import { quoted } from '../../../core/spec/quoted.ts';
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { grouped } from '../../../core/text/counts.ts';
 import { cutToDifference } from '../../../report/layout.ts';
 import type { Comparison } from '../../../run/stored-runs/compare-runs.ts';
-import type { Outcome } from '../../../spec/outcome.ts';
-import { quoted } from '../../../spec/quoted.ts';
-import type { ResolvedSpec } from '../../../spec/resolve.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
 import { COMMIT, VERSION } from '../../../version.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

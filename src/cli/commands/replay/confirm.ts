@@ -1,20 +1,15 @@
-import {
-  type Confirmation,
-  confirmationOf,
-  confirmationText,
-  doubtOf,
-} from '../../../report/confirmation.ts';
-import { counted, grouped } from '../../../report/counts.ts';
+import { type PastFailure, runsToConfirm } from '../../../core/spec/past-failure.ts';
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { counted, grouped } from '../../../core/text/counts.ts';
 import { wrap } from '../../../report/layout.ts';
-import { blindSpotList, manyRuns } from '../../../report/many-runs.ts';
 import { otherRuns, performOthers } from '../../../run/pool/other-runs.ts';
 import type { RunResult, SeedRuns } from '../../../run/pool/run-task.ts';
-import { type PastFailure, runsToConfirm } from '../../../spec/past-failure.ts';
-import type { ResolvedSpec } from '../../../spec/resolve.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readCount } from '../../flags/read-count.ts';
 import { poolOf } from '../../flags/threads.ts';
+import { type Confirmation, confirmationOf, confirmationText, doubtOf } from '../../reports/confirmation.ts';
+import { blindSpotList, manyRuns } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import { worst } from '../../reports/run-results.ts';
 import { interruptible } from '../../terminal/interrupt.ts';

@@ -1,9 +1,9 @@
 import { jsonOf } from '../../../../histories/plain-value.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
+import type { HappeningListener } from '../../../core/world/happening.ts';
+import { parseDuration } from '../../../core/world/nanos.ts';
 import { concerns, happeningLine } from '../../../report/happening-line.ts';
-import { nodesOf, type ResolvedSpec } from '../../../spec/resolve.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
-import type { HappeningListener } from '../../../world/happening.ts';
-import { parseDuration } from '../../../world/nanos.ts';
 import { choose } from '../../flags/choose.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { nodesOf, type ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { inQuotes } from '../../../core/text/in-quotes.ts';
+import { inSeconds, type Nanos } from '../../../core/world/nanos.ts';
 import { inspecting } from '../../../run/inspect/inspecting.ts';
 import type { InspectionNews } from '../../../run/inspect/messages.ts';
 import { judgedRun, readMoment } from '../../../run/past/moment.ts';
 import type { PerformListeners } from '../../../run/perform/perform-test.ts';
-import { nodesOf, type ResolvedSpec } from '../../../spec/resolve.ts';
 import type { RecordedRun } from '../../../store/recorded-run.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
-import { inSeconds, type Nanos } from '../../../world/nanos.ts';
-import { inQuotes } from '../../../world/text/in-quotes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

@@ -1,12 +1,12 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { PastFailure } from '../../../core/spec/past-failure.ts';
+import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
+import type { ScriptedFault } from '../../../core/spec/script.ts';
+import { isSimulated } from '../../../core/world/world.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
-import type { PastFailure } from '../../../spec/past-failure.ts';
-import { type ResolvedSpec, resolveSpec } from '../../../spec/resolve.ts';
-import type { ScriptedFault } from '../../../spec/script.ts';
 import { isFile } from '../../../store/plain-file.ts';
 import { openRun, type RecordedRun, readStoredSpec } from '../../../store/recorded-run.ts';
 import { Store } from '../../../store/store.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
-import { isSimulated } from '../../../world/world.ts';
 
 /** The spec of a stored run, by its id or folder, or of a spec file. */
 export async function openSpec(run: string, store: string): Promise<ResolvedSpec> {

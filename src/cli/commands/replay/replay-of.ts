@@ -1,7 +1,7 @@
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { testArguments } from '../../../core/spec/short-form.ts';
 import { ofRun } from '../../../report/record/commands.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
-import type { ResolvedSpec } from '../../../spec/resolve.ts';
-import { testArguments } from '../../../spec/short-form.ts';
 import type { Store } from '../../../store/store.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 

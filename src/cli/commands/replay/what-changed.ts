@@ -1,6 +1,6 @@
-import type { Outcome } from '../../../spec/outcome.ts';
+import type { Outcome } from '../../../core/spec/outcome.ts';
+import type { UsedProgram } from '../../../core/world/used-program.ts';
 import type { RunManifest } from '../../../store/run-folder.ts';
-import type { UsedProgram } from '../../../world/used-program.ts';
 
 /** Everything outside its spec on which a run depends. */
 export type Circumstances = Pick<RunManifest, 'momus' | 'commit' | 'node'> &

@@ -1,8 +1,8 @@
-import { counted, grouped } from '../../../report/counts.ts';
+import { isFunctionTest, type TestSpec } from '../../../core/spec/test-spec.ts';
+import { counted, grouped } from '../../../core/text/counts.ts';
+import { formatDuration } from '../../../core/world/nanos.ts';
 import type { ScriptedSpec } from '../../../run/shrink/scripted-spec.ts';
 import type { SmallRun } from '../../../run/shrink/shrink-function-test.ts';
-import { isFunctionTest, type TestSpec } from '../../../spec/test-spec.ts';
-import { formatDuration } from '../../../world/nanos.ts';
 
 /** Cells of a line: a step of the search, the size of the smallest test after it, and the runs that it took. */
 export type Row = readonly string[];

@@ -1,11 +1,11 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { printable } from '../../../../histories/text/printable.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { formatSpec } from '../../../core/spec/file/format.ts';
+import { quoted } from '../../../core/spec/quoted.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { ofRun } from '../../../report/record/commands.ts';
-import { formatSpec } from '../../../spec/file/format.ts';
-import { quoted } from '../../../spec/quoted.ts';
-import type { TestSpec } from '../../../spec/test-spec.ts';
 import { writeAtomically } from '../../../store/atomic-write.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
 import { writing } from '../../reports/report-file.ts';
 
 /** The first line of a file whose test may still be made smaller. */

@@ -1,8 +1,12 @@
 import { printable } from '../../../../histories/text/printable.ts';
-import { formatSabotage } from '../../../faults/sabotage/sabotage.ts';
-import { counted } from '../../../report/counts.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { formatSabotage } from '../../../core/faults/sabotage/sabotage.ts';
+import { BlindSpots, evidenceOf } from '../../../core/spec/blind-spots.ts';
+import { quoted } from '../../../core/spec/quoted.ts';
+import { testArguments } from '../../../core/spec/short-form.ts';
+import { isChanged } from '../../../core/spec/test-spec.ts';
+import { counted } from '../../../core/text/counts.ts';
 import { nameText, wrap } from '../../../report/layout.ts';
-import { describeSabotage, mutantLines, mutantTotals } from '../../../report/mutants.ts';
 import {
   type MutantResult,
   mutantsOf,
@@ -12,14 +16,10 @@ import {
   withSabotage,
 } from '../../../run/mutate/mutate.ts';
 import { refuseRealTime } from '../../../run/mutate/sabotage-of.ts';
-import { BlindSpots, evidenceOf } from '../../../spec/blind-spots.ts';
-import { quoted } from '../../../spec/quoted.ts';
-import { testArguments } from '../../../spec/short-form.ts';
-import { isChanged } from '../../../spec/test-spec.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
+import { describeSabotage, mutantLines, mutantTotals } from '../../reports/mutants.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

@@ -1,6 +1,4 @@
 import { columnAfter, nameText } from '../../../report/layout.ts';
-import { blindSpotList, manyRuns, type RunDescriptions } from '../../../report/many-runs.ts';
-import { testLine } from '../../../report/test-line.ts';
 import { explore } from '../../../run/explore/explore.ts';
 import { acrossRuns } from '../../../run/judging/across-runs.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
@@ -9,6 +7,7 @@ import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
 import { failuresOf, writeFailurePages } from '../../reports/failure-pages.ts';
+import { blindSpotList, manyRuns, type RunDescriptions } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import {
   endOfStopped,
@@ -20,13 +19,14 @@ import {
   worst,
 } from '../../reports/run-results.ts';
 import { showPrinted } from '../../reports/show-printed.ts';
+import { testLine } from '../../reports/test-line.ts';
 import { interruptible } from '../../terminal/interrupt.ts';
 import { type PrintAbove, withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
 
 /** Lines that are shown of what a test printed. */
-const MOST_PRINTED = 10;
+const MAX_PRINTED = 10;
 
 /** A test with its results. */
 type Done = ChosenTest & { readonly results: readonly RunResult[] };
@@ -64,7 +64,7 @@ export async function performTests(
         if (first?.state === 'judged' && !flags.explore)
           showPrinted(
             first,
-            MOST_PRINTED,
+            MAX_PRINTED,
             descriptionsOf(test.resolved, store, terminal).replay(first),
             terminal,
           );

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { Seed } from '../../../world/random.ts';
+import type { Seed } from '../../../core/world/random.ts';
 
 /** A random seed for a run without `--seed`, short enough to read out. */
 export function freshSeed(): Seed {

@@ -1,9 +1,9 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { readSpecFile, readSpecFlags } from '../../../core/spec/file/read-spec.ts';
+import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
+import { ALL_SETTINGS, flagName, SETTINGS, type Setting } from '../../../core/spec/settings/settings.ts';
+import { own } from '../../../core/world/own.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
-import { readSpecFile, readSpecFlags } from '../../../spec/file/read-spec.ts';
-import { type ResolvedSpec, resolveSpec } from '../../../spec/resolve.ts';
-import { ALL_SETTINGS, flagName, SETTINGS, type Setting } from '../../../spec/settings/settings.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
-import { own } from '../../../world/own.ts';
 import { type TestFlags, typedBehind } from '../../flags/test-flags.ts';
 import { freshSeed } from './seeds.ts';
 

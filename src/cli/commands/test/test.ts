@@ -1,21 +1,21 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { canBeExplored } from '../../../core/spec/test-spec.ts';
+import { type Seed, seedsFrom } from '../../../core/world/random.ts';
+import { isSimulated } from '../../../core/world/world.ts';
 import { wholeRun } from '../../../report/judged-run.ts';
-import { manyRuns, type RunDescriptions } from '../../../report/many-runs.ts';
 import { testHeader } from '../../../report/test-header.ts';
 import { explore } from '../../../run/explore/explore.ts';
 import { acrossRuns } from '../../../run/judging/across-runs.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
-import type { ResolvedSpec } from '../../../spec/resolve.ts';
-import { canBeExplored } from '../../../spec/test-spec.ts';
 import { Store } from '../../../store/store.ts';
 import { VERSION } from '../../../version.ts';
-import { UsageError } from '../../../world/errors/usage-error.ts';
-import { type Seed, seedsFrom } from '../../../world/random.ts';
-import { isSimulated } from '../../../world/world.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readCount } from '../../flags/read-count.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
 import { failuresOf, writeFailurePages } from '../../reports/failure-pages.ts';
+import { manyRuns, type RunDescriptions } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
 import {
   endOfStopped,
@@ -37,10 +37,10 @@ import { readTest } from './test-input.ts';
 import { verifyDeterminism } from './verify-determinism.ts';
 
 /** Results stay in memory until the last run has ended; campaigns have no such limit. */
-const MOST_RUNS = 1_000_000;
+const MAX_RUNS = 1_000_000;
 
 /** Lines that are shown of what the programs of a single run printed. */
-const MOST_PRINTED = 1_000;
+const MAX_PRINTED = 1_000;
 
 /** `momus test`: runs a test once or under many seeds, and reports. Returns the exit code. */
 export async function test(
@@ -64,7 +64,7 @@ export async function test(
     refuseDryRun([resolved], flags);
     const asUsual = () => runTests(resolved, flags, terminal);
     if (!flags.mutate) return asUsual();
-    const seeds = seedsFrom(resolved.spec.seed, readCount(flags.runs ?? '1', '--runs', MOST_RUNS));
+    const seeds = seedsFrom(resolved.spec.seed, readCount(flags.runs ?? '1', '--runs', MAX_RUNS));
     return mutateTests([{ resolved, seeds }], flags, terminal, asUsual);
   }
   const tests = chosenTests(resolved, flags);
@@ -106,7 +106,7 @@ export async function runTests(
   /** Called with the results before they are printed. */
   onResults: (results: readonly RunResult[]) => void = () => {},
 ): Promise<number> {
-  const runs = readCount(flags.runs ?? '1', '--runs', MOST_RUNS);
+  const runs = readCount(flags.runs ?? '1', '--runs', MAX_RUNS);
   const pool = poolFor([resolved.spec], flags.threads);
   if (flags.verifyDeterminism && !isSimulated(resolved.spec.world))
     throw new UsageError(
@@ -171,7 +171,7 @@ function printOne(
   const { paint } = terminal;
   if (result.state === 'judged') {
     const all = result.run === undefined ? replay(result) : `${replay(result)} --log`;
-    if (showPrinted(result, MOST_PRINTED, all, terminal)) terminal.err('');
+    if (showPrinted(result, MAX_PRINTED, all, terminal)) terminal.err('');
     if (resolved.spec.bugs.length > 0 && result.outcome.valid === true)
       terminal.out(`${paint.yellow('the bug did not show with this seed; --runs 50 tries more')}\n`);
     terminal.out(wholeRun(record(result), terminal));

@@ -1,10 +1,10 @@
 import { jsonOf } from '../../../../histories/plain-value.ts';
-import { grouped } from '../../../report/counts.ts';
+import { anomalyKinds } from '../../../core/spec/outcome.ts';
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { grouped } from '../../../core/text/counts.ts';
 import { wrap } from '../../../report/layout.ts';
 import { runInOtherProcess } from '../../../run/perform/other-process.ts';
 import { runSpec } from '../../../run/perform/run-spec.ts';
-import { anomalyKinds } from '../../../spec/outcome.ts';
-import type { ResolvedSpec } from '../../../spec/resolve.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 

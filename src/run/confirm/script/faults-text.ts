@@ -1,10 +1,10 @@
 import type { History } from '../../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../../histories/op.ts';
-import { HEAL } from '../../../controller/interpreter.ts';
-import type { NodeId } from '../../../faults/fault.ts';
-import { cutLinks } from '../../../faults/grudge.ts';
-import type { ScriptedFault } from '../../../spec/script.ts';
-import { MILLISECOND, type Nanos } from '../../../world/nanos.ts';
+import { HEAL } from '../../../core/controller/interpreter.ts';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import { cutLinks } from '../../../core/faults/grudge.ts';
+import type { ScriptedFault } from '../../../core/spec/script.ts';
+import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import { refuseScript } from './refuse-script.ts';
 
 /** Why a fault can't be written as plain code, where that says more than its name. */

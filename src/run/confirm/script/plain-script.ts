@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { History } from '../../../../histories/history.ts';
-import { timeOf } from '../../../function-test/tools/time.ts';
-import type { FunctionTest } from '../../../spec/resolve-function-test.ts';
-import { CAUSED } from '../../../world/errors/thrown.ts';
+import { CAUSED } from '../../../core/errors/thrown.ts';
+import { timeOf } from '../../../core/function-test/tools/time.ts';
+import type { FunctionTest } from '../../../core/spec/resolve-function-test.ts';
 import type { Performed } from '../../judging/judge.ts';
 import { type Failure, isError } from '../../shrink/shrink-run.ts';
 import { faultsText } from './faults-text.ts';

@@ -1,4 +1,4 @@
-import { UsageError } from '../../../world/errors/usage-error.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
 
 /** Refuses a script for a run, with the reason. */
 export function refuseScript(why: string): never {

@@ -2,9 +2,9 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
-import type { Nanos } from '../../../world/nanos.ts';
-import { onAbort } from '../../../world/on-abort.ts';
-import { removeTree } from '../../../world/remove.ts';
+import { onAbort } from '../../../core/runtime/on-abort.ts';
+import { removeTree } from '../../../core/runtime/remove.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
 import type { StagedRuns } from '../stage-runs.ts';
 
 /** How often a script showed the failure, and what it printed then. */

@@ -1,0 +1,115 @@
+import { randomBytes } from 'node:crypto';
+import { createInterface } from 'node:readline';
+import { execa, type Options } from 'execa';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { EngineAnswer, EngineRequest } from '../../worlds/compose/images/engines/outside.ts';
+import { lastLines } from '../../worlds/servers/last-words.ts';
+import { OUR_NAME } from './image.ts';
+import { type FromKeeper, type KeeperTask, keep, type ToKeeper } from './keeper.ts';
+
+/** A folder in memory, for the keeper. */
+const RUN = '/momus/run';
+const PID_FILE = `${RUN}/pid`;
+
+/** Where Momus in the container reaches the engine outside. */
+export const ENGINE_SOCKET = `${RUN}/engine`;
+
+const LAST_LINES = 4;
+
+export interface ContainerOptions extends Partial<Pick<KeeperTask, 'reads' | 'handsBack'>> {
+  readonly client: string;
+  readonly image: string;
+  /** Mounts and privileges, as flags of `docker run`. */
+  readonly flags: readonly string[];
+  readonly answer?: (request: EngineRequest, container: Container) => Promise<EngineAnswer>;
+}
+
+/** A running container, in which commands can be started. It lives no longer than this process. */
+export class Container {
+  readonly client: string;
+  readonly name = `${OUR_NAME}-${randomBytes(6).toString('hex')}`;
+  /** Texts of the files that were to be read; null for one that is missing. */
+  texts: readonly (string | null)[] = [];
+  private readonly run: ReturnType<typeof runDetached>;
+  private readonly ready: Promise<boolean>;
+  private began = false;
+
+  /** Rejects with a `UsageError` that has the engine's words. */
+  static async start(options: ContainerOptions): Promise<Container> {
+    const container = new Container(options);
+    if (await container.ready) return container;
+    const { stderr = '', shortMessage = 'it ended at once' } = await container.run;
+    const why = lastLines(stderr, LAST_LINES);
+    const isUnshared = /source path does not exist|mounts denied|statfs /i.test(stderr);
+    throw new UsageError([
+      `${options.client} could not start the container:`,
+      ...(why.length === 0 ? [shortMessage] : why).map((line) => `  ${line}`),
+      isUnshared
+        ? 'the engine has to run on this computer and to share that folder with its virtual machine; your home folder usually is shared'
+        : 'momus doctor --in-container says what the engine can do',
+    ]);
+  }
+
+  private constructor({ client, image, flags, reads = [], handsBack, answer }: ContainerOptions) {
+    this.client = client;
+    const task: KeeperTask = { reads, handsBack, pidFile: PID_FILE, socket: ENGINE_SOCKET };
+    // `sh` stays the first process, and reaps orphans.
+    const keeper = ['-c', 'node -e "$0"; exit', `(${keep})(require, ${JSON.stringify(task)})`];
+    const always = [
+      '--rm',
+      '--interactive',
+      '--name',
+      this.name,
+      '--log-driver',
+      'none',
+      '--tmpfs',
+      `${RUN}:mode=1777`,
+    ];
+    this.run = runDetached(client, ['run', ...always, ...flags, '--entrypoint', 'sh', image, ...keeper]);
+    this.ready = new Promise((resolve) => {
+      void this.run.then(() => resolve(false));
+      createInterface({ input: this.run.stdout }).on('line', (line) => {
+        if (!line.startsWith('{')) return;
+        const message: FromKeeper = JSON.parse(line);
+        if ('request' in message)
+          void answer?.(message.request, this).then((given) => this.send({ id: message.id, answer: given }));
+        else if ('began' in message) this.began = message.began;
+        else {
+          this.texts = message.texts;
+          resolve(true);
+        }
+      });
+    });
+  }
+
+  /** Starts a program in it. `flags` are those of `docker exec`. The result never rejects. */
+  exec<const More extends Options>(flags: readonly string[], command: readonly string[], options: More) {
+    return execa(this.client, ['exec', ...flags, this.name, ...command], { ...options, reject: false });
+  }
+
+  /** Wraps the command that `signal` is to reach. */
+  static main(command: readonly string[]): string[] {
+    return ['sh', '-c', `echo $$ >${PID_FILE} && exec "$@"`, 'sh', ...command];
+  }
+
+  /** Sends a signal to the main command; before that has begun, the container ends. */
+  signal(signal: NodeJS.Signals): void {
+    this.send({ signal });
+  }
+
+  /** Ends it and waits until it is removed. Says whether it lived until now, and its main command was started: else an exit code is the engine's. */
+  async close(): Promise<boolean> {
+    this.run.stdin.end();
+    await this.run;
+    return this.began;
+  }
+
+  private send(message: ToKeeper): void {
+    if (this.run.stdin.writable) this.run.stdin.write(`${JSON.stringify(message)}\n`);
+  }
+}
+
+/** Runs a client in a process group of its own, where Ctrl-C doesn't reach it. */
+function runDetached(client: string, args: readonly string[]) {
+  return execa(client, args, { stdin: 'pipe', reject: false, detached: true });
+}

@@ -1,0 +1,86 @@
+import type { EngineAnswer, EngineRequest } from '../../worlds/compose/images/engines/outside.ts';
+import type { User } from './computer.ts';
+
+/** Settings of the keeper. All paths are those of the container. */
+export interface KeeperTask {
+  /** Files whose text it reports first. */
+  readonly reads: readonly string[];
+  /** File in which the command notes its process number. */
+  readonly pidFile: string;
+  /** Where Momus in the container asks for the engine outside. */
+  readonly socket: string;
+  /** Files and folders in which what root has made goes to the user at the end. */
+  readonly handsBack?: { readonly paths: readonly string[]; readonly to: User } | undefined;
+}
+
+/** Lines from the keeper. `texts`: null for a file that is missing. `began`: whether a command was started. */
+export type FromKeeper =
+  | { readonly texts: readonly (string | null)[] }
+  | { readonly id: number; readonly request: EngineRequest }
+  | { readonly began: boolean };
+
+export type ToKeeper =
+  | { readonly signal: NodeJS.Signals }
+  | { readonly id: number; readonly answer: EngineAnswer };
+
+/**
+ * The program with which a container lives. It ends with its standard input, a pipe from Momus outside: so the container ends, and is removed, however
+ * Momus does, by SIGKILL too. Engines pass no signal to a command that they `exec`, so it does that as well.
+ *
+ * Its source is an argument of `node`, since it runs before anything is installed there: it may use nothing but its parameters.
+ */
+export function keep(load: NodeJS.Require, { reads, pidFile, socket, handsBack }: KeeperTask): void {
+  const fs: typeof import('node:fs') = load('node:fs');
+  const net: typeof import('node:net') = load('node:net');
+  const readline: typeof import('node:readline') = load('node:readline');
+  const attempt = <T>(action: () => T): T | null => {
+    try {
+      return action();
+    } catch {
+      return null;
+    }
+  };
+  const textOf = (file: string) => attempt(() => fs.readFileSync(file, 'utf8'));
+  const send = (message: FromKeeper) => process.stdout.write(`${JSON.stringify(message)}\n`);
+  // Nobody may be left to read it.
+  process.stdout.on('error', () => {});
+
+  // File systems that keep no time of birth give 0, and their clocks tick coarsely.
+  const since = Date.now() - 1_000;
+  const handBack = (path: string, to: User): void => {
+    const stats = fs.lstatSync(path);
+    if (stats.uid === 0 && (stats.birthtimeMs || stats.ctimeMs) >= since) fs.lchownSync(path, to.uid, to.gid);
+    for (const name of stats.isDirectory() ? fs.readdirSync(path) : [])
+      if (name !== 'node_modules' && name !== '.git') attempt(() => handBack(`${path}/${name}`, to));
+  };
+
+  const signal = (name: NodeJS.Signals) => {
+    const pid = Number(textOf(pidFile));
+    return pid > 0 && attempt(() => process.kill(pid, name));
+  };
+  const end = () => {
+    const began = signal('SIGKILL') !== false;
+    for (const path of handsBack?.paths ?? []) attempt(() => handBack(path, handsBack!.to));
+    process.stdout.write(`${JSON.stringify({ began })}\n`, () => process.exit());
+  };
+
+  const asking: import('node:net').Socket[] = [];
+  net
+    .createServer((connection) => {
+      const id = asking.push(connection) - 1;
+      readline
+        .createInterface({ input: connection })
+        .on('error', () => {})
+        .once('line', (line) => attempt(() => send({ id, request: JSON.parse(line) })));
+    })
+    .listen(socket, () => send({ texts: reads.map(textOf) }));
+
+  readline
+    .createInterface({ input: process.stdin })
+    .on('close', end)
+    .on('line', (line) => {
+      const message: ToKeeper = JSON.parse(line);
+      if ('answer' in message) asking[message.id]!.end(JSON.stringify(message.answer));
+      else if (signal(message.signal) === false) end();
+    });
+}

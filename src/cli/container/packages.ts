@@ -1,0 +1,185 @@
+import { existsSync, mkdirSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { type FileLock, lockFile } from '../../store/file-lock.ts';
+import { lastLines } from '../../worlds/servers/last-words.ts';
+import { type Computer, type User, userFlag } from './computer.ts';
+import { Container } from './container.ts';
+import { variableFlags } from './environment.ts';
+import { type Note, OUR_NAME } from './image.ts';
+import { bindFlag, bindFlags, volumeFlag } from './mounts.ts';
+import { inside, pathsOf } from './paths.ts';
+import { BARE } from './privileges.ts';
+import { hashOf, type Project } from './projects.ts';
+
+/** Where and for whom packages are installed. */
+export interface Site {
+  readonly computer: Computer;
+  readonly client: string;
+  readonly image: string;
+  /** Identifies the image of Node, and the tools that were added to it: native code is built for them. */
+  readonly builtFor: string;
+  readonly owner: User;
+}
+
+/** The home of the installation, with the user's settings of npm; and npm's cache. */
+const HOME = '/tmp';
+const NPM_CACHE = '/momus/npm';
+
+const VARIABLES = {
+  HOME,
+  CI: 'true',
+  npm_config_cache: NPM_CACHE,
+  npm_config_prefer_offline: 'true',
+  npm_config_audit: 'false',
+  npm_config_fund: 'false',
+  npm_config_update_notifier: 'false',
+};
+
+const LAST_LINES = 12;
+
+/** Pause between two looks at a lock, ms. */
+const LOOKS_EVERY = 200;
+
+/**
+ * Flags that hide each `node_modules` of a project behind a volume with packages for Linux. A volume, since the project's mount would hide what an image
+ * has in that place; and one for each place, so that a new lockfile leaves no old packages behind.
+ */
+export function packageFlags({ places }: Project, { computer, owner }: Site): string[] {
+  return places.flatMap((place) => {
+    // Else the engine would make it, as root.
+    mkdirSync(place, { recursive: true });
+    return volumeFlag(`${OUR_NAME}-packages-${hashOf(place, owner)}`, inside(place, computer.platform));
+  });
+}
+
+/** The file in the volume that says what it was made of, written last; and the text that it has when the packages are up to date. */
+export function stampOf(
+  { places, hash }: Project,
+  { computer, builtFor }: Site,
+): { file: string; text: string } {
+  return { file: `${inside(places[0]!, computer.platform)}/.momus-made-of`, text: hashOf(hash, builtFor) };
+}
+
+/** Installs the packages of a project into its volumes, unless another process just has. Rejects with a `UsageError`. */
+export async function installPackages(project: Project, site: Site, note: Note): Promise<void> {
+  const lock = await locked(project, site, note);
+  try {
+    // Package managers make the commands of workspaces and linked folders executable, where these lie.
+    const isNew = await inContainer(project, site, true, (shell) => install(shell, project, site, note));
+    // Scripts must not build for Linux over what is built for the computer.
+    if (isNew) await inContainer(project, site, false, (shell) => runScripts(shell, project, site, note));
+  } finally {
+    lock.release();
+  }
+}
+
+/** Commands in the container of an installation. They give the end of their output if they fail. */
+interface Shell {
+  readonly isUpToDate: boolean;
+  run(command: readonly string[]): Promise<string[] | undefined>;
+  asRoot(command: readonly string[]): Promise<string[] | undefined>;
+}
+
+/** Says whether anything had to be installed. */
+async function install(shell: Shell, project: Project, site: Site, note: Note): Promise<boolean> {
+  if (shell.isUpToDate) return false;
+  const { root, places } = project;
+  note(`installing the packages of ${root} for Linux; later runs use them again`);
+  const volumes = places.map((place) => inside(place, site.computer.platform));
+  const failure =
+    (await shell.asRoot(['chown', userFlag(site.owner), ...volumes])) ??
+    (await shell.run(['rm', '-f', stampOf(project, site).file])) ??
+    (await shell.run(project.install));
+  if (failure === undefined) return true;
+  throw new UsageError([
+    `the packages of ${root} could not be installed in the container (${project.install.join(' ')}):`,
+    ...failure,
+    'the lockfile has to match package.json, and the engine has to reach your registry',
+  ]);
+}
+
+/** A script that fails is no error: most tests never load its package. */
+async function runScripts(shell: Shell, project: Project, site: Site, note: Note): Promise<void> {
+  const failure = await shell.run(project.rebuild);
+  if (failure !== undefined) {
+    note('an install script failed in the container, so native addons may be missing there:');
+    for (const line of failure) note(line);
+    note(
+      'if one has to be compiled, add "momus": { "container": { "packages": ["g++", "make", "python3"] } } to package.json',
+    );
+  }
+  const { text, file } = stampOf(project, site);
+  await shell.run(['sh', '-c', 'printf %s "$0" >"$1"', text, file]);
+}
+
+/** Does something in a container that has a network, the project, and the user's settings of npm. */
+async function inContainer<T>(
+  project: Project,
+  site: Site,
+  isWritable: boolean,
+  act: (shell: Shell) => Promise<T>,
+): Promise<T> {
+  const { computer, client, image, owner } = site;
+  const stamp = stampOf(project, site);
+  const flags = [
+    ...[...BARE, '--cap-add', 'CHOWN', '--tmpfs', `${NPM_CACHE}:mode=1777,exec`],
+    ...bindFlags(
+      [project.root, ...project.local].map((path) => ({ path, isWritable })),
+      computer.platform,
+    ),
+    ...packageFlags(project, site),
+    ...npmFlags(computer),
+  ];
+  const asOwner = [
+    ...['--user', userFlag(owner), '--workdir', inside(project.root, computer.platform)],
+    ...variableFlags(VARIABLES, npmVariables(computer)),
+  ];
+  const container = await Container.start({ client, image, flags, reads: [stamp.file] });
+  const runWith = (how: readonly string[]) => async (command: readonly string[]) => {
+    const { failed, all = '' } = await container.exec(how, command, { stdin: 'ignore', all: true });
+    return failed ? lastLines(all, LAST_LINES).map((line) => `  ${line}`) : undefined;
+  };
+  try {
+    return await act({
+      isUpToDate: container.texts[0] === stamp.text,
+      run: runWith(asOwner),
+      asRoot: runWith([]),
+    });
+  } finally {
+    await container.close();
+  }
+}
+
+/** Mounts npm's cache, so that only packages for Linux are fetched, and the user's settings, for private registries. No test sees either. */
+function npmFlags({ platform, env, home }: Computer): string[] {
+  const paths = pathsOf(platform);
+  const usual =
+    platform === 'win32' ? paths.join(env.LOCALAPPDATA ?? home, 'npm-cache') : paths.join(home, '.npm');
+  const cache = paths.join(env.npm_config_cache ?? usual, '_cacache');
+  const settings = env.npm_config_userconfig ?? paths.join(home, '.npmrc');
+  return [
+    ...(existsSync(cache) ? bindFlag({ path: cache, isWritable: true }, `${NPM_CACHE}/_cacache`) : []),
+    ...(existsSync(settings) ? bindFlag({ path: settings, isWritable: false }, `${HOME}/.npmrc`) : []),
+  ];
+}
+
+/** Variables that say where the registry is, and those to which settings of npm usually refer. */
+function npmVariables({ env }: Computer): string[] {
+  return Object.keys(env).filter((name) =>
+    /^(npm_config_(registry|offline)|NPM_TOKEN|NODE_AUTH_TOKEN)$/i.test(name),
+  );
+}
+
+/** Two installations into one volume would spoil each other. */
+async function locked({ root }: Project, { owner }: Site, note: Note): Promise<FileLock> {
+  const file = join(tmpdir(), `${OUR_NAME}-${hashOf(root, owner)}.lock`);
+  for (let looks = 0; ; looks++) {
+    const lock = lockFile(file, String(process.pid));
+    if (lock !== undefined) return lock;
+    if (looks === 0) note(`waiting for another Momus, which installs the packages of ${root}`);
+    await setTimeout(LOOKS_EVERY);
+  }
+}

@@ -1,0 +1,80 @@
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { own } from '../../core/world/own.ts';
+import { isFile } from '../../store/plain-file.ts';
+
+/** Debian packages by the commands that they bring. */
+export type PackageTable = Readonly<Record<string, string>>;
+
+/** Languages and tools that tests often start. */
+export const USUAL_PROGRAMS: PackageTable = {
+  ...{ python3: 'python3', python: 'python-is-python3', ruby: 'ruby', perl: 'perl', php: 'php-cli' },
+  ...{
+    java: 'default-jre-headless',
+    curl: 'curl',
+    nginx: 'nginx-light',
+    haproxy: 'haproxy',
+    sqlite3: 'sqlite3',
+  },
+  ...{ 'redis-cli': 'redis-tools', psql: 'postgresql-client' },
+};
+
+/** A program that the simulator can't run as it is. */
+export interface RealProgram {
+  readonly name: string;
+  /** The Debian package that it needs; undefined: none, or an unknown one. */
+  readonly package: string | undefined;
+}
+
+const STARTED = /\.(?:start|run)\(\s*(['"`])([^'"`\n]+)\1/g;
+const IMPORTED = /\b(?:from|import|import\(|require\()\s*(['"])(\.{1,2}\/[^'"\n]+)\1/g;
+const WITH_IMAGES = /(?<![\w.])compose\(|\bhost\([^)]*\broot:/;
+
+/** Bytes of a file that say what kind of program it is. */
+const BEGINNING = 128;
+
+/**
+ * The real programs that a file of tests starts, or the files that it imports, as far as their text shows it. The image is made before the test runs, so a
+ * name that the test computes is not seen.
+ */
+export function programsIn(testFile: string, known: PackageTable): RealProgram[] {
+  const found = new Map<string, RealProgram>();
+  const files = new Set([testFile]);
+  for (const file of files) {
+    if (!isFile(file)) continue;
+    const text = readFileSync(file, 'utf8').replace(/^\s*(\/\/|\/?\*).*/gm, '');
+    for (const [, , path] of text.matchAll(IMPORTED)) {
+      const imported = resolve(dirname(file), path!);
+      for (const one of [imported, imported.replace(/js$/, 'ts'), `${imported}.ts`, `${imported}.js`])
+        files.add(one);
+    }
+    if (WITH_IMAGES.test(text)) found.set('images', { name: 'container images', package: undefined });
+    for (const [, , name] of text.matchAll(STARTED)) {
+      const program = realProgram(name!, dirname(testFile), known);
+      if (program !== undefined) found.set(name!, program);
+    }
+  }
+  return [...found.values()];
+}
+
+/** The program behind a command, or a path from `folder`; undefined for one of Node's, and for what is no program. */
+export function realProgram(name: string, folder: string, known: PackageTable): RealProgram | undefined {
+  const its = own(known, name);
+  if (its !== undefined) return { name, package: its };
+  const beginning = beginningOf(resolve(folder, name));
+  if (beginning.startsWith('\x7fELF')) return { name, package: undefined };
+  const [, language] = /^#!\s*\S*\/(?:env\s+(?:-S\s+)?)?([\w.-]+)/.exec(beginning) ?? [];
+  if (language === undefined || /^(node|tsx|ts-node)$/.test(language)) return undefined;
+  return { name, package: own(known, language) };
+}
+
+function beginningOf(path: string): string {
+  if (!isFile(path)) return '';
+  const file = openSync(path, 'r');
+  try {
+    const bytes = Buffer.alloc(BEGINNING);
+    return bytes.toString('latin1', 0, readSync(file, bytes));
+  } finally {
+    closeSync(file);
+  }
+}

@@ -1,0 +1,190 @@
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, resolve, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { z } from 'zod';
+import { UsageError } from '../../core/errors/usage-error.ts';
+
+/** A folder with a `package.json`, whose packages are installed anew for Linux: those of the computer may hold native code for another system. */
+export interface Project {
+  readonly root: string;
+  /** Its `node_modules` and those of its workspaces; none where it has no dependencies. */
+  readonly places: readonly string[];
+  /** Commands that install its packages without running their scripts, and that run those. */
+  readonly install: readonly string[];
+  readonly rebuild: readonly string[];
+  /** Files and folders on which it depends by `file:`. */
+  readonly local: readonly string[];
+  /** Hash of all that decides which packages it has. */
+  readonly hash: string;
+  readonly settings: ImageSettings;
+}
+
+const SETTINGS = z.strictObject({
+  image: z
+    .string()
+    .regex(/^\w[\w.:/@-]*$/, 'is no name of an image')
+    .optional(),
+  packages: z.array(z.string().regex(/^[a-z0-9][a-z0-9+.-]+$/, 'is no name of a Debian package')).optional(),
+});
+
+/** `momus.container` in `package.json`: another image of Node to begin with, and more Debian packages. */
+export type ImageSettings = z.infer<typeof SETTINGS>;
+
+type Dependencies = Readonly<Record<string, string>>;
+
+interface Manifest {
+  readonly dependencies?: Dependencies;
+  readonly devDependencies?: Dependencies;
+  readonly optionalDependencies?: Dependencies;
+  readonly workspaces?: unknown;
+  readonly packageManager?: string;
+  readonly momus?: { readonly container?: unknown };
+}
+
+const LOCKFILES = ['package-lock.json', 'npm-shrinkwrap.json', 'pnpm-lock.yaml', 'yarn.lock'];
+
+/** Levels of folders in which workspaces are looked for. */
+const DEEPEST_WORKSPACE = 4;
+
+/** The project to which a folder belongs, with its workspaces; undefined: none. Throws a `UsageError` where its `package.json` has a mistake. */
+export function projectAround(folder: string): Project | undefined {
+  const roots = upFrom(folder).filter((one) => existsSync(join(one, 'package.json')));
+  const [nearest] = roots;
+  if (nearest === undefined) return undefined;
+  const locked = roots.find((root) => lockfileOf(root) !== undefined);
+  return projectAt(locked !== undefined && hasWorkspaces(locked) ? locked : nearest);
+}
+
+/** The project that has installed this Momus, or else Momus's own folder; and the folder of the package in it. */
+export function momusItself(folder = fileURLToPath(new URL('../../../..', import.meta.url))): {
+  readonly project: Project;
+  readonly folder: string;
+} {
+  const own = resolve(folder);
+  const [above = own] = own.split(`${sep}node_modules${sep}`);
+  // It is in its checkout, or installed for all projects.
+  if (above === own || !existsSync(join(above, 'package.json')))
+    return { project: projectAt(own, above === own ? [] : ['--omit=dev']), folder: own };
+  // pnpm keeps it in a folder whose name depends on the system.
+  const link = join(above, 'node_modules', 'momus');
+  return {
+    project: projectAround(above)!,
+    folder: existsSync(link) && realpathSync(link) === own ? link : own,
+  };
+}
+
+function projectAt(root: string, flags: readonly string[] = []): Project {
+  const manifest = manifestOf(root);
+  const lockfile = lockfileOf(root);
+  const wanted = Object.values({
+    ...manifest.dependencies,
+    ...manifest.devDependencies,
+    ...manifest.optionalDependencies,
+  });
+  const isSplit = hasWorkspaces(root);
+  const places = [
+    ...(isSplit || wanted.length > 0 ? [join(root, 'node_modules')] : []),
+    ...(isSplit ? workspacePlaces(root, DEEPEST_WORKSPACE) : []),
+  ];
+  const local = wanted
+    .flatMap((version) => /^(?:file|link):(.+)/.exec(version)?.[1] ?? [])
+    .map((path) => resolve(root, path));
+  const { install, rebuild } = commandsFor(root, lockfile, manifest);
+  const texts = ['package.json', lockfile ?? []].flat().map((name) => readFileSync(join(root, name), 'utf8'));
+  return {
+    root,
+    places,
+    install: [...install, ...flags],
+    rebuild,
+    local: local.filter((path) => existsSync(path)),
+    hash: hashOf(texts, places),
+    settings: settingsOf(root, manifest),
+  };
+}
+
+function commandsFor(
+  root: string,
+  lockfile: string | undefined,
+  { packageManager = '' }: Manifest,
+): Pick<Project, 'install' | 'rebuild'> {
+  // The image has npm alone, which fetches the others.
+  const fetched = (name: string, usual: string) => {
+    const [, version = usual] = new RegExp(`^${name}@([\\w.-]+)`).exec(packageManager) ?? [];
+    return ['npx', '--yes', `${name}@${version}`];
+  };
+  if (lockfile === 'pnpm-lock.yaml') {
+    const pnpm = [...fetched('pnpm', '10'), '--config.store-dir=/tmp/pnpm'];
+    return {
+      install: [...pnpm, 'install', '--frozen-lockfile', '--ignore-scripts'],
+      rebuild: [...pnpm, 'rebuild'],
+    };
+  }
+  const rebuild = ['npm', 'rebuild', '--no-bin-links'];
+  if (lockfile === 'yarn.lock') {
+    if (/^__metadata:/m.test(readFileSync(join(root, lockfile), 'utf8')))
+      throw new UsageError(
+        `${join(root, lockfile)}: the container can't install packages with Yarn 2 or later; npm install --package-lock-only writes a lockfile that it takes`,
+      );
+    return {
+      install: [...fetched('yarn', '1'), 'install', '--frozen-lockfile', '--ignore-scripts'],
+      rebuild,
+    };
+  }
+  const npm = lockfile === undefined ? ['install', '--no-package-lock'] : ['ci'];
+  return { install: ['npm', ...npm, '--include=optional', '--ignore-scripts'], rebuild };
+}
+
+function settingsOf(root: string, { momus }: Manifest): ImageSettings {
+  const { data, error } = SETTINGS.safeParse(momus?.container ?? {});
+  if (error === undefined) return data;
+  const file = join(root, 'package.json');
+  throw new UsageError(
+    error.issues.map(
+      ({ path, message }) => `${file}: ${['momus', 'container', ...path].join('.')}: ${message}`,
+    ),
+  );
+}
+
+function manifestOf(root: string): Manifest {
+  const file = join(root, 'package.json');
+  try {
+    // Editors of Windows may put a byte order mark first.
+    return { ...JSON.parse(readFileSync(file, 'utf8').trimStart()) };
+  } catch (cause) {
+    throw new UsageError(`${file}: can't be read: ${(cause as Error).message}`, { cause });
+  }
+}
+
+function lockfileOf(root: string): string | undefined {
+  return LOCKFILES.find((name) => existsSync(join(root, name)));
+}
+
+function hasWorkspaces(root: string): boolean {
+  return manifestOf(root).workspaces !== undefined || existsSync(join(root, 'pnpm-workspace.yaml'));
+}
+
+/** Each `node_modules` below a folder, but for those of projects with a lockfile of their own. */
+function workspacePlaces(folder: string, depth: number): string[] {
+  if (depth === 0) return [];
+  return readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules' && !entry.name.startsWith('.'))
+    .map(({ name }) => join(folder, name))
+    .filter((below) => lockfileOf(below) === undefined)
+    .sort()
+    .flatMap((below) => [
+      ...(['package.json', 'node_modules'].every((name) => existsSync(join(below, name)))
+        ? [join(below, 'node_modules')]
+        : []),
+      ...workspacePlaces(below, depth - 1),
+    ]);
+}
+
+function upFrom(folder: string): string[] {
+  return dirname(folder) === folder ? [folder] : [folder, ...upFrom(dirname(folder))];
+}
+
+/** A short hash of plain data, for names of images and volumes. */
+export function hashOf(...parts: readonly unknown[]): string {
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
+}

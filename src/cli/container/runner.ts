@@ -1,0 +1,78 @@
+import { existsSync } from 'node:fs';
+import { type Engine, runClient } from '../../worlds/compose/images/engines/engine.ts';
+import { findEngine } from '../../worlds/compose/images/engines/find-engine.ts';
+import type { Computer } from './computer.ts';
+import { pathsOf } from './paths.ts';
+
+/** An engine that can run Linux containers, with what decides how they are started. */
+export interface Runner {
+  readonly engine: Engine;
+  /** For people: `docker 27.4.0 (OrbStack)`. */
+  readonly name: string;
+  /** Its processor, as Node names them: `x64`, `arm64`. */
+  readonly arch: string;
+  /** Whether the engine runs as an ordinary user, who is root in its containers. */
+  readonly isRootless: boolean;
+}
+
+/** The fields of `info` that count: Docker's and nerdctl's, and Podman's `host`. */
+interface Info {
+  readonly Architecture?: string;
+  readonly OSType?: string;
+  readonly OperatingSystem?: string;
+  readonly Name?: string;
+  readonly SecurityOptions?: readonly string[] | null;
+  readonly host?: { readonly arch?: string; readonly security?: { readonly rootless?: boolean } };
+}
+
+/** Finds the engine that answers; or says why there is none, and what to do. OrbStack and Colima are reached through Docker's client. */
+export async function findRunner(computer: Computer): Promise<Runner | string> {
+  const engine = await findEngine();
+  if (typeof engine === 'string') return `${engine.replace(/[.?]$/, '')}; ${adviceFor(computer)}`;
+  const { client, version } = engine;
+  if (engine.build === null) return `${client} alone builds no image; ${adviceFor(computer)}`;
+  let info: Info;
+  try {
+    info = JSON.parse(await runClient(client, ['info', '--format', '{{json .}}']));
+  } catch (error) {
+    return `${client} info failed: ${(error as Error).message}`;
+  }
+  if (info.OSType === 'windows')
+    return 'Docker runs Windows containers; choose "Switch to Linux containers" in the menu of Docker Desktop';
+  const [product] = /Docker Desktop|OrbStack|colima/.exec(`${info.OperatingSystem} ${info.Name}`) ?? [];
+  const arch = info.host?.arch ?? info.Architecture ?? '';
+  return {
+    engine,
+    name: `${client} ${version}${product === undefined ? '' : ` (${product})`}`,
+    arch: arch.replace(/^(x86_64|amd64)$/, 'x64').replace('aarch64', 'arm64'),
+    isRootless: info.host?.security?.rootless ?? info.SecurityOptions?.includes('name=rootless') ?? false,
+  };
+}
+
+/** Programs that bring the virtual machine of an engine, and how that is started. */
+const STARTS = { orb: 'orb start', colima: 'colima start', podman: 'podman machine start' } as const;
+
+/** How to start an engine that is installed, or else how to get one. */
+export function adviceFor(
+  { platform, env }: Computer,
+  exists: (path: string) => boolean = existsSync,
+): string {
+  if (platform === 'linux')
+    return 'start Docker or Podman, or install one: apt-get install podman, or docker.io';
+  const { join, delimiter } = pathsOf(platform);
+  const isWindows = platform === 'win32';
+  const folders = (env.PATH ?? '').split(delimiter);
+  const desktop = isWindows
+    ? join(env.ProgramFiles ?? 'C:\\Program Files', 'Docker', 'Docker')
+    : '/Applications/Docker.app';
+  const starts = [
+    ...(exists(desktop) ? ['open Docker Desktop'] : []),
+    ...Object.entries(STARTS)
+      .filter(([name]) => folders.some((folder) => exists(join(folder, isWindows ? `${name}.exe` : name))))
+      .map(([, start]) => start),
+  ];
+  if (starts.length > 0) return `start the engine: ${starts.join(', or ')}`;
+  return isWindows
+    ? 'install Docker Desktop or Podman, or run Momus in WSL 2'
+    : 'install Docker Desktop, OrbStack or Podman, or Colima: brew install colima docker && colima start';
+}

@@ -1,0 +1,117 @@
+import { counted, grouped } from '../../core/text/counts.ts';
+import { HOUR, MILLISECOND, MINUTE, type Nanos, SECOND } from '../../core/world/nanos.ts';
+import { cut, table, widthOf, wrap } from '../../report/layout.ts';
+import type { Style } from '../../report/style.ts';
+import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
+import type { Tally } from '../../run/campaign/tally.ts';
+import { failureName } from './campaign-report.ts';
+
+const DAY = 24 * HOUR;
+const YEAR = 365 * DAY;
+const SEPARATOR = ' · ';
+const UNITS = [
+  [YEAR, 'y'],
+  [DAY, 'd'],
+  [HOUR, 'h'],
+  [MINUTE, 'min'],
+  [SECOND, 's'],
+] as const;
+
+/** Real time after which the rate says how long the rest will take, ms. */
+const SETTLED = 10_000;
+
+/** Failures that the live view has room for. */
+const MAX_FAILURES = 8;
+/** Columns for how often a failure was seen and its fastest seed. */
+const ROOM_FOR_SEED = 22;
+
+/** `3 of 12 tests done · 1,234 of 5,000 runs · 45.2 runs/s · 10 h 12 min simulated · 3 failures, 2 distinct · 1 min 23 s left`. */
+export function progressLine(run: CampaignRun, where: string): string {
+  return progress(run, where).join(SEPARATOR);
+}
+
+function progress(run: CampaignRun, where: string): string[] {
+  const { tally, total, cells, testsDone } = run;
+  const { runs } = tally.total;
+  const rate = (runs - run.resumed) / (run.elapsedNow / 1e3);
+  // The first runs say little: some are longer than others, and threads have only just begun.
+  const left = run.elapsedNow < SETTLED ? undefined : timeLeft(run, rate);
+  return [
+    ...(cells.size > 1 ? [`${grouped(testsDone)} of ${counted(cells.size, 'test')} done`] : []),
+    Number.isFinite(total) ? `${grouped(runs)} of ${counted(total, 'run')}` : counted(runs, 'run'),
+    `${rate >= 100 ? grouped(Math.round(rate)) : rate.toFixed(1)} runs/s on ${where}`,
+    `${spokenTime(tally.total.nanos)} simulated`,
+    failuresText(tally),
+    ...(left === undefined ? [] : [`${spokenTime(left)} left`]),
+  ];
+}
+
+/** The progress with a bar above it and the failures below, to be drawn again and again. */
+export function liveView(run: CampaignRun, where: string, { paint, width }: Style): string[] {
+  const { tally, total, campaign } = run;
+  const { time } = campaign.stop;
+  const byTime = time === undefined ? 0 : (run.elapsed * MILLISECOND) / time;
+  const byRuns = Number.isFinite(total) ? tally.total.runs / total : run.testsDone / run.cells.size;
+  const done = Math.min(1, Math.max(byRuns, byTime));
+  const length = Math.max(0, width - ' 100 %'.length);
+  const full = Math.floor(done * length);
+  const bar = `${'█'.repeat(full)}${'░'.repeat(length - full)}`;
+  const failures = tally.failures;
+  const named = failures.slice(0, MAX_FAILURES).map((failure) => failureName(failure, width));
+  // Which bug it is says more than a seed does.
+  const roomy = Math.max(...named.map(widthOf)) + ROOM_FOR_SEED <= width;
+  const rows = named.map((name, i) => {
+    const { count, fastest } = failures[i]!;
+    return [`  ${grouped(count)}`, ...(roomy ? [`seed ${fastest.seed}`] : []), name];
+  });
+  const more = failures.length - rows.length;
+  return [
+    Number.isFinite(total) || time !== undefined || run.testsDone > 0
+      ? `${bar} ${Math.floor(done * 100)} %`
+      : bar,
+    ...packed(progress(run, where), width),
+    ...(rows.length === 0
+      ? []
+      : table(rows)
+          .split('\n')
+          .map((line) => paint.red(cut(line, width)))),
+    ...(more > 0 ? [`  and ${more} more`] : []),
+  ];
+}
+
+/** `3 failures, 2 distinct` */
+export function failuresText({ total, failures }: Pick<Tally, 'total' | 'failures'>): string {
+  const failed = total.runs - total.valid;
+  return failed === 0 ? 'no failure' : `${counted(failed, 'failure')}, ${grouped(failures.length)} distinct`;
+}
+
+/** Parts in lines as long as they fit, none of them torn unless it is longer than a line. */
+function packed(parts: readonly string[], width: number): string[] {
+  const lines: string[] = [];
+  for (const part of parts) {
+    const longer = lines.length === 0 ? part : `${lines.at(-1)}${SEPARATOR}${part}`;
+    if (lines.length > 0 && widthOf(longer) <= width) lines[lines.length - 1] = longer;
+    else lines.push(...wrap(part, width).split('\n'));
+  }
+  return lines;
+}
+
+/** The two largest units: `10 h 12 min`. */
+export function spokenTime(time: Nanos): string {
+  const seconds = Math.round(time / SECOND) * SECOND;
+  const first = UNITS.findIndex(([size]) => seconds >= size);
+  if (first < 0) return '0 s';
+  const [size, unit] = UNITS[first]!;
+  const next = UNITS[first + 1];
+  const rest = next === undefined ? 0 : Math.floor((seconds % size) / next[0]);
+  const large = `${grouped(Math.floor(seconds / size))} ${unit}`;
+  return rest === 0 ? large : `${large} ${rest} ${next![1]}`;
+}
+
+function timeLeft(run: CampaignRun, rate: number): Nanos | undefined {
+  const { time } = run.campaign.stop;
+  const byTime = time === undefined ? Number.POSITIVE_INFINITY : time - run.elapsed * MILLISECOND;
+  const byRuns = ((run.total - run.tally.total.runs) / rate) * SECOND;
+  const left = Math.min(byTime, Number.isNaN(byRuns) ? 0 : byRuns);
+  return Number.isFinite(left) ? Math.max(0, left) : undefined;
+}

@@ -1,0 +1,144 @@
+import type { Campaign, Cell } from '../../core/spec/campaign/campaign.ts';
+import { seedCount } from '../../core/spec/campaign/seed-plan.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { shortNemeses, shortWorkload } from '../../core/spec/short-form.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { counted, grouped } from '../../core/text/counts.ts';
+import { formatModel } from '../../core/world/system-model.ts';
+import { BLIND_SPOTS, blindSpotLine } from '../../report/blind-spots.ts';
+import { cut, nameText, table, wrap } from '../../report/layout.ts';
+import type { Style } from '../../report/style.ts';
+import type { RunLine } from '../../run/campaign/chunk.ts';
+import type { CellCounts, DistinctFailure, Tally } from '../../run/campaign/tally.ts';
+
+/** Cells and failures that are listed; more of them would not be read in a terminal. */
+const MAX_CELLS = 80;
+const MAX_FAILURES = 20;
+const MAX_BLIND_SPOTS = 20;
+/** Failures that are listed after an interruption: they must fit on one screen. */
+const MAX_INTERRUPTED = 10;
+
+/** A campaign and what came of it. */
+export interface CampaignResult {
+  readonly campaign: Campaign;
+  /** By cell id. */
+  readonly cells: ReadonlyMap<string, Cell>;
+  readonly tally: Tally;
+}
+
+/** Whether what came of a test is what its campaign expects of it. */
+export function asExpected(
+  { bugs, strict }: Pick<TestSpec, 'bugs' | 'strict'>,
+  counts: CellCounts,
+  { expect }: Pick<Campaign, 'expect'>,
+): boolean {
+  if (expect === 'bugs-found' && bugs.length > 0) return counts.invalid > 0;
+  if (strict && counts.blindSpots.unreached.length > 0) return false;
+  return counts.runs > 0 && counts.valid === counts.runs;
+}
+
+/** A line for each cell, then one for each distinct failure, then the blind spots. */
+export function campaignReport(
+  result: CampaignResult,
+  replay: (failure: DistinctFailure) => string,
+  style: Style,
+  interrupted = false,
+): string {
+  const { tally } = result;
+  const parts = [cellTable(result, style, interrupted)];
+  if (tally.failures.length > 0)
+    parts.push(failureTable(tally, replay, style, interrupted ? MAX_INTERRUPTED : MAX_FAILURES));
+  if (!interrupted) parts.push(blindSpots(result, style));
+  return parts.filter((part) => part !== '').join('\n\n');
+}
+
+function cellTable(
+  { campaign, cells, tally }: CampaignResult,
+  { paint, width }: Style,
+  interrupted: boolean,
+): string {
+  const rows = [...cells].map(([id, cell]) => {
+    const counts = tally.cells.get(id)!;
+    const good = asExpected(cell.resolved.spec, counts, campaign);
+    return { resolved: cell.resolved, counts, good, open: isOpen(cell, counts, interrupted) };
+  });
+  // A test that was interrupted has failed only if a run of it has.
+  const bad = rows.filter(({ good, counts }) => !good && (!interrupted || counts.valid < counts.runs));
+  const most = interrupted ? MAX_INTERRUPTED : MAX_CELLS;
+  const shown = rows.length <= most ? rows : bad.slice(0, most);
+  // A system has the model that it assumes unless the campaign varies it.
+  const byModel = rows.some(
+    ({ resolved }) =>
+      resolved.kind === 'system' && formatModel(resolved.spec.model) !== formatModel(resolved.system.assumes),
+  );
+  const lines = shown.map(({ resolved, counts, good, open }) => [
+    open ? paint.dim('-') : good ? paint.green('✓') : paint.red.bold('✗'),
+    nameText(resolved.spec.system),
+    nameText(resolved.spec.bugs.join(', ')) || paint.dim('none'),
+    cut(shortWorkload(resolved), width / 3),
+    cut(shortNemeses(resolved), width / 3),
+    ...(byModel ? [formatModel(resolved.spec.model)] : []),
+    grouped(counts.runs),
+    found(counts, good || open, { paint, width }),
+  ]);
+  const names = ['', 'system', 'bug', 'workload', 'nemesis', ...(byModel ? ['model'] : []), 'runs', 'found'];
+  const head = names.map((name) => paint.dim(name));
+  const left = rows.length - shown.length;
+  const rest = left > 0 && !interrupted ? `\n${paint.dim(`and ${counted(left, 'test')} more`)}` : '';
+  return `${lines.length === 0 ? '' : table([head, ...lines])}${rest}`;
+}
+
+/** Whether nothing can be said of a test yet: it never ran, or was stopped before any of its runs failed. */
+function isOpen({ seeds }: Cell, { runs, valid }: CellCounts, interrupted: boolean): boolean {
+  return runs === 0 || (interrupted && valid === runs && runs < seedCount(seeds));
+}
+
+function found({ runs, kinds }: CellCounts, good: boolean, { paint, width }: Style): string {
+  if (runs === 0) return paint.dim('not run');
+  if (kinds.size === 0) return good ? paint.dim('nothing') : paint.red('nothing');
+  const text = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, n]) => (n > 1 ? `${n} ${kind}` : kind));
+  const short = cut(text.join(', '), width / 2);
+  return good ? short : paint.red(short);
+}
+
+function failureTable(
+  tally: Tally,
+  replay: (failure: DistinctFailure) => string,
+  { paint, width }: Style,
+  most: number,
+): string {
+  const failures = tally.failures;
+  const rows = failures
+    .slice(0, most)
+    .map((failure) => [`  ${grouped(failure.count)}`, failureName(failure, width / 2), replay(failure)]);
+  const head = ['  runs', 'distinct failures', 'replay of the fastest'].map((name) => paint.dim(name));
+  const more = failures.length - rows.length;
+  const rest = more > 0 ? `\n  ${paint.dim(`and ${more} more; --json lists all`)}` : '';
+  return `${table([head, ...rows])}${rest}`;
+}
+
+/** `stale-read in raft with stale-leader-read`. */
+export function failureName({ system, bugs, kinds, valid }: DistinctFailure, width: number): string {
+  const what = `${valid === 'crashed' ? 'crash: ' : ''}${kinds[0] ?? 'failure'}`;
+  const where = bugs.length === 0 ? system : `${system} with ${bugs.join(', ')}`;
+  return `${cut(what, width)} in ${nameText(where)}`;
+}
+
+function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): string {
+  const nameOf = ({ cell }: RunLine) => cellName(cells.get(cell)!.resolved);
+  const unreached = [...tally.cells.values()]
+    .flatMap((cell) => cell.blindSpots.all.filter(({ isUnreached }) => isUnreached))
+    .map((spot) => (cells.size === 1 ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` }));
+  const all = [...unreached, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)];
+  if (all.length === 0) return '';
+  const lines = all
+    .slice(0, MAX_BLIND_SPOTS)
+    .map((spot) => blindSpotLine(spot, (run) => `${nameOf(run)} seed ${run.seed}`));
+  const more = all.length > lines.length ? [`and ${all.length - lines.length} more; --json lists all`] : [];
+  return [BLIND_SPOTS, ...lines, ...more].map((line) => wrap(paint.yellow(line), width)).join('\n');
+}
+
+function cellName(resolved: ResolvedSpec): string {
+  const { system, bugs } = resolved.spec;
+  return nameText([system, ...bugs, shortWorkload(resolved)].join(' '));
+}

@@ -1,0 +1,50 @@
+import type { FailureRate } from '../../core/spec/past-failure.ts';
+import { counted, grouped } from '../../core/text/counts.ts';
+import type { RunResult } from '../../run/pool/run-task.ts';
+
+/** Result of running a changed program again under several seeds. */
+export interface Confirmation {
+  readonly runs: number;
+  readonly failed: number;
+  /** Runs without a verdict. */
+  readonly open: number;
+  /** How often the program failed before; undefined where nobody knows. */
+  readonly before: FailureRate | undefined;
+}
+
+/** Chance that this many runs pass though nothing has changed, above which their pass proves little. */
+const MAX_CHANCE = 0.05;
+
+export function confirmationOf(results: readonly RunResult[], before: FailureRate | undefined): Confirmation {
+  const over = results.filter(({ state }) => state !== 'stopped');
+  const verdicts = over.map((result) => (result.state === 'judged' ? result.outcome.valid : 'unknown'));
+  const count = (valid: boolean | 'unknown') => verdicts.filter((verdict) => verdict === valid).length;
+  return { runs: over.length, failed: count(false), open: count('unknown'), before };
+}
+
+/** `no violation in 101 runs; the old program failed in 38 of 100`. */
+export function confirmationText({ runs, failed, open, before }: Confirmation): string {
+  const now =
+    failed === 0 ? `no violation in ${counted(runs, 'run')}` : `failed in ${share(failed, runs)} runs`;
+  const without = open === 0 ? '' : ` (${grouped(open)} without a verdict)`;
+  const then =
+    before === undefined
+      ? 'how often the old program failed is unknown'
+      : `the old program failed in ${share(before.failed, before.runs)}`;
+  return `${now}${without}; ${then}`;
+}
+
+/** Why passes prove little where the old program seldom failed; undefined where they prove enough. */
+export function doubtOf({ runs, failed, before }: Confirmation): string | undefined {
+  if (failed > 0 || before === undefined) return undefined;
+  const rate = before.failed / before.runs;
+  const chance = (1 - rate) ** runs;
+  if (chance <= MAX_CHANCE) return undefined;
+  if (rate === 0) return 'the old program hardly ever failed, so the pass proves little';
+  const enough = Math.ceil(Math.log(MAX_CHANCE) / Math.log(1 - rate));
+  return `the old program would pass ${grouped(runs)} runs in ${Math.round(chance * 100)} of 100 cases, so the pass proves little; --runs ${enough} proves more`;
+}
+
+function share(failed: number, runs: number): string {
+  return `${grouped(failed)} of ${grouped(runs)}`;
+}

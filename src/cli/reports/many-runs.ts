@@ -1,0 +1,114 @@
+import { BlindSpots, evidenceOf } from '../../core/spec/blind-spots.ts';
+import { anomalyKinds } from '../../core/spec/outcome.ts';
+import { counted, stoppedAfter } from '../../core/text/counts.ts';
+import type { Seed } from '../../core/world/random.ts';
+import { BLIND_SPOTS, blindSpotLine } from '../../report/blind-spots.ts';
+import { judgedRun } from '../../report/judged-run.ts';
+import { cut, table, wrap } from '../../report/layout.ts';
+import type { RunRecord } from '../../report/record/record.ts';
+import type { Style } from '../../report/style.ts';
+import type { CrashedRun, JudgedRun, RunResult } from '../../run/pool/run-task.ts';
+
+/** The most failures that are listed; the store's index has the others. */
+const MAX_LISTED = 10;
+
+/** Descriptions of each of many runs. */
+export interface RunDescriptions {
+  record(run: JudgedRun): RunRecord;
+  /** The command that repeats it. */
+  replay(run: RunResult): string;
+  /** The test of the run, in words. */
+  tested(run: RunResult): string;
+}
+
+/** The report of many runs: the first violation in full, why a run could not be judged, then a line for each failure, with the command to replay it. */
+export function manyRuns(
+  results: readonly RunResult[],
+  asked: number,
+  { record, replay }: RunDescriptions,
+  style: Style,
+): string {
+  const judged = results.filter((result) => result.state === 'judged');
+  const over = results.filter((result) => result.state !== 'stopped');
+  const failures = over.filter((result) => !passed(result));
+  const first =
+    judged.find((run) => run.outcome.valid === false) ??
+    judged.find((run) => run.outcome.valid === 'unknown');
+  const parts = [totals(over, judged, asked, style)];
+  const crashed = over.find(({ state }) => state === 'crashed') as CrashedRun | undefined;
+  if (crashed !== undefined) parts.unshift(whyCrashed(crashed, style));
+  if (first !== undefined)
+    parts.unshift(`${style.paint.bold(seedOf(first))}  ${judgedRun(record(first), style)}`);
+  const blindSpots = blindSpotList(judged, style);
+  if (blindSpots !== '') parts.push(blindSpots);
+  if (failures.length > 0) parts.push(failureTable(failures, replay, style));
+  return parts.join('\n\n');
+}
+
+function whyCrashed({ seed, error }: CrashedRun, { paint }: Style): string {
+  const lines = error.split('\n').map((line) => `\n  ${line}`);
+  return `${paint.bold(`seed ${seed}`)}  ${paint.red('✗ no verdict')}\n${lines.join('')}`;
+}
+
+/** A run may have faults that are not those of its seed. */
+function seedOf({ seed, outcome }: JudgedRun): string {
+  if (outcome.spec.script !== undefined) return `seed ${seed} with changed faults`;
+  return outcome.spec.steering === undefined ? `seed ${seed}` : `seed ${seed}, steered`;
+}
+
+function passed(result: RunResult): boolean {
+  return result.state === 'judged' && result.outcome.valid === true;
+}
+
+/** `3 of 100 runs invalid, 97 valid · 298,013 operations, 1,201 faults`. */
+function totals(
+  results: readonly RunResult[],
+  judged: readonly JudgedRun[],
+  asked: number,
+  { paint }: Style,
+): string {
+  if (results.length === 0) return paint.yellow(stoppedAfter(0, asked, 'run'));
+  const invalid = judged.filter(({ outcome }) => outcome.valid === false).length;
+  const unknown = judged.filter(({ outcome }) => outcome.valid === 'unknown').length;
+  const crashed = results.filter(({ state }) => state === 'crashed').length;
+  const sum = (what: string) => judged.reduce((all, { outcome }) => all + (outcome.counts[what] ?? 0), 0);
+  const tallies = [
+    invalid > 0 ? paint.red.bold(`✗ ${invalid} invalid`) : '',
+    crashed > 0 ? paint.red.bold(`✗ ${crashed} crashed`) : '',
+    unknown > 0 ? paint.yellow(`? ${unknown} unknown`) : '',
+    paint.green(`✓ ${judged.length - invalid - unknown} valid`),
+  ].filter((tally) => tally !== '');
+  const of = results.length < asked ? stoppedAfter(results.length, asked, 'run') : counted(asked, 'run');
+  const work = `${counted(sum('operations'), 'operation')}, ${counted(sum('faults'), 'fault')}`;
+  return `${of}: ${tallies.join(', ')}${paint.dim(` · ${work}`)}`;
+}
+
+/** The blind spots of the runs of one test, each with the first seed that has it; empty if there are none. */
+export function blindSpotList(results: readonly RunResult[], { paint, width }: Style): string {
+  const spots = new BlindSpots<Seed>();
+  for (const result of results)
+    if (result.state === 'judged') spots.add(evidenceOf(result.outcome.verdicts), result.seed);
+  const lines = spots.all.map((spot) => blindSpotLine(spot, (seed) => `seed ${seed}`));
+  if (lines.length === 0) return '';
+  return [BLIND_SPOTS, ...lines].map((line) => wrap(paint.yellow(line), width)).join('\n');
+}
+
+function failureTable(
+  failures: readonly (JudgedRun | CrashedRun)[],
+  replay: (run: RunResult) => string,
+  { paint, width }: Style,
+): string {
+  const rows = failures
+    .slice(0, MAX_LISTED)
+    .map((run) => [`  ${run.seed}`, whatFailed(run, width), replay(run)]);
+  const header = ['  seed', 'found', 'replay'].map((name) => paint.dim(name));
+  const more = failures.length - rows.length;
+  const rest = more > 0 ? `\n  ${paint.dim(`and ${more} more, in index.jsonl of the store`)}` : '';
+  return `${table([header, ...rows])}${rest}`;
+}
+
+function whatFailed(run: JudgedRun | CrashedRun, width: number): string {
+  if (run.state === 'crashed') return `crash: ${cut(run.error.split('\n')[0]!, width / 2)}`;
+  if (run.outcome.valid === 'unknown') return 'unknown';
+  return cut(anomalyKinds(run.outcome).slice(0, 3).join(', '), width / 2);
+}

@@ -1,0 +1,76 @@
+import { printable } from '../../../histories/text/printable.ts';
+import { ALL_HOSTS, type Sabotage } from '../../core/faults/sabotage/sabotage.ts';
+import { counted } from '../../core/text/counts.ts';
+import { cutMiddle, wrap } from '../../report/layout.ts';
+import type { Style } from '../../report/style.ts';
+import type { MutantResult } from '../../run/mutate/mutate.ts';
+
+/** Columns of a reason that are shown; `--json` has all of it. */
+const LONGEST_REASON = 500;
+
+type Status = MutantResult['status'];
+
+const LABELS: Readonly<Record<Status, string>> = {
+  noticed: '✓ noticed',
+  survived: '✗ survived',
+  inconclusive: '? inconclusive',
+  'not-applicable': '- not applicable',
+};
+
+/** A sabotage in words. */
+export function describeSabotage({ kind, target }: Sabotage): string {
+  const isAll = target === ALL_HOSTS;
+  const restarts = isAll ? 'every host restarts' : `${target} restarts`;
+  const descriptions: Readonly<Record<Sabotage['kind'], string>> = {
+    'ignore-fsync': isAll ? 'every disk ignores fsync' : `the disk of ${target} ignores fsync`,
+    'old-data': `${restarts} with older data`,
+    'empty-data': `${restarts} with empty data`,
+    twice: `${target} is executed twice`,
+    skip: `${target} is acknowledged without being executed`,
+    stale: `${target} returns its previous result without being executed`,
+    observe: 'nothing is changed',
+  };
+  return descriptions[kind];
+}
+
+/** The lines for one mutant. `command` repeats its run. */
+export function mutantLines(
+  result: MutantResult,
+  command: string | undefined,
+  { paint, width }: Style,
+): string {
+  const { status, sabotage, reason } = result;
+  const colour = {
+    noticed: paint.green,
+    survived: paint.red,
+    inconclusive: paint.yellow,
+    'not-applicable': paint.dim,
+  }[status];
+  const [label, what, why] = [
+    colour(LABELS[status]),
+    printable(describeSabotage(sabotage)),
+    cutMiddle(printable(reason), LONGEST_REASON),
+  ];
+  if (status === 'noticed' || status === 'not-applicable')
+    return wrap(`${label}: ${what} ${paint.dim(`(${why})`)}`, width, '  ');
+  const again = command === undefined ? [] : [`      ${paint.dim(printable(command))}`];
+  return [wrap(`${label}: ${what}`, width, '  '), wrap(why, width, '      '), ...again].join('\n');
+}
+
+/** `7 mutants: 4 noticed, 1 survived, 2 not applicable`, and a warning if none shows that the test can fail. */
+export function mutantTotals(results: readonly MutantResult[], { paint, width }: Style): string {
+  const totals = (Object.keys(LABELS) as Status[]).flatMap((status) => {
+    const { length } = results.filter((result) => result.status === status);
+    return length === 0 ? [] : [`${length} ${LABELS[status].slice(2)}`];
+  });
+  const line =
+    results.length === 0
+      ? 'no mutants: the test starts no program and records no operation'
+      : `${counted(results.length, 'mutant')}: ${totals.join(', ')}`;
+  const isShown = results.some(({ status }) => status === 'noticed');
+  return wrap(
+    isShown ? line : `${line}; ${paint.yellow('nothing shows that this test can fail')}`,
+    width,
+    '  ',
+  );
+}

@@ -1,0 +1,154 @@
+import { printable } from '../../../histories/text/printable.ts';
+import { BlindSpots, evidenceOf } from '../../core/spec/blind-spots.ts';
+import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
+import type { FailureRate } from '../../core/spec/past-failure.ts';
+import { counted, grouped } from '../../core/text/counts.ts';
+import type { SuiteCase } from '../../report/formats/suite-case.ts';
+import { judgedRun, pointers } from '../../report/judged-run.ts';
+import type { RunRecord } from '../../report/record/record.ts';
+import type { Style } from '../../report/style.ts';
+import type { JudgedRun, RunResult } from '../../run/pool/run-task.ts';
+import { confirmationOf, confirmationText } from './confirmation.ts';
+
+/** The expected result of a saved test: it passes, or still fails, by an anomaly of one of these kinds where they are known. */
+export type Wanted =
+  | { readonly passes: true }
+  | { readonly passes: false; readonly by: readonly string[] | undefined };
+
+/** The result of a saved test. */
+export interface TriedTest {
+  /** With its own seed; undefined where it never began. */
+  readonly result: RunResult | undefined;
+  /** Under other seeds, where it once failed and passes with its own. */
+  readonly others?: {
+    readonly results: readonly RunResult[];
+    /** How many were to run; there are fewer results where the user stopped them. */
+    readonly asked: number;
+    /** Whether a second run with its own seed was the same. */
+    readonly repeats: boolean;
+    /** How often the old program failed. */
+    readonly before: FailureRate | undefined;
+  };
+}
+
+/** Functions and style with which a case is described. */
+interface Wording {
+  readonly recordOf: (run: JudgedRun) => RunRecord;
+  readonly style: Style;
+}
+
+/** The kind of failure of a test that should fail and passes. */
+export const NO_LONGER_FAILS = 'no-longer-fails';
+
+/** Kinds that a line has room for. */
+const MAX_KINDS = 3;
+
+/** The result of a saved test compared with the expected one. */
+export function caseOf(file: string, tried: TriedTest, wanted: Wanted, wording: Wording): SuiteCase {
+  const compared = compare(file, tried, wanted, wording);
+  const spots = new BlindSpots<null>();
+  const judged = [tried.result, ...(tried.others?.results ?? [])].filter((run) => run?.state === 'judged');
+  if (judged.some(({ outcome }) => outcome.valid === false)) return compared;
+  for (const { outcome } of judged) spots.add(evidenceOf(outcome.verdicts), null);
+  const blindSpots = spots.all.map(({ text }) => text);
+  return blindSpots.length === 0 ? compared : { ...compared, blindSpots };
+}
+
+function compare(file: string, { result, others }: TriedTest, wanted: Wanted, wording: Wording): SuiteCase {
+  const own = caseOfRun(file, result, wanted, wording);
+  if (others === undefined) return own;
+  if (!others.repeats) {
+    const found = 'not deterministic: two runs with its own seed differ';
+    return { ...own, state: 'unknown', found, kind: 'not-deterministic', explanation: found };
+  }
+  const found = confirmationOf([result!, ...others.results], others.before);
+  const text = confirmationText(found);
+  const decisive = worstOf(others.results, wanted);
+  const ended = others.results.length;
+  if (decisive === undefined && ended < others.asked) {
+    const stopped = `passes with its own seed and ${grouped(ended)} of ${counted(others.asked, 'other')}, then it was stopped`;
+    return { ...own, state: 'stopped', found: stopped, kind: '', explanation: '' };
+  }
+  if (decisive === undefined) return { ...own, found: wanted.passes ? text : `${own.found}: ${text}` };
+  const other = caseOfRun(file, decisive, wanted, wording);
+  return { ...other, found: `${other.found} under other seeds: ${text}` };
+}
+
+/** Of runs under other seeds the one that says most; undefined where all pass. */
+function worstOf(results: readonly RunResult[], wanted: Wanted): RunResult | undefined {
+  const judged = results.filter((result) => result.state === 'judged');
+  const invalid = judged.filter(({ outcome }) => outcome.valid === false);
+  const by = wanted.passes ? undefined : wanted.by;
+  const isKnown = ({ outcome }: JudgedRun) => anomalyKinds(outcome).some((kind) => by?.includes(kind));
+  return (
+    invalid.find(isKnown) ??
+    invalid[0] ??
+    results.find(({ state }) => state === 'crashed') ??
+    judged.find(({ outcome }) => outcome.valid === 'unknown')
+  );
+}
+
+function caseOfRun(
+  file: string,
+  result: RunResult | undefined,
+  wanted: Wanted,
+  { recordOf, style }: Wording,
+): SuiteCase {
+  if (result === undefined || result.state === 'stopped')
+    return { file, state: 'stopped', found: 'stopped', kind: '', explanation: '', seconds: 0 };
+  if (result.state === 'crashed' && result.blame === 'user') {
+    const found = result.error.split('\n')[0]!;
+    return { file, state: 'refused', found, kind: 'broken-program', explanation: result.error, seconds: 0 };
+  }
+  if (result.state === 'crashed') {
+    const found = `crashed: ${result.error.split('\n')[0]}`;
+    return { file, state: 'crashed', found, kind: 'crash', explanation: result.error, seconds: 0 };
+  }
+  const { outcome, took } = result;
+  const seconds = took / 1000;
+  const explained = () => {
+    const record = recordOf(result);
+    return { explanation: judgedRun(record, style), look: pointers(record) };
+  };
+  if (outcome.valid === 'unknown') {
+    const found = `unknown: ${unknowns(outcome)}`;
+    return { file, state: 'unknown', found, kind: 'unknown', ...explained(), seconds };
+  }
+  const all = anomalyKinds(outcome);
+  const some = all.slice(0, MAX_KINDS).join(', ');
+  const good = (found: string): SuiteCase => {
+    return { file, state: 'passed', found, kind: '', explanation: '', seconds };
+  };
+  if (outcome.valid) {
+    if (wanted.passes) return good('valid');
+    const found = 'no longer fails';
+    return { file, state: 'failed', found, kind: NO_LONGER_FAILS, explanation: '', seconds };
+  }
+  const [kind = 'invalid'] = all;
+  if (wanted.passes) return { file, state: 'failed', found: some, kind, ...explained(), seconds };
+  const { by } = wanted;
+  if (by === undefined || by.some((known) => all.includes(known))) return good(`still fails: ${some}`);
+  const found = `fails otherwise: ${some} instead of ${by.slice(0, MAX_KINDS).join(', ')}`;
+  return { file, state: 'failed', found, kind, ...explained(), seconds };
+}
+
+/** A file that can't be run: `mistake` begins with its place. */
+export function refusedCase(file: string, mistake: string): SuiteCase {
+  const [first] = mistake.split('\n');
+  const shown = printable(file);
+  const place = /^:(\d+):(\d+): /.exec(first!.startsWith(shown) ? first!.slice(shown.length) : '');
+  const where = place === null ? {} : { line: Number(place[1]), column: Number(place[2]) };
+  return {
+    file,
+    state: 'refused',
+    found: 'broken spec file',
+    kind: 'broken-spec',
+    explanation: mistake,
+    seconds: 0,
+    ...where,
+  };
+}
+
+function unknowns({ verdicts }: Outcome): string {
+  return verdicts.flatMap(({ valid, checker }) => (valid === 'unknown' ? [checker] : [])).join(', ');
+}

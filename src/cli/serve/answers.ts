@@ -1,0 +1,111 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { statsAt } from '../../core/runtime/stats-at.ts';
+import { html, runsIn } from '../../report/html/html.ts';
+import { storedRecord } from '../../run/stored-runs/stored-record.ts';
+import { hasFile, textIn } from '../../store/plain-file.ts';
+import { openRun } from '../../store/recorded-run.ts';
+import { REPORT_FILE } from '../../store/run-folder.ts';
+import type { Store } from '../../store/store.ts';
+import { ensureInside } from './inside.ts';
+import { campaignPage } from './pages/campaign.ts';
+import { type ListedRun, overviewPage, RUNS_ON_A_PAGE, type Unread } from './pages/overview.ts';
+import { runPage } from './pages/run.ts';
+import { type CampaignSight, WatchedCampaign } from './watched-campaign.ts';
+
+/** Gives the pages of a store, by their addresses. It reads, and changes nothing. */
+export class Answers {
+  private readonly store: Store;
+  private readonly momus: string;
+  private readonly watched = new Map<string, WatchedCampaign>();
+
+  /** `momus`: how this user calls Momus. */
+  constructor(store: Store, momus: string) {
+    this.store = store;
+    this.momus = momus;
+  }
+
+  /** A page; undefined where there is none. Throws a `UsageError` where something in the store can't be read. */
+  async page({ pathname, searchParams }: URL): Promise<string | undefined> {
+    const [kind = '', name = '', part, ...more] = pathname.slice(1).split('/').map(decoded);
+    if (more.length > 0) return undefined;
+    const { folder } = this.store;
+    if (kind === '') return this.overview(Math.max(1, Math.trunc(Number(searchParams.get('page'))) || 1));
+    // Only what a listing of the store names is looked for in it: no address leads anywhere else.
+    if (kind === 'campaigns' && part === undefined && this.campaigns().includes(name))
+      return campaignPage(folder, this.look(name));
+    if (kind !== 'runs' || !this.store.ids().includes(name)) return undefined;
+    ensureInside(folder, this.store.folderOf(name));
+    if (part === undefined) return runPage(folder, name, await storedRecord(this.store, name, this.momus));
+    return part === 'report' ? this.report(name) : undefined;
+  }
+
+  private overview(page: number): string {
+    const ids = this.store.ids();
+    const runs = ids.slice((page - 1) * RUNS_ON_A_PAGE, page * RUNS_ON_A_PAGE);
+    const campaigns = page > 1 ? [] : this.campaigns().map((name) => this.sight(name));
+    const latest = (one: CampaignSight | Unread) => ('last' in one ? (one.last ?? 0) : 0);
+    return overviewPage(
+      this.store.folder,
+      campaigns.sort((a, b) => latest(b) - latest(a)),
+      { runs: runs.map((id) => this.listed(id)), total: ids.length, page },
+    );
+  }
+
+  private listed(id: string): ListedRun {
+    const folder = this.store.folderOf(id);
+    const known = { id, stored: statsAt(folder)?.mtimeMs ?? 0 };
+    try {
+      ensureInside(this.store.folder, folder);
+      const { valid, anomalies } = openRun(folder);
+      return { ...known, valid, anomalies, hasReport: hasFile(join(folder, REPORT_FILE)) };
+    } catch (error) {
+      return {
+        ...known,
+        valid: 'unknown',
+        anomalies: [],
+        hasReport: false,
+        problem: (error as Error).message,
+      };
+    }
+  }
+
+  /** A page of our own with the runs that a report holds, so that no script in the report's file is ever served. */
+  private report(id: string): string | undefined {
+    const file = join(this.store.folderOf(id), REPORT_FILE);
+    const runs = runsIn(textIn(file) ?? '');
+    return runs.length === 0 ? undefined : html(id, runs);
+  }
+
+  private campaigns(): string[] {
+    const folder = join(this.store.folder, 'campaigns');
+    return statsAt(folder)?.isDirectory() ? readdirSync(folder) : [];
+  }
+
+  /** One that can't be read must not hide the others. */
+  private sight(name: string): CampaignSight | Unread {
+    try {
+      return this.look(name);
+    } catch (error) {
+      return { name, problem: (error as Error).message };
+    }
+  }
+
+  private look(name: string): CampaignSight {
+    let watched = this.watched.get(name);
+    if (watched === undefined) {
+      ensureInside(this.store.folder, join(this.store.folder, 'campaigns', name));
+      this.watched.set(name, (watched = new WatchedCampaign(this.store.folder, name)));
+    }
+    return watched.look();
+  }
+}
+
+/** The decoded part of a path; empty where it is no valid text. */
+function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
+}

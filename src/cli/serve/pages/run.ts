@@ -1,0 +1,116 @@
+import { propertyOf } from '../../../../checkers/glossary/anomalies.ts';
+import { counted, grouped } from '../../../core/text/counts.ts';
+import { headlineOf } from '../../../report/browser/format/headline.ts';
+import { faultName } from '../../../report/browser/format/names.ts';
+import { sentences } from '../../../report/judgement.ts';
+import { nameText } from '../../../report/layout.ts';
+import { earlier, proofLines } from '../../../report/proof-table.ts';
+import type { Check, Finding } from '../../../report/record/judged.ts';
+import type { RunRecord } from '../../../report/record/record.ts';
+import { type Markup, markup, type Part } from '../markup.ts';
+import { command, frame, mark } from './frame.ts';
+
+/** The page of a run: the record that `momus show` prints, with its report and the commands to go on with. */
+export function runPage(store: string, id: string, record: RunRecord): string {
+  const { valid, tested, findings, checks, commands, report, reason } = record;
+  const verdict = valid === true ? 'valid' : valid === false ? 'invalid' : 'unknown';
+  return frame(
+    { title: id, store },
+    markup`<p class="kicker">${mark(valid)} ${verdict}</p><h1>${id}</h1><p>${sentences(tested)}</p>
+${reason !== undefined && markup`<p class="message">${sentences(reason)}</p>`}
+${report !== undefined && markup`<p><a class="open" href="/runs/${encodeURIComponent(id)}/report">See what happened</a></p>`}`,
+    findings.map(violation),
+    markup`<section><h2>Go on</h2>
+${report === undefined && command('See what happened', `${commands.replay} --report`)}
+${command('Run it again', commands.replay)}
+${command('Find the moment at which it became inevitable', commands.why)}
+${command('Find the smallest test that still fails', commands.shrink)}
+${command('After a fix: the same test with more seeds', commands.confirm)}</section>`,
+    markup`<section><h2>Checked</h2><ul class="checks">${checkLines(checks)}</ul></section>`,
+    Object.keys(record.output).length > 0 &&
+      markup`<section><h2>Last output</h2>${outputs(record)}</section>`,
+    markup`<section><h2>The run</h2><dl>${facts(record)}</dl></section>`,
+  );
+}
+
+function violation(finding: Finding): Markup {
+  const {
+    checker,
+    kind,
+    key,
+    keys = key === undefined ? [] : [key],
+    meaning,
+    message,
+    stack,
+    faults,
+  } = finding;
+  return markup`<section class="violation"><p class="kicker"><b>✗ ${nameText(checker)}</b> found a violation${propertyOf(kind) === 'liveness' && ' of liveness'}</p>
+<h2>${nameText(headlineOf({ kind, keys: keys.map(String) }).join(''))}</h2>
+<p class="message">${sentences(message)}</p>
+${meaning !== undefined && markup`<p class="soft"><b>${kind}</b>: ${meaning}</p>`}
+${finding.operations.length > 0 && operations(finding)}
+${stack !== undefined && stack.length > 0 && markup`<pre>${stack.join('\n')}</pre>`}
+${faults.length > 0 && markup`<p class="soft">Meanwhile: ${faults.map(({ kind: what, text }) => `${faultName(what)} ${text}`).join('; ')}</p>`}</section>`;
+}
+
+function operations(finding: Finding): Markup {
+  const { lines, left } = proofLines(finding);
+  const [head = [], ...rows] = lines;
+  return markup`${left > 0 && markup`<p class="soft">${earlier(left)}</p>`}<div class="wide"><table class="proof">
+<thead><tr>${head.map((name) => markup`<th>${name}</th>`)}</tr></thead>
+<tbody>${rows.map((row) => markup`<tr>${row.map((cell) => markup`<td>${cell}</td>`)}</tr>`)}</tbody></table></div>`;
+}
+
+/** A line for each checker's verdict; those that have nothing to add share one. */
+function checkLines(checks: readonly Check[]): Part {
+  const said = checks.map((check) => ({ ...check, text: textOf(check) }));
+  const silent = said.filter(({ valid, text }) => valid === true && text === '');
+  return [
+    ...said.filter((check) => !silent.includes(check)).map(checkLine),
+    silent.length > 0 &&
+      checkLine({ checker: silent.map(({ checker }) => checker).join(', '), valid: true, text: '' }),
+  ];
+}
+
+function checkLine({
+  checker,
+  valid,
+  text,
+}: Pick<Check, 'checker' | 'valid'> & { readonly text: string }): Markup {
+  return markup`<li>${mark(valid)} ${checker} <span class="soft">${text}</span></li>`;
+}
+
+function textOf({ found, vacuous, reason, notes = [] }: Check): string {
+  const kinds = Object.entries(found).map(([kind, times]) => `${grouped(times)} ${nameText(kind)}`);
+  const said = [
+    ...(reason === undefined ? [] : [reason]),
+    ...kinds,
+    ...notes,
+    ...vacuous.map((doubt) => `! ${doubt}`),
+  ];
+  return said.join('; ');
+}
+
+function outputs({ output }: RunRecord): Part {
+  return Object.entries(output).map(
+    ([host, lines]) => markup`<p class="soft">${host}</p><pre>${lines.join('\n')}</pre>`,
+  );
+}
+
+function facts({ seed, counts, folder, fingerprint, versions, model }: RunRecord): Part {
+  const { operations: asked = 0, ok = 0, fail = 0, info = 0, faults = 0 } = counts;
+  const ended = `${grouped(ok)} ok, ${grouped(fail)} failed, ${grouped(info)} unknown`;
+  const rows: readonly (readonly [string, string | undefined])[] = [
+    ['seed', String(seed)],
+    ['operations', asked === 0 ? undefined : `${grouped(asked)}: ${ended}`],
+    ['faults', counted(faults, 'fault')],
+    ['model', model],
+    ['folder', folder],
+    ['fingerprint', fingerprint],
+    ['momus', versions?.momus],
+    ['node', versions?.node],
+  ];
+  return rows.map(
+    ([name, value]) => value !== undefined && markup`<div><dt>${name}</dt><dd>${value}</dd></div>`,
+  );
+}

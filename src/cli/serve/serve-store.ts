@@ -1,0 +1,90 @@
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Store } from '../../store/store.ts';
+import { Answers } from './answers.ts';
+import { problemPage } from './pages/problem.ts';
+import { isInvited } from './visitors.ts';
+
+/** The address that the server listens on, which no other machine can reach. */
+const LOOPBACK = '127.0.0.1';
+
+/** The default port, always the same so that bookmarks and open tabs keep working; a second store gets a free one. */
+export const USUAL_PORT = 4747;
+
+/** Headers that forbid other pages to embed or read these, and browsers to guess the type of a file. */
+const HEADERS = {
+  'content-type': 'text/html; charset=utf-8',
+  'content-security-policy': "frame-ancestors 'none'",
+  'cross-origin-resource-policy': 'same-origin',
+  'cross-origin-opener-policy': 'same-origin',
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  'cache-control': 'no-store',
+};
+
+export interface Served {
+  readonly url: string;
+  close(): Promise<void>;
+}
+
+/**
+ * Shows a store to browsers on this machine. `momus`: how this user calls Momus; `port`: default 4747, or any free one. Throws a
+ * `UsageError` where the port is taken.
+ */
+export async function serveStore(store: Store, momus: string, port?: number): Promise<Served> {
+  const answers = new Answers(store, momus);
+  const server = createServer((request, response) => void answer(request, response, answers, store.folder));
+  await listen(server, port);
+  return {
+    url: `http://${LOOPBACK}:${(server.address() as AddressInfo).port}/`,
+    async close() {
+      server.closeAllConnections();
+      server.close();
+      await once(server, 'close');
+    },
+  };
+}
+
+async function listen(server: Server, port: number | undefined): Promise<void> {
+  try {
+    server.listen(port ?? USUAL_PORT, LOOPBACK);
+    await once(server, 'listening');
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException;
+    if (port !== undefined)
+      throw new UsageError(
+        `--port: can't listen on ${port}: ${code === 'EADDRINUSE' ? 'it is taken' : message}`,
+        {
+          cause,
+        },
+      );
+    server.listen(0, LOOPBACK);
+    await once(server, 'listening');
+  }
+}
+
+async function answer(
+  { method, url, headers }: IncomingMessage,
+  response: ServerResponse,
+  answers: Answers,
+  store: string,
+): Promise<void> {
+  const say = (status: number, page: string) => {
+    response.writeHead(status, HEADERS).end(method === 'HEAD' ? undefined : page);
+  };
+  if (!isInvited(headers))
+    return void response
+      .writeHead(403, { ...HEADERS, 'content-type': 'text/plain' })
+      .end('for this machine only\n');
+  if (method !== 'GET' && method !== 'HEAD')
+    return say(405, problemPage(store, 'Nothing to change here', ''));
+  try {
+    const page = await answers.page(new URL(url!, `http://${LOOPBACK}`));
+    if (page === undefined) say(404, problemPage(store, 'Not here', 'The store has nothing of that name.'));
+    else say(200, page);
+  } catch (error) {
+    say(500, problemPage(store, "Can't be read", (error as Error).message));
+  }
+}

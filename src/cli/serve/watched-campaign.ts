@@ -1,0 +1,58 @@
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { RunLine } from '../../run/campaign/chunk.ts';
+import { Tally } from '../../run/campaign/tally.ts';
+import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
+
+/** The state of a campaign at a moment. */
+export interface CampaignSight {
+  readonly record: CampaignRecord;
+  /** Its tests by their ids. */
+  readonly specs: ReadonlyMap<string, TestSpec>;
+  readonly tally: Tally;
+  /** Real time that it has taken, without interruptions, ms. */
+  readonly took: number;
+  /** When the last run came in, ms since 1970; undefined before the first. */
+  readonly last: number | undefined;
+  /** Whether a process has it, or had it and was killed. */
+  readonly isOpen: boolean;
+}
+
+/** Follows a campaign that another process performs: each look reads only the lines that are new. */
+export class WatchedCampaign {
+  private readonly folder: CampaignFolder;
+  private begun: number | undefined;
+  private read = 0;
+  private took = 0;
+  private specs: ReadonlyMap<string, TestSpec> = new Map();
+  private tally = new Tally(this.specs);
+
+  constructor(store: string, name: string) {
+    this.folder = new CampaignFolder(store, name);
+  }
+
+  look(): CampaignSight {
+    const begun = this.folder.begun();
+    const record = this.folder.record();
+    if (record === undefined) throw new UsageError(`${this.folder.path} holds no campaign`);
+    // The record is written when a campaign begins, goes on, or is over.
+    if (begun !== this.begun) {
+      this.begun = begun;
+      this.read = 0;
+      this.took = 0;
+      this.specs = new Map(Object.entries(record.cells as Readonly<Record<string, TestSpec>>));
+      this.tally = new Tally(this.specs);
+    }
+    this.read = this.folder.follow(this.read, (line) =>
+      this.count(line as RunLine & { readonly at: number }),
+    );
+    const { specs, tally, took } = this;
+    return { record, specs, tally, took, last: this.folder.touched(), isOpen: this.folder.isOpen() };
+  }
+
+  private count({ at, seen: _, ...line }: RunLine & { readonly at: number }): void {
+    if (!this.specs.has(line.cell)) return;
+    this.tally.add(line);
+    this.took = Math.max(this.took, at);
+  }
+}

@@ -1,0 +1,25 @@
+import { UsageError } from '../errors/usage-error.ts';
+import type { FaultKind } from '../faults/fault.ts';
+import type { LinkPolicy } from '../faults/link.ts';
+import type { World } from '../world/world.ts';
+
+/**
+ * Throws a `UsageError` for a kind of fault that the world can't inject, since a system would pass the run for want of faults. `source`: the
+ * nemesis or script that uses them. `policy`: all that may become of packets on its links.
+ */
+export function refuseFaults(
+  source: string,
+  kinds: Iterable<FaultKind>,
+  world: World,
+  policy: Partial<LinkPolicy> = {},
+): void {
+  const refuse = (what: string, why: string) => {
+    throw new UsageError(`${source} uses ${what}, which the ${world.kind} world can't do: ${why}`);
+  };
+  for (const kind of kinds) {
+    const can = world.can(kind);
+    if (can !== true) refuse(kind, can);
+  }
+  const can = world.canShape?.(policy) ?? true;
+  if (can !== true) refuse(`network/shape with ${Object.keys(policy).join(', ')}`, can);
+}

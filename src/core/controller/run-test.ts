@@ -1,0 +1,120 @@
+import type { History } from '../../../histories/history.ts';
+import { UnsupportedStartError } from '../errors/start-error.ts';
+import { any } from '../generator/choice.ts';
+import type { Generator, Planned } from '../generator/generator.ts';
+import { timeLimit } from '../generator/limits.ts';
+import { once } from '../generator/operations.ts';
+import { sleep, stagger } from '../generator/pace.ts';
+import { phases } from '../generator/sequence.ts';
+import { onClients, onNemesis } from '../generator/threads.ts';
+import { map, withRandom } from '../generator/transform.ts';
+import { type Nanos, SECOND } from '../world/nanos.ts';
+import type { RandomStream } from '../world/random.ts';
+import type { TracedArtifacts, World } from '../world/world.ts';
+import { branching } from './branching.ts';
+import { type EventListener, HEAL, Interpreter } from './interpreter.ts';
+import type { Steerer } from './steering/steerer.ts';
+
+/** One test, with everything concrete already made. */
+export interface TestPlan {
+  readonly world: World;
+  readonly workload: Generator;
+  /** Final reads; observes the whole run before its turn comes. */
+  readonly finale: Generator;
+  /** Null: no faults. */
+  readonly nemesis: Generator | null;
+  /** Times the faults of the nemesis; absent: they come as it draws them. */
+  readonly steerer?: Steerer | undefined;
+  /** Client threads. */
+  readonly concurrency: number;
+  /** Operations a second, of all clients together; null: the workload itself says when. */
+  readonly rate: number | null;
+  /** How long the workload and the nemesis go on. */
+  readonly timeLimit: Nanos;
+  /** How long clients go on after the healing, while nothing is wrong any more. */
+  readonly recovery: Nanos;
+  /** Changes each operation after the healing; absent: they stay as they are. */
+  readonly afterHealing?: ((operation: Planned) => Planned) | undefined;
+  /** Quiet time before the final reads. */
+  readonly settle: Nanos;
+  /** After how long without an answer an operation's outcome counts as unknown. */
+  readonly timeout: Nanos;
+  readonly random: RandomStream;
+  /** Receives each event. If it returns `stop`, the run skips what is left but for healing the world. */
+  readonly onEvent?: EventListener | undefined;
+}
+
+interface TestRun {
+  readonly history: History;
+  readonly artifacts: TracedArtifacts;
+}
+
+/**
+ * Runs one test: faults while the workload goes on, then heal everything, see the system recover, settle, final reads.
+ * Rejects with what the world, a generator or `onEvent` threw; what systems and clients do wrong stands in the history
+ * instead.
+ */
+export async function runTest(plan: TestPlan): Promise<TestRun> {
+  const { world } = plan;
+  const interpreter = new Interpreter(plan);
+  try {
+    await world.run(async () => {
+      if (await starts(world)) await playAll(plan, interpreter);
+      else interpreter.close();
+    });
+  } catch (error) {
+    // The first error is the cause; a world in such a state may fail to stop as well.
+    await world.stop().catch(() => {});
+    throw error;
+  }
+  const { trace = [], ...artifacts } = await world.stop();
+  return { history: interpreter.history(), artifacts: { ...artifacts, trace } };
+}
+
+/** False if the system can't start in this world, and the history says why. */
+async function starts(world: World): Promise<boolean> {
+  try {
+    await world.start();
+    return true;
+  } catch (error) {
+    if (error instanceof UnsupportedStartError) return false;
+    throw error;
+  }
+}
+
+async function playAll(plan: TestPlan, interpreter: Interpreter): Promise<void> {
+  try {
+    const clients = pacedClients(plan);
+    // The clients observe the run in the first phase; here they are only asked for more.
+    const more: Generator = { next: (context) => clients.next(context) };
+    const recovery = timeLimit(plan.recovery, plan.afterHealing ? map(plan.afterHealing, more) : more);
+    await interpreter.play(
+      phases(faults(plan, clients, interpreter), heal(), recovery, sleep(plan.settle), finalReads(plan)),
+    );
+    if (interpreter.stopped) await interpreter.play(heal());
+  } finally {
+    interpreter.close();
+  }
+}
+
+/** Workload and nemesis draw from streams of their own: a fault more or less does not change what clients ask. */
+function pacedClients({ workload, rate, random }: TestPlan): Generator {
+  const timed = rate === null ? workload : stagger(SECOND / rate, workload);
+  return onClients(withRandom(random.fork('workload'), timed));
+}
+
+function faults(plan: TestPlan, clients: Generator, interpreter: Interpreter): Generator {
+  const { nemesis, steerer, timeLimit: duration, random } = plan;
+  if (nemesis === null) return timeLimit(duration, clients);
+  const steered = steerer?.steer(nemesis, () => interpreter.wake()) ?? nemesis;
+  const drawn = withRandom(random.fork('nemesis'), branching(random.branch, steered));
+  return timeLimit(duration, any(clients, onNemesis(drawn)));
+}
+
+function heal(): Generator {
+  return onNemesis(once({ f: HEAL, value: null }));
+}
+
+function finalReads({ finale, random }: TestPlan): Generator {
+  return onClients(withRandom(random.fork('finale'), finale));
+}

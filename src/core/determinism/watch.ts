@@ -1,0 +1,66 @@
+import { promiseHooks } from 'node:v8';
+import type { RandomStream } from '../world/random.ts';
+import { NondeterminismError } from './nondeterminism-error.ts';
+
+/** The part of a simulation that the guard uses. */
+export interface Watched {
+  /** Random numbers for `node:crypto`. */
+  random(): RandomStream;
+  /** Called when microtasks must run before the next event. */
+  onDeferred?(): void;
+  /** Called with an uncaught exception of the program, in a callback of `process.nextTick` for example. */
+  onUncaught?(error: unknown): void;
+}
+
+/** State of the guard against real clocks, chance and I/O (`guardThread`) for one simulation. */
+export class Watch {
+  /** First refused call. It ends the run, even if the program caught the exception. */
+  failure: { readonly error: unknown } | null = null;
+  private readonly watched: Watched;
+  private stream: RandomStream | null = null;
+  private unhook: (() => void) | null = null;
+
+  constructor(watched: Watched) {
+    this.watched = watched;
+  }
+
+  get random(): RandomStream {
+    this.stream ??= this.watched.random();
+    return this.stream;
+  }
+
+  /** Calls back once the code that runs now has ended. */
+  defer(callback: () => void): void {
+    this.watched.onDeferred?.();
+    queueMicrotask(callback);
+  }
+
+  /** Keeps the first failure. Promises that it rejects are not reported as unhandled as well. */
+  fail(error: unknown): void {
+    if (this.failure !== null) return;
+    this.failure = { error };
+    const seen = new WeakSet<Promise<unknown>>();
+    const settled = (promise: Promise<unknown>) => {
+      if (seen.has(promise)) return;
+      seen.add(promise);
+      seen.add(promise.then(undefined, () => {}));
+    };
+    this.unhook = promiseHooks.createHook({ settled }) as () => void;
+  }
+
+  /** Takes an uncaught exception or an unhandled rejection. */
+  uncaught(error: unknown): void {
+    if (error instanceof NondeterminismError) this.fail(error);
+    else if (this.failure === null) this.watched.onUncaught?.(error);
+  }
+
+  /** Throws the first failure. */
+  check(): void {
+    if (this.failure !== null) throw this.failure.error;
+  }
+
+  /** Ends what `fail` began, when the simulation is over. */
+  close(): void {
+    this.unhook?.();
+  }
+}

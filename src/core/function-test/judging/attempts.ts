@@ -1,0 +1,48 @@
+import { CommonErrors } from '../../../../checkers/any-run/common-errors.ts';
+import { LEAST_SHARE } from '../../../../checkers/any-run/successes.ts';
+import type { Checker, Verdict } from '../../../../checkers/checker.ts';
+import type { History } from '../../../../histories/history.ts';
+import { INVOKE, NEMESIS, OK } from '../../../../histories/op.ts';
+import { UNFINISHED } from '../tools/clients.ts';
+
+/**
+ * Answers `unknown` if no operation succeeded, or with `lenient` reports a blind spot. Few successes, and clients or faults that the test did not
+ * await, are blind spots. `refused`: the reason why a connection was last refused.
+ */
+export function attempts(refused: string | undefined, lenient = false): Checker {
+  return {
+    name: 'attempts',
+    about: 'answers unknown if no operation succeeded, and reports clients and faults that were not awaited',
+    check: (history) => checkAttempts(history, refused, lenient),
+  };
+}
+
+function checkAttempts(history: History, refused: string | undefined, lenient: boolean): Verdict {
+  const errors = new CommonErrors();
+  const unfinished = new Set<string>();
+  let operations = 0;
+  let ok = 0;
+  for (let i = 0; i < history.length; i++) {
+    if (history.process[i] === NEMESIS) {
+      if (history.fName(i) === UNFINISHED)
+        unfinished.add((history.value(i) as { readonly what: string }).what);
+    } else if (history.type[i] === INVOKE && history.pair[i]! >= 0) {
+      operations++;
+      if (history.type[history.pair[i]!] === OK) ok++;
+      else errors.add(history, i);
+    }
+  }
+  const vacuous = [...unfinished].map((what) => `the test ended before its ${what}, which it did not await`);
+  const verdict = { checker: 'attempts', valid: true, anomalies: [], counts: { operations, ok }, vacuous };
+  if (ok >= LEAST_SHARE * operations) return verdict;
+  const [[most], ...others] = errors.sorted as [[string, number], ...[string, number][]];
+  if (ok > 0) {
+    const few = `only ${ok} of ${operations} operations succeeded; most often the error was "${most}"`;
+    return { ...verdict, vacuous: [...vacuous, few] };
+  }
+  const why = most === 'ECONNREFUSED' && refused !== undefined ? ` (${refused})` : '';
+  const none = `no operation succeeded: ${others.length === 0 ? most : errors.describe()}${why}`;
+  return lenient
+    ? { ...verdict, vacuous: [...vacuous, none] }
+    : { ...verdict, valid: 'unknown', reason: none };
+}

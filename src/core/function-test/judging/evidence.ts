@@ -1,0 +1,74 @@
+import { finalState } from '../../../../checkers/any-run/final-state.ts';
+import { PROMISE, type Said } from '../../../../checkers/any-run/promises.ts';
+import { uncheckedOperations } from '../../../../checkers/any-run/unchecked.ts';
+import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
+import { inPrint, runChecker } from '../../../../checkers/compose.ts';
+import { operationsOf } from '../../../../checkers/history/operations.ts';
+import type { History } from '../../../../histories/history.ts';
+import { NEMESIS } from '../../../../histories/op.ts';
+import type { LedgerEvidence } from '../../ledger/ledger.ts';
+import { blindSpotVerdicts } from '../../spec/blind-spots.ts';
+import { TESTER } from '../run/tester.ts';
+import { isRead, unreadWrites } from './unread-writes.ts';
+
+/** Judges whether a function test verified what it declared. Returns only the verdicts that have something to say. */
+export function evidenceVerdicts(
+  history: History,
+  { checked, unanswered }: LedgerEvidence,
+  lenient: boolean,
+): Verdict[] {
+  const evaluated = evaluatedInvariants(history);
+  const silent = Object.entries(unanswered)
+    .filter(([name]) => !evaluated.has(name))
+    .map(([name, error]) => `the function of "${name}" never returned an answer: ${error}`);
+  if (checked.length > 0) {
+    const needsOperations =
+      !lenient && evaluated.size === 0 && checked.some(({ covers }) => covers.length > 0);
+    if (needsOperations && !history.process.some((process) => process !== NEMESIS))
+      return [nothingVerified('check(...) was called, but no operation was recorded')];
+    const final = runChecker(finalState({ finalReads, lenient }), history, { budget: DEFAULT_BUDGET });
+    const isQuiet = final.valid === true && final.vacuous.length === 0;
+    return [
+      ...(isQuiet ? [] : [final]),
+      ...blindSpots([...uncheckedOperations(history, checked), ...unreadWrites(history), ...silent]),
+    ];
+  }
+  // `always` may verify the results of operations without a checker. `eventually` is often just a health check.
+  const unchecked = [...evaluated.values()].includes('always') ? [] : uncheckedOperations(history, []);
+  if (evaluated.size > 0 || silent.length === 0) return blindSpots([...unchecked, ...silent]);
+  return [nothingVerified(silent.join('; ')), ...blindSpots(unchecked)];
+}
+
+function nothingVerified(why: string): Verdict {
+  const reason = `nothing was verified: ${why}`;
+  return inPrint({ checker: 'evidence', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason });
+}
+
+function blindSpots(descriptions: readonly string[]): Verdict[] {
+  return blindSpotVerdicts('evidence', descriptions).map(inPrint);
+}
+
+/** The kinds of the `always` and `eventually` invariants that were evaluated at least once, by their names. */
+function evaluatedInvariants(history: History): Map<string, string> {
+  const names = new Map<string, string>();
+  for (let i = 0; i < history.length; i++) {
+    if (history.process[i] !== NEMESIS || history.fName(i) !== PROMISE) continue;
+    const { promise, name, held } = history.value(i) as Said;
+    if (held !== undefined && (promise === 'always' || promise === 'eventually')) names.set(name, promise);
+  }
+  return names;
+}
+
+/**
+ * The reads that the test made on purpose after its last update. A client of a mixed workload may happen to end with a read while faults are still
+ * being repaired, so reads count only if they come from the test itself or from hosts that were not active before.
+ */
+function finalReads(history: History): number[] {
+  const operations = operationsOf(history);
+  const last = operations.findLastIndex(({ f }) => !isRead(f));
+  if (last < 0) return [];
+  const active = new Set(operations.slice(0, last + 1).map(({ node }) => node));
+  const reads = operations.slice(last + 1);
+  const deliberate = reads.filter(({ node }) => node === TESTER || !active.has(node));
+  return deliberate.map(({ begin }) => begin);
+}

@@ -1,0 +1,130 @@
+import { crashes } from '../../../../checkers/any-run/crashes.ts';
+import { failures } from '../../../../checkers/any-run/failures.ts';
+import { promises } from '../../../../checkers/any-run/promises.ts';
+import { repetition, tracingLimits } from '../../../../checkers/any-run/repetition.ts';
+import { setup } from '../../../../checkers/any-run/setup.ts';
+import { vacuity } from '../../../../checkers/any-run/vacuity.ts';
+import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
+import { runCheckers, together } from '../../../../checkers/compose.ts';
+import { type EarlyEnd, FailFast } from '../../../../checkers/fail-fast.ts';
+import { fingerprint } from '../../../../histories/fingerprint.ts';
+import type { History } from '../../../../histories/history.ts';
+import { activity } from '../../controller/activity.ts';
+import type { LedgerEvidence } from '../../ledger/ledger.ts';
+import { hostPlatform } from '../../runtime/platform.ts';
+import { withStrictVerdict } from '../../spec/blind-spots.ts';
+import type { LastOutput, Outcome } from '../../spec/outcome.ts';
+import type { ScriptedFault } from '../../spec/script.ts';
+import type { TestSpec } from '../../spec/test-spec.ts';
+import type { TestTask } from '../run/task.ts';
+import { attempts } from './attempts.ts';
+import { evidenceVerdicts } from './evidence.ts';
+import { missedFaults } from './missed-faults.ts';
+import { turns } from './turns.ts';
+import { unended } from './unended.ts';
+import { unreadLines } from './unread-lines.ts';
+
+/** The parts of a run on which its verdict depends. */
+interface Performed {
+  readonly history: History;
+  readonly counts: Readonly<Record<string, number>>;
+  /** Verdicts of the checkers that the test has called itself, and of its ledger. */
+  readonly verdicts?: readonly Verdict[] | undefined;
+  /** Absent if the run was not recorded with a ledger. */
+  readonly evidence?: LedgerEvidence | undefined;
+  readonly endedBy?: EarlyEnd | undefined;
+  readonly output?: LastOutput | undefined;
+  readonly faults?: readonly ScriptedFault[] | undefined;
+  readonly refused?: string | undefined;
+  readonly traced?: readonly string[] | undefined;
+  readonly servers?: Outcome['servers'];
+  readonly programs?: Outcome['programs'];
+  readonly images?: TestSpec['images'] | undefined;
+  readonly variables?: TestSpec['variables'] | undefined;
+  /** Notes on this machine, which the history has not. */
+  readonly notes?: readonly string[] | undefined;
+}
+
+/** Creates the watch that ends a run at its first violation if `failFast` is set. `check` throws the violations that it finds, so they need none. */
+export function failFastOf({ failFast = false }: Pick<TestTask, 'failFast'>): FailFast {
+  return new FailFast(failFast ? [promises(), crashes()] : []);
+}
+
+/** Judges the run of a test that is a function: a pure function of its history and its ledger. */
+export function judgeFunctionTest(
+  spec: TestSpec,
+  {
+    history,
+    counts,
+    endedBy,
+    output,
+    faults,
+    verdicts: asked = [],
+    evidence,
+    refused,
+    traced = [],
+    servers,
+    programs,
+    images,
+    variables,
+    notes = [],
+  }: Performed,
+): Outcome {
+  const hasTraced = spec.world === 'virtual' || traced.length > 0;
+  const lenient = spec.fewSuccesses === true;
+  const checkers = [
+    failures({ ofCheckers: false }),
+    promises(),
+    crashes(),
+    turns(),
+    attempts(refused, lenient),
+    vacuity({ hasCheckers: (evidence?.checked.length ?? 0) > 0 }),
+    ...(hasTraced ? [repetition()] : []),
+    ...(spec.world === 'linux' || images !== undefined || notes.length > 0 ? [setup(() => [...notes])] : []),
+  ];
+  const found = [
+    ...asked,
+    ...runCheckers(checkers, history, { budget: DEFAULT_BUDGET }),
+    ...unreadLines(history),
+    ...tracingLimits(counts, spec.switches),
+  ];
+  // A violation needs no further evidence.
+  const verdicts = found.some(({ valid }) => valid === false)
+    ? found
+    : withStrictVerdict(
+        [
+          ...found,
+          ...(evidence === undefined ? [] : evidenceVerdicts(history, evidence, lenient)),
+          ...unended(history),
+          ...missedFaults(spec.script, faults),
+        ],
+        spec.strict,
+      );
+  return {
+    spec: asPerformed(spec, { traced, images, variables }),
+    valid: together(verdicts.map(({ valid }) => valid)),
+    verdicts,
+    beyond: [],
+    endedBy,
+    output,
+    faults,
+    servers,
+    programs,
+    platform: hasTraced ? hostPlatform() : undefined,
+    fingerprint: fingerprint(history),
+    counts: { ...activity(history), ...counts },
+  };
+}
+
+/** The spec with which a run repeats: it names the programs that were traced, and the images and variables that were used. */
+function asPerformed(
+  { traced: _, ...spec }: TestSpec,
+  { traced = [], images, variables }: Pick<Performed, 'traced' | 'images' | 'variables'>,
+): TestSpec {
+  return {
+    ...spec,
+    ...(traced.length > 0 && { traced }),
+    ...(images && { images }),
+    ...(variables && { variables }),
+  };
+}

@@ -1,0 +1,35 @@
+import type { Verdict } from '../../../../checkers/checker.ts';
+import { identity } from '../../../../checkers/history/identity.ts';
+import { REPAIRS } from '../../faults/repair.ts';
+import type { Script, ScriptedFault } from '../../spec/script.ts';
+import { formatDuration } from '../../world/nanos.ts';
+
+/** Faults that are named in a sentence. */
+const MAX_NAMED = 3;
+
+/** Doubts a pass without all faults of the script: the test injects only those that fall into the time of one of its `faults(...)`. */
+export function missedFaults(
+  { faults = [] }: Partial<Script> = {},
+  injected: readonly ScriptedFault[] = [],
+): Verdict[] {
+  const wanted = faults.filter(isFault);
+  const missed = new Set(wanted);
+  for (const { at: began, ...fault } of injected) {
+    // It may have begun later than planned, since the one before was still under way.
+    const planned = wanted.findLast((one) => missed.has(one) && one.at <= began && isSame(one, fault));
+    if (planned !== undefined) missed.delete(planned);
+  }
+  if (missed.size === 0) return [];
+  const names = [...missed].slice(0, MAX_NAMED).map(({ kind, at }) => `${kind} at ${formatDuration(at)}`);
+  const more = missed.size > MAX_NAMED ? ' ...' : '';
+  const doubt =
+    missed.size === wanted.length
+      ? 'no fault of the script was injected: none falls into the time of a faults(...) of the test'
+      : `${missed.size} of ${wanted.length} faults of the script were not injected, since they fall into the time of no faults(...) of the test: ${names.join(', ')}${more}`;
+  return [{ checker: 'vacuity', valid: true, anomalies: [], counts: {}, vacuous: [doubt] }];
+}
+
+const isFault = ({ kind }: ScriptedFault): boolean => !(kind in REPAIRS);
+
+const isSame = ({ at: _, ...planned }: ScriptedFault, fault: object): boolean =>
+  identity(planned) === identity(fault);

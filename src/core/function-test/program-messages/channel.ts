@@ -1,0 +1,53 @@
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { LINES_FILE, LINES_TO, MESSAGES_TO, messageLine, PROGRAM_MARK } from '../../world/program-lines.ts';
+import type { Message } from './messages.ts';
+
+/** Sends a message to the test at once: it arrives even if this program is killed next. */
+export type Send = (message: Message) => void;
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Limit for the ancestors whose environment is read. */
+const MAX_ANCESTORS = 32;
+
+/** Finds the way to the test that started this process, directly or not; undefined if no test did. A parent may have cleared the environment. */
+export function channelToTest(): Send | undefined {
+  const own = channelIn(process.env);
+  if (own !== undefined || process.platform !== 'linux') return own;
+  if (existsSync(LINES_FILE)) return linesTo(LINES_FILE);
+  for (const environment of inheritedEnvironments()) {
+    const channel = channelIn(environment);
+    if (channel !== undefined) return channel;
+  }
+  return undefined;
+}
+
+function channelIn({
+  [MESSAGES_TO]: file,
+  [PROGRAM_MARK]: program,
+  [LINES_TO]: lines,
+}: Environment): Send | undefined {
+  if (!file) return lines ? linesTo(lines) : undefined;
+  // Another program that was killed as it wrote may have left a part of a line.
+  return (what) =>
+    appendFileSync(file, `\n${JSON.stringify({ program, at: Number(process.hrtime.bigint()), what })}\n`);
+}
+
+function linesTo(file: string): Send {
+  return (message) => appendFileSync(file, `${messageLine(message)}\n`);
+}
+
+/** The environments with which this process and its ancestors started, as far as they can be read. */
+function* inheritedEnvironments(): Iterable<Environment> {
+  try {
+    for (let pid = 'self', depth = 0; pid !== '0' && depth < MAX_ANCESTORS; depth++) {
+      const entries = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
+      yield Object.fromEntries(
+        entries.filter((one) => one.startsWith('MOMUS_')).map((one) => one.split(/=(.*)/s)),
+      );
+      pid = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? '0';
+    }
+  } catch {
+    // The next ancestor belongs to another user, or has ended.
+  }
+}

@@ -1,0 +1,39 @@
+import { chmodSync, closeSync, mkdtempSync, openSync, readSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { removeTree } from '../../runtime/remove.ts';
+import { JsonLines } from '../../text/json-lines.ts';
+
+const CHUNK = 64 * 1024;
+
+/** A temporary file to which real processes append lines for their test. */
+export class LineInbox {
+  private readonly folder = mkdtempSync(join(tmpdir(), 'momus-lines-'));
+  readonly file = join(this.folder, 'lines');
+  private readonly descriptor = openSync(this.file, 'ax+');
+  private readonly lines = new JsonLines();
+  private readonly chunk = Buffer.alloc(CHUNK);
+  private position = 0;
+
+  constructor() {
+    // Servers may run as other users.
+    chmodSync(this.folder, 0o711);
+    chmodSync(this.file, 0o666);
+  }
+
+  /** Takes the lines that were written since the last call. */
+  take(): string[] {
+    const lines: string[] = [];
+    for (;;) {
+      const length = readSync(this.descriptor, this.chunk, 0, CHUNK, this.position);
+      if (length === 0) return lines;
+      this.position += length;
+      lines.push(...this.lines.add(this.chunk.subarray(0, length)));
+    }
+  }
+
+  close(): void {
+    closeSync(this.descriptor);
+    removeTree(this.folder);
+  }
+}

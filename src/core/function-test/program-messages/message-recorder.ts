@@ -1,0 +1,45 @@
+import type { Ledger } from '../../ledger/ledger.ts';
+import type { Recording } from '../run/recording.ts';
+import { LineReader } from './line-reader.ts';
+import type { Message } from './messages.ts';
+
+/** Records in the history and the ledger of a test what programs on its hosts send. */
+export interface MessageRecorder {
+  message(program: object, host: string, message: Message): void;
+  /** Reads a line that a program in any language has written. Null: it says nothing new. `name`: that of the program. */
+  read(program: object, name: string, line: string): Message | null;
+  /** Reads such a line, and records what it says. */
+  line(program: object, name: string, host: string, line: string): void;
+  /** A program has ended, with all that it was doing. It may be started again. */
+  end(program: object): void;
+}
+
+/** Creates such a recorder. It matches the end of an operation with its beginning by the host and the operation's name. */
+export function messageRecorder(recording: Recording, ledger: Ledger): MessageRecorder {
+  const operations = new Map<string, number>();
+  const readers = new Map<object, LineReader>();
+  let made = 0;
+  return {
+    message(program, host, message) {
+      if ('f' in message) recording.note(host, message);
+      else if ('raised' in message)
+        ledger.raise(message.error, message.source, host, `${host}/${message.raised}`);
+      else if ('withdrawn' in message) ledger.withdraw(`${host}/${message.withdrawn}`);
+      else if ('blindSpot' in message) ledger.addBlindSpot(message.blindSpot);
+      else if ('unanswered' in message) ledger.addUnanswered(message.unanswered, message.why);
+      else if ('asked' in message)
+        operations.set(`${host}/${message.operation}`, recording.begin(program, host, message.asked));
+      else recording.end(operations.get(`${host}/${message.operation}`)!, message.ended);
+    },
+    read(program, name, line) {
+      const reader = readers.get(program) ?? new LineReader(name, `lines/${++made}`);
+      readers.set(program, reader);
+      return reader.read(line);
+    },
+    line(program, name, host, line) {
+      const message = this.read(program, name, line);
+      if (message !== null) this.message(program, host, message);
+    },
+    end: (program) => void readers.delete(program),
+  };
+}

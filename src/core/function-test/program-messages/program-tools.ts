@@ -1,0 +1,82 @@
+import { readFileSync } from 'node:fs';
+import { isMainThread, threadId } from 'node:worker_threads';
+import { nearestKey, nearestValue } from '../../../../histories/nearest-value.ts';
+import { entryFor } from '../../ledger/classify.ts';
+import { portableError } from '../../world/program-lines.ts';
+import type { Backend } from '../tools/backend.ts';
+import { countSent } from '../tools/connections.ts';
+import { createTools } from '../tools/create-tools.ts';
+import { announcePromises } from '../tools/promises.ts';
+import type { TestTools } from '../tools/test-tools.ts';
+import { channelToTest, type Send } from './channel.ts';
+
+/** Tools of a real program that a test has started, which can send messages to its test and get no answers; undefined in any other process. */
+export const programTools: TestTools | undefined = toolsFor(channelToTest());
+
+function toolsFor(send: Send | undefined): TestTools | undefined {
+  if (send === undefined) return undefined;
+  const backend = sendingBackend(send);
+  announcePromises(backend, ownText());
+  process.on('uncaughtExceptionMonitor', (error) => {
+    const isHandled = process.listenerCount('uncaughtException') > 0;
+    backend.raise(error, isHandled ? 'handler' : isMainThread ? 'process' : 'thread');
+  });
+  return createTools(backend, { keepApart() {}, countSent });
+}
+
+/** Creates a backend that sends records to the test. Tools that need an answer throw, since none can come. */
+function sendingBackend(send: Send): Backend {
+  const operation = (number: number) => `${process.pid}/${threadId}/${number}`;
+  let operations = 0;
+  const errors = new WeakMap<object, string>();
+  const served: Partial<Backend> = {
+    random: () => Math.random(),
+    setWhere() {},
+    trickFor: () => null,
+    begin({ f, value, key }) {
+      send({
+        operation: operation(++operations),
+        asked: { f, value: nearestValue(value), key: nearestKey(key) },
+      });
+      return operations;
+    },
+    end: (number, { value, ...ended }) =>
+      send({ operation: operation(number), ended: { ...ended, value: nearestValue(value) } }),
+    note: (f, value, place) => send({ f, value: nearestValue(value) as object, stack: place?.stack }),
+    raise(error, source) {
+      const entry = entryFor(error, source);
+      if (entry === undefined) return false;
+      const id = errors.get(error as object) ?? operation(++operations);
+      if (Object(error) === error) errors.set(error as object, id);
+      send({ raised: id, error: portableError(error), source });
+      return entry.kind !== 'blind-spot';
+    },
+    withdraw(error) {
+      const id = errors.get(error as object);
+      if (id !== undefined) send({ withdrawn: id });
+    },
+    unanswered: (unanswered, why) => send({ unanswered, why }),
+    blindSpot: (blindSpot) => send({ blindSpot }),
+    // The tool throws the error itself.
+    misuse() {},
+  };
+  return new Proxy(served as Backend, {
+    get: (_, name) =>
+      Reflect.get(served, name) ??
+      (() => {
+        throw new Error(
+          `${String(name)}: real programs can't ask this of their test, only the test itself can`,
+        );
+      }),
+  });
+}
+
+/** Reads the source of this program: promises that stand in it are known, even if it never comes to them. */
+function ownText(): string {
+  try {
+    return readFileSync(process.argv[1]!, 'utf8');
+  } catch {
+    // Its source came from elsewhere.
+    return '';
+  }
+}

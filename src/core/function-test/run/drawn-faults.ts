@@ -1,0 +1,126 @@
+import type { DeclaredNemesis } from '../../../../checkers/any-run/idle-nemeses.ts';
+import { hostsCalled, nemeses } from '../../../../nemeses/index.ts';
+import { branching } from '../../controller/branching.ts';
+import { HEAL, Interpreter, type InterpreterOptions } from '../../controller/interpreter.ts';
+import { refuseFaults } from '../../controller/refuse-faults.ts';
+import { errorMessage } from '../../controller/settle.ts';
+import type { Steerer } from '../../controller/steering/steerer.ts';
+import { UsageError } from '../../errors/usage-error.ts';
+import { any } from '../../generator/choice.ts';
+import type { Generator, Planned } from '../../generator/generator.ts';
+import { timeLimit } from '../../generator/limits.ts';
+import { once } from '../../generator/operations.ts';
+import { sleep } from '../../generator/pace.ts';
+import { phases } from '../../generator/sequence.ts';
+import { onNemesis } from '../../generator/threads.ts';
+import { timeline } from '../../generator/timeline.ts';
+import { map, withRandom } from '../../generator/transform.ts';
+import { readNemesisParameters } from '../../spec/nemesis-parameters.ts';
+import { parseNemesis } from '../../spec/nemesis-text.ts';
+import { kindsIn, nemesisMoves, policyIn, type Script } from '../../spec/script.ts';
+import { didYouMean } from '../../text/did-you-mean.ts';
+import type { Nanos } from '../../world/nanos.ts';
+import { own } from '../../world/own.ts';
+import type { RandomStream } from '../../world/random.ts';
+import type { SystemModel } from '../../world/system-model.ts';
+import { isSimulated, type World } from '../../world/world.ts';
+import type { AimedNemesis } from '../tools/backend.ts';
+import { type Staged, stagedFaults } from './staged-faults.ts';
+
+/** System calls for files that a program may still make before it dies. */
+const MAX_CALLS = 20;
+
+/** The system model in which ordinary programs run. */
+const MODEL: SystemModel = { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' };
+
+export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
+  readonly world: World;
+  readonly random: RandomStream;
+  readonly lasts: Nanos;
+  /** Faults that are injected in place of those that the nemeses would draw, as far as they fall into this time. */
+  readonly script?: Script | undefined;
+  /** Times the faults of the nemeses; absent: they come as these draw them. */
+  readonly steerer?: Steerer | undefined;
+  /** The progress of the test, by which a script may time its faults. */
+  readonly staged: Staged;
+  /** Called with each nemesis that is to draw faults. */
+  readonly onNemesis: (nemesis: DeclaredNemesis) => void;
+}
+
+/** Injects faults for a while, then undoes all. Rejects with a `UsageError` for an unknown nemesis. */
+export async function playFaults(plan: readonly AimedNemesis[], options: FaultsOptions): Promise<void> {
+  const { world, random, lasts, script, steerer, staged, onEvent } = options;
+  refuseUnsupported('the script', kindsIn(script), world, policyIn(script));
+  const dice = steerer?.load(random) ?? random;
+  const together = any(...plan.map((aimed, i) => generatorOf(aimed, options, dice.fork(`${i}`))));
+  const steered = steerer?.steer(together, () => interpreter.wake()) ?? together;
+  const calls = { 'process/kill': random.fork('calls'), 'disk/lose-unsynced': random.fork('calls/power') };
+  const drawn = onNemesis(
+    withRandom(
+      random.fork('nemesis'),
+      isSimulated(world.kind) ? map((op) => amidCalls(op, calls), steered) : steered,
+    ),
+  );
+  const isStaged = script?.faults.some(({ after }) => after !== undefined) === true;
+  const faults = script === undefined || isStaged ? drawn : scripted(script, world.now(), lasts);
+  const interpreter = new Interpreter({ world, concurrency: 0, timeout: 0, random, onEvent });
+  const most = Math.min(lasts, Math.max(0, (script?.until ?? Number.POSITIVE_INFINITY) - world.now()));
+  const all = isStaged
+    ? stagedFaults(script, lasts, staged)
+    : timeLimit(most, branching(random.branch, faults));
+  await interpreter.play(phases(all, onNemesis(once({ f: HEAL, value: null }))));
+  steerer?.end();
+}
+
+/** Rejects faults that the world cannot inject. That is no usage error: a test for several worlds may catch it, and gets a blind spot then. */
+function refuseUnsupported(...faults: Parameters<typeof refuseFaults>): void {
+  try {
+    refuseFaults(...faults);
+  } catch (cause) {
+    throw new Error(errorMessage(cause), { cause });
+  }
+}
+
+/** Delays half of all kills and power failures by a few system calls, so that they also strike between two calls that no time separates. */
+function amidCalls(op: Planned, streams: Readonly<Record<string, RandomStream>>): Planned {
+  const random = own(streams, op.f);
+  if (random === undefined || random.chance(0.5)) return op;
+  return { ...op, value: { ...(op.value as object), afterCalls: 1 + random.int(MAX_CALLS) } };
+}
+
+/** Makes a nemesis that injects what a script has for this time, and waits for its end. */
+function scripted({ faults }: Script, now: Nanos, lasts: Nanos): Generator {
+  const due = faults.filter(({ at }) => at >= now && at < now + lasts);
+  return any(timeline(nemesisMoves(due)), sleep(lasts));
+}
+
+function generatorOf([text, hosts]: AimedNemesis, options: FaultsOptions, random: RandomStream): Generator {
+  const { world } = options;
+  const { nodes } = world;
+  const { name, parameters } = parseNemesis(text);
+  const nemesis = own(nemeses, name);
+  if (nemesis === undefined)
+    throw new UsageError(`faults: there is no nemesis "${name}"${didYouMean(name, Object.keys(nemeses))}`);
+  const links = 'but' in hosts ? [] : hosts.filter((host) => host.includes('/'));
+  const named = 'but' in hosts ? nodes.filter((node) => !hosts.but.includes(node)) : hosts;
+  if (links.length > 0 && links.length < named.length)
+    throw new UsageError(`faults: ${name}: name either hosts or links between two, not both`);
+  const aim = links.length > 0 ? nodes : named.flatMap((host) => hostsCalled(host, nodes, 'faults'));
+  const given = readNemesisParameters(nemesis, {
+    ...parameters,
+    ...(links.length > 0 && { between: links.join('+') }),
+  });
+  const kinds = nemesis.uses(given, MODEL);
+  if (options.script === undefined) options.onNemesis({ name, kinds });
+  refuseUnsupported(`nemesis ${name}`, kinds, world, nemesis.shapes?.(given));
+  return nemesis.generator({
+    nodes,
+    mayFail: nodes,
+    aim: links.length > 0 || (aim.length === nodes.length && 'but' in hosts) ? undefined : aim,
+    mayLie: [],
+    primaries: () => [],
+    random,
+    model: MODEL,
+    parameters: given,
+  });
+}

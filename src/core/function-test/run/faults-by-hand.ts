@@ -1,0 +1,44 @@
+import type { Fault, Link, NodeId } from '../../faults/fault.ts';
+import { grudgeOf } from '../../faults/grudge.ts';
+import { didYouMean } from '../../text/did-you-mean.ts';
+import type { Backend, Done } from '../tools/backend.ts';
+import type { Hosts } from './hosts.ts';
+
+/** Translates the tools by which a test injects single faults, as `kill` and `cut`, into the faults of nemeses. */
+export function faultsByHand(
+  hosts: Pick<Hosts, 'names' | 'isUsed'>,
+  inject: (fault: Fault, done: Done) => void,
+): Pick<Backend, 'mistakeIn' | 'kill' | 'pause' | 'resume' | 'losePower' | 'cut' | 'heal' | 'reset'> {
+  const links = (host: NodeId, other?: NodeId, way?: 'in' | 'out') => linksOf(hosts.names, host, other, way);
+  return {
+    mistakeIn(name, has) {
+      const all = has === 'name' ? hosts.names : hosts.names.filter((host) => hosts.isUsed(host));
+      if (all.includes(name)) return null;
+      const hint = didYouMean(name, all);
+      return has === 'name' ? `there is no host "${name}"${hint}` : `nothing was started on "${name}"${hint}`;
+    },
+    kill: (node, done) => inject({ kind: 'process/kill', node }, done),
+    pause: (node, done) => inject({ kind: 'process/pause', node }, done),
+    resume: (node, done) => inject({ kind: 'process/resume', node }, done),
+    losePower: (node, fate, done) => inject({ kind: 'disk/lose-unsynced', node, fate }, done),
+    cut: (host, other, way, done) =>
+      inject({ kind: 'network/cut', grudge: grudgeOf(links(host, other, way)), mode: 'drop' }, done),
+    heal: (host, other, done) =>
+      inject(
+        host === undefined
+          ? { kind: 'network/heal' }
+          : { kind: 'network/heal', grudge: grudgeOf(links(host, other)) },
+        done,
+      ),
+    reset: (host, other, done) => inject({ kind: 'network/reset', links: links(host, other, 'out') }, done),
+  };
+}
+
+/** Gives the links between a host and another one, or all others: both ways, or only what it sends (`out`) or receives. */
+function linksOf(names: readonly NodeId[], host: NodeId, other?: NodeId, way?: 'in' | 'out'): Link[] {
+  const others = other === undefined ? names.filter((name) => name !== host) : [other];
+  return others.flatMap((name): Link[] => [
+    ...(way === 'in' ? [] : [[host, name] as const]),
+    ...(way === 'out' ? [] : [[name, host] as const]),
+  ]);
+}

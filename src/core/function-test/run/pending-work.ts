@@ -1,0 +1,40 @@
+import { list } from '../../../../checkers/history/describe.ts';
+import type { Ledger } from '../../ledger/ledger.ts';
+import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../world/nanos.ts';
+import { isSimulated } from '../../world/world.ts';
+import type { Hosts } from './hosts.ts';
+
+/** Time that pending work gets after its test has returned. */
+const VIRTUAL_GRACE: Nanos = 10 * SECOND;
+const REAL_GRACE: Nanos = 3 * SECOND;
+
+const POLL_INTERVAL: Nanos = 50 * MILLISECOND;
+
+/**
+ * Lets the work go on that a test left pending when it returned, so that assertions in it still run, and reports that work in the ledger.
+ * `isDecided`: whether the run has failed meanwhile.
+ */
+export function awaitPendingWork(hosts: Hosts, ledger: Ledger, isDecided: () => boolean): Promise<void> {
+  const atReturn = hosts.pendingWork();
+  const grace = isSimulated(hosts.asWorld().kind) ? VIRTUAL_GRACE : REAL_GRACE;
+  const began = hosts.now();
+  const report = (pending: readonly string[]): void => {
+    // Node itself needs a moment to close connections and files.
+    if (pending.length === 0 && hosts.now() < began + 2 * POLL_INTERVAL) return;
+    const returned = `the test returned with pending work (${list(pending.length === 0 ? atReturn : pending)})`;
+    if (pending.length === 0) ledger.addNote(`${returned}, which then finished`);
+    else ledger.addBlindSpot(`${returned} that had not finished ${formatDuration(grace)} later`);
+  };
+  return new Promise((resolve) => {
+    const poll = (): void => {
+      const pending = hosts.pendingWork();
+      if (!isDecided() && pending.length > 0 && hosts.now() < began + grace) {
+        hosts.after(POLL_INTERVAL, poll);
+        return;
+      }
+      if (!isDecided()) report(pending);
+      resolve();
+    };
+    hosts.after(POLL_INTERVAL, poll);
+  });
+}

@@ -1,0 +1,110 @@
+import type { Verdict } from '../../../../checkers/checker.ts';
+import type { EarlyEnd } from '../../../../checkers/fail-fast.ts';
+import type { History } from '../../../../histories/history.ts';
+import type { EventListener } from '../../controller/interpreter.ts';
+import type { Moments } from '../../coverage/coverage.ts';
+import type { Sabotage, SabotageLog } from '../../faults/sabotage/sabotage.ts';
+import type { LedgerEvidence } from '../../ledger/ledger.ts';
+import type { LastOutput, Printed, Servers } from '../../spec/outcome.ts';
+import type { Script, ScriptedFault } from '../../spec/script.ts';
+import type { TestSpec } from '../../spec/test-spec.ts';
+import type { Counts, FileSystemName, TestWorld } from '../../world/function-tests.ts';
+import type { Halt } from '../../world/halt.ts';
+import type { HappeningListener } from '../../world/happening.ts';
+import type { Nanos } from '../../world/nanos.ts';
+import type { Branch, Seed } from '../../world/random.ts';
+import type { Steering } from '../../world/steering.ts';
+import type { UsedProgram } from '../../world/used-program.ts';
+import type { ThrownInside } from './failure.ts';
+
+/** A test that is to be run, and how. Plain data. */
+export interface TestTask {
+  /** Absolute path of the file that declares the test. */
+  readonly file: string;
+  readonly test: string;
+  readonly seed: Seed;
+  /** The world of its hosts; default: the simulator. */
+  readonly world?: TestWorld | undefined;
+  /** The programs that run traced in the simulator; default: none. */
+  readonly traced?: TestSpec['traced'];
+  /** Images that services of compose files use; default: those for which their names stand now. */
+  readonly images?: TestSpec['images'] | undefined;
+  /** `ignored`: the test sees neither the shell's variables nor the order of its PATH, as up to 0.2.0. */
+  readonly shell?: 'ignored' | undefined;
+  /** Variables that the test and its compose files read in place of those of this process. */
+  readonly variables?: TestSpec['variables'] | undefined;
+  /** Also switches threads of real programs between two system calls. */
+  readonly switches?: 'instructions' | undefined;
+  /** Threads of real programs go on by priorities. */
+  readonly schedule?: 'priorities' | undefined;
+  /** Programs need time to print, as in the first releases. */
+  readonly looks?: 'timed' | undefined;
+  /** Ends the run as soon as a promise is broken or a program crashes. */
+  readonly failFast?: boolean | undefined;
+  /** The date at which the run begins, ms since 1970; default: a Monday morning. */
+  readonly date?: number | undefined;
+  /** Virtual time after which a test that still runs has failed; default: an hour. */
+  readonly timeLimit?: Nanos | undefined;
+  /** The file system of all hosts; default: the seed draws one for each. */
+  readonly fileSystem?: FileSystemName | undefined;
+  /** Parameters in place of those that the test declares. */
+  readonly parameters?: Counts | undefined;
+  /** The faults that `faults(...)` injects in place of those that it would draw. */
+  readonly script?: Script | undefined;
+  /** The moment from which on it has other chance than its seed gives it. */
+  readonly branch?: Branch | undefined;
+  readonly steering?: Steering | undefined;
+  readonly sabotage?: Sabotage | undefined;
+}
+
+export interface TestListeners {
+  /** Receives each event of the history; may return `stop`. */
+  readonly onEvent?: EventListener | undefined;
+  /** Receives every event of the simulator, far more than the history has. */
+  readonly onHappening?: HappeningListener | undefined;
+  /** The moment at which a run in virtual time halts, and what is done there. */
+  readonly halt?: Halt | undefined;
+  /** Called when the run begins anew, with a program traced that was simulated or in another process: its events so far count no more. */
+  readonly onRestart?: (() => void) | undefined;
+}
+
+/** The result of one run of a test that is a function. */
+export interface TestResult {
+  readonly history: History;
+  /** Verdicts of the checkers that the test has called, and of its ledger. */
+  readonly verdicts: readonly Verdict[];
+  readonly evidence?: LedgerEvidence | undefined;
+  readonly counts: Readonly<Record<string, number>>;
+  /** The faults that `faults(...)` has injected, without the healing at its end. */
+  readonly faults: readonly ScriptedFault[];
+  /** When each call of `faults(...)` began. */
+  readonly faultsBegan: readonly Nanos[];
+  /** The programs that ran traced in the simulator, as the spec of the run names them; absent in other worlds. */
+  readonly traced?: readonly string[] | undefined;
+  /** The programs that ran where the test named a server, by host: `PostgreSQL 15.18`. */
+  readonly servers?: Servers | undefined;
+  /** The programs of this machine that the run started. */
+  readonly programs?: readonly UsedProgram[] | undefined;
+  /** A usage error that makes the run worthless, such as a missing program. */
+  readonly mistake?: string | undefined;
+  /** The images that services of compose files used, as the spec of the run names them. */
+  readonly images?: TestSpec['images'] | undefined;
+  /** Variables that the test and its compose files read from the shell. */
+  readonly variables?: TestSpec['variables'] | undefined;
+  /** Notes on this machine, which the history has not. */
+  readonly notes?: readonly string[] | undefined;
+  /** The last lines of output of each host. */
+  readonly output: LastOutput;
+  /** The output of all hosts, where that is kept. */
+  readonly printed?: Printed | undefined;
+  /** The violation that ended it before its time. */
+  readonly endedBy?: EarlyEnd | undefined;
+  /** The reason why a connection was refused last, where the world knows it. */
+  readonly refused?: string | undefined;
+  /** Coverage of a run that is steered. */
+  readonly moments?: Moments | undefined;
+  /** The effects of the sabotage, in a mutation test. */
+  readonly sabotaged?: SabotageLog | undefined;
+  /** The error that the test threw. */
+  readonly thrown?: ThrownInside | undefined;
+}

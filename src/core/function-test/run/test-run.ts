@@ -1,0 +1,288 @@
+import { dirname } from 'node:path';
+import type { FailFast } from '../../../../checkers/fail-fast.ts';
+import { count } from '../../../../checkers/history/describe.ts';
+import type { History } from '../../../../histories/history.ts';
+import type { Op } from '../../../../histories/op.ts';
+import { HEAL } from '../../controller/interpreter.ts';
+import { errorMessage } from '../../controller/settle.ts';
+import { steererOf } from '../../controller/steering/steerer.ts';
+import { type Coverage, coverageOf } from '../../coverage/coverage.ts';
+import { propertyOf } from '../../errors/property-of.ts';
+import { thrownBy } from '../../errors/thrown.ts';
+import { UsageError } from '../../errors/usage-error.ts';
+import type { Fault } from '../../faults/fault.ts';
+import { Saboteur } from '../../faults/sabotage/saboteur.ts';
+import { isBug, isThrownByUser } from '../../ledger/classify.ts';
+import { Ledger } from '../../ledger/ledger.ts';
+import type { ScriptedFault } from '../../spec/script.ts';
+import type { Nanos } from '../../world/nanos.ts';
+import { type RandomStream, randomOf } from '../../world/random.ts';
+import { isSimulated } from '../../world/world.ts';
+import { failFastOf } from '../judging/judge.ts';
+import type { AimedNemesis, Backend, Done } from '../tools/backend.ts';
+import { UNFINISHED } from '../tools/clients.ts';
+import { messageOf } from '../tools/errors.ts';
+import { playFaults } from './drawn-faults.ts';
+import { drawsFrom } from './draws.ts';
+import { failedEvent, failureOf, type TestFailure, type ThrownInside, thrownInside } from './failure.ts';
+import type { Caller, Hosts } from './hosts.ts';
+import { OperationCounts } from './operation-counts.ts';
+import { Outputs } from './outputs.ts';
+import { awaitPendingWork } from './pending-work.ts';
+import { Recording } from './recording.ts';
+import { sabotagedBackend } from './sabotaged-backend.ts';
+import type { TestListeners, TestResult, TestTask } from './task.ts';
+import { TESTER } from './tester.ts';
+import { createBackend } from './tool-backend.ts';
+
+/** A test that ends within this share of the time of `faults(...)` has not awaited them; later it may have had enough. */
+const HARDLY_BEGUN = 0.1;
+
+/** A run at the moment when its test returned. */
+interface AtReturn {
+  readonly history: History;
+  readonly time: Nanos;
+  /** The number of faults that had been drawn. */
+  readonly faults: number;
+  readonly output: TestResult['output'];
+}
+
+/** One run of a test that is a function, on hosts of any kind: its history, its faults, and how it ends. */
+export class TestRun {
+  readonly task: TestTask & TestListeners;
+  readonly random: RandomStream;
+  readonly recording: Recording;
+  readonly ledger = new Ledger(() => this.hosts.now());
+  readonly outputs: Outputs;
+  /** Undefined unless the run is steered. */
+  readonly coverage: Coverage | undefined;
+  /** The first thing that went wrong in the test. */
+  failure: TestFailure | undefined;
+  private thrown: ThrownInside | undefined;
+  private readonly hosts: Hosts;
+  private readonly failFast: FailFast;
+  private readonly saboteur: Saboteur | undefined;
+  /** A wrong call of a tool, which leaves nothing to judge. */
+  private misuse: UsageError | undefined;
+  private hasReturned = false;
+  /** Events since the test returned; null before that. They only enter the history if the pending work finds a violation. */
+  private lateEvents: Op[] | null = null;
+  private over!: () => void;
+  private readonly ended = new Promise<void>((resolve) => {
+    this.over = resolve;
+  });
+  /** Set once hosts are being taken away: no fault may hit them any more, and errors that this causes are not the test's. */
+  private isOver = false;
+  /** When each call of `faults(...)` began. */
+  private readonly plans: Nanos[] = [];
+  private readonly operations = new OperationCounts();
+  /** `faults(...)` under way. */
+  private plan: { readonly began: Nanos; readonly lasts: Nanos } | null = null;
+  /** Faults that `faults(...)` has injected. */
+  private readonly drawn: ScriptedFault[] = [];
+
+  /** `outputs`: where the test's own output is kept already. */
+  constructor(task: TestTask & TestListeners, hostsOf: (run: TestRun) => Hosts, outputs = new Outputs()) {
+    this.task = task;
+    this.outputs = outputs;
+    this.random = randomOf(task.seed, task.branch, task.steering?.branches);
+    this.coverage = coverageOf(task.steering);
+    this.failFast = failFastOf(task);
+    this.saboteur = task.sabotage && new Saboteur(task.sabotage, () => this.hosts.now());
+    this.recording = new Recording(
+      () => this.hosts.now(),
+      (event) => {
+        if (this.lateEvents === null) task.onEvent?.(event);
+        else this.lateEvents.push(event);
+        this.ledger.observe(event);
+        this.operations.note(event);
+        if (this.failFast.onEvent(event) === 'stop') this.end();
+      },
+      () => this.hosts.receiveMessages?.(),
+    );
+    this.hosts = hostsOf(this);
+  }
+
+  async perform(): Promise<TestResult> {
+    const { hosts, recording, outputs, ledger } = this;
+    let output: TestResult['output'] = {};
+    let counts: TestResult['counts'] = {};
+    let atReturn: AtReturn | undefined;
+    try {
+      await hosts.play(this.ended.then(async () => void (atReturn = await this.finishPendingWork())));
+      output = atReturn?.output ?? this.lastOutput();
+      if (this.failure === undefined && this.misuse === undefined)
+        for (const host of hosts.names) ledger.addOutput(host, hosts.outputOf(host));
+    } finally {
+      this.isOver = true;
+      counts = await hosts.stop().catch((error) => {
+        // What can't be undone fails the test, unless something else has before.
+        this.failure ??= this.failureOf(error);
+        return { nanos: hosts.now() };
+      });
+    }
+    if (this.misuse !== undefined) throw this.misuse;
+    if (this.failure?.at === null) this.failure = { ...this.failure, ...(await hosts.findPlace?.()) };
+    if (this.failure !== undefined) recording.observe(failedEvent(this.failure, output));
+    if (atReturn !== undefined && this.hasFailed()) {
+      for (const event of this.lateEvents ?? []) this.task.onEvent?.(event);
+      atReturn = undefined;
+    }
+    const history = atReturn?.history ?? recording.history;
+    return {
+      history,
+      verdicts: ledger.verdicts(history, this.failure?.checker),
+      evidence: ledger.evidence,
+      sabotaged: this.saboteur?.log,
+      counts: atReturn === undefined ? counts : { ...counts, nanos: atReturn.time },
+      faults: this.drawn.slice(0, atReturn?.faults),
+      faultsBegan: this.plans,
+      output,
+      printed: outputs.printed(),
+      servers: hosts.servers?.(),
+      images: hosts.images?.(),
+      variables: hosts.variables?.(),
+      notes: hosts.notes,
+      endedBy: this.failFast.end,
+      refused: hosts.hints?.whyRefused(undefined, true),
+      thrown: this.thrown,
+      moments: this.coverage?.moments,
+    };
+  }
+
+  /** Lets pending work of a test that has returned go on. Returns the run as it was before that; undefined if nothing was pending. */
+  private async finishPendingWork(): Promise<AtReturn | undefined> {
+    const { hosts, recording, ledger } = this;
+    if (this.plan !== null && hosts.now() - this.plan.began < this.plan.lasts * HARDLY_BEGUN) {
+      recording.observe({ f: UNFINISHED, value: { what: 'faults(...)' } });
+      // The run cannot pass any more, so it injects no further faults into real processes.
+      if (!isSimulated(hosts.asWorld().kind)) return undefined;
+    }
+    if (!this.hasReturned || hosts.pendingWork().length === 0 || this.hasFailed()) return undefined;
+    const atReturn = { history: recording.history, time: hosts.now(), faults: this.drawn.length };
+    const output = this.lastOutput();
+    const events: Op[] = [];
+    this.lateEvents = events;
+    await awaitPendingWork(hosts, ledger, () => this.failure !== undefined || this.misuse !== undefined);
+    const operations = events.filter(({ type, process }) => type === 'invoke' && process !== 'nemesis');
+    if (operations.some(({ node }) => node === TESTER))
+      ledger.addBlindSpot(`${count(operations.length, 'operation')} began after the test had returned`);
+    return { ...atReturn, output: this.hasFailed() ? this.lastOutput() : output };
+  }
+
+  private hasFailed(): boolean {
+    return this.failure !== undefined || this.ledger.hasViolation(this.recording.history);
+  }
+
+  private lastOutput(): TestResult['output'] {
+    return { ...this.hosts.lastLines?.(), ...this.outputs.lastLines() };
+  }
+
+  /** Ends a test whose function has returned. */
+  returned(failure?: TestFailure): void {
+    this.hasReturned = true;
+    this.end(failure);
+  }
+
+  /** Ends the run with a usage error in place of a verdict. */
+  refuse(error: UsageError): void {
+    this.misuse ??= error;
+    this.end();
+  }
+
+  /**
+   * Ends the test. It is over only when the code that runs now has come to its end: what nobody has caught by then, such as the error of a
+   * function that the test did not await, still fails it.
+   */
+  end(failure?: TestFailure): void {
+    if (this.isOver) return;
+    this.failure ??= failure;
+    this.hosts.after(0, this.over);
+  }
+
+  /** Ends the test by an error; `how`: how it came about, if the test's function did not throw it. */
+  fail(error: unknown, how?: string): void {
+    if (this.isOver) return;
+    const isLate = this.lateEvents !== null;
+    // A client that a test has left open may lose its connection, and that is no violation.
+    if (isLate && !isBug(error) && !isThrownByUser(error))
+      this.ledger.addBlindSpot(`work that the test left pending failed: ${thrownBy(error).error}`);
+    else this.end(this.failure ?? this.failureOf(error, how));
+  }
+
+  private failureOf(error: unknown, given?: string): TestFailure {
+    const entry = this.ledger.withdraw(error);
+    const how = entry?.explains ? entry.how : given;
+    const checker = this.ledger.checks.checkerOf(propertyOf(error, 'message'));
+    const known = { ...failureOf(error), ...(checker !== undefined && { checker }) };
+    const hint = this.hosts.hints?.explain(known.error, TESTER);
+    const failure = { ...known, ...(how && { how }), ...(hint && { hint }) };
+    this.thrown = thrownInside(error, failure);
+    return failure;
+  }
+
+  /** Serves the tools of a test in one process. */
+  backendFor(caller: Caller): Backend {
+    const backend = createBackend(caller, {
+      hosts: this.hosts,
+      recording: this.recording,
+      ledger: this.ledger,
+      folder: dirname(this.task.file),
+      random: drawsFrom(this.random.fork('test')),
+      inject: (fault, done) => this.inject(fault, caller, done),
+      faults: (plan, ms, done) => void this.hosts.after(0, () => this.playFaults(plan, ms, done)),
+      misuse: (error) => {
+        const { at } = thrownBy(error);
+        this.refuse(new UsageError(`${at === undefined ? '' : `${at}: `}${messageOf(error)}`));
+      },
+    });
+    return sabotagedBackend(backend, this.hosts, this.saboteur);
+  }
+
+  private inject(fault: Fault, caller: Caller, done: Done): void {
+    if (this.isOver) return;
+    const can = this.hosts.asWorld().can(fault.kind);
+    if (can === true) caller.inject(fault, () => this.recording.inject(fault), done);
+    else done(can);
+  }
+
+  private playFaults(nemeses: readonly AimedNemesis[], ms: number, done: Done): void {
+    if (this.isOver) return;
+    const { hosts, recording, random, task } = this;
+    if (nemeses.length === 0 && task.script === undefined)
+      this.ledger.addBlindSpot('faults(...) names no nemesis');
+    const plan = { began: hosts.now(), lasts: ms * 1e6 };
+    this.plan = plan;
+    const call = this.plans.push(plan.began);
+    const finish = (error: string | null) => {
+      if (this.plan === plan) this.plan = null;
+      done(error);
+    };
+    const world = hosts.asWorld();
+    const own = random.fork(`faults/${call}`);
+    playFaults(nemeses, {
+      world,
+      random: own,
+      steerer: steererOf(task, world, this.coverage, own),
+      lasts: plan.lasts,
+      script: task.script,
+      staged: { call, operations: this.operations },
+      onNemesis: (nemesis) => this.ledger.addNemesis(nemesis),
+      onEvent: ({ index, time, ...event }) => {
+        recording.append(event);
+        this.noteDrawn(event);
+      },
+    }).then(
+      () => finish(null),
+      (error) => {
+        if (error instanceof UsageError) this.refuse(error);
+        finish(errorMessage(error));
+      },
+    );
+  }
+
+  private noteDrawn({ type, process, f, value }: Omit<Op, 'index' | 'time'>): void {
+    if (type !== 'invoke' || process !== 'nemesis' || f === HEAL) return;
+    this.drawn.push({ at: this.hosts.now(), kind: f, ...(value as object) } as ScriptedFault);
+  }
+}

@@ -1,0 +1,108 @@
+import { resolve } from 'node:path';
+import { explained } from '../../../../checkers/any-run/explained.ts';
+import type { Fault, NodeId } from '../../faults/fault.ts';
+import type { Ledger } from '../../ledger/ledger.ts';
+import type { CommandEnd } from '../../world/command-end.ts';
+import type { Backend, Done } from '../tools/backend.ts';
+import { faultsByHand } from './faults-by-hand.ts';
+import type { Caller, Hosts } from './hosts.ts';
+import type { Recording } from './recording.ts';
+
+/** The parts of a run on which the functions of `momus/test` act (`start`, `cut`, `record` ...). */
+export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'misuse'> {
+  readonly hosts: Hosts;
+  readonly recording: Recording;
+  readonly ledger: Ledger;
+  /** The folder in which programs are looked for. */
+  readonly folder: string;
+  /** Injects a fault, and records it. */
+  inject(fault: Fault, done: Done): void;
+}
+
+/** In place of the number of an operation: none was recorded, since its process was killed before. */
+const NOT_RECORDED = 0;
+
+/** Performs what one process of a test asks for by the functions of `momus/test`. */
+export function createBackend(caller: Caller, options: BackendOptions): Backend {
+  const { hosts, recording, ledger, folder, inject } = options;
+  /** Names the host for which the process acts within `host(name).run`; undefined: it acts for its own. */
+  let where: () => NodeId | undefined = () => undefined;
+  const here = () => where() ?? caller.host;
+  /** Adds the reason to an error of the network that is among the details of a promise. */
+  const withHint = (value: { readonly details?: unknown }): object => {
+    const { details } = value;
+    const hint = typeof details === 'string' ? hosts.hints?.explain(details, here()) : undefined;
+    return hint === undefined ? value : { ...value, details: explained(String(details), { hint }) };
+  };
+  return {
+    random: options.random,
+    setWhere(asked) {
+      where = asked;
+      caller.setWhere(asked);
+    },
+    visit(host, killed) {
+      hosts.add(host);
+      return caller.visit(host, killed);
+    },
+    addressOf(host) {
+      hosts.add(host);
+      return hosts.addressOf(host);
+    },
+    setRoot(host, root, kept) {
+      hosts.add(host);
+      return hosts.setRoot(host, resolve(folder, root), [...kept]);
+    },
+    outputOf: (host) => hosts.outputOf(host),
+    start(host, file, args, env, done) {
+      hosts.add(host);
+      ledger.diskFaults.start(host);
+      hosts.start(host, { file, args: [...args], env: { ...env }, folder }, caller.entering(done));
+    },
+    execute(host, file, args, env, done) {
+      hosts.add(host);
+      let end: CommandEnd;
+      const enter = caller.entering(() => done(end));
+      hosts.execute(host, { file, args: [...args], env: { ...env }, folder }, (ended) => {
+        end = ended;
+        enter(null);
+      });
+    },
+    compose(files, options, done) {
+      let names: readonly NodeId[] = [];
+      const entering = caller.entering((error) => done(error, names));
+      hosts.compose(files, options, (error, services) => {
+        names = services;
+        entering(error);
+      });
+    },
+    restart(node, done) {
+      const ifDone =
+        (next: () => void): Done =>
+        (error) =>
+          error === null ? next() : done(error);
+      const start = () =>
+        inject(
+          { kind: 'process/start', node },
+          ifDone(() => hosts.ready(node, caller.entering(done))),
+        );
+      inject({ kind: 'process/kill', node }, ifDone(start));
+    },
+    ready: (host, done) => hosts.stillReady(host, caller.entering(done)),
+    ...faultsByHand(hosts, inject),
+    faults: (nemeses, ms, done) => options.faults(nemeses, ms, caller.entering(done)),
+    begin: (asked) =>
+      caller.isAlive() ? recording.begin(where() ?? caller.program, here(), asked) : NOT_RECORDED,
+    trickFor: () => null,
+    end: (operation, ended) => recording.end(operation, ended),
+    check: (checker) => ledger.checks.run(checker, recording.history),
+    // The code of a killed process fails because its calls do.
+    raise: (error, source) => caller.isAlive() && ledger.raise(error, source, here()),
+    withdraw: (error) => void ledger.withdraw(error),
+    unanswered: (invariant, error) => ledger.addUnanswered(invariant, error),
+    blindSpot: (description) => ledger.addBlindSpot(description),
+    misuse: options.misuse,
+    note(f, value, place) {
+      if (caller.isAlive()) recording.note(here(), { f, value: withHint(value), stack: place?.stack });
+    },
+  };
+}

@@ -1,0 +1,209 @@
+import type { Counts, DeclaredTest, FileSystemName, Mark, TestWorld } from '../../world/function-tests.ts';
+import type { Seed } from '../../world/random.ts';
+import type { Backend } from '../tools/backend.ts';
+import { areClientsLeft, UNFINISHED } from '../tools/clients.ts';
+import { allSettled } from '../tools/create-tools.ts';
+import { MisuseError, refuseUnknownOptions } from '../tools/options.ts';
+import { announcePromises, lastChecks, stopWatching } from '../tools/promises.ts';
+import type { TestTools, Time } from '../tools/test-tools.ts';
+import { timeOf } from '../tools/time.ts';
+import type { RunningOptions } from './running-options.ts';
+import type { Suites } from './suites.ts';
+
+// biome-ignore lint/complexity/noBannedTypes: a test without parameters has none
+export type TestFunction<P extends Counts = {}> = (tools: TestTools & { readonly parameters: P }) => unknown;
+
+/** Options of a test. */
+export interface TestOptions<P extends Counts = Counts> {
+  /**
+   * The world of its hosts: `sim`, the simulator (default), or `virtual`, in virtual time too, but with real programs and servers. Command lines may name another one.
+   */
+  readonly world?: TestWorld;
+  /** The time zone of its hosts, as in `Europe/Berlin`; default: UTC. */
+  readonly timeZone?: string;
+  /** The date and time at which it begins: `2026-03-29T00:30Z`; default: 5 January 2026, 9:00 UTC. */
+  readonly date?: string | Date;
+  /** Virtual time after which it has failed if it still runs; default: 1 h. */
+  readonly timeLimit?: Time;
+  /**
+   * The file system of its hosts, which decides what a power failure takes; default: each seed gives a host ext4 or XFS. `posix` keeps only what POSIX
+   * promises: what was synced itself, its name in a directory that was synced too.
+   */
+  readonly fileSystem?: FileSystemName;
+  /**
+   * Amounts of what the test does: `{ customers: 3, deposits: 20 }`. Whole numbers from 1 on, which the function gets as `parameters`. `momus shrink`
+   * looks for the smallest that still fail; `--param customers=1` gives others for a run.
+   */
+  readonly parameters?: P;
+  /**
+   * Allows a simulated PostgreSQL that runs transactions one after another: the test doesn't ask what they do to each other.
+   * Otherwise a pass is `unknown` where one has read what another one changed meanwhile.
+   */
+  readonly serialTransactions?: boolean;
+  /** Makes a pass with a blind spot `unknown`, as `--strict` does. */
+  readonly strict?: boolean;
+  /** Accepts a run in which no operation succeeded, as `--few-successes` does. */
+  readonly fewSuccesses?: boolean;
+  /** Addresses of hosts that run already, for the `running` world; a function is called when the test first needs one. */
+  readonly running?: RunningOptions | (() => RunningOptions);
+}
+
+const OPTIONS = [
+  'world',
+  'timeLimit',
+  'timeZone',
+  'date',
+  'fileSystem',
+  'parameters',
+  'serialTransactions',
+  'strict',
+  'fewSuccesses',
+  'running',
+] satisfies (keyof TestOptions)[];
+
+/** Advice for the names that other test runners use. */
+const INSTEAD = {
+  timeout: 'use timeLimit',
+  seed: 'use test.each([seed])',
+  seeds: 'use test.each(seeds)',
+  runs: 'use test.each(runs)',
+  skip: 'use test.skip',
+  only: 'use test.only',
+};
+
+/** Limit for the seeds of one test, as for `--runs`. */
+const MAX_SEEDS = 1_000_000;
+
+/** A declared test with its function, which exists only in the process that has loaded its file. */
+export interface Declared extends DeclaredTest {
+  readonly act: TestFunction<Counts>;
+  readonly running?: TestOptions['running'];
+  readonly serialTransactions?: boolean | undefined;
+  /** The source of the function. */
+  readonly text: string;
+}
+
+/** Creates what the file of a test imports from `momus/test`: a `test` that collects its tests, and the tools. */
+export function createModule(
+  tools: TestTools,
+  suites: Suites,
+): { readonly exports: object; readonly declared: Declared[] } {
+  const declared: Declared[] = [];
+  const marked = (mark?: Mark) => {
+    const each =
+      (seeds: number | readonly Seed[]) =>
+      (
+        title: string,
+        ...rest: readonly [Declared['act']] | readonly [TestOptions, Declared['act']]
+      ): void => {
+        const [options, act] = rest.length === 2 ? rest : [{}, rest[0]];
+        const name = suites.fullName(title);
+        if (typeof act !== 'function') throw new TypeError(`test "${name}" has no function`);
+        if (declared.some((other) => other.name === name))
+          throw new Error(`there are two tests "${name}": give each a name of its own`);
+        const all = seedsOf(name, seeds);
+        const { running, serialTransactions } = options;
+        const read = readOptions(options, name);
+        const text = String(act);
+        const how = { mark, running, serialTransactions };
+        declared.push({
+          name,
+          seeds: all,
+          ...read,
+          ...how,
+          act: misuseOf(name, options) ?? suites.withHooks(act),
+          text,
+        });
+      };
+    return Object.assign(each(1), { each });
+  };
+  const todo = (name: string) =>
+    marked('todo')(name, () => {
+      throw new Error('this test is still to be written');
+    });
+  const test = Object.assign(marked(), { only: marked('only'), skip: marked('skip'), todo });
+  return { exports: { test, ...tools }, declared };
+}
+
+/** The function for a test with an unknown option, which fails only that test; undefined if all options are known. */
+function misuseOf(name: string, options: TestOptions): Declared['act'] | undefined {
+  try {
+    refuseUnknownOptions(`test "${name}"`, options, OPTIONS, INSTEAD);
+    return undefined;
+  } catch (error) {
+    return () => Promise.reject(error);
+  }
+}
+
+/** Gives the seeds for which `each` declares a test: a number stands for so many, from 1 on. */
+export function seedsOf(test: string, seeds: number | readonly Seed[]): readonly Seed[] {
+  const isCount = typeof seeds === 'number';
+  if (isCount ? !Number.isInteger(seeds) || seeds > MAX_SEEDS : typeof seeds === 'string')
+    throw new Error(
+      `test "${test}": each takes a list of seeds, or a whole number up to ${MAX_SEEDS}; got ${seeds}`,
+    );
+  const all = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => i + 1) : [...seeds];
+  if (all.length === 0) throw new Error(`test "${test}" has no seeds, so it would never run`);
+  return all;
+}
+
+function readOptions(
+  { world, running, timeZone, date, timeLimit, fileSystem, parameters, strict, fewSuccesses }: TestOptions,
+  name: string,
+): Omit<DeclaredTest, 'name' | 'seeds' | 'mark'> {
+  // Throws where there is no such zone.
+  if (timeZone !== undefined) Intl.DateTimeFormat('en', { timeZone });
+  if (fileSystem !== undefined && !['ext4', 'xfs', 'posix'].includes(fileSystem))
+    throw new TypeError(`test "${name}": fileSystem is ext4, xfs or posix; got ${fileSystem}`);
+  const begins = date === undefined ? undefined : new Date(date).getTime();
+  if (Number.isNaN(begins)) throw new TypeError(`test "${name}": "${date}" is no date`);
+  for (const [parameter, value] of Object.entries(parameters ?? {}))
+    if (!Number.isSafeInteger(value) || value < 1)
+      throw new TypeError(
+        `test "${name}": parameter ${parameter} must be a whole number from 1 on; got ${value}`,
+      );
+  return {
+    world: world ?? (running === undefined ? undefined : 'running'),
+    timeZone,
+    fileSystem,
+    date: begins,
+    timeLimit: timeLimit === undefined ? undefined : timeOf(timeLimit) * 1e6,
+    parameters,
+    strict: strict === undefined ? undefined : Boolean(strict),
+    fewSuccesses: fewSuccesses === undefined ? undefined : Boolean(fewSuccesses),
+  };
+}
+
+/** Functions that a test has called and not awaited may go on for so long after it: their mistakes are the test's. */
+const AFTERWARDS = '10 s';
+
+/** Calls the function of a test with its tools and parameters; `done` gets what it throws, if it does. */
+export function runTest(
+  { act, parameters, text }: Declared,
+  tools: TestTools,
+  backend: Backend,
+  given: Counts,
+  done: (failure?: { readonly error: unknown }) => void,
+): void {
+  announcePromises(backend, text);
+  Promise.resolve()
+    .then(() => act({ ...tools, parameters: { ...parameters, ...given } }))
+    .then((result) => {
+      if (result === false) backend.blindSpot('the test returned false, which does not fail it');
+      if (/Generator\]$/.test(Object.prototype.toString.call(result)))
+        throw new MisuseError('the function of a test must not be a generator: its body would never run');
+      return allSettled(AFTERWARDS);
+    })
+    .then(() => {
+      if (areClientsLeft()) backend.note(UNFINISHED, { what: 'clients(...)' });
+    })
+    .then(lastChecks)
+    .then(
+      () => done(),
+      (error) => {
+        stopWatching();
+        if (error instanceof MisuseError) backend.misuse(error);
+        done({ error });
+      },
+    );
+}

@@ -1,0 +1,76 @@
+import { type CheckScope, scopeOf } from '../../../checkers/any-run/unchecked.ts';
+import { type Checker, DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
+import { runChecker } from '../../../checkers/compose.ts';
+import type { History } from '../../../histories/history.ts';
+import { CHECKING, THREAD } from '../determinism/thread-state.ts';
+import type { CheckFailure } from '../function-test/tools/backend.ts';
+
+/** The latest result of one checker. */
+interface Check {
+  readonly verdict: Verdict;
+  readonly scope: CheckScope;
+}
+
+/**
+ * The results of `check(...)`. A result that is not a pass counts whether or not the test catches its error. Only a pass of the same checker on a
+ * longer history replaces it, because a test may poll until replicas converge.
+ */
+export class Checks {
+  private readonly passed = new Map<string, Check>();
+  private readonly failed = new Map<string, Check>();
+  /** Names of the checkers by the messages of the errors that they caused. */
+  private readonly messages = new Map<string, string>();
+  private readonly replaced = new Set<string>();
+
+  /** Runs a checker. Returns null if it passed. */
+  run(checker: Checker, history: History): CheckFailure | null {
+    THREAD.signs[CHECKING] = 1;
+    const verdict = runChecker(checker, history, { budget: DEFAULT_BUDGET });
+    THREAD.signs[CHECKING] = 0;
+    const id = `${checker.name}: ${checker.about}`;
+    const check = { verdict, scope: scopeOf(checker, history.length) };
+    const earlier = this.failed.get(id);
+    if (verdict.valid === true) {
+      this.passed.set(id, check);
+      if (earlier === undefined || earlier.scope.events >= history.length) return null;
+      this.failed.delete(id);
+      if (earlier.verdict.valid === false) this.replaced.add(checker.name);
+      return null;
+    }
+    if (earlier?.verdict.valid !== false) this.failed.set(id, check);
+    const message = `${verdict.checker}: ${verdict.anomalies[0]?.message ?? verdict.reason ?? 'no verdict'}`;
+    this.messages.set(message, verdict.checker);
+    return { message, isViolation: verdict.valid === false };
+  }
+
+  /** The name of the checker that caused an error with this message; undefined if none did. */
+  checkerOf(message: unknown): string | undefined {
+    return this.messages.get(message as string);
+  }
+
+  get hasViolation(): boolean {
+    return [...this.failed.values()].some(({ verdict }) => verdict.valid === false);
+  }
+
+  /** The operations that the checkers examined. */
+  get scopes(): CheckScope[] {
+    return [...this.passed.values(), ...this.failed.values()].map(({ scope }) => scope);
+  }
+
+  get blindSpots(): string[] {
+    return [...this.replaced].map(
+      (name) => `${name} found a violation that the test caught, and passed on a longer history`,
+    );
+  }
+
+  /** One verdict for each checker. `thrown`: the checker whose error ended the test. */
+  verdicts(thrown: string | undefined): Verdict[] {
+    const passes = [...this.passed].flatMap(([id, { verdict }]) => (this.failed.has(id) ? [] : [verdict]));
+    const failures = [...this.failed.values()].map(({ verdict }) =>
+      verdict.checker === thrown ? verdict : { ...verdict, notes: [...(verdict.notes ?? []), CAUGHT] },
+    );
+    return [...passes, ...failures];
+  }
+}
+
+const CAUGHT = 'the error of check(...) was caught, but this result still counts';

@@ -1,0 +1,102 @@
+import type { Anomaly } from '../../../checkers/checker.ts';
+import { formatTime } from '../../../checkers/history/describe.ts';
+import type { History } from '../../../histories/history.ts';
+import { NEMESIS } from '../../../histories/op.ts';
+import type { Thrown } from '../errors/thrown.ts';
+import { type Nanos, SECOND } from '../world/nanos.ts';
+
+/** An error that did not reach the test as an exception or the history as an event. Plain data. */
+export interface RaisedError extends Thrown {
+  /** `failed` and `crashed` are kinds of violations. A `blind-spot` may be a violation, but Momus cannot know. */
+  readonly kind: 'failed' | 'crashed' | 'blind-spot';
+  /** The circumstances, as the subject and verb of a sentence: `a child process crashed`. */
+  readonly how: string;
+  /** Whether `how` also explains the error if it ends the test. */
+  readonly explains?: boolean;
+}
+
+interface Entry extends RaisedError {
+  readonly host: string;
+  /** Unknown for an error that was found in the output of its host. */
+  readonly time: Nanos | undefined;
+}
+
+/** Entries that are kept of violations, and of blind spots. */
+const MAX_ENTRIES = 100;
+
+/** A program that fails within this time after one of its processes crashed has failed because of that crash. */
+const PROPAGATES_WITHIN: Nanos = 2 * SECOND;
+
+/** The errors that were raised in a run, each under the identity of its error object. */
+export class RaisedErrors {
+  private readonly violations = new Map<unknown, Entry>();
+  private readonly suspects = new Map<unknown, Entry>();
+
+  /** Adds an error. If the same object is raised again, a violation replaces a blind spot. */
+  add(id: unknown, entry: Entry): void {
+    if (this.violations.has(id)) return;
+    this.suspects.delete(id);
+    const entries = entry.kind === 'blind-spot' ? this.suspects : this.violations;
+    if (entries.size < MAX_ENTRIES) entries.set(id, entry);
+  }
+
+  /** Removes an error, and returns its entry. */
+  withdraw(id: unknown): RaisedError | undefined {
+    const entry = this.violations.get(id) ?? this.suspects.get(id);
+    this.violations.delete(id);
+    this.suspects.delete(id);
+    return entry;
+  }
+
+  /** Whether there is an entry for this host. */
+  has(host: string): boolean {
+    return [...this.violations.values(), ...this.suspects.values()].some((entry) => entry.host === host);
+  }
+
+  /** The violations, each distinct one once. */
+  anomalies(history: History): Anomaly[] {
+    return distinct(this.violations, history).map((entry) => ({
+      kind: entry.kind,
+      message: `${entry.how} on ${entry.host}${entry.time === undefined ? '' : ` at ${formatTime(entry.time)}`}: ${described(entry)}`,
+      ops: [],
+      stack: entry.stack.map((frame) => `at ${frame}`),
+    }));
+  }
+
+  blindSpots(history: History): string[] {
+    return distinct(this.suspects, history).map(
+      (entry) => `${entry.how} on ${entry.host}: ${described(entry)}`,
+    );
+  }
+}
+
+function described({ error, at }: Thrown): string {
+  return at === undefined ? error : `${error} at ${at}`;
+}
+
+/** One entry for each host and place in the code, without crashes that made their program fail: the history has that failure, and decides what it means. */
+function distinct(entries: ReadonlyMap<unknown, Entry>, history: History): Entry[] {
+  if (entries.size === 0) return [];
+  const exits = programFailures(history);
+  const hasPropagated = ({ kind, host, time }: Entry) => {
+    const ofHost = exits.filter((exit) => exit.host === host);
+    if (time === undefined) return ofHost.length > 0;
+    return (
+      kind === 'crashed' && ofHost.some((exit) => exit.time >= time && exit.time <= time + PROPAGATES_WITHIN)
+    );
+  };
+  const byPlace = new Map<string, Entry>();
+  for (const entry of entries.values()) {
+    const place = `${entry.host} ${entry.how} ${entry.at ?? entry.error}`;
+    if (!byPlace.has(place) && !hasPropagated(entry)) byPlace.set(place, entry);
+  }
+  return [...byPlace.values()];
+}
+
+function programFailures(history: History): { host: string | undefined; time: Nanos }[] {
+  const failures = [];
+  for (let i = 0; i < history.length; i++)
+    if (history.process[i] === NEMESIS && ['process/exit', 'process/crash'].includes(history.fName(i)))
+      failures.push({ host: history.node(i), time: history.time[i]! });
+  return failures;
+}

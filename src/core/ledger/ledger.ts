@@ -1,0 +1,154 @@
+import { crashes } from '../../../checkers/any-run/crashes.ts';
+import { type DeclaredNemesis, idleNemeses } from '../../../checkers/any-run/idle-nemeses.ts';
+import { promises } from '../../../checkers/any-run/promises.ts';
+import type { CheckScope } from '../../../checkers/any-run/unchecked.ts';
+import { isUnsupportedEnd, withoutUnsupportedEffects } from '../../../checkers/any-run/unsupported.ts';
+import type { Verdict } from '../../../checkers/checker.ts';
+import { inPrint } from '../../../checkers/compose.ts';
+import { FailFast } from '../../../checkers/fail-fast.ts';
+import type { History } from '../../../histories/history.ts';
+import type { Op } from '../../../histories/op.ts';
+import { faultOfOp } from '../faults/fault.ts';
+import { TESTER } from '../function-test/run/tester.ts';
+import type { ErrorSource } from '../function-test/tools/backend.ts';
+import type { Nanos } from '../world/nanos.ts';
+import { Checks } from './checks.ts';
+import { entryFor, isDiskError } from './classify.ts';
+import { crashReportIn } from './crash-reports.ts';
+import { DiskFaultLog } from './disk-fault-log.ts';
+import { type RaisedError, RaisedErrors } from './errors.ts';
+
+/** Characters that are kept of an error in a program's output. */
+const LONGEST_ERROR = 300;
+
+/** The evidence that the verdict needs besides the history and the verdicts of the ledger. Plain data. */
+export interface LedgerEvidence {
+  /** The operations that `check(...)` examined. */
+  readonly checked: readonly CheckScope[];
+  /** The last error of each `always` function that threw, by the name of its invariant. */
+  readonly unanswered: Readonly<Record<string, string>>;
+}
+
+/**
+ * Collects what a run raises and verifies outside its history: checker results, errors and blind spots. An entry is made where it arises, before
+ * any code can catch it. The ledger is no part of the fingerprint, so new evidence does not change stored runs.
+ */
+export class Ledger {
+  readonly checks = new Checks();
+  /** The injected disk faults that the programs of each host have met. */
+  readonly diskFaults = new DiskFaultLog();
+  private readonly errors = new RaisedErrors();
+  private readonly hadDiskFaults = new Set<string>();
+  /** Hosts on which a traced program was denied an unsupported system call. */
+  private readonly hadUnsupportedCalls = new Set<string>();
+  private hadFaults = false;
+  private readonly nemeses: DeclaredNemesis[] = [];
+  private readonly blindSpots = new Set<string>();
+  private readonly notes = new Set<string>();
+  private readonly unanswered = new Map<string, string>();
+  private readonly inHistory = new FailFast([promises(), crashes()]);
+  private readonly now: () => Nanos;
+
+  constructor(now: () => Nanos) {
+    this.now = now;
+  }
+
+  /** Follows the history, for its violations and disk faults. */
+  observe(event: Op): void {
+    this.inHistory.onEvent(event);
+    const { process, type, f, value } = event;
+    if (f === 'process/refused') this.hadUnsupportedCalls.add(event.node ?? '');
+    if (process !== 'nemesis' || type !== 'invoke') return;
+    this.hadFaults = true;
+    const { node = '' } = (value ?? {}) as { readonly node?: string };
+    if (f === 'heal') this.diskFaults.healAll();
+    else if (f === 'process/start') this.diskFaults.start(node);
+    else if (f.startsWith('disk/')) this.diskFaults.inject(faultOfOp(f, value));
+    if (this.diskFaults.of(node) !== undefined) this.hadDiskFaults.add(node);
+  }
+
+  /** Whether the run is invalid, whatever else happens in it. */
+  hasViolation(history: History): boolean {
+    return (
+      this.inHistory.end !== undefined ||
+      this.checks.hasViolation ||
+      this.errors.anomalies(history).length > 0
+    );
+  }
+
+  /**
+   * Adds an error unless it is ordinary at its source, and returns whether it is a violation. `id` identifies the error for `withdraw`, if the object
+   * itself does not.
+   */
+  raise(error: unknown, source: ErrorSource, host: string, id: unknown = error): boolean {
+    if (source === 'ignored' && this.hadFaults) return false;
+    if (isDiskError(error) && this.diskFaults.of(host) !== undefined) return false;
+    const entry = entryFor(error, source === 'process' && host === TESTER ? 'command' : source);
+    if (entry !== undefined) this.errors.add(id, { ...entry, host, time: this.now() });
+    return entry !== undefined && entry.kind !== 'blind-spot';
+  }
+
+  /** Looks for the crash of a child process or thread in the output of a host. Real programs that do not import `momus/test` report it only there. */
+  addOutput(host: string, output: string): void {
+    const report = crashReportIn(output);
+    if (report === undefined || this.errors.has(host) || this.hadDiskFaults.has(host)) return;
+    const { error } = report;
+    // The process may have died of such a call.
+    const isCertain = report.isCertain && host !== TESTER && !this.hadUnsupportedCalls.has(host);
+    const how = isCertain ? 'a child process or thread crashed' : 'the output shows an uncaught error';
+    this.errors.add(report, {
+      kind: isCertain ? 'crashed' : 'blind-spot',
+      how,
+      error: error.slice(0, LONGEST_ERROR),
+      stack: [],
+      host,
+      time: undefined,
+    });
+  }
+
+  /** Removes an error that is reported in another way, or that `eventually` has retried. Returns its entry. */
+  withdraw(id: unknown): RaisedError | undefined {
+    return this.errors.withdraw(id);
+  }
+
+  addNemesis(nemesis: DeclaredNemesis): void {
+    this.nemeses.push(nemesis);
+  }
+
+  addBlindSpot(description: string): void {
+    this.blindSpots.add(description);
+  }
+
+  addNote(note: string): void {
+    this.notes.add(note);
+  }
+
+  /** Records that the function of an invariant threw, or gave no answer in time. */
+  addUnanswered(invariant: string, error: string): void {
+    this.unanswered.set(invariant, error);
+  }
+
+  get evidence(): LedgerEvidence {
+    return { checked: this.checks.scopes, unanswered: Object.fromEntries(this.unanswered) };
+  }
+
+  /** The verdicts of the checkers and, if it has entries, that of the ledger. `thrown`: the checker whose error ended the test. */
+  verdicts(history: History, thrown: string | undefined): Verdict[] {
+    const found = this.errors.anomalies(history);
+    // A process that dies of a feature that the simulator lacks has done nothing wrong.
+    const unsupported = found.find(({ message }) => isUnsupportedEnd('process/crash', message));
+    const anomalies = found.filter(({ message }) => !isUnsupportedEnd('process/crash', message));
+    const vacuous = [
+      ...this.checks.blindSpots,
+      ...this.errors.blindSpots(history),
+      ...idleNemeses(history, this.nemeses),
+      ...this.blindSpots,
+    ];
+    const notes = [...this.notes];
+    const verdicts = this.checks.verdicts(thrown);
+    if (found.length + vacuous.length + notes.length === 0) return verdicts;
+    const own = { checker: 'ledger', valid: anomalies.length === 0, anomalies, counts: {}, vacuous, notes };
+    const undecided = own.valid && unsupported && { valid: 'unknown' as const, reason: unsupported.message };
+    return [...verdicts, inPrint(withoutUnsupportedEffects({ ...own, ...undecided }, history))];
+  }
+}

@@ -1,0 +1,258 @@
+import { basename } from 'node:path';
+import { UsageError } from '../../errors/usage-error.ts';
+import { type FunctionTests, testsToRun } from '../../world/function-tests.ts';
+import type { Nanos } from '../../world/nanos.ts';
+import { own } from '../../world/own.ts';
+import type { System } from '../../world/system.ts';
+import { readText } from '../file/read-text.ts';
+import type { DataPath, Locate, YamlFile } from '../file/yaml-file.ts';
+import { readYaml } from '../file/yaml-file.ts';
+import { Mistakes } from '../mistakes.ts';
+import type { Registry, TestRegistry } from '../registry.ts';
+import { type ResolvedSpec, resolveSpec } from '../resolve.ts';
+import type { SpecInput } from '../schema.ts';
+import { canBeExplored, isUnderSwarm, type TestSpec } from '../test-spec.ts';
+import type { Campaign, Cell } from './campaign.ts';
+import { type CampaignInput, campaignSchema, sharedSettings } from './campaign-schema.ts';
+import { type CellPattern, fits, refuseUselessPatterns } from './cell-pattern.ts';
+import { seedCount } from './seed-plan.ts';
+
+/** Largest number of tests in a campaign: far more than anybody reads the results of. */
+const MAX_TESTS = 10_000;
+
+/** One combination of the matrix, and where in the file its parts stand. */
+interface Combination {
+  readonly input: SpecInput & { readonly system: string };
+  readonly place: (path: DataPath) => DataPath;
+}
+
+/**
+ * Reads a campaign file; `registryWith` gives everything that there is, with these systems. Throws a `UsageError` with a
+ * line `file:line:column: what is wrong` for each mistake.
+ */
+export async function readCampaignFile(
+  file: string,
+  registryWith: (tests: readonly NamedTest[]) => Promise<TestRegistry>,
+): Promise<Campaign> {
+  const yaml = readYaml(campaignSchema, readText(file, 'campaign file'), file);
+  const { systems, include, nemeses = [] } = yaml.data;
+  const drawn = { nemeses: nemeses.flat() };
+  const tests = systems.flatMap(({ system }): NamedTest[] => [
+    { system, ...drawn },
+    ...workloadsOf(yaml.data).map(({ workload }) => ({ system, workload })),
+  ]);
+  return expand(yaml, file, await registryWith([...tests, ...include]));
+}
+
+/** Names in a test of a campaign. */
+type NamedTest = Pick<SpecInput, 'workload' | 'nemeses' | 'checkers'> & { readonly system: string };
+
+/** Reads a campaign from the text of a file. */
+export function readCampaign(
+  text: string,
+  file: string,
+  registry: Registry & Partial<TestRegistry>,
+): Campaign {
+  return expand(readYaml(campaignSchema, text, file), file, { functionTests: {}, ...registry });
+}
+
+function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registry: TestRegistry): Campaign {
+  const used = new Set<CellPattern>();
+  const isKept = (test: Parameters<typeof fits>[0]) => {
+    const patterns = data.exclude.filter((pattern) =>
+      fits(test, pattern, registry.systems[test.system]?.assumes),
+    );
+    for (const pattern of patterns) used.add(pattern);
+    return patterns.length === 0;
+  };
+  // Before a test is resolved, so that what is impossible can be excluded, and after, when all about it is known.
+  const combinations = [...matrix(data, registry, locate), ...included(data, locate)];
+  const specs = resolveAll(
+    combinations.filter(({ input }) => isKept(input)),
+    registry,
+    locate,
+  );
+  const cells = withoutTwins(specs.filter(({ spec }) => isKept(spec)));
+  refuseUselessPatterns(data.exclude, used, registry, locate);
+  if (cells.length === 0) throw new UsageError(`${file}: no test is left; name systems, or exclude less`);
+  if (data.explore && !cells.some(({ spec }) => canBeExplored(spec)))
+    throw new UsageError(
+      `${locate(['explore'])}: explore: no test runs in virtual time without a script, so none can be steered`,
+    );
+  const { cellFailures, ...stop } = data.stop;
+  return {
+    name: data.name ?? nameOf(file),
+    cells: cells.map(
+      (resolved): Cell => ({
+        resolved,
+        seeds: data.seeds,
+        explored: isExplored(resolved.spec, data),
+        cellFailures,
+      }),
+    ),
+    stop: { ...stop, time: earlier(stop.time, data.seeds.until) },
+    expect: data.expect,
+  };
+}
+
+/** Whether a test is explored. Seeds that a file lists, and the pace of nemeses that it names, stay as they are unless it says so. */
+function isExplored(spec: TestSpec, { explore, seeds }: CampaignInput): boolean {
+  return (
+    canBeExplored(spec) && (explore ?? (seedCount(seeds) === Number.POSITIVE_INFINITY && isUnderSwarm(spec)))
+  );
+}
+
+/** `nightly` for `tests/nightly.yaml`. */
+function nameOf(file: string): string {
+  return basename(file)
+    .replace(/\.ya?ml$/, '')
+    .replace(/[^\w.-]+/g, '-');
+}
+
+function earlier(a: Nanos | undefined, b: Nanos | undefined): Nanos | undefined {
+  return a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
+}
+
+/** Systems × workloads × nemesis sets × models, but for workloads that a system does not serve. */
+function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Combination[] {
+  const out: Combination[] = [];
+  const mistakes = new Mistakes(locate);
+  for (const [i, entry] of data.systems.entries()) {
+    const file = own(registry.functionTests, entry.system);
+    if (file !== undefined) {
+      out.push(...functionTestsIn(file, data, i));
+      refuseTooMany(out.length, locate(['systems', i]));
+      continue;
+    }
+    const system = mistakes.named('system', entry.system, registry.systems, ['systems', i]);
+    if (system === undefined) continue;
+    if (entry.eachBug && entry.bugs !== undefined)
+      mistakes.add(['systems', i, 'eachBug'], 'bugs and eachBug exclude each other; make two entries of it');
+    for (const bugs of entry.eachBug ? Object.keys(system.bugs).map((bug) => [bug]) : [entry.bugs])
+      for (const combination of combinations(data, system, i, bugs)) {
+        out.push(combination);
+        refuseTooMany(out.length, locate(['systems', i]));
+      }
+  }
+  for (const [j, { workload }] of workloadsOf(data).entries())
+    refuseUnserved(workload, ['workloads', j], data, registry, mistakes);
+  return mistakes.none ? out : mistakes.give();
+}
+
+/** Before all of them are in memory. */
+function refuseTooMany(tests: number, where: string): void {
+  if (tests > MAX_TESTS)
+    throw new UsageError(
+      `${where}: makes more than ${MAX_TESTS} tests; name fewer, or make several campaigns`,
+    );
+}
+
+function* combinations(
+  data: CampaignInput,
+  system: System,
+  i: number,
+  bugs: readonly string[] | undefined,
+): Generator<Combination> {
+  const served = Object.keys(system.serves);
+  const workloads = indexed(
+    data.workloads === 'all' ? served.map((workload) => ({ workload, parameters: {} })) : data.workloads,
+  ).filter(([, entry]) => entry === undefined || served.includes(entry.workload));
+  for (const [j, workload] of workloads)
+    for (const [k, nemeses] of indexed(data.nemeses))
+      for (const [l, model] of indexed(data.models))
+        yield {
+          input: {
+            ...sharedSettings(data),
+            system: data.systems[i]!.system,
+            bugs,
+            systemParameters: data.systems[i]!.parameters,
+            workload: workload?.workload,
+            workloadParameters: workload?.parameters,
+            nemeses,
+            model,
+          },
+          place: (path) => placeOf(path, { i, j, k, l }),
+        };
+}
+
+/** The function tests of a file that the campaign names, or else all of them. Their code decides everything else. */
+function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: number): Combination[] {
+  const named = new Set(workloadsOf(data).map(({ workload }) => workload));
+  const all = testsToRun(tests).map(({ name }) => name);
+  const chosen = all.filter((name) => named.has(name));
+  const { system, parameters } = data.systems[i]!;
+  return (chosen.length === 0 ? all : chosen).map((workload) => ({
+    input: { system, systemParameters: parameters, workload, strict: data.strict },
+    place: (path) => placeOf(path, { i, j: 0, k: 0, l: 0 }),
+  }));
+}
+
+/** Where in the matrix a setting of a test stands. */
+function placeOf(path: DataPath, at: { i: number; j: number; k: number; l: number }): DataPath {
+  const [setting, ...rest] = path;
+  if (setting === 'system' || setting === 'bugs') return ['systems', at.i, ...path];
+  if (setting === 'systemParameters') return ['systems', at.i, 'parameters', ...rest];
+  if (setting === 'workload' || setting === 'workloadParameters') return ['workloads', at.j];
+  if (setting === 'nemeses') return ['nemeses', at.k, ...rest];
+  if (setting === 'model') return ['models', at.l, ...rest];
+  return path;
+}
+
+/** The tests that stand outside the matrix; they share what it says of all. */
+function included(data: CampaignInput, locate: Locate): Combination[] {
+  refuseTooMany(data.include.length, locate(['include']));
+  return data.include.map((entry, i) => ({
+    input: { ...sharedSettings(data), ...entry },
+    place: (path) => ['include', i, ...path],
+  }));
+}
+
+/** Finds what all combinations name; a mistake that many share is reported once. */
+function resolveAll(
+  combinations: readonly Combination[],
+  registry: TestRegistry,
+  locate: Locate,
+): ResolvedSpec[] {
+  const lines = new Set<string>();
+  const specs = combinations.flatMap(({ input, place }) => {
+    try {
+      return [resolveSpec({ ...input, seed: 1 }, registry, (path) => locate(place(path)))];
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      for (const line of error.message.split('\n')) lines.add(line);
+      return [];
+    }
+  });
+  if (lines.size > 0) throw new UsageError([...lines]);
+  return specs;
+}
+
+/** A bug under no nemesis in particular may be the same test as one that names it; it is run once. */
+function withoutTwins(specs: readonly ResolvedSpec[]): ResolvedSpec[] {
+  return [...new Map(specs.map((resolved) => [JSON.stringify(resolved.spec), resolved])).values()];
+}
+
+function workloadsOf({ workloads }: CampaignInput) {
+  return Array.isArray(workloads) ? workloads : [];
+}
+
+/** A workload that none of the systems serves. */
+function refuseUnserved(
+  workload: string,
+  path: DataPath,
+  { systems }: CampaignInput,
+  registry: TestRegistry,
+  mistakes: Mistakes,
+): void {
+  const serves = ({ system }: { system: string }) =>
+    Object.hasOwn(registry.systems[system]?.serves ?? {}, workload) ||
+    own(registry.functionTests, system)?.tests.some(({ name }) => name === workload);
+  if (systems.some(serves)) return;
+  if (mistakes.named('workload', workload, registry.workloads, path) !== undefined && systems.length > 0)
+    mistakes.add(path, `none of the systems serves workload ${workload}`);
+}
+
+/** A dimension that the file leaves out has one place, where the system decides. */
+function indexed<T>(items: readonly T[] | undefined): [number, T | undefined][] {
+  return items === undefined ? [[0, undefined]] : items.map((item, i) => [i, item]);
+}

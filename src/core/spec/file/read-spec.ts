@@ -1,0 +1,28 @@
+import { whyTooNew } from '../../../../histories/stored-version.ts';
+import { UsageError } from '../../errors/usage-error.ts';
+import { type SpecInput, specSchema } from '../schema.ts';
+import { specVersion } from './format.ts';
+import { readText } from './read-text.ts';
+import { readYaml, saidOf, type YamlFile } from './yaml-file.ts';
+
+/** Reads a spec file. Throws a `UsageError` with `file:line:column` for each mistake. */
+export function readSpecFile(file: string): YamlFile<SpecInput> {
+  const text = readText(file, 'spec file');
+  const tooNew = whyTooNew('spec', { formatVersion: specVersion(text) });
+  if (tooNew !== undefined) throw new UsageError(`${file}: ${tooNew}`);
+  return readYaml(specSchema, text, file);
+}
+
+/**
+ * Reads the settings that came as flags, in the schema's shape but as the user typed them. Throws a `UsageError` with a
+ * line for each mistake, which `nameOf` begins with the flag's name.
+ */
+export function readSpecFlags(
+  given: Readonly<Record<string, unknown>>,
+  nameOf: (path: readonly PropertyKey[]) => string,
+): SpecInput {
+  const parsed = specSchema.safeParse(given);
+  if (parsed.success) return parsed.data;
+  const lines = parsed.error.issues.map((issue) => `${nameOf(issue.path)}: ${saidOf(issue)}`);
+  throw new UsageError(lines);
+}

@@ -1,0 +1,99 @@
+import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
+import type * as z from 'zod';
+import { UsageError } from '../../errors/usage-error.ts';
+import { own } from '../../world/own.ts';
+import { type Oddity, oddities, syntaxOddities, tooDeep } from './plain-yaml.ts';
+
+/** Where in a document something stands: keys and list indices from the top. */
+export type DataPath = readonly PropertyKey[];
+
+/** Content of a YAML file, with the place of each of its parts. */
+export interface YamlFile<T> {
+  readonly data: T;
+  readonly locate: Locate;
+}
+
+/** `file:line:column` of what stands at `path`, or of the nearest thing around it. */
+export type Locate = (path: DataPath, of?: 'key' | 'value') => string;
+
+/**
+ * Reads YAML text by a schema. Throws a `UsageError` with a line `file:line:column: what is wrong` for each mistake.
+ */
+export function readYaml<S extends z.ZodType>(schema: S, text: string, file: string): YamlFile<z.output<S>> {
+  const lines = new LineCounter();
+  const at = (offset: number): string => {
+    const { line, col } = lines.linePos(offset);
+    return `${file}:${line}:${col}`;
+  };
+  const refuse = (found: readonly Oddity[]): void => {
+    if (found.length > 0)
+      throw new UsageError(found.map(({ offset, message }) => `${at(offset)}: ${message}`));
+  };
+  const deep = tooDeep(text);
+  if (deep !== undefined) throw new UsageError(`${file}:${lineOf(text, deep.offset)}: ${deep.message}`);
+  // Duplicate keys are reported with the other oddities: the parser's own search takes the square of their number.
+  const options = { lineCounter: lines, prettyErrors: false, uniqueKeys: false, schema: 'core' } as const;
+  const document = parseDocument(text, options);
+  refuse(syntaxOddities(document.errors));
+  refuse(oddities(document));
+
+  const locate = (path: DataPath, of: 'key' | 'value' = 'value'): string => at(offsetOf(document, path, of));
+  const parsed = schema.safeParse(document.toJS({ maxAliasCount: -1 }) ?? {});
+  if (parsed.success) return { data: parsed.data, locate };
+  const mistakes = parsed.error.issues.flatMap((issue) => explain(issue, locate));
+  throw new UsageError(mistakes);
+}
+
+function lineOf(text: string, offset: number): number {
+  return text.slice(0, offset).split('\n').length;
+}
+
+function explain(issue: z.core.$ZodIssue, locate: Locate): string[] {
+  if (issue.code === 'unrecognized_keys')
+    return issue.message
+      .split('\n')
+      .map((line, i) => `${locate([...issue.path, issue.keys[i]!], 'key')}: ${line}`);
+  const setting = issue.path.length === 0 ? '' : `${issue.path.map(String).join('.')}: `;
+  return [`${locate(issue.path)}: ${setting}${saidOf(issue)}`];
+}
+
+/** Types of values, in the words of people who write such files. */
+const TYPES: Readonly<Record<string, string>> = {
+  object: 'settings (name: value)',
+  record: 'settings (name: value)',
+  array: 'a list',
+  string: 'a text',
+  number: 'a number',
+  int: 'a whole number',
+  boolean: 'true or false',
+  null: 'nothing',
+  undefined: 'nothing',
+};
+
+/** A schema's message about a setting, for people who have never seen a schema. */
+export function saidOf({ message }: { readonly message: string }): string {
+  return message
+    .replace(/^Invalid \w+: /, '')
+    .replace(/^expected (\w+), received (\w+)$/, (_, wanted: string, given: string) => {
+      return `expected ${own(TYPES, wanted) ?? wanted}, not ${own(TYPES, given) ?? given}`;
+    });
+}
+
+/** The offset of the value at `path`, or of its key; where the path leads nowhere, of the last thing on the way. */
+function offsetOf(document: Document, path: DataPath, of: 'key' | 'value'): number {
+  let node: unknown = document.contents;
+  let offset = startOf(node) ?? 0;
+  for (const step of path) {
+    const pair = isMap(node)
+      ? node.items.find((item) => isScalar(item.key) && String(item.key.value) === String(step))
+      : undefined;
+    if (pair !== undefined) offset = startOf(pair.key) ?? offset;
+    node = isSeq(node) ? node.items[Number(step)] : pair?.value;
+    if (of === 'value' || pair === undefined) offset = startOf(node) ?? offset;
+  }
+  return offset;
+}
+
+function startOf(node: unknown): number | undefined {
+  return isNode(node) ? node.range?.[0] : undefined;
+}

@@ -1,0 +1,55 @@
+import { UsageError } from '../errors/usage-error.ts';
+import { didYouMean } from '../text/did-you-mean.ts';
+import { inQuotes } from '../text/in-quotes.ts';
+import { own } from '../world/own.ts';
+import type { DataPath } from './file/yaml-file.ts';
+
+/** Collects the mistakes in a spec, so that a user sees all of them at once. */
+export class Mistakes {
+  private readonly lines: string[] = [];
+  /** The first error that was caught. */
+  private cause: UsageError | undefined;
+  private readonly locate: (path: DataPath) => string | undefined;
+
+  /** `locate` gives the place of a setting; undefined for one that stands in no file. */
+  constructor(locate: (path: DataPath) => string | undefined) {
+    this.locate = locate;
+  }
+
+  get none(): boolean {
+    return this.lines.length === 0;
+  }
+
+  /** Notes a mistake in what stands at `path`. */
+  add(path: DataPath, message: string): void {
+    const where = this.locate(path);
+    this.lines.push(where === undefined ? message : `${where}: ${message}`);
+  }
+
+  /** Looks up a name; notes a mistake where it is unknown. */
+  named<T>(what: string, name: string, known: Readonly<Record<string, T>>, path: DataPath): T | undefined {
+    const found = own(known, name);
+    if (found !== undefined) return found;
+    const names = Object.keys(known);
+    const has = names.length === 0 ? 'there is none' : `choose from ${names.join(', ')}`;
+    this.add(path, `no ${what} ${inQuotes(name)}${didYouMean(name, names)}; ${has}`);
+    return undefined;
+  }
+
+  /** Calls `make` and returns its result; notes the `UsageError` that it throws. */
+  attempt<T>(path: DataPath, make: () => T): T | undefined {
+    try {
+      return make();
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      this.add(path, error.message);
+      this.cause ??= error;
+      return undefined;
+    }
+  }
+
+  /** Throws all mistakes as one `UsageError`. */
+  give(): never {
+    throw new UsageError(this.lines, { cause: this.cause });
+  }
+}

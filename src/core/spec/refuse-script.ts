@@ -1,0 +1,87 @@
+import * as z from 'zod';
+import { CLIENTS, type NodeId } from '../faults/fault.ts';
+import { FAULT_KINDS, type FaultKind, type Field, type FieldType, KINDS } from '../faults/kinds.ts';
+import { LIES } from '../faults/lie.ts';
+import { inQuotes } from '../text/in-quotes.ts';
+import { type DataPath, saidOf } from './file/yaml-file.ts';
+import type { Mistakes } from './mistakes.ts';
+import type { Script, ScriptedFault } from './script.ts';
+import { A_TIME } from './settings/values.ts';
+
+const node = z.string();
+const time = z.number(A_TIME);
+
+const FIELDS: Readonly<Record<FieldType, z.ZodType>> = {
+  node,
+  grudge: z.record(node, z.array(node)),
+  links: z.array(z.tuple([node, node])),
+  'link policy': z.object({ latency: z.object({ base: time, tail: time }).optional() }),
+  time,
+  number: z.number(),
+  probability: z.number().min(0).max(1),
+  count: z.int().min(1),
+  boolean: z.boolean(),
+  text: z.string(),
+  lies: z.array(z.enum(LIES)),
+};
+
+/** Schemas of faults, without kind and time: a fault that lacks a field would do nothing, without a word. */
+const SCHEMAS = new Map(FAULT_KINDS.map((kind) => [kind, schemaOf(kind)]));
+
+/** Faults and repairs that may name all clients together: their connections can be cut and broken, and no more. */
+const FOR_CLIENTS: readonly FaultKind[] = ['network/cut', 'network/heal', 'network/reset'];
+
+function schemaOf(kind: FaultKind): z.ZodType {
+  const fields = Object.entries<Field>(KINDS[kind].fields).map(([name, type]) => {
+    if (typeof type !== 'string') return [name, z.enum(type)] as const;
+    const isOptional = type.endsWith('?');
+    const schema = FIELDS[type.replace('?', '') as FieldType];
+    return [name, isOptional ? schema.optional() : schema] as const;
+  });
+  return z.object(Object.fromEntries(fields));
+}
+
+/**
+ * Refuses a script that names threads and nodes that there aren't, and faults that don't say what they do. `names`: null where nobody
+ * knows yet which nodes there will be.
+ */
+export function refuseScript(
+  { operations = [], faults, until }: Script,
+  names: readonly NodeId[] | null,
+  clients: number,
+  mistakes: Mistakes,
+): void {
+  const refuseNode = (name: string, path: DataPath) => {
+    if (names?.includes(name) === false) mistakes.add(path, `no node ${inQuotes(name)}`);
+  };
+  if (names !== null && until !== undefined)
+    mistakes.add(
+      ['script', 'until'],
+      'until: only for tests that are functions; timeLimit says how long clients and faults go on',
+    );
+  for (const [i, { thread, node }] of operations.entries()) {
+    const path = ['script', 'operations', i];
+    if (thread >= clients)
+      mistakes.add([...path, 'thread'], `no thread ${thread}: the ${clients} clients are numbered from 0`);
+    if (node !== undefined) refuseNode(node, [...path, 'node']);
+  }
+  for (const [i, fault] of faults.entries()) {
+    const path = ['script', 'faults', i];
+    const parsed = SCHEMAS.get(fault.kind)!.safeParse(fault);
+    if (!parsed.success) {
+      for (const issue of parsed.error.issues)
+        mistakes.add([...path, ...issue.path], `${fault.kind}: ${issue.path.join('.')}: ${saidOf(issue)}`);
+      continue;
+    }
+    if (names !== null && 'afterCalls' in fault)
+      mistakes.add([...path, 'afterCalls'], 'afterCalls: only for tests that are functions');
+    const named = namedBy(fault).filter((name) => name !== CLIENTS || !FOR_CLIENTS.includes(fault.kind));
+    for (const name of named) refuseNode(name, 'node' in fault ? [...path, 'node'] : path);
+  }
+}
+
+function namedBy(fault: ScriptedFault): NodeId[] {
+  if ('node' in fault) return [fault.node];
+  if ('grudge' in fault) return Object.entries(fault.grudge ?? {}).flatMap(([to, from]) => [to, ...from]);
+  return 'links' in fault ? (fault.links ?? []).flat() : [];
+}

@@ -1,0 +1,19 @@
+import type { Checker } from '../../../checkers/checker.ts';
+import type { Nemesis } from '../../../nemeses/nemesis.ts';
+import type { Workload } from '../../../workloads/shared/workload.ts';
+import type { FunctionTests } from '../world/function-tests.ts';
+import type { System } from '../world/system.ts';
+
+/** Everything that a spec can name, by name. */
+export interface Registry {
+  readonly systems: Readonly<Record<string, System>>;
+  readonly workloads: Readonly<Record<string, Workload>>;
+  readonly nemeses: Readonly<Record<string, Nemesis>>;
+  /** Checkers that a spec may name besides those of its workload. */
+  readonly checkers?: Readonly<Record<string, () => Checker>>;
+}
+
+/** A registry with files of function tests, by their paths: a spec names one in the place of a system. */
+export interface TestRegistry extends Registry {
+  readonly functionTests: Readonly<Record<string, FunctionTests>>;
+}

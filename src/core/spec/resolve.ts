@@ -1,0 +1,398 @@
+import type { Checker } from '../../../checkers/checker.ts';
+import type { Nemesis } from '../../../nemeses/nemesis.ts';
+import type { Workload, WorkloadOptions } from '../../../workloads/shared/workload.ts';
+import type { NodeId } from '../faults/fault.ts';
+import { type Deployed, deploy } from '../world/deploy.ts';
+import { type Promised, promisesInTime } from '../world/liveness.ts';
+import { SECOND } from '../world/nanos.ts';
+import { own } from '../world/own.ts';
+import type { AnyParameterValues } from '../world/parameters.ts';
+import { randomOf, type Seed } from '../world/random.ts';
+import { type Guarantee, type System, worldsOf } from '../world/system.ts';
+import { BENIGN, beyond, formatModel, type SystemModel, wilder } from '../world/system-model.ts';
+import { isSimulated, type WorldKind } from '../world/world.ts';
+import { defaultNemeses } from './default-nemeses.ts';
+import { faultyNodes } from './faulty-nodes.ts';
+import type { DataPath } from './file/yaml-file.ts';
+import { refuseTooLong } from './longest-run.ts';
+import { Mistakes } from './mistakes.ts';
+import { readNemesisParameters, withPlaces } from './nemesis-parameters.ts';
+import type { NemesisSpec } from './nemesis-text.ts';
+import { plainParameters, readPlainParameters } from './plain-parameters.ts';
+import { refuseHosts, refuseLinuxSettings, refuseMachine, refuseRealTime } from './refuse-machine.ts';
+import { refuseScript } from './refuse-script.ts';
+import type { Registry, TestRegistry } from './registry.ts';
+import { type FunctionTest, resolveFunctionTest } from './resolve-function-test.ts';
+import type { SpecInput } from './schema.ts';
+import type { Script } from './script.ts';
+import {
+  choicesOf,
+  inStoredOrder,
+  LINUX_DEFAULTS,
+  type RunSettings,
+  SPEC_DEFAULTS,
+  sizesOf,
+  type TestSpec,
+} from './test-spec.ts';
+
+/** A nemesis with its parameters read. */
+export interface ResolvedNemesis {
+  readonly nemesis: Nemesis;
+  readonly parameters: AnyParameterValues;
+}
+
+/** A test with every default filled in: of a system, or a function. */
+export type ResolvedSpec = SystemTest | FunctionTest;
+
+/** The test of a system, with the things that its spec names. */
+export interface SystemTest {
+  readonly kind: 'system';
+  readonly spec: TestSpec;
+  readonly system: System;
+  readonly systemParameters: AnyParameterValues;
+  /** Defaults of this system for settings that the spec leaves out. */
+  readonly defaults: RunSettings;
+  readonly workload: Workload;
+  readonly workloadOptions: WorkloadOptions;
+  readonly nemeses: readonly ResolvedNemesis[];
+  /** Checkers besides those of the workload. */
+  readonly checkers: readonly Checker[];
+  /** System model that the system assumes, with these parameters. */
+  readonly assumes: SystemModel;
+  /** Whether its nodes are real servers, and not programs that were written for the simulator. */
+  readonly servers: boolean;
+  /** Number of faulty nodes that the system tolerates, where its model has Byzantine nodes. */
+  readonly bears: number | undefined;
+}
+
+/** The names of a run's nodes: `n1`, `n2` ..., or from another number on. */
+export function nodeNames(nodes: number, first = 1): NodeId[] {
+  return Array.from({ length: nodes }, (_, i) => `n${i + first}`);
+}
+
+/** The nodes of a test; none for a function test, whose hosts are known once it runs. */
+export function nodesOf(resolved: ResolvedSpec): NodeId[] {
+  return resolved.kind === 'function' ? [] : nodesIn(resolved.system, resolved.spec.nodes);
+}
+
+function nodesIn(system: System, count: number): NodeId[] {
+  return system.nodeNames === undefined ? nodeNames(count, system.firstNode) : [...system.nodeNames];
+}
+
+type NamedInput = SpecInput & { readonly system: string; readonly seed: Seed };
+type LocateSetting = (path: DataPath) => string | undefined;
+
+/**
+ * Fills in a spec and finds what it names. Throws a `UsageError` with one line for each mistake; `locate` gives
+ * the place of a setting in a file.
+ */
+export function resolveSpec(input: NamedInput, registry: TestRegistry, locate?: LocateSetting): ResolvedSpec;
+export function resolveSpec(input: NamedInput, registry: Registry, locate?: LocateSetting): SystemTest;
+export function resolveSpec(
+  input: NamedInput,
+  registry: Registry & Partial<TestRegistry>,
+  locate: LocateSetting = () => undefined,
+): ResolvedSpec {
+  const mistakes = new Mistakes(locate);
+  const file = own(registry.functionTests ?? {}, input.system);
+  if (file !== undefined) return resolveFunctionTest(input, file, mistakes);
+  const system = mistakes.named('system', input.system, registry.systems, ['system']);
+  if (system === undefined) return mistakes.give();
+  const bugs = [...new Set(input.bugs ?? [])];
+  for (const [i, bug] of bugs.entries())
+    mistakes.named(`bug of ${system.name}`, bug, system.bugs, ['bugs', i]);
+
+  const world = resolveWorld(system, input, mistakes);
+  const deployed = resolveSystem(system, bugs, input, mistakes);
+  const liveness = [
+    ...system.guarantees.liveness,
+    ...((deployed && system.promisesInTime?.(deployed.parameters)) ?? []),
+  ];
+  const inTime = boundsIn(world, promisesInTime(liveness));
+  const defaults = defaultsOf(inTime, deployed);
+  const settings: RunSettings = {
+    ...defaults,
+    ...(input.hosts && { nodes: input.hosts.length }),
+    ...defined(sizesOf(input)),
+  };
+  refuseHosts(input, world, settings.nodes, mistakes);
+  refuseTooLong(settings, mistakes);
+  refuseNodes(system, deployed?.deployment, settings.nodes, mistakes);
+  const nodes = nodesIn(system, settings.nodes);
+  if (input.script !== undefined) refuseScript(input.script as Script, nodes, settings.concurrency, mistakes);
+  const assumes = (deployed && system.assumesWith?.(deployed.parameters)) ?? system.assumes;
+  if (world === 'linux') refuseMachine(input, system, assumes, deployed, mistakes);
+  else refuseLinuxSettings(input, deployed, mistakes);
+  refuseRealTime(input, world, mistakes);
+  const model = { ...assumes, ...defined(input.model ?? {}) };
+  const bears = bearable(deployed, settings.nodes);
+  const promises = deployed && system.promises?.(deployed.parameters, workloadName(system, bugs, input));
+  const workload = resolveWorkload({ system, bugs, promises, inTime, settings }, input, registry, mistakes);
+  const nemeses = resolveNemeses(
+    input.nemeses ?? defaultNemeses(system, bugs, world),
+    { system, nodes, bears, model, beyondModel: input.beyondModel ?? false },
+    registry,
+    mistakes,
+  );
+  const checkers = (input.checkers ?? []).flatMap((name, i) => {
+    const create = mistakes.named('checker', name, registry.checkers ?? {}, ['checkers', i]);
+    return create === undefined ? [] : [create()];
+  });
+  if (!mistakes.none || deployed === undefined || workload === undefined) return mistakes.give();
+  const systemParameters = deployed.parameters;
+
+  const spec = inStoredOrder({
+    system: input.system,
+    bugs,
+    systemParameters: plainParameters(system.parameters, systemParameters),
+    workload: workload.workload.name,
+    workloadParameters: plainParameters(workload.workload.parameters, workload.workloadOptions.parameters),
+    nemeses: nemeses.map(({ nemesis, parameters }) => ({
+      name: nemesis.name,
+      parameters: withPlaces(plainParameters(nemesis.parameters, parameters)),
+    })),
+    ...settings,
+    seed: input.seed,
+    model,
+    beyondModel: input.beyondModel ?? false,
+    failFast: input.failFast ?? false,
+    ...(input.checkers === undefined || input.checkers.length === 0 ? {} : { checkers: input.checkers }),
+    ...(input.script === undefined ? {} : { script: input.script as Script }),
+    ...(input.branch === undefined ? {} : { branch: input.branch }),
+    ...(input.steering && { steering: input.steering }),
+    world,
+    ...choicesOf(input),
+    ...(input.hosts && { hosts: input.hosts }),
+    ...(input.images === undefined ? {} : { images: input.images }),
+    ...(world === 'linux' || input.linux !== undefined
+      ? { linux: { ...LINUX_DEFAULTS, ...defined(input.linux ?? {}) } }
+      : {}),
+  });
+  const servers = deployed.kind !== 'programs';
+  return {
+    ...{ kind: 'system', spec, system, systemParameters, defaults, ...workload, nemeses },
+    ...{ checkers, assumes, servers, bears },
+  };
+}
+
+/**
+ * Which parts of what these nemeses may do go beyond what the system assumes; empty when none. A nemesis that needs
+ * nothing in particular adapts to the model that it is given, so it may do whatever that permits.
+ */
+export function beyondAssumptions({ assumes, nemeses, spec, bears }: SystemTest): string[] {
+  const mayDo = nemeses.map(({ nemesis, parameters }) => {
+    const needed = nemesis.permits(parameters);
+    return beyond(BENIGN, needed).length === 0 ? spec.model : needed;
+  });
+  const liars = nemeses.flatMap(({ nemesis, parameters }) =>
+    tooManyLiars(nemesis, parameters, bears, spec.nodes),
+  );
+  return [...beyond(assumes, mayDo.reduce(wilder, BENIGN)), ...liars];
+}
+
+function resolveWorld(system: System, input: SpecInput, mistakes: Mistakes): WorldKind {
+  const worlds = worldsOf(system);
+  const world = input.world ?? (input.hosts === undefined ? worlds[0] : 'running');
+  if (!worlds.includes(world)) {
+    const why = world === 'sim' ? ', which runs nothing but Node programs' : '';
+    mistakes.add(
+      ['world'],
+      `${system.name} can't be deployed in the ${world} world${why}; it can in ${worlds.join(', ')}`,
+    );
+  }
+  return world;
+}
+
+/** The workload that was asked for, or that the bug shows in, or else the first that the system serves. */
+function workloadName(system: System, bugs: readonly string[], { workload }: SpecInput): string {
+  return workload ?? own(system.bugs, bugs[0] ?? '')?.workload ?? Object.keys(system.serves)[0] ?? '';
+}
+
+function resolveSystem(
+  system: System,
+  bugs: readonly string[],
+  input: SpecInput,
+  mistakes: Mistakes,
+): (Deployed & { readonly parameters: AnyParameterValues }) | undefined {
+  return mistakes.attempt(['systemParameters'], () => {
+    const parameters = readPlainParameters(system.parameters, input.systemParameters ?? {}, system.name);
+    // What a system refuses, it refuses here.
+    const deployed = deploy(system, {
+      workload: workloadName(system, bugs, input),
+      bugs: new Set(bugs),
+      parameters,
+    });
+    return { parameters, ...deployed };
+  });
+}
+
+function defaultsOf(inTime: readonly Promised[], deployed: Deployed | undefined): RunSettings {
+  const defaults = { ...SPEC_DEFAULTS, ...timesFor(inTime) };
+  if (deployed === undefined) return defaults;
+  const { kind, deployment } = deployed;
+  if (kind === 'programs') return { ...defaults, nodes: deployment.nodes?.default ?? SPEC_DEFAULTS.nodes };
+  return { ...defaults, ...deployment.defaults, nodes: deployment.nodes.default };
+}
+
+/**
+ * The promises as this world can check them. Their bounds are of virtual time; in real time delays depend on the machine as well. So there
+ * the final reads are judged however long they took, and progress is only measured.
+ */
+function boundsIn(world: WorldKind, promised: readonly Promised[]): Promised[] {
+  if (isSimulated(world)) return [...promised];
+  return promised
+    .filter(({ property }) => property !== 'progress' && property !== 'synchronization')
+    .map((promise) => ({ ...promise, within: 0 }));
+}
+
+/** Times of a run that let every promise fall due: operations go on after the bound of progress, and final reads come after all others. */
+function timesFor(inTime: readonly Promised[]): Partial<RunSettings> {
+  if (inTime.every(({ within }) => within === 0)) return {};
+  const progress = inTime.find(({ property }) => property === 'progress');
+  return {
+    settle: Math.max(...inTime.map(({ within }) => within)),
+    ...(progress === undefined ? {} : { recovery: progress.within + SECOND }),
+  };
+}
+
+function refuseNodes(
+  system: System,
+  deployment: Deployed['deployment'] | undefined,
+  nodes: number,
+  mistakes: Mistakes,
+): void {
+  if (deployment?.nodes === undefined) return;
+  const { min, max } = deployment.nodes;
+  if (nodes < min || nodes > max) {
+    const range = min === max ? `${min}` : `${min} to ${max}`;
+    mistakes.add(['nodes'], `${system.name} runs on ${range} nodes, not on ${nodes}`);
+  }
+}
+
+function resolveWorkload(
+  { system, bugs, promises, inTime, settings }: Tested,
+  input: SpecInput,
+  registry: Registry,
+  mistakes: Mistakes,
+): { workload: Workload; workloadOptions: WorkloadOptions } | undefined {
+  const name = workloadName(system, bugs, input);
+  const workload = mistakes.named('workload', name, registry.workloads, ['workload']);
+  if (workload === undefined) return undefined;
+  const functions = own(system.serves, name);
+  if (functions === undefined) {
+    mistakes.add(
+      ['workload'],
+      `${system.name} does not serve workload ${name}; it serves ${Object.keys(system.serves).join(', ')}`,
+    );
+    return undefined;
+  }
+  return mistakes.attempt(['workloadParameters'], () => {
+    const workloadOptions: WorkloadOptions = {
+      nodes: nodesIn(system, settings.nodes),
+      concurrency: settings.concurrency,
+      functions,
+      guarantees: promises ?? system.guarantees.safety,
+      inTime,
+      parameters: readPlainParameters(
+        workload.parameters,
+        input.workloadParameters ?? {},
+        `workload ${workload.name}`,
+      ),
+    };
+    workload.generator(workloadOptions);
+    return { workload, workloadOptions };
+  });
+}
+
+/** Properties of a test that its workload must fit. */
+interface Tested {
+  readonly system: System;
+  readonly bugs: readonly string[];
+  readonly promises: readonly Guarantee[] | undefined;
+  readonly inTime: readonly Promised[];
+  readonly settings: RunSettings;
+}
+
+/** Number of faulty nodes that a system tolerates; undefined where it declares none. */
+function bearable(deployed: Deployed | undefined, nodes: number): number | undefined {
+  return deployed?.kind === 'programs' ? deployed.deployment.bears?.(nodes) : undefined;
+}
+
+/** Part of an error, `2 Byzantine nodes among 4`, where a nemesis makes more nodes lie than the system tolerates; else empty. */
+function tooManyLiars(
+  nemesis: Nemesis,
+  parameters: AnyParameterValues,
+  bears: number | undefined,
+  nodes: number,
+): string[] {
+  const liars = bears === undefined ? 0 : (nemesis.liars?.(parameters, bears) ?? 0);
+  return liars > (bears ?? 0) ? [`${liars} Byzantine node${liars === 1 ? '' : 's'} among ${nodes}`] : [];
+}
+
+interface FaultBounds {
+  readonly system: System;
+  readonly bears: number | undefined;
+  readonly nodes: readonly NodeId[];
+  readonly model: SystemModel;
+  readonly beyondModel: boolean;
+}
+
+function resolveNemeses(
+  given: readonly NemesisSpec[],
+  bounds: FaultBounds,
+  registry: Registry,
+  mistakes: Mistakes,
+): ResolvedNemesis[] {
+  return given.flatMap((entry, i) => {
+    const nemesis = mistakes.named('nemesis', entry.name, registry.nemeses, ['nemeses', i, 'name']);
+    if (nemesis === undefined) return [];
+    const resolved = mistakes.attempt(['nemeses', i, 'parameters'], () => {
+      const parameters = readNemesisParameters(nemesis, entry.parameters);
+      // What a nemesis refuses, it refuses here: more targets than nodes, a pace of nothing.
+      const { nodes, model } = bounds;
+      const random = randomOf('');
+      const faulty = faultyNodes(nodes, bounds, random);
+      nemesis.generator({
+        ...{ nodes, ...faulty, model, parameters, random },
+        clients: true,
+        primaries: () => [],
+      });
+      return { nemesis, parameters };
+    });
+    if (resolved === undefined) return [];
+    const excess = beyond(bounds.model, nemesis.permits(resolved.parameters));
+    if (excess.length > 0 && !bounds.beyondModel)
+      mistakes.add(['nemeses', i, 'name'], outsideModel(nemesis.name, excess, bounds.model));
+    const [liars] = tooManyLiars(nemesis, resolved.parameters, bounds.bears, bounds.nodes.length);
+    if (liars !== undefined && !bounds.beyondModel)
+      mistakes.add(['nemeses', i, 'parameters'], moreThanBorne(nemesis.name, liars, bounds));
+    return [resolved];
+  });
+}
+
+function outsideModel(nemesis: string, excess: readonly string[], model: SystemModel): string {
+  const flags = excess.map((part) => `--${part.replace('nodes ', 'node-faults ')}`).join(' ');
+  return (
+    `nemesis ${nemesis} goes beyond the model of this test (${formatModel(model)}): it needs ${excess.join(', ')}; ` +
+    `widen the model (${flags}), or go on all the same with --beyond-model`
+  );
+}
+
+function moreThanBorne(nemesis: string, liars: string, { system, bears = 0 }: FaultBounds): string {
+  return (
+    `nemesis ${nemesis}: ${liars}, and ${system.name} tolerates ${bears === 0 ? 'none' : bears}; ` +
+    'go on all the same with --beyond-model'
+  );
+}
+
+/** The properties that have a value. */
+function defined<T extends object>(object: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+  return Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as {
+    [K in keyof T]?: Exclude<T[K], undefined>;
+  };
+}
+
+/** Switches a test to strict mode. */
+export function strictly(resolved: ResolvedSpec): ResolvedSpec {
+  return { ...resolved, spec: { ...resolved.spec, strict: true } };
+}

@@ -1,0 +1,28 @@
+import { framesOf } from '../errors/stack-frames.ts';
+import { thrownBy } from '../errors/thrown.ts';
+import type { Standstill } from './standstill.ts';
+import type { Whereabouts } from './where.ts';
+
+/** Reason for which a run was aborted that would never have ended. Plain data. */
+export interface Hang {
+  readonly error: string;
+  /** Owner of the code that hangs: a program of the user, or Momus. */
+  readonly blame: 'servers' | 'momus';
+}
+
+const WHAT: Readonly<Record<Standstill, string>> = {
+  computes: 'computes without end: is there an endless loop?',
+  waits: 'waits for ever: neither it nor any program that it started does anything',
+};
+
+/** Describes a hang: its host and line, as far as they are known. `tester`: the host whose code is the test's own. */
+export function describeHang(how: Standstill, where: Whereabouts | null, tester?: string): Hang {
+  const { stack = '', host = null } = where ?? {};
+  const frames = framesOf(stack, '');
+  const calls = thrownBy({ stack, message: '' }).stack.map((call) => `\n    at ${call}`);
+  const program = host === tester ? 'the test' : `a program on host ${host}`;
+  return {
+    error: `${host === null ? 'the run' : program} ${WHAT[how]}${calls.join('')}`,
+    blame: frames.length > 0 && frames.every(({ of }) => of === 'momus') ? 'momus' : 'servers',
+  };
+}

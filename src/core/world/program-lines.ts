@@ -1,0 +1,49 @@
+import { propertyOf } from '../errors/property-of.ts';
+import type { NodeId } from '../faults/fault.ts';
+import type { Observation } from './world.ts';
+
+/** Names the file to which programs in any language write lines for their test (docs/any-language.md). */
+export const LINES_TO = 'MOMUS_OUTPUT';
+
+/** Names the file for the lines of Antithesis' SDKs, which are read as those are. */
+export const ANTITHESIS_LINES_TO = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
+
+/** The path of that file on simulated machines. */
+export const LINES_FILE = '/dev/momus';
+
+/** Variables by which programs on simulated machines find it. */
+export const LINE_VARIABLES = { [LINES_TO]: LINES_FILE, [ANTITHESIS_LINES_TO]: LINES_FILE } as const;
+
+/** The only field of a line that `momus/test` writes. */
+export const MESSAGE_FIELD = 'momus_message';
+
+/** The line that carries a message of `momus/test`. */
+export function messageLine(message: object): string {
+  return JSON.stringify({ [MESSAGE_FIELD]: message });
+}
+
+/** The properties of an error by which a test classifies it, as plain data. */
+export function portableError(error: unknown, causes = 3): unknown {
+  if (Object(error) !== error) return String(error);
+  const texts = ['name', 'message', 'stack', 'code'].map((name) => [name, propertyOf(error, name)]);
+  const cause = propertyOf(error, 'cause');
+  return {
+    ...Object.fromEntries(texts.filter(([, value]) => typeof value === 'string')),
+    ...(cause !== undefined && causes > 0 && { cause: portableError(cause, causes - 1) }),
+  };
+}
+
+/** Observations by which the world of a spec test passes on a line of a program, and its output. They go to the ledger, not to the history. */
+export const PROGRAM_LINE = 'program/line';
+export const PROGRAM_OUTPUT = 'program/output';
+
+/** The observation for a line that a program on a node has written for its test. */
+export function lineFrom(node: NodeId, line: string): Observation {
+  return { f: PROGRAM_LINE, node, value: line };
+}
+
+/** Distinguishes a program of a test, with all its processes, from the others of the run. */
+export const PROGRAM_MARK = 'MOMUS_PROGRAM';
+
+/** Names the file to which a program of a test writes its messages, a line of JSON each. Empty: they go to `MOMUS_OUTPUT`. */
+export const MESSAGES_TO = 'MOMUS_TELLS_TO';

@@ -1,0 +1,73 @@
+import type { Fault, FaultKind, NodeId } from '../faults/fault.ts';
+import type { LinkPolicy } from '../faults/link.ts';
+import type { Disks } from '../faults/sabotage/saboteur.ts';
+import type { TraceEvent } from '../runtime/earlier-listeners.ts';
+import type { Client } from './client.ts';
+import type { Nanos } from './nanos.ts';
+
+/**
+ * Kinds of worlds, by their names in specs: the simulator (`sim`), real programs in virtual time (`virtual`), on this
+ * machine (`linux`), over stdin and stdout (`stdio`), and hosts that run already (`running`).
+ */
+export const WORLD_KINDS = ['sim', 'virtual', 'linux', 'stdio', 'running'] as const;
+export type WorldKind = (typeof WORLD_KINDS)[number];
+
+/** Whether time is virtual there, so that everything follows from the seed. */
+export function isSimulated(world: WorldKind): boolean {
+  return world === 'sim' || world === 'virtual';
+}
+
+export type Cancel = () => void;
+
+/** Results of a run besides the history. */
+export interface Artifacts {
+  /** How much happened, for the curious and for benchmarks. */
+  readonly counts: Readonly<Record<string, number>>;
+  /** Hashes of small abstractions of what happened, where a simulated world was to note them. */
+  readonly features?: ReadonlySet<number> | undefined;
+  /** Container images that the nodes used, by their names. */
+  readonly images?: Readonly<Record<string, string>> | undefined;
+  /** How programs ended that threw, and what they traced, where a simulated world was to keep that. */
+  readonly trace?: readonly TraceEvent[] | undefined;
+}
+
+/** Results of a run, with its trace, which may be empty. */
+export type TracedArtifacts = Artifacts & { readonly trace: readonly TraceEvent[] };
+
+/** An event that no client or nemesis asked for, as the history keeps it: `process/crash`, `clock/offsets`, `controller/lag` ... */
+export interface Observation {
+  readonly f: string;
+  readonly node?: NodeId | undefined;
+  readonly value: unknown;
+  /** Message of an error, if it reports one. */
+  readonly error?: string | undefined;
+}
+
+/** Environment in which nodes run. It alone injects faults. */
+export interface World {
+  readonly kind: WorldKind;
+  readonly nodes: readonly NodeId[];
+  /** The simulated disks, for mutation tests; absent in real time. */
+  readonly disks?: Disks;
+  /** Whether this world can do such a fault, or why it can't and what would make it possible. */
+  can(fault: FaultKind): true | string;
+  /** Whether links can have such a policy, where that is not the same for all; absent: whichever. */
+  canShape?(policy: Partial<LinkPolicy>): true | string;
+  now(): Nanos;
+  /** Calls `wake` once `delay` has passed. */
+  after(delay: Nanos, wake: () => void): Cancel;
+  /** A new, unopened client for a process. */
+  client(process: number): Client;
+  /** The nodes that now believe themselves leader or primary; empty where the system has none or doesn't report them. */
+  primaries(): readonly NodeId[];
+  /** Injects a fault; the result stands in the history as the value of its completion. */
+  inject(fault: Fault): Promise<unknown>;
+  /** Undoes every fault: heals the network, clocks and disks, resumes and restarts every process. */
+  healAll(): Promise<unknown>;
+  start(): Promise<void>;
+  stop(): Promise<Artifacts>;
+  /** Calls `listener` with each observation; absent in a world that makes none. */
+  observe?(listener: (observation: Observation) => void): void;
+  /** Lets time pass until the promise of `body` has settled. */
+  run<T>(body: () => Promise<T>): Promise<T>;
+}

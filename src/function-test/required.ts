@@ -1,7 +1,0 @@
-// The entry point for `require('momus/test')`: the exports of `index.ts`, but without its top-level `await`, which `require` can't load.
-import { requiredRunner } from './runners/runner.ts';
-import type { Test } from './runners/test.ts';
-
-export * from './runners/tools.ts';
-
-export const test: Test = requiredRunner();

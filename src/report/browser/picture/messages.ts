@@ -1,0 +1,126 @@
+import { FATE } from '../format/tables.ts';
+import { coreOf, type Run } from '../run/run.ts';
+import { first } from '../run/search.ts';
+import type { Frame } from './frame.ts';
+import { arrowHead, cross, line, widthOf, writeAbove } from './pen.ts';
+import { GUTTER, RIGHT, type Scene } from './scene.ts';
+
+/**
+ * The most messages in view of which all are drawn, since nobody can follow one among more; and the most that have
+ * names.
+ */
+const MAX_ARROWS = 180;
+const MAX_NAMES = 46;
+/** The most messages in view among which those of the proof are searched. */
+const MAX_LOOKED_AT = 60_000;
+
+/** An arrow that was drawn, for the pointer. */
+export interface Arrow {
+  readonly message: number;
+  readonly x0: number;
+  readonly y0: number;
+  readonly x1: number;
+  readonly y1: number;
+}
+
+export interface DrawnMessages {
+  readonly arrows: readonly Arrow[];
+  readonly hidden: number;
+}
+
+/** Messages on their way. From afar only those of the proof's own operations. */
+export function drawMessages(frame: Frame): DrawnMessages {
+  const { pen, run, view, scene } = frame;
+  const { sent } = run.message;
+  const slowest = Math.min(run.slowest, (view.to - view.from) * 2);
+  const begin = first(sent.length, (i) => sent[i]! >= view.from - slowest);
+  const end = first(sent.length, (i) => sent[i]! > view.to);
+  const isFew = end - begin <= MAX_ARROWS;
+  if (!isFew && end - begin > MAX_LOOKED_AT) return { arrows: [], hidden: end - begin };
+  const isOfProof = messagesOfProof(frame);
+  const arrows: Arrow[] = [];
+  pen.save();
+  pen.beginPath();
+  pen.rect(GUTTER, scene.top, scene.width - GUTTER - RIGHT, scene.height);
+  pen.clip();
+  for (let i = begin; i < end; i++) {
+    const isProof = isOfProof(i);
+    if (!isFew && !isProof) continue;
+    const arrow = arrowOf(run, scene, i);
+    if (arrow === undefined) continue;
+    arrows.push(arrow);
+    drawArrow(frame, arrow, isProof);
+  }
+  if (isFew && arrows.length <= MAX_NAMES) drawNames(frame, arrows);
+  pen.restore();
+  return { arrows, hidden: isFew ? 0 : end - begin - arrows.length };
+}
+
+/** Whether a message was sent or received by the client of one of the proof's operations while that went on. */
+function messagesOfProof({ run, view, proof }: Frame): (message: number) => boolean {
+  const ops = proof === undefined ? [] : coreOf(proof);
+  if (ops.length === 0) return () => false;
+  const lasts = Math.max(...ops.map((op) => run.end(op))) - Math.min(...ops.map((op) => run.op.start[op]!));
+  // From very far its messages would only be a stroke.
+  if (view.to - view.from > 4 * (lasts + 1e6)) return () => false;
+  const spans = ops.map((op) => ({ client: run.callerOf(op), begin: run.op.start[op]!, end: run.end(op) }));
+  const { sent, from, to } = run.message;
+  return (i) =>
+    spans.some(
+      ({ client, begin, end }) =>
+        (from[i] === client || to[i] === client) && sent[i]! >= begin && sent[i]! <= end,
+    );
+}
+
+/** From the edge of a client's bar, or the line of a node, to the other. What is lost ends halfway. */
+function arrowOf({ message }: Run, scene: Scene, i: number): Arrow | undefined {
+  const [a, b] = [scene.rowOf(message.from[i]!), scene.rowOf(message.to[i]!)];
+  if (a === undefined || b === undefined) return undefined;
+  const down = b.y > a.y ? 1 : -1;
+  const y0 = a.y + a.height / 2 + (a.lane >= 0 ? 9 * down : 0);
+  const yb = b.y + b.height / 2 - (b.lane >= 0 ? 9 * down : 0);
+  const x0 = scene.x(message.sent[i]!);
+  if (message.took[i] !== 0)
+    return { message: i, x0, y0, x1: scene.x(message.sent[i]! + message.took[i]! - 1), y1: yb };
+  return { message: i, x0, y0, x1: x0 + Math.min(14, Math.abs(yb - y0) * 0.3), y1: y0 + (yb - y0) * 0.5 };
+}
+
+function drawArrow({ pen, run, view, ink }: Frame, arrow: Arrow, isProof: boolean): void {
+  const { message, x0, y0, x1, y1 } = arrow;
+  const isLost = run.message.fate[message] !== FATE.received;
+  const isPicked = [view.selected, view.hover].some((one) => one?.kind === 'message' && one.id === message);
+  const colour = isPicked ? ink.pick : isLost ? ink['fault-line'] : isProof ? ink.proof : ink.wire;
+  pen.globalAlpha = isPicked || isProof || isLost ? 1 : 0.75;
+  if (isLost) pen.setLineDash([3, 3]);
+  line(pen, x0, y0, x1, y1, colour, isPicked ? 2.5 : 1);
+  pen.setLineDash([]);
+  if (isLost) cross(pen, x1, y1, 3, colour);
+  else arrowHead(pen, x0, y0, x1, y1, colour);
+  pen.globalAlpha = 1;
+  // Where it is at the moment of the cursor.
+  const { time } = view.cursor;
+  const [begin, lasts] = [run.message.sent[message]!, run.message.took[message]! - 1];
+  if (lasts <= 0 || time <= begin || time >= begin + lasts) return;
+  const part = (time - begin) / lasts;
+  pen.fillStyle = ink.pick;
+  pen.beginPath();
+  pen.arc(x0 + (x1 - x0) * part, y0 + (y1 - y0) * part, 3.5, 0, 2 * Math.PI);
+  pen.fill();
+}
+
+/** The names of messages, where there is room: beside the arrow's first third. */
+function drawNames({ pen, run, ink }: Frame, arrows: readonly Arrow[]): void {
+  const taken: { readonly x: number; readonly y: number; readonly width: number }[] = [];
+  for (const { message, x0, y0, x1, y1 } of arrows) {
+    const name = run.header.messageKinds[run.message.kind[message]!]!;
+    if (name === '' || run.message.took[message] === 0 || Math.abs(y1 - y0) < 24) continue;
+    const [x, y] = [x0 + (x1 - x0) * 0.36 + 5, y0 + (y1 - y0) * 0.36];
+    const width = widthOf(pen, name, 10);
+    const isFree = taken.every(
+      (other) => Math.abs(other.y - y) >= 11 || x >= other.x + other.width + 3 || other.x >= x + width + 3,
+    );
+    if (!isFree) continue;
+    taken.push({ x, y, width });
+    writeAbove(pen, ink.paper, name, x, y, ink.soft, 10);
+  }
+}

@@ -1,0 +1,106 @@
+import { isGrave, LEVEL, STEP } from '../format/tables.ts';
+import { eventAt, SOURCE } from '../run/cursor.ts';
+import { first } from '../run/search.ts';
+import type { Frame } from './frame.ts';
+import { cross, fitted, hatch, line, pill, widthOf, write } from './pen.ts';
+import { GUTTER, RIGHT } from './scene.ts';
+
+/** The nodes: a line while they live, thick while they lead, hatched while they are down; what they say as ticks. */
+export function drawNodes(frame: Frame): void {
+  const { pen, scene, ink } = frame;
+  for (const { node, y, height } of scene.rows)
+    if (node >= 0) line(pen, GUTTER, y + height / 2, scene.width - RIGHT, y + height / 2, ink.faint);
+  drawReigns(frame);
+  drawDowns(frame);
+  drawLogs(frame);
+  drawWords(frame);
+}
+
+function drawReigns({ pen, run, view, scene, ink }: Frame): void {
+  for (const { node, name, begin, end } of run.reigns) {
+    const row = scene.rowOf(node);
+    if (row === undefined || end < view.from || begin > view.to) continue;
+    const [from, to] = [Math.max(GUTTER, scene.x(begin)), Math.min(scene.width - RIGHT, scene.x(end))];
+    const size = Math.min(16, row.height - 3);
+    pill(pen, from, row.y + (row.height - size) / 2, Math.max(2, to - from), size, ink.lead, undefined, 2);
+    if (size <= 10) continue;
+    const label = fitted(pen, name, to - from - 12);
+    write(pen, label, from + 6, row.y + row.height / 2 + 0.5, ink.ink, Math.min(11, size - 2), 'left', 500);
+  }
+}
+
+function drawDowns({ pen, run, view, scene, ink }: Frame): void {
+  for (const { node, begin, end, why } of run.header.downs) {
+    const row = scene.rowOf(node);
+    if (row === undefined || end < view.from || begin > view.to) continue;
+    const [from, to] = [Math.max(GUTTER, scene.x(begin)), Math.min(scene.width - RIGHT, scene.x(end))];
+    hatch(pen, from, row.y + 3, Math.max(2, to - from), row.height - 6, ink);
+    const label = row.height > 15 ? fitted(pen, why, to - from - 20) : '';
+    if (label === '') continue;
+    const middle = row.y + row.height / 2;
+    pill(pen, from + 8, middle - 8, widthOf(pen, label, 11, 600) + 10, 16, ink.paper);
+    write(pen, label, from + 13, middle + 0.5, ink.ink, 11, 'left', 600);
+  }
+}
+
+/** Draws a tick for each line of a log, one for all that lie on one pixel; crashes are never left out. */
+function drawLogs({ pen, run: { log }, view, scene, ink }: Frame): void {
+  const inked = new Map<number, number>();
+  const begin = first(log.time.length, (i) => log.time[i]! >= view.from);
+  for (let i = begin; i < log.time.length && log.time[i]! <= view.to; i++) {
+    const node = log.node[i]! - 1;
+    const isCrash = log.level[i] === LEVEL.crash;
+    const x = scene.x(log.time[i]!);
+    if (!isCrash && x < (inked.get(node) ?? Number.NEGATIVE_INFINITY)) continue;
+    const row = scene.rowOf(node);
+    if (row === undefined) continue;
+    const middle = row.y + row.height / 2;
+    if (isCrash) {
+      const size = Math.min(7, row.height / 3);
+      pill(pen, x - size, middle - size, 2 * size, 2 * size, ink.ink, ink.paper);
+      cross(pen, x, middle, size * 0.45, ink.paper, 1.6);
+    } else {
+      inked.set(node, x + 1);
+      pen.fillStyle = isGrave(log.level[i]!) ? ink.proof : ink.soft;
+      pen.fillRect(x - 1, middle + Math.min(8, row.height / 3), 2, 5);
+    }
+  }
+}
+
+/** The least height (px) of a lane with room for words, and the most steps in view that leave room for them. */
+const ROOMY = 44;
+const MAX_STEPS = 400;
+/** Steps that stand nearer to each other share their place, px. */
+const NEAR = 4;
+
+/** Writes lines of nodes' logs, and their disk calls where they send no messages: of steps in one place the gravest, or else the last. */
+function drawWords({ pen, run, view, scene, ink }: Frame): void {
+  const { step, log } = run;
+  const begin = first(step.time.length, (i) => step.time[i]! >= view.from);
+  const end = first(step.time.length, (i) => step.time[i]! > view.to);
+  if (end - begin > MAX_STEPS) return;
+  const isLog = (i: number) => step.kind[i] === STEP.log;
+  const isWrong = (i: number) => isLog(i) && isGrave(log.level[step.ref[i]! - 1]!);
+  const isDisk = (i: number) => step.kind[i] === STEP.disk || step.kind[i] === STEP.synced;
+  const isAlone = run.message.sent.length === 0;
+  for (const row of scene.rows) {
+    if (row.node < 0 || row.height < ROOMY) continue;
+    const places: { x: number; step: number }[] = [];
+    for (let i = begin; i < end; i++) {
+      if (step.node[i]! - 1 !== row.node || !(isLog(i) || (isAlone && isDisk(i)))) continue;
+      const x = scene.x(step.time[i]!);
+      const last = places.at(-1);
+      if (last === undefined || x - last.x > NEAR) places.push({ x, step: i });
+      else if (isWrong(i) || !isWrong(last.step)) last.step = i;
+    }
+    const y = row.y + row.height / 2 + 15;
+    places.forEach(({ x, step: i }, place) => {
+      const colour = isWrong(i) ? ink.proof : ink.soft;
+      pen.fillStyle = colour;
+      pen.fillRect(x - 1, y - 7, 1.5, 12);
+      const room = (places[place + 1]?.x ?? scene.width - RIGHT) - x - 10;
+      const { what } = eventAt(run, { time: 0, source: SOURCE.step, index: i })!;
+      write(pen, fitted(pen, what, room), x + 4, y, colour);
+    });
+  }
+}

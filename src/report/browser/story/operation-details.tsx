@@ -1,0 +1,64 @@
+import { duration, moment } from '../run/clock.ts';
+import type { Run } from '../run/run.ts';
+import { first } from '../run/search.ts';
+import { answered, asked } from '../run/words.ts';
+import type { Store } from '../view/store.ts';
+import { Facts } from './facts.tsx';
+import { MessageLine } from './message-details.tsx';
+import { NodeLog } from './node-log.tsx';
+
+const MAX_MESSAGES = 30;
+
+export function OperationDetails({ store, op }: { readonly store: Store; readonly op: number }) {
+  const { run } = store;
+  const { start, took } = run.op;
+  const number = (store.proof?.run === run ? store.proof.finding.ops.indexOf(op) : -1) + 1;
+  const messages = messagesOf(run, op);
+  return (
+    <>
+      <p class="kicker">
+        {number > 0 && <i class="badge">{number}</i>} Operation {number > 0 && 'of the proof'}
+      </p>
+      <h1 class="code">{asked(run, op)}</h1>
+      <Facts
+        rows={[
+          ['answer', <b key="answer">{answered(run, op)}</b>],
+          ['client', run.clientOf(op)],
+          ['node', run.nodeOf(op)],
+          ['began', moment(start[op]!, 1e3)],
+          ['took', took[op] === 0 ? 'never answered' : duration(run.end(op) - start[op]!)],
+        ]}
+      />
+      {messages.length > 0 && (
+        <section>
+          <h2>Its messages</h2>
+          <ul class="messages">
+            {messages.map((id) => (
+              <MessageLine key={id} store={store} id={id} since={start[op]!} />
+            ))}
+          </ul>
+        </section>
+      )}
+      <NodeLog store={store} node={answererOf(run, op, messages)} around={run.end(op)} />
+    </>
+  );
+}
+
+/** The node that answered, which need not be the one that was asked first. */
+function answererOf(run: Run, op: number, messages: readonly number[]): number {
+  const from = run.message.from[messages.at(-1) ?? -1] ?? Number.POSITIVE_INFINITY;
+  return from < run.header.nodes.length ? from : run.op.node[op]! - 1;
+}
+
+/** The messages that its client sent and received meanwhile. */
+function messagesOf(run: Run, op: number): number[] {
+  const { message } = run;
+  const client = run.callerOf(op);
+  const found: number[] = [];
+  const from = first(message.sent.length, (i) => message.sent[i]! >= run.op.start[op]!);
+  for (let i = from; i < message.sent.length && message.sent[i]! <= run.end(op); i++) {
+    if (message.from[i] === client || message.to[i] === client) found.push(i);
+    if (found.length === MAX_MESSAGES) break;
+  }
+  return found;
+}

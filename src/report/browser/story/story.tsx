@@ -1,0 +1,294 @@
+import { type Finding, type Logged, MESSAGE } from '../format/header.ts';
+import { headline, headlineOf } from '../format/headline.ts';
+import { faultName } from '../format/names.ts';
+import { duration, isTimed, moment } from '../run/clock.ts';
+import { atTime } from '../run/cursor.ts';
+import { type Run, spanOf } from '../run/run.ts';
+import { answered, asked } from '../run/words.ts';
+import { type Store, useView } from '../view/store.ts';
+import { Chain } from './chain.tsx';
+import { Command } from './command.tsx';
+import { Cycle } from './cycle.tsx';
+import { Facts } from './facts.tsx';
+import { Message, pointsAt } from './message.tsx';
+import { NodeLog } from './node-log.tsx';
+import { Stack } from './stack.tsx';
+import { Marked, Values } from './values.tsx';
+
+/** Faults that are listed; more would say that any of them matters. */
+const MAX_FAULTS = 4;
+
+/** The violation in words, with the few operations that prove it; then how to see it again. */
+export function Story({ store }: { readonly store: Store }) {
+  const { run } = store;
+  const { findings, commands } = run.header;
+  const number = useView(store, (view) => view.finding);
+  const finding = findings[number];
+  return (
+    <>
+      {finding === undefined ? <Passed run={run} /> : <Violation store={store} finding={finding} />}
+      {finding === undefined && <About run={run} />}
+      {commands.length > 0 && (
+        <section>
+          <h2>Reproduce</h2>
+          {commands.map(([does, command]) => (
+            <Command key={command} does={does} command={command} />
+          ))}
+        </section>
+      )}
+      {finding !== undefined && <About run={run} />}
+    </>
+  );
+}
+
+function Violation({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
+  const { checker, kind, meaning, stack, event, edges, since, values = [] } = finding;
+  const [title, about] = headlineOf(finding);
+  return (
+    <>
+      <p class="kicker">
+        <b>✗ {checker}</b> found a violation
+      </p>
+      <h1>
+        {title}
+        <em>{about}</em>
+      </h1>
+      <Message store={store} finding={finding} />
+      {checker === 'promises' && stack.length > 0 ? (
+        <pre>{stack.join('\n')}</pre>
+      ) : (
+        !isInMessage(finding) && <Stack lines={stack} />
+      )}
+      {since !== undefined && since + finding.ops.length > 0 && (
+        <h2>{since === 0 ? 'Before that' : `From ${moment(since)}, when it still held`}</h2>
+      )}
+      <Operations store={store} finding={finding} />
+      {event !== null && since !== undefined && (
+        <NodeLog store={store} node={-1} around={event.time} since={since} values={values} />
+      )}
+      {values.length > 0 && <Values store={store} values={values} />}
+      <Others store={store} />
+      {meaning !== '' && (
+        <p class="meaning">
+          <b>{kind}</b>: {meaning}
+        </p>
+      )}
+      {edges.length > 0 && (
+        <section>
+          <h2>Why no order explains this</h2>
+          <Cycle run={store.run} finding={finding} />
+        </section>
+      )}
+      <Chain store={store} finding={finding} />
+      <Meanwhile store={store} finding={finding} />
+      {event !== null && since === undefined && (
+        <NodeLog store={store} node={event.node} around={event.time} />
+      )}
+    </>
+  );
+}
+
+/** Whether the message has the only line of the stack already. */
+function isInMessage({ stack, [MESSAGE]: message }: Finding): boolean {
+  const [line = '', ...more] = stack;
+  return more.length === 0 && message.join('').includes(line.trim());
+}
+
+function Passed({ run: { header } }: { readonly run: Run }) {
+  const doubtful = header.checks.filter(({ valid }) => valid === 'unknown');
+  return header.valid === true ? (
+    <>
+      <p class="kicker">✓ valid</p>
+      <h1>No violation found{header.doubts.length > 0 && ', but this pass proves little'}</h1>
+      <Doubts doubts={header.doubts} />
+    </>
+  ) : (
+    <>
+      <p class="kicker">? unknown</p>
+      <h1>Not all could be checked</h1>
+      {doubtful.map(({ name, text }) => (
+        <p key={name}>
+          {name}: {text}
+        </p>
+      ))}
+      <Doubts doubts={header.doubts} />
+    </>
+  );
+}
+
+function Doubts({ doubts }: { readonly doubts: readonly string[] }) {
+  if (doubts.length === 0) return null;
+  return (
+    <>
+      <p>Blind spots:</p>
+      <ul class="doubts">
+        {doubts.map((doubt) => (
+          <li key={doubt}>! {doubt}</li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function Operations({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
+  const { run } = store;
+  const { ops, names, keys, witnesses, logged, values = [] } = finding;
+  if (ops.length === 0) return null;
+  return (
+    <ol class="operations">
+      {ops.map((op, i) => {
+        const answer = answered(run, op);
+        const node = run.nodeOf(op);
+        const took = run.end(op) - run.op.start[op]!;
+        const account = logged.filter((entry) => entry.op === op);
+        if (account.length > 0)
+          return <Account key={op} store={store} number={i + 1} account={account} read={run.end(op)} />;
+        return (
+          <li key={op}>
+            {i > 0 && <small>{gapBetween(run, ops[i - 1]!, op)}</small>}
+            <button type="button" {...pointsAt(store, op)}>
+              <i class="badge">{i + 1}</i>
+              <code>
+                {names[i]} <Marked text={asked(run, op, keys)} values={values} />
+              </code>
+              <span class={answerLook(answer)} title={answer}>
+                {answer}
+              </span>
+              <span class="where">
+                {run.clientOf(op)}
+                {node !== '' && node !== run.clientOf(op) && ` at ${node}`}, {moment(run.op.start[op]!)}
+                {isTimed() ? `, took ${duration(took)}` : ` to ${run.end(op)}`}
+                {witnesses.includes(op) && '; only shows the order of the others'}
+              </span>
+            </button>
+          </li>
+        );
+      })}
+    </ol>
+  );
+}
+
+/** Answers of more letters than these have a line of their own. */
+const SHORT_ANSWER = 14;
+
+function answerLook(answer: string): string {
+  if (answer === 'ok') return 'answer';
+  return answer.length > SHORT_ANSWER ? 'answer value long' : 'answer value';
+}
+
+interface AccountProps {
+  readonly store: Store;
+  readonly number: number;
+  readonly account: readonly Logged[];
+  readonly read: number;
+}
+
+/** Entries of a node's own log; a click goes to their times. */
+function Account({ store, number, account, read }: AccountProps) {
+  const { node } = account[0]!;
+  return (
+    <li class="account">
+      <i class="badge">{number}</i> <b>{store.run.header.nodes[node]}'s log</b>{' '}
+      <span class="soft">read at {moment(read)}</span>
+      {account.map(({ text, time }, i) => (
+        <button
+          type="button"
+          key={i}
+          disabled={time === null}
+          onClick={() => store.set({ selected: { kind: 'node', id: node }, cursor: atTime(time!) })}
+        >
+          <code>{text || 'nothing of it'}</code>
+          <span class="soft">{time !== null && moment(time)}</span>
+        </button>
+      ))}
+    </li>
+  );
+}
+
+function gapBetween(run: Run, before: number, op: number): string {
+  const gap = run.op.start[op]! - run.end(before);
+  if (gap < 0) return 'concurrently';
+  if (gap === 0 && isTimed()) return 'at once';
+  return isTimed() ? `${duration(gap)} later` : 'later';
+}
+
+/** The other violations, named by their objects where these differ. */
+function Others({ store }: { readonly store: Store }) {
+  const { findings } = store.run.header;
+  const number = useView(store, (view) => view.finding);
+  if (findings.length < 2) return null;
+  const names = findings.map(({ keys, kind }) => keys.join(' ') || headline(kind));
+  const areNames = new Set(names).size === names.length;
+  return (
+    <nav class="others" aria-label="Violations">
+      <span class="soft">{findings.length} violations</span>
+      {findings.map(({ kind }, i) => (
+        <button
+          type="button"
+          key={i}
+          aria-pressed={i === number}
+          title={headline(kind)}
+          onClick={() => store.open(i)}
+        >
+          {areNames ? names[i] : i + 1}
+        </button>
+      ))}
+    </nav>
+  );
+}
+
+/** The faults at work during the proof, the last ones where there were many; before a moment that no operation proves, the last of all. */
+function Meanwhile({ store, finding }: { readonly store: Store; readonly finding: Finding }) {
+  const { run } = store;
+  const { begin, end } = spanOf(run, finding) ?? { begin: 0, end: -1 };
+  const isMoment = finding.event !== null;
+  const during = run.header.faults
+    .map((fault, id) => ({ ...fault, id }))
+    .filter((fault) => fault.begin <= end && (isMoment || fault.end >= begin));
+  if (during.length === 0) return null;
+  return (
+    <section>
+      <h2>{isMoment ? 'Faults until then' : 'Faults meanwhile'}</h2>
+      <ul class="faults">
+        {during.slice(-MAX_FAULTS).map(({ id, kind, text, begin: from, end: to }) => (
+          <li key={id}>
+            <button type="button" onClick={() => store.select({ kind: 'fault', id })}>
+              <b>{faultName(kind)}</b> {text}{' '}
+              <span class="soft">
+                {moment(from) === moment(to) ? `at ${moment(from)}` : `${moment(from)} to ${moment(to)}`}
+              </span>
+            </button>
+          </li>
+        ))}
+      </ul>
+      {during.length > MAX_FAULTS && <p class="soft">after {during.length - MAX_FAULTS} earlier ones</p>}
+    </section>
+  );
+}
+
+function About({ run }: { readonly run: Run }) {
+  const { facts, checks, faults, timed } = run.header;
+  const count = (size: number, what: string) =>
+    `${size.toLocaleString('en')} ${what}${size === 1 ? '' : 's'}`;
+  return (
+    <section>
+      <h2>The run</h2>
+      <Facts rows={facts} />
+      <ul class="checks">
+        {checks.map(({ name, valid, text }) => (
+          <li key={name}>
+            <b class={valid === false ? 'accent' : ''}>{MARKS[String(valid)]}</b> {name}{' '}
+            <span class="soft">{text}</span>
+          </li>
+        ))}
+      </ul>
+      <p class="soft">
+        {count(run.op.start.length, 'operation')}, {count(run.message.sent.length, 'message')},{' '}
+        {count(faults.length, 'fault')}
+        {!timed && '; the history has no times, so events are numbered'}
+      </p>
+    </section>
+  );
+}
+
+const MARKS: Readonly<Record<string, string>> = { true: '✓', false: '✗', unknown: '?' };

@@ -1,0 +1,29 @@
+import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import type { History } from '../../../histories/history.ts';
+import { faultCalled } from '../../core/faults/kinds.ts';
+import type { Down, Fault } from '../browser/format/header.ts';
+import { describeFault } from '../fault-table.ts';
+import type { Names } from './names.ts';
+
+/** The nemesis's faults, each from its injection to its repair. */
+export function pageFaults(history: History, nodes: Names, end: number): Fault[] {
+  return faultsOf(history)
+    .spans.map((span) => ({
+      kind: span.kind,
+      text: describeFault({ kind: span.kind, value: history.value(span.from) }),
+      nodes: span.node === undefined ? [] : [nodes.number(span.node)],
+      begin: span.begin,
+      end: Math.min(span.end, end),
+    }))
+    .sort((a, b) => a.begin - b.begin);
+}
+
+/** The times in which nodes were down, by the faults alone; `known`: whether the trace has the ends of processes itself. */
+export function downsByFaults(faults: readonly Fault[], known: boolean): Down[] {
+  return faults.flatMap(({ kind, nodes, begin, end }) => {
+    const why = faultCalled(kind)?.process ?? undefined;
+    return why === undefined || (known && why !== 'paused')
+      ? []
+      : nodes.map((node) => ({ node, begin, end, why }));
+  });
+}

@@ -1,0 +1,109 @@
+import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
+import { ANOMALIES } from '../../../checkers/glossary/anomalies.ts';
+import type { History } from '../../../histories/history.ts';
+import { INVOKE, NEMESIS } from '../../../histories/op.ts';
+import { own } from '../../core/world/own.ts';
+import { type Edge, type Finding, MESSAGE } from '../browser/format/header.ts';
+import { nameText } from '../layout.ts';
+import { linkedMessage } from './linked-message.ts';
+import { type LogGrowth, loggedOf } from './logged.ts';
+import type { Names } from './names.ts';
+import type { Operations } from './operations.ts';
+import { partsIn } from './stored-message.ts';
+
+/** Violations of one kind that a page shows: very many of them are alike. */
+const MOST = 20;
+
+/** The violations, each distinct one once. Crashes come last, since more often than not they follow from something else. */
+export function findingsOf(
+  verdicts: readonly Verdict[],
+  history: History,
+  operations: Operations,
+  nodes: Names,
+  atHome: boolean,
+  growth: LogGrowth,
+): Finding[] {
+  return verdicts
+    .toSorted((a, b) => Number(a.checker === 'crashes') - Number(b.checker === 'crashes'))
+    .flatMap(({ checker, anomalies }) =>
+      anomalies
+        .slice(0, MOST)
+        .map((anomaly) => findingOf(checker, anomaly, history, operations, nodes, atHome, growth)),
+    );
+}
+
+function findingOf(
+  checker: string,
+  anomaly: Anomaly,
+  history: History,
+  { ofEvent }: Operations,
+  nodes: Names,
+  atHome: boolean,
+  growth: LogGrowth,
+): Finding {
+  const { kind, key, keys, message, parts, stack = [], edges = [], witnesses = [], entries } = anomaly;
+  const named = namedOf(anomaly, history, ofEvent);
+  const ops = named.map(({ op }) => op);
+  const edge = ({ from, to, kind: why, text }: NonNullable<Anomaly['edges']>[number]): Edge => ({
+    from: ofEvent[from]!,
+    to: ofEvent[to]!,
+    kind: why,
+    text,
+  });
+  const logged = entries === undefined ? [] : loggedOf(entries, named, history, nodes, growth);
+  // Where log entries have times of their own, it explains nothing when the log was read.
+  const accounts = logged.some(({ time }) => time !== null) ? logged.map(({ op }) => op) : [];
+  const { since, values } = anomaly;
+  const first = since === undefined ? anomaly.ops[0] : anomaly.ops.at(-1);
+  const node = first === undefined ? undefined : history.node(first);
+  return {
+    checker: nameText(checker),
+    kind: nameText(kind),
+    meaning: own<string>(ANOMALIES, kind) ?? '',
+    [MESSAGE]: linkedMessage(
+      parts ?? partsIn(message, named, history),
+      (event) => (ops.includes(ofEvent[event]!) ? ofEvent[event] : undefined),
+      atHome,
+    ),
+    ops,
+    names: named.map(({ name }) => name),
+    witnesses: [...new Set([...witnesses.map((event) => ofEvent[event]!), ...accounts])].filter((op) =>
+      ops.includes(op),
+    ),
+    keys: (keys ?? (key === undefined ? [] : [key])).map(String),
+    edges: edges.map(edge).filter(({ from, to }) => ops.includes(from) && ops.includes(to)),
+    logged,
+    stack,
+    ...(since !== undefined && { since }),
+    ...(values && { values }),
+    event:
+      (ops.length > 0 && since === undefined) || first === undefined
+        ? null
+        : { node: node === undefined ? -1 : nodes.number(node), time: history.time[first]! },
+  };
+}
+
+/** An operation of a proof: its number in the page, one of its events, and its name if it has one, as transactions do. */
+interface Named {
+  readonly op: number;
+  readonly event: number;
+  readonly name: string;
+}
+
+/** The operations of a proof, each once, in the order in which they began. */
+function namedOf({ ops, edges = [] }: Anomaly, history: History, ofEvent: Int32Array): Named[] {
+  const events = [...ops, ...edges.flatMap(({ from, to }) => [from, to])];
+  const byOp = new Map<number, number>();
+  for (const event of events)
+    if (history.process[event] !== NEMESIS && !byOp.has(ofEvent[event]!)) byOp.set(ofEvent[event]!, event);
+  return [...byOp]
+    .sort(([a], [b]) => a - b)
+    .map(([op, event]) => ({ op, event, name: nameOf(event, history) }));
+}
+
+/** The name of a transaction, after the event that completed it: `T51`. */
+function nameOf(event: number, history: History): string {
+  if (history.fName(event) !== 'txn') return '';
+  const isAsked = history.type[event] === INVOKE && history.pair[event]! >= 0;
+  return `T${history.number(isAsked ? history.pair[event]! : event)}`;
+}

@@ -1,0 +1,83 @@
+import { essence } from '../../../checkers/history/describe.ts';
+import type { History } from '../../../histories/history.ts';
+import { FAIL, INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
+import type { Process } from '../browser/format/header.ts';
+import { emptyTable, type Filling, OUTCOMES } from '../browser/format/tables.ts';
+import { lanesOf } from './lanes.ts';
+import { Names } from './names.ts';
+import type { Texts } from './texts.ts';
+
+/** The clients' operations of a history. */
+export interface Operations {
+  readonly table: Filling<'op'>;
+  /** The operation that each event belongs to; -1 for the nemesis's. */
+  readonly ofEvent: Int32Array;
+  readonly functions: readonly string[];
+  readonly keys: readonly string[];
+  readonly processes: readonly Process[];
+  /** The number of a process among `processes`, by the number that the history gives it; -1 if it has none. */
+  processOf(number: number): number;
+}
+
+/** `atHome`: whether processes live on the nodes that their events name. */
+export function operationsOf(history: History, nodes: Names, texts: Texts, atHome: boolean): Operations {
+  const table = emptyTable('op');
+  const ofEvent = new Int32Array(history.length).fill(-1);
+  const functions = new Names();
+  const keys = new Names();
+  const processes = new Names<number>();
+  const lives: { begin: number; end: number; home: number }[] = [];
+  for (let i = 0; i < history.length; i++) {
+    const number = history.process[i]!;
+    const other = history.pair[i]!;
+    const isAsked = history.type[i] === INVOKE;
+    // A completion whose invocation nobody recorded is an operation of its own.
+    if (number === NEMESIS || (!isAsked && other >= 0)) continue;
+    const last = isAsked ? other : i;
+    const begin = history.time[i]!;
+    const end = last < 0 ? Number.POSITIVE_INFINITY : history.time[last]!;
+    ofEvent[i] = table.start.length;
+    if (last >= 0) ofEvent[last] = table.start.length;
+    const process = processes.number(number);
+    const node = history.node(last < 0 ? i : last) ?? history.node(i);
+    const home = atHome && node !== undefined ? nodes.number(node) : -1;
+    lives[process] ??= { begin, end, home };
+    lives[process].end = end;
+    const key = history.key(i);
+    const asked = isAsked ? history.value(i) : undefined;
+    for (const name of objectsOf(asked)) keys.number(name);
+    table.start.push(begin);
+    table.took.push(last < 0 ? 0 : end - begin + 1);
+    table.process.push(process);
+    table.node.push(node === undefined ? 0 : nodes.number(node) + 1);
+    table.f.push(functions.number(history.fName(i)));
+    table.key.push(key === undefined ? 0 : keys.number(String(key)) + 1);
+    table.outcome.push(last < 0 ? OUTCOMES.indexOf('info') : outcomeOf(history.type[last]!));
+    table.asked.push(texts.json(asked));
+    table.answered.push(last < 0 ? 0 : texts.json(essence(history.value(last))));
+    table.error.push(last < 0 ? 0 : texts.number(history.error(last) ?? ''));
+  }
+  const lanes = lanesOf(lives, processes.all);
+  return {
+    table,
+    ofEvent,
+    functions: functions.all,
+    keys: keys.all,
+    processes: processes.all.map((name, i) => ({
+      name: String(name),
+      lane: lanes[i]!,
+      home: lives[i]!.home,
+    })),
+    processOf: (number) => processes.find(number),
+  };
+}
+
+function outcomeOf(type: number): number {
+  return OUTCOMES.indexOf(type === OK ? 'ok' : type === FAIL ? 'fail' : 'info');
+}
+
+/** The objects that a transaction touches: `[["append", "x", 1], ["r", "y", null]]`. */
+function objectsOf(value: unknown): string[] {
+  if (!Array.isArray(value) || !value.every((part) => Array.isArray(part) && part.length === 3)) return [];
+  return value.map(([, name]) => String(name));
+}

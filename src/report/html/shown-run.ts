@@ -1,0 +1,70 @@
+import type { History } from '../../../histories/history.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import { shortNemeses, shortWorkload, testArguments } from '../../core/spec/short-form.ts';
+import { isChanged } from '../../core/spec/test-spec.ts';
+import { formatDuration } from '../../core/world/nanos.ts';
+import { formatModel } from '../../core/world/system-model.ts';
+import type { Command, Fact } from '../browser/format/header.ts';
+import { ofRun } from '../record/commands.ts';
+import type { Shown } from './page.ts';
+
+/** How this user calls Momus, and the id of the run if it was stored. */
+export interface Origin {
+  readonly momus: string;
+  readonly run: string | undefined;
+  /** Versions, by the names of what has them. */
+  readonly versions: readonly Fact[];
+}
+
+/** A run of a spec as a page shows it. */
+export function shownRun(resolved: ResolvedSpec, outcome: Outcome, history: History, origin: Origin): Shown {
+  const { spec } = resolved;
+  const name = [spec.system, ...spec.bugs].join(' with ');
+  return {
+    title: resolved.kind === 'function' ? `${spec.workload} · ${name}` : name,
+    facts: [
+      ...factsOf(resolved),
+      ...Object.entries(outcome.servers ?? {}),
+      ['fingerprint', outcome.fingerprint],
+      ...origin.versions,
+      ...Object.entries(outcome.platform ?? {}),
+    ],
+    commands: commandsOf(resolved, outcome, origin),
+    valid: outcome.valid,
+    verdicts: outcome.verdicts,
+    history,
+    atHome: resolved.kind === 'function',
+  };
+}
+
+function factsOf(resolved: ResolvedSpec): Fact[] {
+  const { spec } = resolved;
+  if (resolved.kind === 'function')
+    return [['seed', String(spec.seed)], ...(spec.world === 'sim' ? [] : [['world', spec.world] as const])];
+  return [
+    ['seed', String(spec.seed)],
+    ['workload', shortWorkload(resolved)],
+    ['nemesis', spec.script === undefined ? shortNemeses(resolved) : 'a script'],
+    ['nodes', String(spec.nodes)],
+    ['clients', String(spec.concurrency)],
+    ['time limit', formatDuration(spec.timeLimit)],
+    ['world', spec.world],
+    ['model', formatModel(spec.model)],
+  ];
+}
+
+/** Commands that repeat or shrink the run. One that is scripted or steered has no short form, so only its id names it. */
+function commandsOf(resolved: ResolvedSpec, { valid }: Outcome, { momus, run }: Origin): Command[] {
+  const { spec } = resolved;
+  const commands: Command[] = [];
+  if (!isChanged(spec))
+    commands.push(['Run it again, anywhere', [momus, ...testArguments(resolved)].join(' ')]);
+  else if (run !== undefined) commands.push(['Run it again', ofRun('replay', { momus, run })]);
+  if (valid === false && run !== undefined && spec.world === 'sim')
+    commands.push(
+      ['Find the moment at which it became inevitable', ofRun('why', { momus, run })],
+      ['Find the smallest test that still fails', ofRun('shrink', { momus, run })],
+    );
+  return commands;
+}

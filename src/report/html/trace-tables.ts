@@ -1,0 +1,211 @@
+import { formatTime } from '../../../checkers/history/describe.ts';
+import type { Fault } from '../../core/faults/fault.ts';
+import type { Endpoint, Happening } from '../../core/world/happening.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import type { Down } from '../browser/format/header.ts';
+import { emptyTable, FATE, LEVEL, STEP } from '../browser/format/tables.ts';
+import { happeningText } from '../happening-line.ts';
+import { cut } from '../layout.ts';
+import { messageName } from '../message-name.ts';
+import { Names } from './names.ts';
+import type { Texts } from './texts.ts';
+import { valueText, wordsOf } from './wording.ts';
+
+/** Characters kept of data written to a disk: enough to recognize it. */
+const LONGEST = 160;
+
+/** The size of a collection in a node's memory. */
+export interface Size {
+  readonly node: number;
+  readonly field: string;
+  readonly time: Nanos;
+  readonly size: number;
+}
+
+/** Everything that happened in a simulated run besides its history, as tables. */
+export class TraceTables {
+  /** Their ends are nodes, or processes as -1 - their number. */
+  readonly messages = emptyTable('message');
+  readonly steps = emptyTable('step');
+  readonly changes = emptyTable('change');
+  readonly logs = emptyTable('log');
+  readonly messageKinds = new Names();
+  readonly fields = new Names();
+  readonly downs: Down[] = [];
+  /** Sizes of the collections that nodes hold, each from a time on. */
+  readonly sizes: Size[] = [];
+  private readonly nodes: Names;
+  private readonly texts: Texts;
+  /** Nodes without a process, and since when. */
+  private readonly ended = new Map<number, Pick<Down, 'begin' | 'why'>>();
+
+  /** How far wall clocks were set wrong, ns. */
+  private readonly clocks = new Map<string, number>();
+  /** Whether the trace has starts of processes; without them nobody knows how long a process was gone. */
+  knowsStarts = false;
+
+  constructor(nodes: Names, texts: Texts) {
+    this.nodes = nodes;
+    this.texts = texts;
+  }
+
+  readonly onHappening = (happening: Happening): void => {
+    const { time } = happening;
+    const { texts } = this;
+    switch (happening.what) {
+      case 'sent':
+        this.send(time, happening);
+        break;
+      case 'received':
+        this.receive(time, happening);
+        break;
+      case 'timer':
+        this.step(time, STEP.timer, happening.node, texts.number(happening.name));
+        break;
+      case 'disk':
+        this.step(time, STEP.disk, happening.node, texts.number(diskCall(happening)));
+        break;
+      case 'synced': {
+        const { node, tag, error } = happening;
+        const what = error === undefined ? tag : `${tag} failed: ${error}`;
+        this.step(time, STEP.synced, node, texts.number(what));
+        break;
+      }
+      case 'lost':
+        this.log(time, LEVEL.lost, happening.node, happeningText(happening));
+        break;
+      case 'started':
+        this.begin(time, happening.node);
+        this.log(time, LEVEL.start, happening.node, happeningText(happening));
+        break;
+      case 'killed':
+        this.end(time, happening.node, 'killed');
+        this.log(time, LEVEL.stop, happening.node, happeningText(happening));
+        break;
+      case 'stopped':
+        this.end(time, happening.node, 'stopped');
+        this.log(time, LEVEL.stop, happening.node, happeningText(happening));
+        break;
+      case 'crashed': {
+        const { node, error, at, stack } = happening;
+        this.end(time, node, 'crashed');
+        const where = at === null ? '' : ` at ${at}`;
+        this.log(time, LEVEL.crash, node, [`${error}${where}`, ...stack].join('\n'));
+        break;
+      }
+      case 'trace':
+        this.log(time, LEVEL.trace, happening.node, wordsOf(happening.event));
+        break;
+      case 'console': {
+        const { node, level, text } = happening;
+        this.log(time, level === 'warn' || level === 'error' ? LEVEL[level] : LEVEL.log, node, text);
+        break;
+      }
+      case 'state':
+        this.change(time, happening.node, happening.changed);
+        for (const [field, size] of Object.entries(happening.sizes ?? {}))
+          this.sizes.push({ node: this.nodes.number(happening.node), field, time, size });
+        break;
+      case 'fault':
+        // The history has the faults. Only what they do to clocks is noted here, as a part of nodes' states.
+        this.turnClock(time, happening.fault);
+        break;
+      case 'healed':
+        for (const node of this.clocks.keys()) this.turnClock(time, { kind: 'clock/reset', node });
+        break;
+    }
+  };
+
+  private send(time: Nanos, { from, to, arrives, content }: Extract<Happening, { what: 'sent' }>): void {
+    const { messages } = this;
+    messages.sent.push(time);
+    messages.took.push(arrives === null ? 0 : arrives - time + 1);
+    messages.from.push(this.placeOf(from));
+    messages.to.push(this.placeOf(to));
+    messages.kind.push(this.messageKinds.number(messageName(content)));
+    messages.text.push(this.texts.json(content));
+    messages.fate.push(arrives === null ? FATE.lost : FATE.unmet);
+  }
+
+  private receive(time: Nanos, { message, to }: Extract<Happening, { what: 'received' }>): void {
+    const { messages } = this;
+    messages.fate[message - 1] = FATE.received;
+    // A process that was paused takes it later than it came.
+    messages.took[message - 1] = time - messages.sent[message - 1]! + 1;
+    if (typeof to === 'string') this.step(time, STEP.message, to, message);
+  }
+
+  private change(time: Nanos, node: string, changed: Readonly<Record<string, unknown>>): void {
+    const { changes, steps } = this;
+    if (steps.time.at(-1) !== time) this.step(time, STEP.resumed, node, 0);
+    for (const [name, value] of Object.entries(changed)) {
+      changes.step.push(steps.time.length - 1);
+      changes.node.push(this.nodes.number(node) + 1);
+      changes.field.push(this.fields.number(name));
+      changes.text.push(this.texts.number(valueText(value)));
+    }
+  }
+
+  private turnClock(time: Nanos, fault: Fault): void {
+    const { clocks } = this;
+    if (!fault.kind.startsWith('clock/') || !('node' in fault)) return;
+    const before = clocks.get(fault.node) ?? 0;
+    const by = 'by' in fault ? before + fault.by : fault.kind === 'clock/reset' ? 0 : before;
+    const drift = fault.kind === 'clock/drift' ? `, drifts ${fault.ppm} ppm` : '';
+    const strobe = fault.kind === 'clock/strobe' ? ' and back, again and again' : '';
+    clocks.set(fault.node, fault.kind === 'clock/strobe' ? before : by);
+    const offset = `${by < 0 ? '−' : '+'}${formatTime(Math.abs(by))}`;
+    this.change(time, fault.node, {
+      clock: by === 0 && drift === '' ? '±0' : `${offset}${strobe}${drift}`,
+    });
+  }
+
+  private log(time: Nanos, level: number, node: string | undefined, text: string): void {
+    const { logs } = this;
+    logs.time.push(time);
+    logs.level.push(level);
+    logs.node.push(this.referenceTo(node));
+    logs.text.push(this.texts.number(text));
+    this.step(time, STEP.log, node, logs.time.length);
+  }
+
+  private step(time: Nanos, kind: number, node: string | undefined, ref: number): void {
+    const { steps } = this;
+    steps.time.push(time);
+    steps.kind.push(kind);
+    steps.node.push(this.referenceTo(node));
+    steps.ref.push(ref);
+  }
+
+  private begin(time: Nanos, name: string): void {
+    this.knowsStarts = true;
+    const node = this.nodes.number(name);
+    const since = this.ended.get(node);
+    if (since !== undefined) this.downs.push({ node, ...since, end: time });
+    this.ended.delete(node);
+  }
+
+  private end(time: Nanos, node: string | undefined, why: Down['why']): void {
+    if (node !== undefined) this.ended.set(this.nodes.number(node), { begin: time, why });
+  }
+
+  /** Downtimes, those included that were not over when the run was; none where the trace has no starts of processes. */
+  downsUntil(end: Nanos): Down[] {
+    if (!this.knowsStarts) return [];
+    return [...this.downs, ...[...this.ended].map(([node, since]) => ({ node, ...since, end }))];
+  }
+
+  private referenceTo(node: string | undefined): number {
+    return node === undefined ? 0 : this.nodes.number(node) + 1;
+  }
+
+  private placeOf(end: Endpoint): number {
+    return typeof end === 'number' ? -1 - end : this.nodes.number(end);
+  }
+}
+
+function diskCall({ call, file, data, error }: Extract<Happening, { what: 'disk' }>): string {
+  const more = data === undefined ? '' : call === 'rename' ? ` to ${data}` : `: ${data}`;
+  const what = cut(`${call} ${file}${more}`, LONGEST);
+  return error === undefined ? what : `${what} failed: ${error}`;
+}

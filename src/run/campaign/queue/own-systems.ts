@@ -1,0 +1,43 @@
+import { realpathSync, statSync } from 'node:fs';
+import { isAbsolute, relative, resolve } from 'node:path';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { isPath } from '../../user-files/user-module.ts';
+
+/** Returns the reason why a worker does not run a system that a job names; undefined if it does. */
+export type Refuse = (system: string) => string | undefined;
+
+/**
+ * Permits built-in systems, and systems in files of `folder` if one is given. Symbolic links and `..` are resolved first. Throws a
+ * `UsageError` when there is no such folder.
+ */
+export function onlySystemsIn(folder: string | undefined): Refuse {
+  const root = folder === undefined ? undefined : realFolder(folder);
+  return (system) => {
+    if (!isPath(system)) return undefined;
+    if (root === undefined)
+      return `runs built-in systems only, not ${system}; start it with --systems and the folder that holds this file there`;
+    const file = resolve(system);
+    const real = realFile(file);
+    if (real === undefined) return `finds no file ${file}; put it there, in the folder of --systems`;
+    const inside = relative(root, real);
+    if (inside.startsWith('..') || isAbsolute(inside))
+      return `runs systems in ${root} only (--systems), and ${system} is ${real} there`;
+    return undefined;
+  };
+}
+
+function realFolder(folder: string): string {
+  if (statsAt(folder)?.isDirectory() !== true)
+    throw new UsageError(`--systems: ${folder} is no folder; name the one that holds your systems`);
+  return realpathSync(folder);
+}
+
+function realFile(file: string): string | undefined {
+  try {
+    const real = realpathSync(file);
+    return statSync(real).isFile() ? real : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,11 @@
+import { MILLISECOND } from '../../../../core/world/nanos.ts';
+import type { Parameters } from '../../../../core/world/parameters.ts';
+
+/** Parameters of systems on flooding. */
+export const FLOODING_PARAMETERS = {
+  resend: {
+    type: 'duration',
+    default: 100 * MILLISECOND,
+    about: 'what was not acknowledged is sent again after this',
+  },
+} as const satisfies Parameters;

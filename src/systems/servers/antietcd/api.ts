@@ -1,0 +1,45 @@
+import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { ask as askHttp, type Question } from '../shared/http.ts';
+
+export const PORT = 2379;
+
+/** Errors that Antietcd answers. Any other leaves the outcome of a write open. */
+export const ERRORS: readonly KnownError[] = [
+  { match: 'Quorum not available', name: 'no-quorum', definite: true },
+  { match: 'Leader is unavailable', name: 'no-leader', definite: true },
+  { match: 'Replication failed', name: 'replication-failed', definite: false },
+  { match: 'Peer connection is lost', name: 'peer-lost', definite: false },
+  { match: 'Server is stopping', name: 'stopping', definite: false },
+  ...CONNECTION_ERRORS,
+];
+
+/** Asks the HTTP interface, which is a part of etcd's. Throws an `Error` that bears the server's message. */
+export async function ask<T>(
+  { address }: NodeSite,
+  method: string,
+  body: object,
+  how: Question = {},
+): Promise<T> {
+  const { ok, status, text } = await askHttp(`http://${address}:${PORT}/v3/${method}`, { ...how, body });
+  if (!ok) throw new Error(text.trim() || `HTTP ${status}`);
+  return JSON.parse(text) as T;
+}
+
+export interface RangeAnswer {
+  readonly kvs?: readonly { readonly value: string; readonly mod_revision: number }[];
+}
+
+export interface TxnAnswer {
+  readonly succeeded: boolean;
+  readonly responses: readonly { readonly response_range?: RangeAnswer }[];
+}
+
+export function base64(text: string): string {
+  return Buffer.from(text).toString('base64');
+}
+
+/** The values that were found. */
+export function valuesOf({ kvs = [] }: RangeAnswer): unknown[] {
+  return kvs.map(({ value }) => JSON.parse(Buffer.from(value, 'base64').toString()));
+}

@@ -1,0 +1,41 @@
+import { SECOND } from '../../../core/world/nanos.ts';
+import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
+import type { DeployOptions } from '../../../core/world/system.ts';
+import { ask as askHttp, httpDate } from '../shared/http.ts';
+import { ask, urlOf } from './api.ts';
+import { EtcdClient } from './client.ts';
+import { etcdMembers } from './members.ts';
+import type { Settings } from './parameters.ts';
+import { ETCD, etcdProcess } from './process.ts';
+
+export function etcdDeployment({ parameters }: DeployOptions): ProcessDeployment {
+  const settings = parameters as Settings;
+  return {
+    requires: [ETCD],
+    nodes: { default: 5, min: 1, max: 9 },
+    startsWithin: 30 * SECOND,
+    processes: (node, members, start) => [etcdProcess(node, members, start)],
+    members: etcdMembers,
+    mayEnd: [
+      {
+        says: /cannot fetch cluster info from peer urls|error validating peerURLs/,
+        because: 'etcd ends where it can’t learn who the members are while it joins them',
+      },
+    ],
+    async ready(node) {
+      const { text } = await askHttp(`${urlOf(node)}/health`);
+      return (JSON.parse(text) as { health?: string }).health === 'true';
+    },
+    async leads(node) {
+      const { header, leader } = await ask<Status>(node, 'maintenance/status', {});
+      return header.member_id === leader;
+    },
+    wallClock: httpDate((node) => `${urlOf(node)}/version`),
+    newClient: (context) => new EtcdClient(context, settings),
+  };
+}
+
+interface Status {
+  readonly header: { readonly member_id: string };
+  readonly leader: string;
+}

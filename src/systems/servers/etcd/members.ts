@@ -1,0 +1,48 @@
+import type { MemberChanges, MemberStep, NodeSite } from '../../../core/world/process-deployment.ts';
+import { ask, base64 } from './api.ts';
+import { dataOf, peerUrlOf } from './process.ts';
+
+interface Member {
+  readonly ID: string;
+  readonly peerURLs: readonly string[];
+}
+
+/** etcd refuses what could cost it its majority, also if only because members have not been connected for long enough. */
+const REFUSALS = /unhealthy cluster|not enough started members/;
+
+/** Changes as with `etcdctl member`. */
+export const etcdMembers: MemberChanges = {
+  leave: (node, step) =>
+    unlessRefused(async () => {
+      const member = await memberAt(node, step);
+      if (member !== undefined)
+        await ask(step.via, 'cluster/member/remove', { ID: member.ID }, { signal: step.signal });
+    }),
+  join: (node, step) =>
+    unlessRefused(async () => {
+      // It gets a new number, which its old data would contradict.
+      await step.cluster.run(node.id, ['rm', '-rf', dataOf(node)]);
+      await step.cluster.run(node.id, ['sync', node.data]);
+      if ((await memberAt(node, step)) !== undefined) return;
+      await ask(step.via, 'cluster/member/add', { peerURLs: [peerUrlOf(node)] }, { signal: step.signal });
+    }),
+};
+
+/** The member that a node is, if it is one. */
+async function memberAt(node: NodeSite, { via, signal }: MemberStep): Promise<Member | undefined> {
+  // A list may be old. After a linearizable read this member knows every change that was made before.
+  await ask(via, 'kv/range', { key: base64('members') }, { signal });
+  const { members } = await ask<{ members: Member[] }>(via, 'cluster/member/list', {}, { signal });
+  return members.find(({ peerURLs }) => peerURLs.includes(peerUrlOf(node)));
+}
+
+async function unlessRefused(change: () => Promise<void>): Promise<true | string> {
+  try {
+    await change();
+    return true;
+  } catch (error) {
+    const { message } = error as Error;
+    if (REFUSALS.test(message)) return message;
+    throw error;
+  }
+}

@@ -1,0 +1,14 @@
+import { SECOND } from '../../../core/world/nanos.ts';
+import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+
+export const PARAMETERS = {
+  reads: {
+    type: 'choice',
+    of: ['linearizable', 'serializable'],
+    default: 'linearizable',
+    about: 'whether a read asks the leader or only the node at hand',
+  },
+  lease: { type: 'duration', default: 3 * SECOND, about: 'for how long a lock is granted' },
+} as const satisfies Parameters;
+
+export type Settings = ParameterValues<typeof PARAMETERS>;

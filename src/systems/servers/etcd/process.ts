@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import type {
+  NodeSite,
+  ServerBinary,
+  ServerProcess,
+  StartOptions,
+} from '../../../core/world/process-deployment.ts';
+import { CLIENT_PORT } from './api.ts';
+
+export const ETCD: ServerBinary = {
+  binary: 'etcd',
+  package: 'etcd-server',
+  version: ['etcd', '--version'],
+};
+
+const PEER_PORT = 2380;
+
+export function peerUrlOf({ address }: NodeSite): string {
+  return `http://${address}:${PEER_PORT}`;
+}
+
+export function dataOf({ data }: NodeSite): string {
+  return join(data, 'etcd');
+}
+
+/** A node's etcd, in a cluster of these members. What it has stored counts for more than who they are. */
+export function etcdProcess(
+  node: NodeSite,
+  members: readonly NodeSite[],
+  { bootstrap }: StartOptions,
+): ServerProcess {
+  const clientUrl = `http://${node.address}:${CLIENT_PORT}`;
+  const flags = {
+    name: node.id,
+    'data-dir': dataOf(node),
+    'listen-peer-urls': peerUrlOf(node),
+    'initial-advertise-peer-urls': peerUrlOf(node),
+    'listen-client-urls': clientUrl,
+    'advertise-client-urls': clientUrl,
+    'initial-cluster': members.map((one) => `${one.id}=${peerUrlOf(one)}`).join(','),
+    'initial-cluster-state': bootstrap ? 'new' : 'existing',
+  };
+  return {
+    name: 'etcd',
+    command: ['etcd', ...Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value])],
+  };
+}

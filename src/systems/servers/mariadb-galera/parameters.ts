@@ -1,0 +1,25 @@
+import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+
+const JUDGED = ['snapshot-isolation', 'strict-serializable', 'read-committed'] as const;
+
+export const PARAMETERS = {
+  isolation: {
+    type: 'choice',
+    of: ['repeatable-read', 'read-committed', 'serializable'],
+    default: 'repeatable-read',
+    about: 'isolation level of every transaction; the servers know it only within themselves',
+  },
+  'sync-wait': {
+    type: 'boolean',
+    default: false,
+    about: 'whether a statement first waits until its server has everything (wsrep_sync_wait)',
+  },
+  'judged-as': {
+    type: 'choice',
+    of: JUDGED,
+    default: 'snapshot-isolation',
+    about: 'what the run is judged by; strict-serializable forbids stale reads too',
+  },
+} as const satisfies Parameters;
+
+export type Settings = ParameterValues<typeof PARAMETERS> & { readonly 'judged-as': (typeof JUDGED)[number] };

@@ -1,0 +1,62 @@
+import { join } from 'node:path';
+import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
+import type { DeployOptions } from '../../../core/world/system.ts';
+import { ask } from '../shared/http.ts';
+import { NatsClient } from './client.ts';
+import { CLIENT_PORT, NATS } from './connection.ts';
+import { QUEUE } from './queue.ts';
+import { leadsStream, makeStream, STREAM } from './stream.ts';
+
+const PEER_PORT = 6222;
+const MONITOR_PORT = 8222;
+const STARTS_WITHIN = 60 * SECOND;
+
+/** The most that JetStream allows. */
+const MAX_REPLICAS = 5;
+
+export function natsDeployment({ workload }: DeployOptions): ProcessDeployment {
+  const queue = workload === 'queue';
+  const stream = queue ? QUEUE : STREAM;
+  return {
+    requires: [{ binary: 'nats-server', package: 'nats-server', version: ['nats-server', '--version'] }],
+    npm: [NATS],
+    nodes: { default: 3, min: 3, max: MAX_REPLICAS },
+    // A leader that lost its majority steps down after ten seconds, and then others must still agree on the stream.
+    defaults: { settle: 30 * SECOND },
+    startsWithin: STARTS_WITHIN,
+    files: (node, nodes) => ({ 'nats.conf': configuration(node, nodes) }),
+    processes: ({ home }) => [
+      { name: 'nats', command: ['nats-server', '--config', join(home, 'nats.conf')] },
+    ],
+    bootstrap: (cluster) => makeStream(cluster, { queue, startsWithin: STARTS_WITHIN }),
+    ready: async ({ address }) => (await ask(`http://${address}:${MONITOR_PORT}/varz`)).ok,
+    leads: (node) => leadsStream(node, stream),
+    wallClock: { ask: serverTime, granularity: MILLISECOND },
+    newClient: (context) => new NatsClient(context),
+  };
+}
+
+/** The time as the server sees it. */
+async function serverTime({ address }: NodeSite): Promise<Nanos> {
+  const { text } = await ask(`http://${address}:${MONITOR_PORT}/varz`);
+  return Date.parse((JSON.parse(text) as { readonly now: string }).now) * 1e6;
+}
+
+function configuration(node: NodeSite, nodes: readonly NodeSite[]): string {
+  const routes = nodes
+    .filter(({ id }) => id !== node.id)
+    .map(({ address }) => `nats://${address}:${PEER_PORT}`);
+  const settings = {
+    server_name: node.id,
+    host: node.address,
+    port: CLIENT_PORT,
+    http: `${node.address}:${MONITOR_PORT}`,
+    jetstream: { store_dir: join(node.data, 'nats'), max_mem: 64 << 20, max_file: 256 << 20 },
+    cluster: { name: 'momus', host: node.address, port: PEER_PORT, routes },
+  };
+  // Its configuration language takes JSON.
+  return Object.entries(settings)
+    .map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
+    .join('');
+}

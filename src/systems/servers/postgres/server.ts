@@ -1,0 +1,37 @@
+import { ALL_MONEY, FIRST_ACCOUNT } from '../../../core/world/bank-accounts.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { connect } from './connection.ts';
+
+/** Everything that the workloads use. */
+export const TABLES = [
+  'CREATE TABLE lists (key text PRIMARY KEY, value jsonb NOT NULL)',
+  'CREATE TABLE registers (key text PRIMARY KEY, value jsonb)',
+  'CREATE TABLE elements (element bigint PRIMARY KEY)',
+  'CREATE TABLE accounts (id int PRIMARY KEY, balance bigint NOT NULL)',
+  `INSERT INTO accounts VALUES (${FIRST_ACCOUNT}, ${ALL_MONEY})`,
+].join('; ');
+
+/** Whether the server takes queries. */
+export async function answers({ address }: NodeSite): Promise<boolean> {
+  const connection = await connect(address);
+  try {
+    await connection.query('SELECT 1');
+    return true;
+  } finally {
+    connection.end().catch(() => {});
+  }
+}
+
+/** The time as the server sees it. */
+export async function serverTime({ address }: NodeSite): Promise<Nanos> {
+  const connection = await connect(address);
+  try {
+    const { rows } = await connection.query(
+      'SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS micros',
+    );
+    return Number(rows[0].micros) * 1e3;
+  } finally {
+    connection.end().catch(() => {});
+  }
+}

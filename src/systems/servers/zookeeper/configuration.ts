@@ -1,0 +1,54 @@
+import { join } from 'node:path';
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { CLIENT_PORT, SESSION_TIMEOUT } from './connection.ts';
+
+export const ADMIN_PORT = 8080;
+
+export function dataOf({ data }: NodeSite): string {
+  return join(data, 'zookeeper');
+}
+
+export function fileOf({ home }: NodeSite): string {
+  return join(home, 'zoo.cfg');
+}
+
+/** How every server knows this one: by its ports for followers, for elections and for clients. */
+export function memberLine({ number, address }: NodeSite): string {
+  return `server.${number}=${address}:2888:3888:participant;${address}:${CLIENT_PORT}`;
+}
+
+/** For an ensemble whose members are fixed. */
+export function fixedConfiguration(node: NodeSite, nodes: readonly NodeSite[]): string {
+  return textOf({
+    ...settingsOf(node),
+    ...Object.fromEntries(nodes.map(({ number, address }) => [`server.${number}`, `${address}:2888:3888`])),
+  });
+}
+
+/** For one whose members change: the server itself keeps these lines up to date. */
+export function changingConfiguration(node: NodeSite, members: readonly string[]): string {
+  const settings = { ...settingsOf(node), reconfigEnabled: true, standaloneEnabled: false };
+  return `${textOf(settings)}${members.join('\n')}\n`;
+}
+
+function settingsOf(node: NodeSite): Readonly<Record<string, unknown>> {
+  return {
+    tickTime: 1_000,
+    initLimit: 10,
+    syncLimit: 5,
+    maxSessionTimeout: SESSION_TIMEOUT,
+    maxClientCnxns: 0,
+    dataDir: dataOf(node),
+    clientPort: CLIENT_PORT,
+    clientPortAddress: node.address,
+    'admin.serverAddress': node.address,
+    'admin.serverPort': ADMIN_PORT,
+    '4lw.commands.whitelist': 'srvr',
+  };
+}
+
+function textOf(settings: Readonly<Record<string, unknown>>): string {
+  return Object.entries(settings)
+    .map(([name, value]) => `${name}=${value}\n`)
+    .join('');
+}

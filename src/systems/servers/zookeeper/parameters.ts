@@ -1,0 +1,18 @@
+import { SECOND } from '../../../core/world/nanos.ts';
+import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+
+export const PARAMETERS = {
+  sync: {
+    type: 'boolean',
+    default: true,
+    about: 'whether a read first asks the server to catch up with the leader',
+  },
+  'force-sync': {
+    type: 'boolean',
+    default: true,
+    about: 'whether a server syncs its log before it acknowledges a write',
+  },
+  lease: { type: 'duration', default: 3 * SECOND, about: 'for how long a lock is granted' },
+} as const satisfies Parameters;
+
+export type Settings = ParameterValues<typeof PARAMETERS>;

@@ -1,0 +1,38 @@
+import type { System } from '../../../core/world/system.ts';
+import { zookeeperDeployment } from './deployment.ts';
+import { PARAMETERS } from './parameters.ts';
+
+export const zookeeper: System = {
+  name: 'zookeeper',
+  about:
+    'the coordination service: a tree of small nodes, replicated by atomic broadcast (Zab), on real servers',
+  lecture: 'case studies',
+  how: [
+    'Every write goes to the leader, which puts all into one order and commits each once a majority has it.',
+    'A read is answered by the server at hand from what it has applied so far. A client sees its own writes, and never goes back, but what it sees may be old. With --param sync=true each read is preceded by a sync, which waits until the server has everything that the leader had committed; with sync=false it is not. Either is judged as if it promised linearizability, to show what is given away.',
+    'With --param force-sync=false servers acknowledge writes that are not on their disks yet, as administrators set it to make slow disks bearable. When all lose their power, what was acknowledged last is gone.',
+    'A compare-and-set reads a node, and changes it only if its version is still the same. Before it reads, it writes to the root, so that the server has all that was committed: a mismatch, or an empty queue, is never concluded from old data, whatever sync says of reads. An element of the queue is a node whose name ends in a number that only grows; whoever deletes the first has it.',
+    'A lock is an ephemeral node, which goes with the session that made it. Here each grant has a session of its own that nobody keeps up, so that it is a lease; its fencing token is the number of the transaction that made the node, and the resource refuses a writer with an older token than it has seen.',
+  ],
+  sources: [
+    'Hunt, Konar, Junqueira and Reed, ZooKeeper: Wait-free coordination for Internet-scale systems, USENIX ATC 2010',
+    'Junqueira, Reed and Serafini, Zab: High-performance broadcast for primary-backup systems, DSN 2011',
+    'Kingsbury, Jepsen: ZooKeeper, 2013',
+  ],
+  assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+  guarantees: {
+    safety: ['linearizable', 'mutual-exclusion', 'fencing'],
+    liveness: ['operations end while a majority can hear each other, some seconds after a leader is lost'],
+  },
+  bugs: {},
+  serves: {
+    register: ['read', 'write', 'cas'],
+    set: ['add', 'read'],
+    queue: ['enqueue', 'dequeue'],
+    lock: ['acquire', 'write', 'release'],
+  },
+  parameters: PARAMETERS,
+  worlds: ['linux', 'virtual', 'running'],
+  module: import.meta.url,
+  deploy: zookeeperDeployment,
+};

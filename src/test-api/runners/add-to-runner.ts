@@ -1,0 +1,97 @@
+import { createRequire } from 'node:module';
+import type { Declared } from '../../core/function-test/test-file/declared-tests.ts';
+import { type Mark, type TestWorld, usualTimeLimit } from '../../core/world/function-tests.ts';
+import type { Seed } from '../../core/world/random.ts';
+import { annotateBlindSpot, annotateReport } from '../../report/formats/annotation.ts';
+import { SeedsOfTest } from '../../report/seeds-of-test.ts';
+import { refuseOld, VITEST } from '../../worlds/local/npm-packages.ts';
+import { linuxSupport } from '../../worlds/local/support.ts';
+import { virtualSupport } from '../../worlds/traced/support.ts';
+import { runAsTest, TIMEOUT } from './run-as-test.ts';
+
+/** Adds a test to those of a runner, once for each seed. `here`: the test with its function, where it runs in this process. */
+export type Add = (
+  name: string,
+  all: readonly Seed[],
+  mark: Mark | undefined,
+  here: Declared | undefined,
+  world: TestWorld,
+) => void;
+
+/** Time that a run in real time has to take its hosts away, ms. */
+const GRACE = 30_000;
+
+export async function addToVitest(): Promise<Add> {
+  const { test, afterAll } = await import('vitest');
+  refuseOld('momus/test', [VITEST]);
+  return (name, all, mark, here, world) => {
+    if (mark === 'todo') return test[mark](name);
+    const declare = mark === undefined ? test : test[mark];
+    const seeds = new SeedsOfTest(name, all.length);
+    afterAll(seeds.print);
+    for (const seed of all)
+      declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
+        const lack = await lackFor(world);
+        if (lack !== undefined) return context.skip(lack);
+        const { task, signal } = context;
+        const groups: string[] = [];
+        for (let suite = task.suite; suite !== undefined; suite = suite.suite) groups.unshift(suite.name);
+        // In vitest 1 the file itself is one, without a name.
+        if (groups[0] === '') groups.shift();
+        const written = { file: task.file.filepath, test: [...groups, name].join(' > '), seed };
+        return runAsTest(written, signal, {
+          seeds,
+          here,
+          onFailure: (record) => annotateReport(context, record),
+          onBlindSpot: (spot) => annotateBlindSpot(context, spot),
+        });
+      });
+  };
+}
+
+export function addToNode(): Add {
+  const { test, after } = createRequire(import.meta.url)('node:test') as typeof import('node:test');
+  return (name, all, mark, here, world) => {
+    if (mark === 'todo') return void test[mark](name);
+    const declare = mark === undefined ? test : test[mark];
+    const seeds = new SeedsOfTest(name, all.length);
+    after(seeds.print);
+    for (const seed of all)
+      void declare(titleOf(name, seed), { timeout: timeoutOf(here, world) }, async (context) => {
+        const lack = await lackFor(world);
+        if (lack !== undefined) return context.skip(lack);
+        // Not in the types of Node 20.
+        const { filePath = process.argv[1]!, fullName = context.name } = context as Partial<NewerContext> & {
+          readonly name: string;
+        };
+        const groups = fullName.slice(0, -context.name.length);
+        return runAsTest({ file: filePath, test: `${groups}${name}`, seed }, context.signal, {
+          seeds,
+          here,
+          onBlindSpot: (spot) => context.diagnostic(`blind spot: ${spot}`),
+        });
+      });
+  };
+}
+
+interface NewerContext {
+  readonly filePath: string;
+  /** With the groups around it: `accounts > no deposit is lost`. */
+  readonly fullName: string;
+}
+
+/** Gives the time limit for the runner, ms: in real time that of the test, and the time to take its hosts away. */
+function timeoutOf(here: Declared | undefined, world: TestWorld): number {
+  return here === undefined ? TIMEOUT : (here.timeLimit ?? usualTimeLimit(world)) / 1e6 + GRACE;
+}
+
+function titleOf(name: string, seed: Seed): string {
+  return `${name} (seed ${seed})`;
+}
+
+/** Says why this machine can't run tests in a world, so that they are skipped; undefined: it can. */
+async function lackFor(world: TestWorld): Promise<string | undefined> {
+  if (world !== 'linux' && world !== 'virtual') return undefined;
+  const support = world === 'linux' ? linuxSupport() : await virtualSupport();
+  return support === true ? undefined : `the ${world} world: ${support}`;
+}

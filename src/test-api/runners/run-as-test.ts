@@ -1,0 +1,174 @@
+import { relative } from 'node:path';
+import { Chalk } from 'chalk';
+import { together } from '../../../checkers/compose.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
+import type { ThrownInside } from '../../core/function-test/run/failure.ts';
+import type { TestResult, TestTask } from '../../core/function-test/run/task.ts';
+import { TestRun } from '../../core/function-test/run/test-run.ts';
+import type { Declared } from '../../core/function-test/test-file/declared-tests.ts';
+import { evidenceOf } from '../../core/spec/blind-spots.ts';
+import type { Printed } from '../../core/spec/outcome.ts';
+import { quoted } from '../../core/spec/quoted.ts';
+import { functionTestSpec, usualTracing } from '../../core/spec/resolve-function-test.ts';
+import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
+import { type DeclaredTest, type TestWorld, worldOfTest } from '../../core/world/function-tests.ts';
+import { harmless } from '../../report/harmless.ts';
+import { pointers } from '../../report/judged-run.ts';
+import { judgement, lastOutput } from '../../report/judgement.ts';
+import { printedText } from '../../report/printed.ts';
+import { judgedOf } from '../../report/record/judged.ts';
+import { type RunRecord, recordOf } from '../../report/record/record.ts';
+import { SeedsOfTest } from '../../report/seeds-of-test.ts';
+import { serversText } from '../../report/servers.ts';
+import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
+import { StartedPrograms } from '../../worlds/hosts/installed-programs/started-programs.ts';
+import { isReal, providerFor, type RealWorld } from '../../worlds/hosts/real-time/providers.ts';
+import { RealHosts } from '../../worlds/hosts/real-time/real-hosts.ts';
+import { declaredInWorker, runInWorker } from '../../worlds/hosts/worker-process/run-in-worker.ts';
+import { askedWorld } from './test-here.ts';
+
+/** The connection of a run with its test runner. */
+export interface RunnerContext {
+  readonly seeds?: SeedsOfTest;
+  /** The test with its function, if it runs in this very process and in real time. */
+  readonly here?: Declared | undefined;
+  /** Receives the record of a run that did not pass, which is kept. */
+  onFailure?(record: RunRecord): unknown;
+  /** Attaches a blind spot of a pass to the runner's own report. */
+  onBlindSpot?(description: string): unknown;
+}
+
+/** Tests whose output was shown, and how many lines of it are. */
+const shown = new Set<string>();
+const MAX_PRINTED = 100;
+
+/** Time limit of a run, ms. It is long, for busy machines; a run that hangs is ended before. */
+export const TIMEOUT = 3_600_000;
+
+/** The folder of Momus's own calls, which are left out of stacks. */
+const OWN_CODE = new URL('../../', import.meta.url).pathname;
+
+const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
+
+/** Tests by their files, as these declare them in the simulation. */
+const declared = new Map<string, Promise<readonly DeclaredTest[]>>();
+
+/** Runs a test for a test runner. Rejects unless it passes, with an error that runners show well. */
+export async function runAsTest(
+  task: Omit<TestTask, 'world'>,
+  signal: AbortSignal,
+  context: RunnerContext = {},
+): Promise<void> {
+  const { seeds = new SeedsOfTest(task.test, 1), here } = context;
+  const test = here ?? (await declaredInside(task));
+  const { date, timeZone, timeLimit, fileSystem, parameters: systemParameters } = test;
+  const chosen = askedWorld() ?? test.world;
+  const world = chosen ?? worldOfTest(test);
+  const traced = usualTracing(chosen);
+  const performed =
+    here !== undefined && isReal(world)
+      ? await runHere(here, { ...task, timeLimit }, world, signal)
+      : await runInWorker({ ...task, world, traced, date, timeLimit, fileSystem }, { signal }, timeZone);
+  if (performed.mistake !== undefined) throw new UsageError(performed.mistake);
+  // A test in this process has printed its output already.
+  if (here === undefined || !isReal(world)) showPrinted(task.test, performed.printed);
+  showServers(performed);
+  const file = `./${relative('', task.file)}`;
+  const spec = functionTestSpec({
+    ...{ system: file, systemParameters, workload: task.test },
+    ...{ seed: task.seed, timeLimit, world },
+    ...((test.strict ?? isStrictByEnvironment()) && { strict: true }),
+    ...(test.fewSuccesses && { fewSuccesses: true }),
+  });
+  const judged = judgeFunctionTest(spec, performed);
+  const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec.strict)];
+  const outcome = { ...judged, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
+  if (outcome.valid === true) {
+    for (const spot of evidenceOf(verdicts).doubts) await context.onBlindSpot?.(harmless(spot));
+    return;
+  }
+  const { history, thrown } = performed;
+  const place = { replay: replayOf(file, task, chosen), ...(await keepFailure(outcome, history)) };
+  const record = recordOf(outcome, judgedOf(outcome.verdicts, history), { momus: 'npx momus', ...place });
+  await context.onFailure?.(record);
+  throw asError(harmless(messageOf(record, thrown)), thrown);
+}
+
+/** Runs a test in this very process, in real time. */
+async function runHere(
+  test: Declared,
+  task: TestTask,
+  world: RealWorld,
+  signal: AbortSignal,
+): Promise<TestResult> {
+  const started = new StartedPrograms();
+  const open = providerFor(world, test, started);
+  const run = new TestRun(task, (of) => new RealHosts(of, { test, open, signal }));
+  const result = await run.perform();
+  return { ...result, programs: started.describe(), mistake: started.mistakeBehind(run.failure?.error) };
+}
+
+/** Prints the output of a test and its programs, as other tests do; of many seeds that of the first. */
+function showPrinted(test: string, printed: Printed | undefined): void {
+  if (printed === undefined || shown.has(test)) return;
+  shown.add(test);
+  console.log(
+    harmless(printedText(printed, MAX_PRINTED, `npx momus test -t ${quoted(test)} shows all`, STYLE)),
+  );
+}
+
+/** Servers that were shown. */
+const shownServers = new Set<string>();
+
+/** Prints which servers ran, once for all tests. */
+function showServers({ servers }: TestResult): void {
+  const text = serversText([servers]);
+  if (text === undefined || shownServers.has(text)) return;
+  shownServers.add(text);
+  console.log(harmless(text));
+}
+
+async function declaredInside({ file, test }: Pick<TestTask, 'file' | 'test'>): Promise<DeclaredTest> {
+  const all = declared.get(file) ?? declaredInWorker(file);
+  declared.set(file, all);
+  const found = (await all).find(({ name }) => name === test);
+  if (found === undefined) throw new Error(`inside the simulation the file declares no test "${test}"`);
+  return found;
+}
+
+/** Gives the command that repeats a run that is kept nowhere. `chosen`: its world, if anybody has chosen one. */
+function replayOf(file: string, { test, seed }: Omit<TestTask, 'world'>, chosen?: TestWorld): string {
+  const where = chosen === undefined ? '' : ` --world ${chosen}`;
+  return `npx momus test ${quoted(file)} -t ${quoted(test)}${where} --seed ${quoted(String(seed))}`;
+}
+
+/** Makes the message of a failure. The runner itself shows the place of an error and what differs; a checker's violation needs its proof. */
+function messageOf(record: RunRecord, thrown: ThrownInside | undefined): string {
+  const isOther = ({ checker }: { readonly checker: string }) =>
+    thrown === undefined || checker !== 'failures';
+  const checks = record.checks.filter(isOther);
+  const valid = together(checks.map((check) => check.valid));
+  const findings = record.findings.filter(isOther);
+  const others = { ...record, valid, checks, findings };
+  // `await check(...)` throws what its checker found.
+  const isNews = thrown !== undefined && !findings.some(({ message }) => thrown.message.includes(message));
+  return [
+    ...(isNews ? [thrown.message.trimEnd()] : []),
+    ...(valid === true ? [] : [judgement(others, STYLE)]),
+    // A program's crash has its own lines.
+    ...(thrown === undefined ? [] : lastOutput(record.output, STYLE, '')),
+    pointers(record)
+      .map(([name, what]) => `${name}  ${what}`)
+      .join('\n'),
+  ].join('\n\n');
+}
+
+/** Makes an error with the stack of the one that the test threw, and the values that an assertion compared. */
+function asError(message: string, thrown: ThrownInside | undefined): Error {
+  const error = new Error(message);
+  const { name = 'Error', stack = '', actual, expected } = thrown ?? {};
+  const calls = stack.split('\n').filter((line) => /^\s+at /.test(line) && !line.includes(OWN_CODE));
+  Object.assign(error, { name, stack: [`${name}: ${message}`, ...calls].join('\n') });
+  return actual === undefined && expected === undefined ? error : Object.assign(error, { actual, expected });
+}

@@ -1,0 +1,27 @@
+import type { TestFunction, TestOptions } from '../../core/function-test/test-file/declared-tests.ts';
+import type { Counts } from '../../core/world/function-tests.ts';
+import type { Seed } from '../../core/world/random.ts';
+
+export type { TestFunction, TestOptions } from '../../core/function-test/test-file/declared-tests.ts';
+
+/** Declares a test by its name, options and function. */
+export interface Declare {
+  (name: string, act: TestFunction): void;
+  // biome-ignore lint/complexity/noBannedTypes: a test without parameters has none
+  <P extends Counts = {}>(name: string, options: TestOptions<P>, act: TestFunction<P>): void;
+}
+
+/** Declares tests; some may be the only ones to run, or be left out. */
+export interface Test extends DeclareEach {
+  /** Declares a test so that only such tests of this file run. */
+  readonly only: DeclareEach;
+  /** Declares a test that is not run. */
+  readonly skip: DeclareEach;
+  /** Names a test that is still to be written. */
+  todo(name: string): void;
+}
+
+export interface DeclareEach extends Declare {
+  /** Runs a test with so many seeds, or with these: each gives other delays, faults and draws. */
+  each(seeds: number | readonly Seed[]): Declare;
+}

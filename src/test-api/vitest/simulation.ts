@@ -1,0 +1,133 @@
+import { Chalk } from 'chalk';
+import { afterAll, type TestContext, test } from 'vitest';
+import type * as z from 'zod';
+import { together } from '../../../checkers/compose.ts';
+import type { History } from '../../../histories/history.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { evidenceOf } from '../../core/spec/blind-spots.ts';
+import { readSpecFile, readSpecFlags } from '../../core/spec/file/read-spec.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import { quoted } from '../../core/spec/quoted.ts';
+import { type ResolvedSpec, resolveSpec, strictly } from '../../core/spec/resolve.ts';
+import type { specSchema } from '../../core/spec/schema.ts';
+import { testArguments } from '../../core/spec/short-form.ts';
+import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
+import type { Seed } from '../../core/world/random.ts';
+import { annotateBlindSpot, annotateReport } from '../../report/formats/annotation.ts';
+import { harmless } from '../../report/harmless.ts';
+import { wholeRun } from '../../report/judged-run.ts';
+import { judgedOf } from '../../report/record/judged.ts';
+import { recordOf } from '../../report/record/record.ts';
+import { SeedsOfTest } from '../../report/seeds-of-test.ts';
+import { runSpec } from '../../run/perform/run-spec.ts';
+import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
+import { registryWith, withSystem } from '../../run/user-files/registry-with.ts';
+import type { UserSystem } from '../../run/user-files/system-file.ts';
+
+/** A test as a spec file has it, but for its seed; the system may be one of your own. */
+export type SimulationSpec = Omit<z.input<typeof specSchema>, 'seed' | 'system'> & {
+  readonly system: string | UserSystem;
+};
+
+/** The result of a simulated run. */
+export interface Simulated {
+  readonly history: History;
+  readonly outcome: Outcome;
+}
+
+/** Further checks of a run, besides its own checkers. */
+export type MoreChecks = (simulated: Simulated) => void | Promise<void>;
+
+/** Time limit of a run, ms. It is long, because the machine may be busy; a run that hangs is ended before. */
+const TIMEOUT = 3_600_000;
+
+const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
+
+/** Declares a test for each seed, which runs a spec or spec file. A failure has the explanation, and the command that repeats the run. */
+function each(seeds: readonly Seed[]) {
+  return (name: string, spec: SimulationSpec | string, more?: MoreChecks): void => {
+    const all = new SeedsOfTest(name, seeds.length);
+    afterAll(all.print);
+    for (const seed of seeds) {
+      const title = `${name} (seed ${seed})`;
+      test(title, { timeout: TIMEOUT }, async (context) => {
+        const resolved = await resolve(spec, seed);
+        const { history, outcome } = await runSpec(resolved);
+        const verdicts = [...outcome.verdicts, ...all.add(seed, outcome.verdicts, resolved.spec.strict)];
+        const simulated = {
+          history,
+          outcome: { ...outcome, verdicts, valid: together(verdicts.map(({ valid }) => valid)) },
+        };
+        // A system that only the test file knows is replayed by that test.
+        const isOwn = typeof spec !== 'string' && typeof spec.system !== 'string';
+        const own = isOwn ? `npx vitest run -t ${quoted(escaped(title))}` : undefined;
+        if (simulated.outcome.valid !== true) await fail(simulated, resolved, own, context);
+        for (const spot of evidenceOf(verdicts).doubts) await annotateBlindSpot(context, harmless(spot));
+        await more?.(simulated);
+      });
+    }
+  };
+}
+
+/** Escapes a title for vitest's `-t`, which takes a regular expression. */
+function escaped(title: string): string {
+  return title.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+}
+
+/** Runs a spec once, and resolves to its result, valid or not. */
+async function run(spec: SimulationSpec | string, seed: Seed): Promise<Simulated> {
+  return runSpec(await resolve(spec, seed));
+}
+
+export const simulation = { test: { each }, run };
+
+async function resolve(spec: SimulationSpec | string, seed: Seed): Promise<ResolvedSpec> {
+  try {
+    const test = await resolved(spec, seed);
+    return isStrictByEnvironment() ? strictly(test) : test;
+  } catch (error) {
+    throw error instanceof UsageError ? withoutPlace(error) : error;
+  }
+}
+
+/** The place in Momus where an error was thrown is of no use to its users. */
+function withoutPlace(error: Error): Error {
+  error.stack = `${error.name}: ${error.message}`;
+  return error;
+}
+
+async function resolved(spec: SimulationSpec | string, seed: Seed): Promise<ResolvedSpec> {
+  if (typeof spec === 'string') {
+    const { data, locate } = readSpecFile(spec);
+    if (data.system === undefined) throw new UsageError(`${spec}: names no system`);
+    return simulated(resolveSpec({ ...data, system: data.system, seed }, await registryWith(data), locate));
+  }
+  const { system, ...settings } = spec;
+  const input = readSpecFlags(settings, (path) => path.map(String).join('.'));
+  const [name, registry] =
+    typeof system === 'string'
+      ? [system, await registryWith({ ...input, system })]
+      : [system.name, withSystem(system)];
+  return simulated(resolveSpec({ ...input, system: name, seed }, registry));
+}
+
+function simulated(resolved: ResolvedSpec): ResolvedSpec {
+  const { world, system } = resolved.spec;
+  if (world !== 'sim') throw new UsageError(`${system}: the ${world} world is no simulation; use momus test`);
+  return resolved;
+}
+
+/** Stores a run that isn't valid, and throws an error with its explanation. */
+async function fail(
+  { outcome, history }: Simulated,
+  resolved: ResolvedSpec,
+  own: string | undefined,
+  context: TestContext,
+): Promise<never> {
+  const judged = judgedOf(outcome.verdicts, history);
+  const replay = own ?? `npx momus ${testArguments(resolved).join(' ')}`;
+  const place = { momus: 'npx momus', replay, ...(await keepFailure(outcome, history, own)) };
+  const record = recordOf(outcome, judged, place);
+  await annotateReport(context, record);
+  throw withoutPlace(new Error(harmless(wholeRun(record, STYLE))));
+}

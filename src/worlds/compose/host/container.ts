@@ -1,0 +1,109 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { type Account, accountBy } from '../../local/accounts.ts';
+import type { CachedImage, ServiceImage } from '../images/cache.ts';
+import type { ComposeService, Healthcheck, Mount } from '../project.ts';
+import { resolveWithin, textIn } from './image-files.ts';
+
+/** A service as it is started: its settings in the compose file, over those of its image. */
+export interface Container {
+  readonly service: ComposeService;
+  readonly root: string;
+  /** List of the owners of the image's files (`ServiceImage`). */
+  readonly owners: string | null;
+  readonly command: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** As the service or its image names it; empty: root. */
+  readonly user: string;
+  readonly account: Account;
+  readonly workingDir: string;
+  /** Outer folders before inner ones. Targets are real paths in the image. */
+  readonly mounts: readonly Mount[];
+  /** Folders in which the image keeps its data, by what it says itself. Real paths in the image. */
+  readonly dataFolders: readonly string[];
+  /** The command of its health check, and how long it may take (ms); null: there is none. */
+  readonly health: { readonly command: readonly string[]; readonly timeout: number } | null;
+  /** Ports that the image says it listens on. */
+  readonly exposed: readonly number[];
+}
+
+const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** Defaults of a health check in compose, ns. */
+const HEALTH_TIMEOUT = 30e9;
+
+export function containerOf(
+  service: ComposeService,
+  { root, config, owners = null }: CachedImage & Partial<Pick<ServiceImage, 'owners'>>,
+): Container {
+  const refuse = (why: string): never => {
+    throw new UsageError(`${service.place}: ${why}`);
+  };
+  const entrypoint = service.entrypoint ?? config.Entrypoint ?? [];
+  // Another entrypoint has no use for the arguments of the old one.
+  const command = service.command ?? (service.entrypoint === null ? (config.Cmd ?? []) : []);
+  if (entrypoint.length + command.length === 0)
+    refuse(`neither ${service.name} nor its image says what to run; add a command`);
+  // An empty text, as from a variable that is not set, leaves both as they are in the image.
+  const user = service.user || config.User || '';
+  const workingDir = service.workingDir || config.WorkingDir || '/';
+  if (!workingDir.startsWith('/')) refuse(`working_dir: ${workingDir} must begin with /`);
+  const found = accountBy(user, (path) => textIn(root, path));
+  const account =
+    typeof found === 'string'
+      ? refuse(`the image of ${service.name} knows no user ${JSON.stringify(user)}`)
+      : found;
+  const groups = service.groups.map((group) => {
+    const member = accountBy(`0:${group}`, (path) => textIn(root, path));
+    return typeof member === 'string'
+      ? refuse(`the image of ${service.name} knows no group ${group}`)
+      : member.gid;
+  });
+  const declared = Object.keys(config.Volumes ?? {}).map((target): Mount => {
+    return { type: 'volume', name: null, readOnly: false, subpath: '', target, place: service.place };
+  });
+  const mounts = new Map(
+    [...declared, ...service.mounts].map((mount) => {
+      const target = resolveWithin(root, mount.target);
+      return [target, { ...mount, target }] as const;
+    }),
+  );
+  return {
+    service,
+    root,
+    owners,
+    command: [...entrypoint, ...command],
+    environment: {
+      PATH,
+      HOSTNAME: service.hostname,
+      HOME: account.home,
+      ...Object.fromEntries((config.Env ?? []).map(assignment)),
+      ...service.environment,
+    },
+    user,
+    account: { ...account, groups: [...account.groups, ...groups] },
+    workingDir,
+    mounts: [...mounts.values()].sort((a, b) => a.target.split('/').length - b.target.split('/').length),
+    dataFolders: declared.map(({ target }) => resolveWithin(root, target)),
+    health: healthOf(service.healthcheck, { root, config }),
+    exposed: Object.keys(config.ExposedPorts ?? {})
+      .filter((port) => !port.endsWith('/udp'))
+      .map((port) => Number.parseInt(port, 10)),
+  };
+}
+
+function healthOf(check: Healthcheck | 'none' | null, { config }: CachedImage): Container['health'] {
+  if (check === 'none') return null;
+  const shell = config.Shell ?? ['/bin/sh', '-c'];
+  const { Test, Timeout } = config.Healthcheck ?? {};
+  const [how, ...words] = Test ?? [];
+  const own = how === 'CMD' ? words : how === 'CMD-SHELL' ? [...shell, words.join(' ')] : null;
+  const command =
+    check?.test == null ? own : typeof check.test === 'string' ? [...shell, check.test] : check.test;
+  if (command === null) return null;
+  return { command, timeout: (check?.timeout ?? (Timeout || HEALTH_TIMEOUT)) / 1e6 };
+}
+
+function assignment(text: string): [string, string] {
+  const [name] = text.split('=', 1) as [string];
+  return [name, text.slice(name.length + 1)];
+}

@@ -1,0 +1,41 @@
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { removeTree } from '../../../../core/runtime/remove.ts';
+import { type Engine, type HeldImage, runClient } from './engine.ts';
+
+/** Leaves out the notes on how an image was built: with the time in them an unchanged image would have another digest each time. */
+const SAME_DIGEST = { BUILDX_NO_DEFAULT_ATTESTATIONS: '1' };
+
+/** An engine whose client takes the commands of Docker's. */
+export function dockerLike(client: 'docker' | 'podman' | 'nerdctl', version: string): Engine {
+  const run = (...args: readonly string[]) => runClient(client, args);
+  return {
+    client,
+    version,
+    async find(name) {
+      const text = await run('image', 'inspect', name).catch(() => '[]');
+      const [found] = JSON.parse(text) as readonly { Id: string; RepoDigests?: readonly string[] | null }[];
+      return found && { name, id: found.Id.replace(/^sha256:/, ''), digests: found.RepoDigests ?? [] };
+    },
+    pull: async (name) => void (await run('pull', '--quiet', name)),
+    save: async ({ id }: HeldImage, file) => void (await run('save', '--output', file, id)),
+    async build(name, flags, input) {
+      const build = (given: readonly string[], text?: string) =>
+        runClient(client, ['build', '--quiet', '--tag', name, ...given], { input: text, env: SAME_DIGEST });
+      if (input === undefined || client !== 'podman') await build(flags, input);
+      else await inFile(input, (file) => build(flags.map((flag) => (flag === '-' ? file : flag))));
+    },
+  };
+}
+
+/** Puts a Dockerfile into a file for a while. Podman reads its input by opening /dev/stdin, which fails for the sockets that Node makes as pipes. */
+async function inFile(text: string, use: (file: string) => Promise<unknown>): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'momus-build-'));
+  try {
+    writeFileSync(join(folder, 'Dockerfile'), text);
+    await use(join(folder, 'Dockerfile'));
+  } finally {
+    removeTree(folder);
+  }
+}

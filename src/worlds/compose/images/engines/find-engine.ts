@@ -1,0 +1,54 @@
+import { stretched } from '../../../../core/watchdog/deadline.ts';
+import { containerd, hasContainerd } from './containerd.ts';
+import { dockerLike } from './docker.ts';
+import { type Engine, type EngineError, runClient } from './engine.ts';
+import { engineOutside } from './outside.ts';
+
+/** How long an engine may take to answer at all, ms. */
+const ANSWERS_WITHIN = 20_000;
+
+/** A kind of engine, by its client, and how that prints the version of the engine itself. */
+interface Kind {
+  readonly client: string;
+  readonly asks: readonly string[];
+  readonly version: RegExp;
+  open(version: string): Engine;
+}
+
+/** Kinds of engines in the order in which they are tried. */
+const KINDS: readonly Kind[] = [
+  {
+    ...{ client: 'docker', asks: ['version', '--format', '{{.Server.Version}}'], version: /^\S+$/m },
+    open: (version) => dockerLike('docker', version),
+  },
+  {
+    ...{ client: 'podman', asks: ['version', '--format', '{{.Client.Version}}'], version: /^\S+$/m },
+    open: (version) => dockerLike('podman', version),
+  },
+  {
+    ...{ client: 'nerdctl', asks: ['version'], version: /(?<=Server:[\s\S]*containerd:\s*Version:\s*)\S+/ },
+    open: (version) => dockerLike('nerdctl', version),
+  },
+  { client: 'ctr', asks: ['version'], version: /(?<=Server:\s*Version:\s*)\S+/, open: containerd },
+];
+
+/** The first engine that answers, as its client finds it (DOCKER_HOST, CONTAINER_HOST, CONTAINERD_ADDRESS, contexts); or why none does. */
+export async function findEngine(): Promise<Engine | string> {
+  const outside = process.env.MOMUS_ENGINE_OUTSIDE;
+  if (outside) return engineOutside(outside);
+  const reasons: string[] = [];
+  for (const { client, asks, version, open } of KINDS) {
+    if (client === 'ctr' && !hasContainerd()) continue;
+    try {
+      const text = await runClient(client, asks, { timeout: stretched(ANSWERS_WITHIN) });
+      const [found] = version.exec(text) ?? [];
+      if (found !== undefined) return open(found);
+      reasons.push(`${client}: no answer`);
+    } catch (error) {
+      const { message, cause } = error as EngineError;
+      const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
+      if (!isMissing) reasons.push(`${client}: ${message.split('\n').at(-1)!.trim()}`);
+    }
+  }
+  return reasons.length === 0 ? 'no container engine is on this machine' : reasons.join('; ');
+}

@@ -1,0 +1,81 @@
+import { join } from 'node:path';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { readArchive } from './archives/archive.ts';
+import type { ImageCache, ServiceImage } from './cache.ts';
+import { type Engine, EngineError, type HeldImage } from './engines/engine.ts';
+import { pullImage } from './pull.ts';
+import { isSameRepository, parseReference } from './reference.ts';
+
+/** Finds images: those of the container engine, if there is one, then those that Momus has, then those of registries. */
+export class ImageFinder {
+  private readonly cache: ImageCache;
+  private readonly engine: Engine | null;
+  private readonly note: (text: string) => void;
+
+  constructor(cache: ImageCache, engine: Engine | null, note: (text: string) => void = () => {}) {
+    this.cache = cache;
+    this.engine = engine;
+    this.note = note;
+  }
+
+  /** The image for which a name stands; it is pulled if need be. Rejects with the reason why it is not to be had. */
+  async find(name: string): Promise<ServiceImage> {
+    const { cache, engine } = this;
+    const held = await engine?.find(name);
+    if (held !== undefined) return this.unpack(held);
+    const cached = cache.find(name);
+    if (cached !== undefined) {
+      if (engine !== null) this.note(`${engine.client} has no image ${name}: the one that Momus has is used`);
+      return cached;
+    }
+    return this.pull(name);
+  }
+
+  /** An image by its reference, which says exactly which one it is. */
+  async findExactly(reference: string): Promise<ServiceImage> {
+    const cached = this.cache.find(reference);
+    if (cached !== undefined) return cached;
+    const held = await this.engine?.find(reference);
+    if (held !== undefined) return this.unpack(held);
+    if (!reference.includes('@')) throw new EngineError('no registry has it, so build it or load it again');
+    return this.pull(reference);
+  }
+
+  /** The image for which a name stands now, whatever is here. */
+  async pull(name: string): Promise<ServiceImage> {
+    if (process.env.MOMUS_PULL === 'never')
+      throw new UsageError(
+        'MOMUS_PULL=never: nothing is pulled; momus images load FILE takes it from an archive',
+      );
+    if (this.engine === null) return pullImage(this.cache, name);
+    await this.engine.pull(name);
+    const held = await this.engine.find(name);
+    if (held === undefined) throw new EngineError(`${this.engine.client} has pulled it, and doesn't have it`);
+    return this.unpack(held);
+  }
+
+  private unpack(held: HeldImage): Promise<ServiceImage> {
+    const { id, name, digests } = held;
+    return this.cache.add({
+      id,
+      names: [name, ...digestsOf(name, digests)],
+      bring: async (scratch) => {
+        const file = join(scratch, 'image.tar');
+        await this.engine!.save(held, file);
+        const [image] = await readArchive(file, join(scratch, 'decompressed.tar'));
+        if (image === undefined) throw new EngineError('the engine has saved no image');
+        return image;
+      },
+    });
+  }
+}
+
+/** The digests under which a registry has an image, by the name that was asked for: an image may have several names. */
+function digestsOf(name: string, digests: readonly string[]): string[] {
+  if (name.startsWith('sha256:')) return [];
+  const asked = parseReference(name);
+  return digests
+    .map(parseReference)
+    .filter((one) => isSameRepository(one, asked))
+    .map(({ digest }) => `${asked.short}@${digest}`);
+}

@@ -1,0 +1,35 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { readArchive } from './archives/archive.ts';
+import type { ImageCache, ServiceImage } from './cache.ts';
+
+/**
+ * Unpacks the images of an archive under the names that they have there, or under `name`. Rejects with a `UsageError` for anything that is no such archive.
+ */
+export async function loadImages(
+  cache: ImageCache,
+  path: string,
+  name?: string,
+): Promise<readonly ServiceImage[]> {
+  try {
+    return await cache.addAll(async (scratch) => {
+      const images = await readArchive(path, join(scratch, 'decompressed.tar'));
+      if (name !== undefined && images.length !== 1)
+        throw new UsageError(`${path}: has ${images.length} images, and a name is for one`);
+      return images.map((image) => {
+        // Podman marks by that host what it has built itself.
+        const names = name === undefined ? image.names.map((one) => one.replace(/^localhost\//, '')) : [name];
+        if (names.length === 0)
+          throw new UsageError(
+            `${path}: an image in it has no name; say how compose files call it, with --name`,
+          );
+        const id = createHash('sha256').update(image.config).digest('hex');
+        return { id, names, bring: async () => image };
+      });
+    });
+  } catch (cause) {
+    if (cause instanceof UsageError) throw cause;
+    throw new UsageError(`${path}: can't be loaded: ${(cause as Error).message}`, { cause });
+  }
+}

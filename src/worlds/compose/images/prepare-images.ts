@@ -1,0 +1,32 @@
+import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { UsedImages } from '../../../core/spec/test-spec.ts';
+import type { ComposeProject } from '../project.ts';
+import type { ServiceImage } from './cache.ts';
+import type { PreparedImages, WantedImages } from './prepare.ts';
+
+const PROGRAM = fileURLToPath(new URL('./serve.js', import.meta.url));
+
+/**
+ * Builds or pulls the images of all services, and unpacks them, in a process of its own: in that of a test connections and time are those of its hosts.
+ * `note` is called with remarks for the user. `asked`: images that an earlier run used, and this one is to use as well, but for what is built. Rejects with a
+ * `UsageError` that says what is missing.
+ */
+export async function prepareImages(
+  { name, folder, services }: ComposeProject,
+  note: (text: string) => void = () => {},
+  asked: UsedImages = {},
+): Promise<ReadonlyMap<string, ServiceImage>> {
+  const wanted: WantedImages = {
+    name,
+    folder,
+    asked,
+    services: services.map(({ name, place, image, build }) => ({ name, place, image, build })),
+  };
+  const { stdout } = await execa(process.execPath, [PROGRAM], { input: JSON.stringify(wanted) });
+  const answer = JSON.parse(stdout) as PreparedImages;
+  if ('mistakes' in answer) throw new UsageError(answer.mistakes);
+  for (const text of answer.notes) note(text);
+  return new Map(answer.images);
+}

@@ -1,0 +1,115 @@
+import { createHash } from 'node:crypto';
+import { isAbsolute, resolve } from 'node:path';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { UsedImages } from '../../../core/spec/test-spec.ts';
+import { own } from '../../../core/world/own.ts';
+import type { ComposeProject, ComposeService } from '../project.ts';
+import { ImageCache, type ServiceImage } from './cache.ts';
+import type { Engine } from './engines/engine.ts';
+import { findEngine } from './engines/find-engine.ts';
+import { ImageFinder } from './image-finder.ts';
+
+/** The parts of a compose file on which its images depend. */
+export interface WantedImages extends Pick<ComposeProject, 'name' | 'folder'> {
+  readonly services: readonly Pick<ComposeService, 'name' | 'place' | 'image' | 'build'>[];
+  /** Images that an earlier run used, and this one is to use as well, but for what is built. */
+  readonly asked: UsedImages;
+}
+
+/** Answer of the process that prepares images. */
+export type PreparedImages =
+  | {
+      readonly images: readonly (readonly [service: string, image: ServiceImage])[];
+      readonly notes: readonly string[];
+    }
+  | { readonly mistakes: readonly string[] };
+
+/**
+ * Builds or pulls the images of all services and unpacks them. `note` is called with remarks for the user. Rejects with a `UsageError` that says
+ * what is missing.
+ */
+export async function prepareAll(
+  { name: project, folder, services, asked }: WantedImages,
+  note: (text: string) => void,
+): Promise<ReadonlyMap<string, ServiceImage>> {
+  const engine = await findEngine();
+  const cache = new ImageCache();
+  const finder = new ImageFinder(cache, typeof engine === 'string' ? null : engine, note);
+  const images = new Map<string, ServiceImage>();
+  const nameOf = ({ name, image }: WantedImages['services'][number]) =>
+    image ?? `momus-${project || 'project'}-${name}`;
+  // Another checkout, in a folder of the same name, builds images of its own.
+  const checkout = createHash('sha256').update(folder).digest('hex').slice(0, 12);
+  const tagOf = (service: WantedImages['services'][number]) =>
+    service.image ?? `${nameOf(service)}:${checkout}`;
+  const built = services.filter(({ build }) => build !== null).map(nameOf);
+  // A service may use what another one builds.
+  const inOrder = [...services].sort((a, b) => Number(a.build === null) - Number(b.build === null));
+  for (const service of inOrder) {
+    const name = nameOf(service);
+    if (service.build === null) {
+      const earlier = built.includes(name) ? undefined : own(asked, name);
+      const pulled = earlier === undefined ? finder.find(name) : finder.findExactly(earlier);
+      const what = earlier === undefined ? name : `${name} of the recorded run`;
+      const advice = earlier?.includes('@') ? [`to get it: docker pull ${earlier}`] : [];
+      const found = await orRefuse(
+        pulled,
+        `${service.place}: the image ${what} is neither here nor to be pulled`,
+        ...advice,
+      );
+      images.set(service.name, { ...found, name });
+      continue;
+    }
+    if (typeof engine === 'string' || engine.build === null) {
+      const built = cache.find(tagOf(service)) ?? cache.find(name);
+      if (built === undefined) throw new UsageError(`${service.place}: ${needsEngine(engine)}`);
+      note(`${service.name}: no container engine can build ${name}, so it is as it was when one last did`);
+      images.set(service.name, built);
+      continue;
+    }
+    const tag = tagOf(service);
+    const building = engine.build(tag, ...buildFlags(service)).then(() => finder.find(tag));
+    const found = await orRefuse(building, `${service.place}: ${name} can't be built`);
+    images.set(service.name, { ...found, name });
+  }
+  return images;
+}
+
+/** Passes on a result; an error becomes one of the user's, which says what is impossible, and at its end what helps. */
+async function orRefuse<T>(result: Promise<T>, what: string, ...advice: readonly string[]): Promise<T> {
+  try {
+    return await result;
+  } catch (cause) {
+    throw new UsageError([`${what}:`, ...(cause as Error).message.split('\n'), ...advice], { cause });
+  }
+}
+
+function needsEngine(engine: Engine | string): string {
+  const why = typeof engine === 'string' ? engine : `${engine.client} alone can't`;
+  return `build: needs Docker, Podman or nerdctl to build the image (${why}); momus doctor says how to get one`;
+}
+
+/** Flags for `docker build`, and the text of a Dockerfile that stands in the compose file itself. */
+function buildFlags({ build }: Pick<ComposeService, 'build'>): [flags: string[], input?: string] {
+  const { context, dockerfile, inline, args, target, contexts } = build!;
+  const flags = [
+    ...(inline !== null
+      ? ['--file', '-']
+      : dockerfile === null
+        ? []
+        : ['--file', isFolder(context) ? resolve(context, dockerfile) : dockerfile]),
+    ...(target === null ? [] : ['--target', target]),
+    ...Object.entries(args).flatMap(([arg, value]) => [
+      '--build-arg',
+      value === null ? arg : `${arg}=${value}`,
+    ]),
+    ...Object.entries(contexts).flatMap(([other, from]) => ['--build-context', `${other}=${from}`]),
+    context,
+  ];
+  return inline === null ? [flags] : [flags, inline];
+}
+
+/** Not a repository on the web. */
+function isFolder(context: string): boolean {
+  return isAbsolute(context);
+}

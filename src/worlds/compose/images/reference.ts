@@ -1,0 +1,68 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+
+/** The name of an image, with everything written out that Docker lets one leave out. */
+export interface ImageReference {
+  /** Host of the registry, with its port: `docker.io`, `registry:5000`. */
+  readonly registry: string;
+  /** Path of the image there: `library/postgres`. */
+  readonly repository: string;
+  /** null: the digest says which image it is. */
+  readonly tag: string | null;
+  /** `sha256:...` */
+  readonly digest: string | null;
+  /** Its shortest name, without tag and digest: `postgres`. */
+  readonly short: string;
+}
+
+export const DOCKER_HUB = 'docker.io';
+
+const DIGEST = /^sha256:[0-9a-f]{64}$/;
+const TAG = /^\w[\w.-]{0,127}$/;
+const PATH = /^[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*$/;
+const HOST = /^(?:\[[0-9a-f:]+\]|[a-z0-9]+(?:[.-]+[a-z0-9]+)*)(?::\d{1,5})?$/i;
+
+/** Reads `postgres`, `postgres:15`, `registry:5000/shop/api:2@sha256:...` as Docker does. Throws a `UsageError`. */
+export function parseReference(name: string): ImageReference {
+  const refuse = (why: string): never => {
+    throw new UsageError(`${JSON.stringify(name)} is no name of an image: ${why}`);
+  };
+  if (/^[./~]|\.(tar|tar\.gz|tgz)$/.test(name))
+    refuse(`load it with momus images load ${name}, and name the image`);
+  const [named = '', digest = null, ...more] = name.split('@');
+  if (more.length > 0 || (digest !== null && !DIGEST.test(digest)))
+    refuse('a digest is sha256: and 64 hexadecimal digits');
+  const colon = named.lastIndexOf(':');
+  // Else it belongs to the port of the registry.
+  const hasTag = colon > named.lastIndexOf('/');
+  const tag = hasTag ? named.slice(colon + 1) : null;
+  if (tag !== null && !TAG.test(tag)) refuse('its tag may have letters, digits, _, . and -');
+  const [first = '', ...rest] = (hasTag ? named.slice(0, colon) : named).split('/');
+  const hasRegistry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost' || /[A-Z]/.test(first));
+  if (hasRegistry && !HOST.test(first)) refuse(`${first} is no host`);
+  const path = hasRegistry ? rest : [first, ...rest];
+  if (!path.every((part) => PATH.test(part)))
+    refuse('it may have lower-case letters and digits, and between them ., _ and -');
+  const registry = hasRegistry && first !== 'index.docker.io' ? first : DOCKER_HUB;
+  const isOfficial =
+    registry === DOCKER_HUB && (path.length === 1 || (path.length === 2 && path[0] === 'library'));
+  const repository = isOfficial ? `library/${path.at(-1)}` : path.join('/');
+  return {
+    registry,
+    repository,
+    tag: tag ?? (digest === null ? 'latest' : null),
+    digest,
+    short: isOfficial ? path.at(-1)! : registry === DOCKER_HUB ? repository : `${registry}/${repository}`,
+  };
+}
+
+/** The one name under which Momus keeps an image that has many: `postgres:latest` for `docker.io/library/postgres`. An id stays as it is. */
+export function keptName(name: string): string {
+  if (DIGEST.test(name)) return name;
+  const { short, tag, digest } = parseReference(name);
+  return digest === null ? `${short}:${tag}` : `${short}@${digest}`;
+}
+
+/** Whether two names mean the same repository, such as `postgres` and `docker.io/library/postgres`. */
+export function isSameRepository(one: ImageReference, other: ImageReference): boolean {
+  return one.short === other.short;
+}

@@ -1,0 +1,171 @@
+import { createHash } from 'node:crypto';
+import { createWriteStream } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
+import { LARGEST_TEXT } from '../archives/blob.ts';
+import { digestOf } from '../digest.ts';
+import type { Descriptor } from '../manifest.ts';
+import type { ImageReference } from '../reference.ts';
+import { addressesOf } from './addresses.ts';
+import { fetchByProxy } from './proxy.ts';
+import { asRegistryError, RegistryError } from './registry-error.ts';
+import { authorize } from './tokens.ts';
+
+const MANIFESTS = [
+  'application/vnd.oci.image.index.v1+json',
+  'application/vnd.oci.image.manifest.v1+json',
+  'application/vnd.docker.distribution.manifest.list.v2+json',
+  'application/vnd.docker.distribution.manifest.v2+json',
+].join(', ');
+
+/** Redirects that are followed: registries keep layers elsewhere. */
+const MAX_REDIRECTS = 5;
+
+/** Attempts at a layer whose connection breaks. */
+const ATTEMPTS = 3;
+
+/** The part of a registry that has one repository (OCI distribution specification, pull). */
+export class Repository {
+  private readonly reference: ImageReference;
+  /** Possible addresses; only the one that has answered once it has. */
+  private addresses: readonly string[];
+  private authorization: string | undefined;
+
+  constructor(reference: ImageReference) {
+    this.reference = reference;
+    this.addresses = addressesOf(reference.registry);
+  }
+
+  /** Gets a manifest by its tag or digest. Rejects with a `RegistryError`. */
+  async manifest(which: string): Promise<{ readonly text: Buffer; readonly digest: string }> {
+    const response = await this.get(`manifests/${which}`, { accept: MANIFESTS });
+    const text = await readAll(response);
+    const digest = digestOf(text);
+    const stated = which.includes(':') ? which : response.headers.get('docker-content-digest');
+    if (stated !== null && stated !== digest)
+      throw new RegistryError(`the registry sent a manifest that is not ${stated} but ${digest}`);
+    return { text, digest };
+  }
+
+  /** Gets a small part of an image. */
+  async text({ digest }: Descriptor): Promise<Buffer> {
+    const text = await readAll(await this.get(`blobs/${digest}`));
+    if (digestOf(text) !== digest) throw new RegistryError(`the registry sent something else than ${digest}`);
+    return text;
+  }
+
+  /** Writes a part of an image into a file. */
+  async download(part: Descriptor, file: string): Promise<void> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.downloadOnce(part, file);
+      } catch (error) {
+        // An error of this disk, which may be full.
+        if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
+        if (error instanceof RegistryError || attempt === ATTEMPTS)
+          throw asRegistryError(error, this.reference.registry);
+      }
+    }
+  }
+
+  private async downloadOnce({ digest, size }: Descriptor, file: string): Promise<void> {
+    const { body } = await this.get(`blobs/${digest}`);
+    const hash = createHash('sha256');
+    let bytes = 0;
+    const checked = async function* (parts: AsyncIterable<Uint8Array>) {
+      for await (const part of parts) {
+        bytes += part.length;
+        if (bytes > size)
+          throw new RegistryError(`the registry sent more than the ${size} bytes of ${digest}`);
+        hash.update(part);
+        yield part;
+      }
+    };
+    await pipeline((body ?? []) as AsyncIterable<Uint8Array>, checked, createWriteStream(file));
+    // The connection may have ended early.
+    if (bytes < size) throw new Error(`${bytes} of ${size} bytes of ${digest} came`);
+    if (`sha256:${hash.digest('hex')}` !== digest)
+      throw new RegistryError(`the registry sent something else than ${digest}`);
+  }
+
+  /** Asks with the proof of who asks, once the registry wants one. */
+  private async get(path: string, headers: Readonly<Record<string, string>> = {}): Promise<Response> {
+    const target = `/v2/${this.reference.repository}/${path}`;
+    let response = await this.reach(target, headers);
+    const wanted = response.headers.get('www-authenticate');
+    if (response.status === 401 && wanted !== null) {
+      await response.body?.cancel();
+      this.authorization = await authorize(wanted, this.reference, this.addresses);
+      response = await this.reach(target, headers);
+    }
+    if (response.ok) return response;
+    throw new RegistryError(await refusal(response, this.reference));
+  }
+
+  private async reach(target: string, headers: Readonly<Record<string, string>>): Promise<Response> {
+    const errors: unknown[] = [];
+    for (const address of this.addresses) {
+      try {
+        const response = await this.follow(new URL(address + target), headers);
+        this.addresses = [address];
+        return response;
+      } catch (error) {
+        if (error instanceof RegistryError) throw error;
+        errors.push(error);
+      }
+    }
+    throw asRegistryError(errors.at(-1), this.reference.registry);
+  }
+
+  private async follow(first: URL, headers: Readonly<Record<string, string>>): Promise<Response> {
+    let url = first;
+    for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+      const isOwn = url.origin === first.origin;
+      const response = await fetchByProxy(url, {
+        redirect: 'manual',
+        headers: {
+          ...headers,
+          // Parts are compressed themselves, and their digests are of what is sent.
+          'accept-encoding': 'identity',
+          ...(isOwn && this.authorization !== undefined && { authorization: this.authorization }),
+        },
+      });
+      const location = response.headers.get('location');
+      if (response.status < 300 || response.status >= 400 || location === null) return response;
+      await response.body?.cancel();
+      const next = new URL(location, url);
+      if (next.protocol !== 'https:' && first.protocol === 'https:')
+        throw new RegistryError(`${first.host} leads to ${next.origin}, which is not encrypted`);
+      url = next;
+    }
+    throw new RegistryError(`${first.host} redirects more than ${MAX_REDIRECTS} times`);
+  }
+}
+
+async function readAll({ body }: Response): Promise<Buffer> {
+  const parts: Uint8Array[] = [];
+  let size = 0;
+  for await (const part of (body ?? []) as AsyncIterable<Uint8Array>) {
+    size += part.length;
+    if (size > LARGEST_TEXT) throw new RegistryError('the registry sent a description that is too long');
+    parts.push(part);
+  }
+  return Buffer.concat(parts);
+}
+
+/** The reason that a registry gives, with advice. */
+async function refusal(response: Response, { registry, short }: ImageReference): Promise<string> {
+  const text = (await readAll(response).catch(() => Buffer.alloc(0))).toString();
+  let reason = response.statusText;
+  try {
+    const { errors } = JSON.parse(text) as { errors: readonly { code: string; message?: string }[] };
+    reason = errors.map(({ code, message }) => message || code).join('; ') || reason;
+  } catch {}
+  const status = `${registry} answers ${response.status}${reason === '' ? '' : ` (${reason})`}`;
+  if (response.status === 404) return `${status}: it has no such image`;
+  if (response.status === 429)
+    return `${status}: it takes no more requests for now; docker login may raise its limit`;
+  // Docker Hub gives this answer for images that don't exist, too.
+  if (response.status === 401 || response.status === 403)
+    return `${status}: ${short} does not exist there, or needs docker login`;
+  return status;
+}

@@ -1,0 +1,68 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { StartError } from '../../../core/errors/start-error.ts';
+import type { Cluster, NodeSite } from '../../../core/world/process-deployment.ts';
+import { listens } from '../../servers/listens.ts';
+import type { Container } from '../host/container.ts';
+
+/**
+ * How long to wait for a port that only the image declares, ms: the service may run another program of the image, which
+ * never opens it.
+ */
+const PATIENCE = 10_000;
+
+const CONNECTS_WITHIN = 1_000;
+
+export type Ready = (site: NodeSite, cluster: Pick<Cluster, 'run'>) => Promise<boolean>;
+
+/**
+ * Whether others can count on a service: its health check passes, or, where it has none, its ports take connections. A job is ready when it
+ * has done its work.
+ */
+export function readinessOf(container: Container, isJob: boolean): Ready {
+  const { service, health, exposed } = container;
+  const ports = service.ports.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target);
+  /** A check that takes its time is waited for, not begun again. */
+  let checking: Promise<boolean> | null = null;
+  let since: number | null = null;
+  return async (site, cluster) => {
+    if (existsSync(join(site.home, 'ended'))) return true;
+    if (isJob) return false;
+    if (health !== null) {
+      checking ??= check(health, site, cluster).finally(() => {
+        checking = null;
+      });
+      return checking;
+    }
+    const isOpen = (port: number) => listens(site.address, port, CONNECTS_WITHIN);
+    if (ports.length > 0) return all(ports.map(isOpen));
+    since ??= Date.now();
+    if (exposed.length === 0 || Date.now() - since > PATIENCE) return existsSync(join(site.home, 'pid'));
+    return (await Promise.all(exposed.map(isOpen))).includes(true);
+  };
+}
+
+async function check(
+  { command, timeout }: NonNullable<Container['health']>,
+  site: NodeSite,
+  cluster: Pick<Cluster, 'run'>,
+): Promise<boolean> {
+  const within = String(Math.ceil(timeout / 1e3));
+  try {
+    await cluster.run(site.id, [
+      'timeout',
+      '--signal=KILL',
+      within,
+      'sh',
+      join(site.home, 'run.sh'),
+      ...command,
+    ]);
+    return true;
+  } catch (error) {
+    throw new StartError(`its health check fails: ${(error as Error).message}`, { cause: error });
+  }
+}
+
+async function all(answers: readonly Promise<boolean>[]): Promise<boolean> {
+  return !(await Promise.all(answers)).includes(false);
+}

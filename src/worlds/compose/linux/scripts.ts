@@ -1,0 +1,183 @@
+import { join } from 'node:path';
+import { inShellQuotes as quote } from '../../../core/text/in-quotes.ts';
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { ANTITHESIS_LINES_TO, LINES_TO } from '../../../core/world/program-lines.ts';
+import { RUN_MARK } from '../../local/run-mark.ts';
+import type { Container } from '../host/container.ts';
+import { engineSocketsIn } from '../host/engine-sockets.ts';
+import { resolveWithin } from '../host/image-files.ts';
+import { kindOf } from '../host/storage.ts';
+import type { Mount } from '../project.ts';
+
+/** Paths and addresses that the scripts of a service contain. */
+export interface Place {
+  readonly site: NodeSite;
+  /** The content of /etc/hosts. */
+  readonly hosts: string;
+  /** Addresses of those that it can't reach. */
+  readonly apart: readonly string[];
+  /** The folders of volumes that several services have, by the names of the volumes. */
+  readonly shared: ReadonlyMap<string, string>;
+}
+
+/** Where a service finds the folder with the files to which programs write lines for their test: also a command that runs beside it has files of its own there. */
+const LINES = '/dev/momus';
+
+/** The files of a host's home: `start.sh` becomes the service, `run.sh COMMAND...` runs a command beside it. */
+export function scriptsOf(container: Container, place: Place): Record<string, string> {
+  return {
+    hosts: place.hosts,
+    'start.sh': startScript(container, place),
+    'inside.sh': insideScript(container, place),
+    'run.sh': runScript(container, place),
+    ...Object.fromEntries(
+      container.mounts.flatMap((mount, i) => (mount.type === 'text' ? [[`given/${i}`, mount.text]] : [])),
+    ),
+  };
+}
+
+/**
+ * The script `start.sh`. Output goes through a pipe, as in a container: a program that opens /dev/stdout again must
+ * neither fail nor empty the log.
+ */
+function startScript({ service, account }: Container, { site, apart }: Place): string {
+  return `#!/bin/sh
+cd ${quote(site.home)}
+[ ! -e ended ] || exec sleep infinity
+rm -f pid output input
+mkfifo -m 600 output
+chown ${account.uid} output
+${apart.map((address) => `ip route replace unreachable ${address} || exit`).join('\n')}
+ulimit -n "$(ulimit -Hn)"
+${service.ulimits
+  .map(([name, soft, hard]) => `prlimit --pid $$ ${quote(`--${name}=${unlimited(soft)}:${unlimited(hard)}`)}`)
+  .join('\n')}
+cat <output &
+${service.hasInput ? 'mkfifo -m 600 input' : 'ln -s /dev/null input'}
+unshare --mount --propagation private --uts --ipc --pid --fork --kill-child sh ./inside.sh <>input >output 2>&1
+code=$?
+wait
+# Who has done its work is not started again, as a job that others wait for.
+[ $code != 0 ] || ${service.restart === 'always' ? 'exit 0' : '{ : >ended; exec sleep infinity; }'}
+exit $code
+`;
+}
+
+/**
+ * The script `inside.sh`, which runs in namespaces of its own, builds the file system and becomes the service. It first
+ * reads its pid as the host knows it, by which `run.sh` finds these namespaces.
+ */
+function insideScript(container: Container, place: Place): string {
+  const { service, root, account, workingDir, command } = container;
+  const { site } = place;
+  const file = (path: string) => `"$R"${quote(resolveWithin(root, path))}`;
+  return `#!/bin/sh
+set -e
+read -r number rest </proc/self/stat
+H=${quote(site.home)}
+D=${quote(site.data)}
+R=$H/root
+mkdir -p "$H/upper" "$H/work" "$R"
+mount -t overlay -o ${quote(`lowerdir=${root}`)},"upperdir=$H/upper,workdir=$H/work" overlay "$R"
+mkdir -p "$R/proc" "$R/sys" "$R/dev" "$R/etc"
+${Object.entries(service.sysctls)
+  .map(([name, value]) => `echo ${quote(value)} >/proc/sys/${quote(name.replaceAll('.', '/'))}`)
+  .join('\n')}
+mount -t proc -o nosuid,nodev,noexec proc "$R/proc"
+mount --bind "$R/proc/sys" "$R/proc/sys"
+mount -o remount,bind,ro "$R/proc/sys"
+[ ! -e "$R/proc/sysrq-trigger" ] || mount --bind /dev/null "$R/proc/sysrq-trigger"
+mount -t sysfs -o ro,nosuid,nodev,noexec sysfs "$R/sys"
+mount -t tmpfs -o mode=755,nosuid dev "$R/dev"
+for device in null zero full random urandom tty; do
+  : >"$R/dev/$device"
+  mount --bind "/dev/$device" "$R/dev/$device"
+done
+[ -z "$${LINES_TO}" ] || { mkdir "$R${LINES}"; mount --bind "\${${LINES_TO}%/*}" "$R${LINES}"; }
+mkdir "$R/dev/pts" "$R/dev/shm"
+mount -t devpts -o newinstance,ptmxmode=0666,mode=0620 devpts "$R/dev/pts"
+ln -s pts/ptmx "$R/dev/ptmx"
+ln -s /proc/self/fd "$R/dev/fd"
+for n in '0 stdin' '1 stdout' '2 stderr'; do ln -s "/proc/self/fd/\${n% *}" "$R/dev/\${n#* }"; done
+mount -t tmpfs -o ${quote(`mode=1777,nosuid,nodev,size=${service.shmSize ?? '64m'}`)} shm "$R/dev/shm"
+cat "$H/hosts" >${file('/etc/hosts')}
+echo ${quote(service.hostname)} >${file('/etc/hostname')}
+hostname ${quote(service.hostname)}
+${container.mounts.map((mount, i) => mounting(mount, i, place)).join('\n')}
+mkdir -p ${file(workingDir)}
+${service.readOnly ? 'mount -o remount,bind,ro "$R"' : ''}
+echo "$number" >"$H/pid"
+exec ${environment(container)} "$(command -v unshare)" --root="$R" --wd=${quote(workingDir)} --setgid ${account.gid} --setuid ${account.uid} ${command.map(quote).join(' ')}
+`;
+}
+
+/** Runs one more command in the same surroundings, such as a health check. */
+function runScript(container: Container, { site }: Place): string {
+  const { account, workingDir } = container;
+  return `#!/bin/sh
+read -r number <${quote(join(site.home, 'pid'))} || exit 1
+exec ${environment(container)} "$(command -v nsenter)" --target "$number" --mount --uts --ipc --pid --root --wd="/proc/$number/root"${quote(workingDir)} --setgid ${account.gid} --setuid ${account.uid} "$@"
+`;
+}
+
+function environment({ environment }: Container): string {
+  const own = Object.entries(environment).map(([name, value]) => quote(`${name}=${value}`));
+  // The mark of the run, by which its processes are found wherever they are, stays.
+  const lines = [LINES_TO, ANTITHESIS_LINES_TO].map(
+    (name) => `\${${name}:+${name}=${LINES}/"\${${name}##*/}"}`,
+  );
+  return ['"$(command -v env)" -i', `${RUN_MARK}="$${RUN_MARK}"`, ...lines, ...own].join(' ');
+}
+
+/** The lines that put one thing where the service finds it. */
+function mounting(mount: Mount, i: number, place: Place): string {
+  const target = `"$R"${quote(mount.target)}`;
+  const options = 'readOnly' in mount && mount.readOnly ? `\nmount -o remount,bind,ro ${target}` : '';
+  const bindFile = (from: string) =>
+    `mkdir -p "$(dirname ${target})"\n[ -e ${target} ] || : >${target}\nmount --bind ${from} ${target}${options}`;
+  if (mount.type === 'tmpfs') {
+    const size = mount.size === null ? '' : `,size=${mount.size}`;
+    return `mkdir -p ${target}\nmount -t tmpfs -o ${quote(`mode=1777,nosuid,nodev${size}`)} tmpfs ${target}`;
+  }
+  if (mount.type === 'text') {
+    const given = `"$H/given/${i}"`;
+    return `chown ${mount.uid}:${mount.gid} ${given}\nchmod ${mount.mode.toString(8)} ${given}\n${bindFile(given)}`;
+  }
+  if (mount.type === 'volume') {
+    const shared = mount.name === null ? undefined : place.shared.get(mount.name);
+    const name = mount.name ?? `anonymous${mount.target.replaceAll('/', '-')}`;
+    const folder = shared === undefined ? `"$D"/${quote(name)}` : quote(shared);
+    return `${volume(folder, target)}\nmount --bind ${folder}${mount.subpath === '' ? '' : `/${quote(mount.subpath)}`} ${target}${options}`;
+  }
+  const kind = kindOf(mount.source);
+  if (kind === 'file') {
+    if (mount.readOnly) return bindFile(quote(mount.source));
+    // What a run writes must not change the user's own file.
+    const copy = `"$H/bound-${i}"`;
+    return `[ -e ${copy} ] || cp -a ${quote(mount.source)} ${copy}\n${bindFile(copy)}`;
+  }
+  if (kind === 'empty')
+    return `${volume(`"$D/bound-${i}"`, target)}\nmount --bind "$D/bound-${i}" ${target}${options}`;
+  // Of the whole machine, or of its /run, a service gets all but the way to rule it.
+  const hidden = engineSocketsIn(mount.source)
+    .map((path) => `${target}/${quote(path)}`)
+    .map((path) => `\n[ ! -e ${path} ] || mount --bind /dev/null ${path}`)
+    .join('');
+  if (mount.readOnly)
+    return `mkdir -p ${target}\nmount --bind ${quote(mount.source)} ${target}${options}${hidden}`;
+  const layer = `"$H/bound-${i}"`;
+  const lower = mount.source.replace(/[\\\\:,]/g, '\\\\$&');
+  return `mkdir -p ${target} ${layer}/upper ${layer}/work
+chown --reference=${quote(mount.source)} ${layer}/upper
+chmod --reference=${quote(mount.source)} ${layer}/upper
+mount -t overlay -o ${quote(`lowerdir=${lower}`)},upperdir=${layer}/upper,workdir=${layer}/work overlay ${target}${hidden}`;
+}
+
+/** A new volume begins with what the image has at its place, with the same owner. */
+function volume(folder: string, target: string): string {
+  return `mkdir -p ${target}\n[ -e ${folder} ] || { mkdir -p "$(dirname ${folder})"; cp -a ${target} ${folder}; }`;
+}
+
+function unlimited(limit: string): string {
+  return limit === '-1' ? 'unlimited' : limit;
+}

@@ -1,0 +1,80 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { UsedImages } from '../../../core/spec/test-spec.ts';
+import type { NodeSite, ServerProcess } from '../../../core/world/process-deployment.ts';
+import { isRootAlone } from '../../local/users.ts';
+import { hostsFile } from '../host/plan.ts';
+import { copyNotes, sharedVolumes } from '../host/storage.ts';
+import type { ComposeProject } from '../project.ts';
+import { prepareStack, type Stack } from '../stack.ts';
+import { type Ready, readinessOf } from './readiness.ts';
+import { scriptsOf } from './scripts.ts';
+
+/** A stack whose services hosts of the linux world run, by scripts in their homes. */
+export interface StackOnHosts extends Stack {
+  /** Whether each service is ready, by its name. */
+  readonly ready: ReadonlyMap<string, Ready>;
+}
+
+/** As `prepareStack`. */
+export async function prepareForHosts(project: ComposeProject, asked?: UsedImages): Promise<StackOnHosts> {
+  if (isRootAlone())
+    throw new UsageError(
+      'compose files need root, since images have users of their own: run it with sudo --preserve-env',
+    );
+  const onMachine = project.services.find(({ isOnMachine }) => isOnMachine);
+  if (onMachine !== undefined)
+    throw new UsageError(
+      `${onMachine.place}: network_mode: host is this machine's own network in real time, in which no fault can hit a service alone; run it in virtual time, or leave it out`,
+    );
+  const stack = await prepareStack(project, asked);
+  const ready = [...stack.services].map(
+    ([name, { container, isJob }]) => [name, readinessOf(container, isJob)] as const,
+  );
+  const notes = [...stack.notes, ...stack.imageNotes, ...copyNotes(project)];
+  return { ...stack, notes, ready: new Map(ready) };
+}
+
+/** Where a service has its files: those that share a host have folders of their own there. */
+export function placeOn(site: NodeSite, service: string): NodeSite {
+  if (service === site.id) return site;
+  // No volume has such a name.
+  const folder = `@${service}`;
+  return { ...site, home: join(site.home, folder), data: join(site.data, folder) };
+}
+
+/** Writes what a service needs into its home, before its first start. `siteOf`: the host with this name. */
+export function provision(stack: Stack, service: string, siteOf: (host: string) => NodeSite): void {
+  const site = placeOn(siteOf(stack.services.get(service)!.container.service.host), service);
+  for (const [name, text] of Object.entries(filesOf(stack, service, siteOf))) {
+    const file = join(site.home, name);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text);
+  }
+}
+
+/** The files for the home of a service; `sh start.sh` there becomes the service. */
+export function filesOf(
+  { project, services }: Pick<Stack, 'project' | 'services'>,
+  service: string,
+  siteOf: (host: string) => NodeSite,
+): Readonly<Record<string, string>> {
+  const placeOf = (name: string) => placeOn(siteOf(services.get(name)!.container.service.host), name);
+  const { container, known, apart } = services.get(service)!;
+  const addressOf = (host: string) => siteOf(host).address;
+  const shared = [...sharedVolumes(project.services)].map(
+    ([volume, [first]]) => [volume, join(placeOf(first!).home, 'shared', volume)] as const,
+  );
+  return scriptsOf(container, {
+    site: placeOf(service),
+    hosts: hostsFile(known, addressOf),
+    apart: apart.map(addressOf),
+    shared: new Map(shared),
+  });
+}
+
+/** Turns a service into a program of its host. */
+export function processOf(service: string, site: NodeSite): ServerProcess {
+  return { name: service, command: ['sh', join(placeOn(site, service).home, 'start.sh')] };
+}

@@ -1,0 +1,70 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { InterpolationError, interpolate, type Lookup } from './interpolate.ts';
+
+const COMMENT_OR_SPACE = /^(?:\s+|#[^\n]*)+/;
+const NAME = /^(?:export[^\S\n]+)?([\p{L}\p{N}_.\-[\]]+)[^\S\n]*(?:([=:])[^\S\n]*|(?=\n|$))/u;
+/** Quotes may hold line breaks; a backslash before a quote belongs to the text. */
+const QUOTED = { "'": /^'((?:\\[\s\S]|[^'\\])*)'/, '"': /^"((?:\\[\s\S]|[^"\\])*)"/ } as const;
+const ESCAPES = /\\(?:([abfnrtv"\\$])|0([0-7]{0,3}))/g;
+const LETTERS: Readonly<Record<string, string>> = {
+  ...{ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' },
+  // Filled in afterwards.
+  $: '$$',
+};
+
+/**
+ * Reads a file of variables as compose does, `.env` or one that `env_file` names. Values in double quotes and bare ones may name others, those above
+ * them or what `lookup` knows; a name alone takes its value from there. `unset` is called for variables that are missing and have no default, with the
+ * place. Throws a `UsageError` with the line.
+ */
+export function readDotEnv(
+  text: string,
+  file: string,
+  lookup: Lookup,
+  unset: (place: string, name: string) => void = () => {},
+): Record<string, string> {
+  const found: Record<string, string> = Object.create(null);
+  const known: Lookup = (name) => lookup(name) ?? found[name];
+  let rest = text.replaceAll('\r\n', '\n').replace(/^\uFEFF/, '');
+  const place = () => `${file}:${text.split('\n').length - rest.split('\n').length + 1}`;
+  const refuse = (why: string): never => {
+    throw new UsageError(`${place()}: ${why}`);
+  };
+  const filledIn = (value: string): string => {
+    try {
+      return interpolate(value, known, (name) => unset(place(), name));
+    } catch (error) {
+      if (error instanceof InterpolationError) return refuse(error.message);
+      throw error;
+    }
+  };
+  for (;;) {
+    rest = rest.replace(COMMENT_OR_SPACE, '');
+    if (rest === '') return found;
+    const [whole, name, sign] = NAME.exec(rest) ?? refuse('expected NAME=value');
+    rest = rest.slice(whole!.length);
+    if (sign === undefined) {
+      const value = lookup(name!);
+      if (value !== undefined) found[name!] = value;
+      continue;
+    }
+    const quote = rest[0];
+    if (quote === "'" || quote === '"') {
+      const [all, value] = QUOTED[quote].exec(rest) ?? refuse(`the value of ${name} has no closing ${quote}`);
+      found[name!] = quote === '"' ? filledIn(unescaped(value!)) : value!.replaceAll("\\'", "'");
+      rest = rest.slice(all!.length);
+    } else {
+      const line = rest.split('\n', 1)[0]!;
+      found[name!] = filledIn(line.split(' #', 1)[0]!.trimEnd());
+      rest = rest.slice(line.length);
+    }
+  }
+}
+
+function unescaped(text: string): string {
+  return text.replace(ESCAPES, (_, letter?: string, octal?: string) =>
+    letter === undefined
+      ? String.fromCharCode(Number.parseInt(octal || '0', 8))
+      : (LETTERS[letter] ?? letter),
+  );
+}

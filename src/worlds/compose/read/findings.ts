@@ -1,0 +1,31 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { Place } from './located.ts';
+
+/** Errors and notes about a compose file, which are printed together. */
+export class Findings {
+  private readonly mistakes = new Set<string>();
+  /** Notes for the user, which prevent nothing. */
+  readonly notes = new Set<string>();
+
+  refuse(place: Place | undefined, why: string): void {
+    this.mistakes.add(at(place, why));
+  }
+
+  note(place: Place | undefined, what: string): void {
+    this.notes.add(at(place, what));
+  }
+
+  /** A variable that is missing and has no default, which compose warns of too. */
+  noteUnset(place: string, name: string): void {
+    this.notes.add(`${place}: the variable ${name} is not set, so it is empty`);
+  }
+
+  /** Throws a `UsageError` with a line for each mistake, if there is one. */
+  settle(): void {
+    if (this.mistakes.size > 0) throw new UsageError([...this.mistakes]);
+  }
+}
+
+function at(place: Place | undefined, text: string): string {
+  return place === undefined ? text : `${place.text}: ${text}`;
+}

@@ -1,0 +1,64 @@
+import { didYouMean } from '../../../core/text/did-you-mean.ts';
+import { type Data, type DataMap, entriesOf, isMap, placeOf } from './located.ts';
+import { mapAt } from './merge.ts';
+import type { MountOptions } from './mounts.ts';
+import { isTrue } from './refusals.ts';
+import { Settings } from './settings.ts';
+
+/** The service whose network a service shares, where it has none of its own. `all`: the services of the file, which may be named by their containers. */
+export function sharesNetworkOf(service: DataMap, all: DataMap): string | undefined {
+  const [, how, name] = /^(service|container):(.+)$/s.exec(String(service.network_mode)) ?? [];
+  if (how === 'service') return name;
+  const named = (other: Data) => isMap(other) && other.container_name === name;
+  return how === undefined ? undefined : entriesOf(all).find(([, other]) => named(other))?.[0];
+}
+
+/** Whether a service is in the network of the machine itself. */
+export function isOnMachine(service: DataMap): boolean {
+  return service.network_mode === 'host';
+}
+
+/** The networks that a service is on, each with the names by which the others there know it besides its own. */
+export function networksOf(
+  service: Settings,
+  { project, findings }: MountOptions,
+): Record<string, readonly string[]> {
+  const mode = service.text('network_mode');
+  const networks = service.within('networks');
+  const own = entriesOf(networks.map);
+  if (mode === 'none') return {};
+  if (mode !== null && own.length === 0) return { [mode]: [] };
+  if (mode !== null)
+    service.refuse('network_mode', `network_mode: ${mode} and networks exclude each other; leave one out`);
+  const declared = mapAt(project, 'networks');
+  const all = own.length === 0 ? [['default', null] as const] : own;
+  return Object.fromEntries(
+    all.map(([key, , place]) => {
+      if (key !== 'default' && !Object.hasOwn(declared, key))
+        findings.refuse(
+          place,
+          `no network is called ${key}${didYouMean(key, Object.keys(declared))}; name it under networks:`,
+        );
+      const settings = networks.within(key);
+      if (settings.text('ipv4_address') !== null)
+        findings.refuse(
+          place,
+          'the service gets another address in each run; let the others reach it by its name',
+        );
+      return [nameOf(key, declared, findings), settings.texts('aliases')];
+    }),
+  );
+}
+
+/** The name of a network outside of the file, where several names in it may mean the same one. */
+function nameOf(key: string, declared: DataMap, findings: MountOptions['findings']): string {
+  const network = new Settings(declared[key], findings);
+  const { external = false } = network.map;
+  const name = network.text('name') ?? (isMap(external) ? String(external.name ?? key) : key);
+  if (isMap(external) || isTrue(external))
+    findings.note(
+      placeOf(declared, key),
+      `of all that is on the network ${name}, only the services of this project are here`,
+    );
+  return name;
+}

@@ -1,0 +1,99 @@
+import { fileURLToPath } from 'node:url';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { UsedImages } from '../../core/spec/test-spec.ts';
+import { shownFile } from '../../core/text/place.ts';
+import type { Client } from '../../core/world/client.ts';
+import type {
+  Cluster,
+  NodeSite,
+  ProcessDeployment,
+  ServerClientContext,
+} from '../../core/world/process-deployment.ts';
+import type { System } from '../../core/world/system.ts';
+import { prepareForHosts, processOf, provision, type StackOnHosts } from './linux/stack-on-hosts.ts';
+import type { ComposeProject } from './project.ts';
+import { type ComposeOptions, readCompose } from './read/read-compose.ts';
+import { STARTS_WITHIN, startInOrder, withNotes } from './stack.ts';
+
+export interface ComposeClientContext extends ServerClientContext {
+  /** Each service's host by its name. */
+  readonly services: Readonly<Record<string, NodeSite>>;
+}
+
+/** Facts that a compose file does not contain: its clients, and the promises made to them. */
+export interface ComposeSystem extends ComposeOptions {
+  /** Workloads that the client can do, with their functions: `{ register: ['read', 'write'] }`. */
+  readonly serves: System['serves'];
+  /** Promises to clients: `['linearizable']`. */
+  readonly guarantees: System['guarantees']['safety'];
+  newClient(context: ComposeClientContext): Client;
+}
+
+/**
+ * The services of compose files as a system of the linux world: `export const system = composeSystem(...)` in a module that `momus test` is
+ * given. Paths begin in the current folder. Throws a `UsageError` with a line for each thing in them that can't be.
+ */
+export function composeSystem(files: string | URL | readonly (string | URL)[], asked: ComposeSystem) {
+  const { serves, guarantees, newClient } = asked;
+  const paths = (Array.isArray(files) ? files : [files]).map((file) =>
+    file instanceof URL ? fileURLToPath(file) : String(file),
+  );
+  const project = readCompose(paths, asked);
+  const guest = project.services.find(({ name, host }) => name !== host);
+  if (guest !== undefined)
+    throw new UsageError(
+      `${guest.place}: ${guest.name} shares the network of ${guest.host}; only compose(...) in a test that is a function can do that`,
+    );
+  const nodeNames = project.services.map(({ name }) => name);
+  return {
+    name: project.name,
+    about: `the services ${nodeNames.join(', ')} of ${paths.map(shownFile).join(', ')}`,
+    assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+    guarantees: { safety: guarantees, liveness: [] },
+    serves,
+    worlds: ['linux'],
+    nodeNames,
+    deploy: ({ images }) => composeDeployment(project, newClient, images),
+  } as const satisfies Partial<System>;
+}
+
+/** The services of a compose file as a cluster of the linux world, in which each is a node with its name. */
+function composeDeployment(
+  project: ComposeProject,
+  newClient: (context: ComposeClientContext) => Client,
+  asked?: UsedImages,
+): ProcessDeployment {
+  const count = project.services.length;
+  let stack: StackOnHosts;
+  let images: UsedImages | undefined;
+  const bringUp = (cluster: Cluster) =>
+    startInOrder(
+      project,
+      (service) => cluster.start(service),
+      (service) => cluster.ready(service),
+    );
+  return {
+    requires: [],
+    nodes: { default: count, min: count, max: count },
+    startsWithin: STARTS_WITHIN,
+    keepsSetUp: true,
+    notes: () => stack.notes,
+    images: () => images,
+    async bootstrap(cluster) {
+      stack = await prepareForHosts(project, asked);
+      images = stack.images;
+      const siteOf = (service: string) => cluster.nodes.find(({ id }) => id === service)!;
+      for (const { id } of cluster.nodes) provision(stack, id, siteOf);
+      const up = async () => {
+        await bringUp(cluster);
+        await Promise.all(cluster.nodes.map(({ id }) => cluster.ready(id)));
+      };
+      await withNotes(project, up());
+    },
+    recover: bringUp,
+    processes: (site) => [processOf(site.id, site)],
+    ready: (site, cluster) => stack.ready.get(site.id)!(site, cluster),
+    newClient: (context) =>
+      newClient({ ...context, services: Object.fromEntries(context.nodes.map((site) => [site.id, site])) }),
+  };
+}

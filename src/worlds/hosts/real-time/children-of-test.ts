@@ -1,0 +1,26 @@
+import { LineInbox } from '../../../core/function-test/program-messages/line-inbox.ts';
+import { LINES_TO } from '../../../core/world/program-lines.ts';
+
+/** The inboxes of the tests that run in this process now. New child processes write to the last one. */
+const open: LineInbox[] = [];
+
+/** The value of the variable outside all tests. */
+let original: string | undefined;
+
+/** An inbox for the child processes and worker threads that a test starts itself. They inherit its path with the environment. */
+export class ChildrenOfTest extends LineInbox {
+  constructor() {
+    super();
+    if (open.length === 0) original = process.env[LINES_TO];
+    open.push(this);
+    process.env[LINES_TO] = this.file;
+  }
+
+  override close(): void {
+    super.close();
+    open.splice(open.indexOf(this), 1);
+    const next = open.at(-1)?.file ?? original;
+    if (next === undefined) delete process.env[LINES_TO];
+    else process.env[LINES_TO] = next;
+  }
+}

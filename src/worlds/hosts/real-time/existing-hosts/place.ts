@@ -1,0 +1,17 @@
+import { isIPv6 } from 'node:net';
+import { UsageError } from '../../../../core/errors/usage-error.ts';
+import { inQuotes } from '../../../../core/text/in-quotes.ts';
+import type { Place } from '../host-provider.ts';
+
+/** Reads the address that a user gave for a host: `localhost:3000`, `10.0.0.7`, `[::1]:5432`, `db.example.com`. */
+export function placeAt(name: string, address: unknown): Place {
+  const text = String(address);
+  if (isIPv6(text)) return { host: text };
+  const [, bracketed, plain, port] = /^(?:\[([\da-f:.]+)\]|([^\s:/[\]]+))(?::(\d+))?$/i.exec(text) ?? [];
+  const host = bracketed ?? plain;
+  if (typeof address !== 'string' || host === undefined || Number(port ?? 1) > 65_535)
+    throw new UsageError(
+      `running.hosts: ${name} needs an address, with its port if it has one, as in 'localhost:3000'; got ${inQuotes(text)}`,
+    );
+  return port === undefined ? { host } : { host, port: Number(port) };
+}

@@ -1,0 +1,70 @@
+import { basename, join } from 'node:path';
+import type { NodeId } from '../../../../core/faults/fault.ts';
+import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts';
+import type { ComposeOptions } from '../../../../core/function-test/tools/test-tools.ts';
+import type { UsedImages } from '../../../../core/spec/test-spec.ts';
+import {
+  placeOn,
+  prepareForHosts,
+  processOf,
+  provision,
+  type StackOnHosts,
+} from '../../../compose/linux/stack-on-hosts.ts';
+import { readCompose } from '../../../compose/read/read-compose.ts';
+import { STARTS_WITHIN, startInOrder } from '../../../compose/stack.ts';
+import type { LinuxHosts } from '../../../local/hosts/linux-hosts.ts';
+import type { HostProgram } from '../../../local/hosts/program.ts';
+
+/** The part of Linux hosts that the services of compose files need. */
+export type ComposeHosts = Pick<LinuxHosts<never>, 'add' | 'siteOf' | 'run' | 'keepSetUp' | 'note'>;
+
+/** Services of compose files that run. */
+export interface Composed {
+  readonly names: readonly NodeId[];
+  readonly images: UsedImages;
+}
+
+/** Starts the services of compose files on hosts with their names. Resolves once all are ready. `asked`: the images that an earlier run used. */
+export async function composeOn(
+  hosts: ComposeHosts,
+  files: readonly string[],
+  options: ComposeOptions,
+  asked?: UsedImages,
+): Promise<Composed> {
+  const project = readCompose(files, { ...options, env: { ...process.env, ...options.env } });
+  const stack = await prepareForHosts(project, asked);
+  for (const note of stack.notes) hosts.note(note);
+  const names = project.services.filter(({ name, host }) => name === host).map(({ name }) => name);
+  const hostOf = new Map(project.services.map(({ name, host }) => [name, host]));
+  for (const name of names) hosts.add(name);
+  await startInOrder(
+    project,
+    (service) => hosts.run(hostOf.get(service)!, programOf(service, stack, hosts)),
+    // `run` resolves once the service is ready.
+    async () => {},
+  );
+  await hosts.keepSetUp(names);
+  return { names, images: stack.images };
+}
+
+/** A command within a service, as `docker compose exec` runs it. */
+export function commandIn({ file, args, env }: ProgramToStart): HostProgram {
+  const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+  // Small images have no `env`.
+  const setting = variables.length === 0 ? [] : ['env', ...variables];
+  return {
+    name: basename(file),
+    command: ({ home }) => ['sh', join(home, 'run.sh'), ...setting, file, ...args],
+  };
+}
+
+function programOf(service: string, stack: StackOnHosts, hosts: ComposeHosts): HostProgram {
+  const ready = stack.ready.get(service)!;
+  return {
+    name: service,
+    command: (site) => processOf(service, site).command,
+    prepare: async () => provision(stack, service, (host) => hosts.siteOf(host)),
+    ready: (site, run) => ready(placeOn(site, service), { run: (_, command) => run(command) }),
+    readyWithin: STARTS_WITHIN / 1e6,
+  };
+}

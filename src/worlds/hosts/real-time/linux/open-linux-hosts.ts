@@ -1,0 +1,35 @@
+import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts';
+import { TESTER } from '../../../../core/function-test/run/tester.ts';
+import type { TestSpec } from '../../../../core/spec/test-spec.ts';
+import type { RandomStream } from '../../../../core/world/random.ts';
+import { linuxHosts } from '../../../local/hosts/linux-hosts.ts';
+import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
+import { currentRun } from '../current-run.ts';
+import type { HostProvider, HostsListener } from '../host-provider.ts';
+import { programFor } from './program-for.ts';
+
+/** Makes hosts on this machine, which can also be the services of compose files. */
+export async function openLinuxHosts(
+  listener: HostsListener,
+  random: RandomStream,
+  started: StartedPrograms,
+): Promise<HostProvider> {
+  const here = () => currentRun.getStore()?.here();
+  const find = (asked: ProgramToStart) => programFor(asked, started);
+  const hosts = await linuxHosts({ ...listener, random, self: TESTER, here, folder: null, programFor: find });
+  let images: TestSpec['images'];
+  const services = new Set<string>();
+  const compose: HostProvider['compose'] = async (files, options, asked) => {
+    const { composeOn } = await import('./compose.ts');
+    const composed = await composeOn(hosts, files, options, asked);
+    images = { ...images, ...composed.images };
+    for (const name of composed.names) services.add(name);
+    return composed.names;
+  };
+  const execute: HostProvider['execute'] = async (host, program) => {
+    if (!services.has(host)) return hosts.runToEnd(host, find(program));
+    const { commandIn } = await import('./compose.ts');
+    return hosts.runToEnd(host, commandIn(program));
+  };
+  return Object.assign(hosts, { compose, execute, images: () => images });
+}

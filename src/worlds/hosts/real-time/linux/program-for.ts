@@ -1,0 +1,45 @@
+import { existsSync } from 'node:fs';
+import { basename, delimiter, dirname, join } from 'node:path';
+import { UsageError } from '../../../../core/errors/usage-error.ts';
+import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts';
+import { own } from '../../../../core/world/own.ts';
+import type { HostProgram } from '../../../local/hosts/program.ts';
+import { commandFor } from '../../installed-programs/command-for.ts';
+import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
+import { pathOfTests } from '../../installed-programs/test-path.ts';
+import { SERVERS } from './servers.ts';
+
+/** Finds the program for `start(...)`: a file beside the test, a server by its name, or any program of this machine. */
+export function programFor(asked: ProgramToStart, started: StartedPrograms): HostProgram {
+  try {
+    return find(asked, started);
+  } catch (error) {
+    if (error instanceof UsageError) started.cannotStart(error.message, asked.folder);
+    throw error;
+  }
+}
+
+function find(asked: ProgramToStart, started: StartedPrograms): HostProgram {
+  const { file, args, env, folder } = asked;
+  const server = own(SERVERS, file);
+  if (server !== undefined) {
+    started.addCommand(file, [], folder);
+    return server(asked);
+  }
+  const found = commandFor(file, args, folder);
+  if (typeof found === 'string') throw new UsageError(found);
+  started.addCommand(file, found.command, folder);
+  return {
+    name: basename(file),
+    env: { PATH: pathOfTests(folder).join(delimiter), ...env },
+    project: { root: projectOf(folder), folder },
+    command: () => found.command,
+  };
+}
+
+/** Finds the folder of the package to which a test belongs, or else its own. */
+function projectOf(folder: string): string {
+  for (let above = folder; above !== dirname(above); above = dirname(above))
+    if (existsSync(join(above, 'package.json'))) return above;
+  return folder;
+}

@@ -1,0 +1,81 @@
+import module, { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import * as checkers from '../../../../checkers/index.ts';
+import * as histories from '../../../../histories/index.ts';
+import { createModule, type Declared } from '../../../core/function-test/test-file/declared-tests.ts';
+import { createNodeTest, createVitest } from '../../../core/function-test/test-file/runner-imports.ts';
+import { createSuites } from '../../../core/function-test/test-file/suites.ts';
+import { runTypeScript } from '../../../core/runtime/run-typescript.ts';
+import * as tools from './current-tools.ts';
+
+/** Key of the modules that are given to imports in place of others. */
+const GIVEN = 'momus/given';
+
+/** Loads a test file as it is, in this very process, and returns the tests that it declares. */
+export async function loadTests(file: string): Promise<readonly Declared[]> {
+  const suites = createSuites();
+  const { exports, declared } = createModule(tools, suites);
+  const beside = createRequire(file);
+  const given = {
+    'momus/test': exports,
+    'momus/checkers': checkers,
+    'momus/histories': histories,
+    vitest: createVitest(suites, (name) => createRequire(beside.resolve('vitest/package.json'))(name)),
+    'node:test': createNodeTest(suites),
+  };
+  Object.assign(globalThis, { [Symbol.for(GIVEN)]: given });
+  await provide(given);
+  if (/\.[cm]?tsx?$/.test(file)) await runTypeScript(file);
+  await import(pathToFileURL(file).href);
+  return declared;
+}
+
+/** Makes imports of these modules lead to the given ones. */
+async function provide(modules: Readonly<Record<string, object>>): Promise<void> {
+  const sources = Object.fromEntries(
+    Object.entries(modules).map(([name, exports]) => [name, sourceFor(name, exports)]),
+  );
+  const text = `const sources = ${JSON.stringify(sources)};${HOOKS}`;
+  const hooks = `data:text/javascript,${encodeURIComponent(text)}`;
+  // From Node 22.15 on hooks run in the thread itself; before that they have one of their own.
+  if ('registerHooks' in module) (module as unknown as HooksInThread).registerHooks(await import(hooks));
+  else {
+    module.register(hooks);
+    provideRequired(modules);
+  }
+}
+
+/** Does the same for `require`, which calls no such hook in older versions of Node. */
+function provideRequired(modules: Readonly<Record<string, object>>): void {
+  const loader = module as unknown as { _load(name: string, ...rest: unknown[]): unknown };
+  const { _load: load } = loader;
+  loader._load = (name, ...rest) =>
+    Object.hasOwn(modules, name) ? modules[name] : load.call(module, name, ...rest);
+}
+
+function sourceFor(name: string, exports: object): string {
+  const of = `globalThis[Symbol.for('${GIVEN}')]['${name}']`;
+  const named = Object.keys(exports).filter((key) => key !== 'default');
+  return [
+    `const all = ${of};`,
+    ...named.map((key) => `export const ${key} = all.${key};`),
+    'export default all.default ?? all;',
+  ].join('\n');
+}
+
+/** Source of the hooks, which is the same for both ways to register them. */
+const HOOKS = `
+const PREFIX = 'momus-given:';
+export function resolve(specifier, context, next) {
+  if (!Object.hasOwn(sources, specifier)) return next(specifier, context);
+  return { url: PREFIX + specifier, format: 'module', shortCircuit: true };
+}
+export function load(url, context, next) {
+  if (!url.startsWith(PREFIX)) return next(url, context);
+  return { format: 'module', source: sources[url.slice(PREFIX.length)], shortCircuit: true };
+}`;
+
+/** Missing in the types of Node 20. */
+interface HooksInThread {
+  registerHooks(hooks: object): void;
+}

@@ -1,0 +1,34 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { Declared } from '../../../core/function-test/test-file/declared-tests.ts';
+import type { WorldKind } from '../../../core/world/world.ts';
+import { StartedPrograms } from '../installed-programs/started-programs.ts';
+import type { OpenProvider } from './host-provider.ts';
+
+/** Providers of hosts by the worlds in real time, as a test that names such a world gets them. */
+const PROVIDERS = {
+  linux: (_, started) => async (listener, random) => {
+    const { openLinuxHosts } = await import('./linux/open-linux-hosts.ts');
+    return openLinuxHosts(listener, random, started);
+  },
+  running:
+    ({ running = {} }) =>
+    async (listener) => {
+      const { RunningHosts } = await import('./existing-hosts/running-hosts.ts');
+      return RunningHosts.open(running, listener);
+    },
+} as const satisfies Readonly<
+  Partial<Record<WorldKind, (test: Declared, started: StartedPrograms) => OpenProvider>>
+>;
+
+export type RealWorld = keyof typeof PROVIDERS;
+
+export function isReal(world: WorldKind | undefined): world is RealWorld {
+  return world !== undefined && Object.hasOwn(PROVIDERS, world);
+}
+
+/** `started` receives the programs that the hosts start. */
+export function providerFor(world: RealWorld, test: Declared, started = new StartedPrograms()): OpenProvider {
+  if (test.date !== undefined)
+    throw new UsageError(`test "${test.name}" has a date of its own, and in the ${world} world time is real`);
+  return PROVIDERS[world](test, started);
+}

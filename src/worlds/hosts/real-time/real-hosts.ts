@@ -1,0 +1,329 @@
+import { dirname, resolve } from 'node:path';
+import { promiseHooks } from 'node:v8';
+import { errorMessage } from '../../../core/controller/settle.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import {
+  type MessageRecorder,
+  messageRecorder,
+} from '../../../core/function-test/program-messages/message-recorder.ts';
+import { AwaitedLines } from '../../../core/function-test/run/awaited-lines.ts';
+import { failureByExitCode, type TestFailure, uncaughtIn } from '../../../core/function-test/run/failure.ts';
+import type { Caller, Hosts, ProgramToStart } from '../../../core/function-test/run/hosts.ts';
+import type { TestRun } from '../../../core/function-test/run/test-run.ts';
+import { TESTER } from '../../../core/function-test/run/tester.ts';
+import { type Declared, runTest } from '../../../core/function-test/test-file/declared-tests.ts';
+import type { Done } from '../../../core/function-test/tools/backend.ts';
+import * as connections from '../../../core/function-test/tools/connections.ts';
+import { createTools } from '../../../core/function-test/tools/create-tools.ts';
+import type { LastOutput } from '../../../core/spec/outcome.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import { type CommandEnd, neverBegun } from '../../../core/world/command-end.ts';
+import { usualTimeLimit } from '../../../core/world/function-tests.ts';
+import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import type { Cancel, World } from '../../../core/world/world.ts';
+import { aborted, RealTimers } from '../../servers/real-time.ts';
+import { ChildrenOfTest } from './children-of-test.ts';
+import { connectByHostNames } from './connections.ts';
+import { currentRun } from './current-run.ts';
+import type { HostProvider, HostsListener, OpenProvider } from './host-provider.ts';
+import { inOrder } from './in-order.ts';
+import { TestWork } from './test-work.ts';
+import { Visits } from './visits.ts';
+
+/** Time after which messages of programs are recorded, though nothing else happens. */
+const RECEIVE_EVERY: Nanos = 100 * MILLISECOND;
+
+/** A test that has taken too long goes on for so long, to find the line at which it waits. */
+const WATCHED_FOR: Nanos = 5 * SECOND;
+
+/** Node's own `setImmediate`, kept before a test can replace it, because the end of a run depends on it. */
+const { setImmediate } = globalThis;
+
+export interface RealHostsOptions {
+  readonly test: Declared;
+  readonly open: OpenProvider;
+  /** Ends the run before its time. */
+  readonly signal: AbortSignal;
+  /** Set where this process is the test's alone, so that its exit code is the test's too. */
+  readonly ownsProcess?: boolean;
+}
+
+/** Hosts in real time, with the test's function in this very process. */
+export class RealHosts implements Hosts {
+  private readonly run: TestRun;
+  private readonly options: RealHostsOptions;
+  private provider!: HostProvider;
+  private readonly visits = new Visits();
+  private readonly timers = new RealTimers();
+  private readonly recorder: MessageRecorder;
+  private readonly work = new TestWork((error, how) =>
+    this.run.fail(error, uncaughtIn(this.run.task.file, how)),
+  );
+  /** Receives the messages of the test's own child processes and threads. */
+  private children: ChildrenOfTest | undefined;
+  /** The time at which the message was sent that is being recorded; null: none is. */
+  private sentAt: Nanos | null = null;
+  /** The time of the last event. */
+  private last: Nanos = 0;
+  private isOver = false;
+  /** Failure of a test that has taken too long, though it may still end while its line is looked for. */
+  private late: TestFailure | undefined;
+  /** A mistake of the user's, or a want of the machine's, that leaves nothing to test. */
+  private refusal: UsageError | undefined;
+  /** Removes the promise hook that records at which lines the test waits. */
+  private unhook = () => {};
+
+  constructor(run: TestRun, options: RealHostsOptions) {
+    this.run = run;
+    this.options = options;
+    this.recorder = messageRecorder(run.recording, run.ledger);
+  }
+
+  get names(): readonly NodeId[] {
+    return this.provider.names;
+  }
+
+  /** The time of the next event. A message may arrive a moment after the test has done something later. */
+  now(): Nanos {
+    this.last = Math.max(this.last, this.sentAt ?? this.provider.now());
+    return this.last;
+  }
+
+  after(delay: Nanos, wake: () => void): Cancel {
+    if (delay > 0) return this.timers.after(delay, wake);
+    const immediate = setImmediate(wake);
+    return () => clearImmediate(immediate);
+  }
+
+  add(name: NodeId): void {
+    this.provider.add(name);
+  }
+
+  addressOf(host: NodeId): string {
+    return this.provider.addressOf(host);
+  }
+
+  setRoot(host: NodeId): string {
+    return `${host} can have a root of its own in virtual time only: leave out --world, or take --world virtual`;
+  }
+
+  isUsed(host: NodeId): boolean {
+    return this.provider.isUsed(host) || this.visits.were(host);
+  }
+
+  outputOf(host: NodeId): string {
+    return this.provider.outputOf(host);
+  }
+
+  lastLines(): LastOutput {
+    return this.provider.lastLines();
+  }
+
+  stillReady(host: NodeId, done: Done): void {
+    const { provider } = this;
+    callBack(provider.stillReady?.(host) ?? provider.ready(host), done);
+  }
+
+  images(): TestSpec['images'] {
+    return this.provider.images?.();
+  }
+
+  start(host: NodeId, program: ProgramToStart, done: Done): void {
+    callBack(this.provider.start(host, program), done);
+  }
+
+  execute(host: NodeId, program: ProgramToStart, done: (end: CommandEnd) => void): void {
+    const { provider } = this;
+    const ended = provider.execute?.(host, program);
+    if (ended === undefined)
+      done(
+        neverBegun(
+          `run('${program.file}') needs hosts that Momus makes; the ${provider.kind} world has none`,
+        ),
+      );
+    else ended.then(done, (error) => done(neverBegun(errorMessage(error))));
+  }
+
+  ready(host: NodeId, done: Done): void {
+    callBack(this.provider.ready(host), done);
+  }
+
+  readonly compose: Hosts['compose'] = (files, options, done) => {
+    const { provider, run } = this;
+    const paths = files.map((file) => resolve(dirname(run.task.file), file));
+    const composed = provider.compose?.(paths, options, run.task.images);
+    if (composed === undefined) done(`compose() needs the linux world, not the ${provider.kind} world`, []);
+    else
+      composed.then(
+        (services) => done(null, services),
+        (error) => {
+          // The services have done nothing wrong, so the test can't fail by it: there is no run.
+          if (!(error instanceof UsageError)) return done(errorMessage(error), []);
+          this.refusal = error;
+          run.end();
+        },
+      );
+  };
+
+  /** Records what programs have sent. Each event of the test itself is preceded by that, so all stand in the order in which they happened. */
+  receiveMessages(): void {
+    if (this.isOver || this.sentAt !== null) return;
+    for (const { program, at, message } of inOrder(this.provider.messages(), this.recorder)) {
+      this.sentAt = at;
+      this.recorder.message(program, program.host, message);
+    }
+    this.sentAt = this.provider.now();
+    for (const line of this.children?.take() ?? [])
+      this.recorder.line(this.children!, 'a child process', TESTER, line);
+    this.sentAt = null;
+  }
+
+  asWorld(): World {
+    const { provider, timers, run } = this;
+    /** A fault that can't be injected ends the test: else it would pass for want of faults. */
+    const orFail = async <T>(effect: Promise<T>): Promise<T> => {
+      effect.catch((error) => run.fail(error));
+      return effect;
+    };
+    return {
+      kind: provider.kind,
+      nodes: provider.victims,
+      can: (fault) => provider.can(fault),
+      canShape: (policy) => provider.canShape?.(policy) ?? true,
+      now: () => provider.now(),
+      after: (delay, wake) => timers.after(delay, wake),
+      client() {
+        throw new Error('a test that is a function has its own clients');
+      },
+      primaries: () => [],
+      inject: (fault) => orFail(provider.inject(fault)),
+      healAll: () => orFail(provider.healAll()),
+      start: async () => {},
+      stop: async () => ({ counts: {} }),
+      run: (body) => body(),
+    };
+  }
+
+  async play(ended: Promise<void>): Promise<void> {
+    const { run, timers, visits } = this;
+    const { test, open, signal, ownsProcess = false } = this.options;
+    const { timeLimit, parameters = {} } = run.task;
+    const provider = await open(this.listener(), run.random.fork('world'));
+    this.provider = provider;
+    provider.add(TESTER);
+    this.children = new ChildrenOfTest();
+    const backend = TestWork.untracked(run.backendFor(this.caller()));
+    const tools = createTools(backend, connections);
+    connectByHostNames();
+    this.keepReceiving();
+    const limit = timeLimit ?? usualTimeLimit(provider.kind);
+    timers.after(limit, () => this.endLate(`the test has not ended after ${formatDuration(limit)}`));
+    aborted(signal).catch((error) => run.fail(error));
+    const current = {
+      tools,
+      placeOf: (name: string) => provider.placeOf(name),
+      here: () => visits.here(),
+    };
+    const call = () =>
+      runTest(test, tools, backend, parameters, (thrown) =>
+        TestWork.outside(() =>
+          thrown
+            ? run.fail(thrown.error)
+            : run.returned(this.late ?? (ownsProcess ? failureByExitCode(process.exitCode) : undefined)),
+        ),
+      );
+    currentRun.run(current, () => this.work.run(call, !ownsProcess));
+    await ended;
+    if (this.refusal !== undefined) throw this.refusal;
+  }
+
+  /** Ends a test that takes too long once it is known at which line it waits, or after a while. */
+  private endLate(error: string): void {
+    this.late = { error, at: null, stack: [] };
+    const lines = new AwaitedLines();
+    const unhook = promiseHooks.onInit(() => lines.add(new Error()));
+    this.unhook = () => unhook();
+    this.timers.after(WATCHED_FOR, () => {
+      const { at = null, stack = [] } = lines.last() ?? {};
+      this.run.end({ error: `${error}: it waits for something that never comes`, at, stack });
+    });
+  }
+
+  pendingWork(): readonly string[] {
+    return this.work.pending;
+  }
+
+  async stop(): Promise<Readonly<Record<string, number>>> {
+    if (this.provider === undefined) return {};
+    this.unhook();
+    this.receiveMessages();
+    this.isOver = true;
+    this.work.close();
+    this.children?.close();
+    this.timers.close();
+    return this.provider.stop();
+  }
+
+  private keepReceiving(): void {
+    this.receiveMessages();
+    if (!this.isOver) this.timers.after(RECEIVE_EVERY, () => this.keepReceiving());
+  }
+
+  private listener(): HostsListener {
+    const { run, visits } = this;
+    const { recording } = run;
+    return {
+      onKilled: (host) => {
+        recording.lose(host, host, 'killed');
+        visits.kill(host);
+      },
+      onLines: () => this.receiveMessages(),
+      onProgramOver: (program, why) => {
+        this.receiveMessages();
+        this.recorder.end(program);
+        recording.lose(program, program.host, why);
+      },
+      observe: (observation) => recording.observe(observation),
+      fail: (error) => run.fail(error),
+    };
+  }
+
+  private caller(): Caller {
+    const { provider, visits } = this;
+    return {
+      host: TESTER,
+      program: this,
+      isAlive: () => true,
+      setWhere: (where) => visits.setWhere(where),
+      visit: (host, killed) => visits.begin(host, killed),
+      entering: (done) => {
+        this.work.calls++;
+        return (error) => {
+          this.work.calls--;
+          done(error);
+        };
+      },
+      inject(fault, begin, done) {
+        const end = begin();
+        provider.inject(fault).then(
+          (effect) => {
+            end(effect);
+            done(null);
+          },
+          (error) => {
+            end(errorMessage(error));
+            done(errorMessage(error));
+          },
+        );
+      },
+    };
+  }
+}
+
+function callBack(promise: Promise<unknown>, done: Done): void {
+  promise.then(
+    () => done(null),
+    (error) => done(errorMessage(error)),
+  );
+}

@@ -1,0 +1,52 @@
+import { HistoryBuilder } from '../../../../histories/builder.ts';
+import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
+import { onAbort } from '../../../core/runtime/on-abort.ts';
+import type { DeclaredTest } from '../../../core/world/function-tests.ts';
+import type { WorkerListeners } from '../worker-process/run-in-worker.ts';
+import { TestProcess } from '../worker-process/test-process.ts';
+import type { RealWorld } from './providers.ts';
+
+const PROGRAM = new URL('./serve.js', import.meta.url);
+
+/** Time that a stopped run has to undo its faults, ms. */
+const GRACE = 15_000;
+
+/** Runs one test with one seed in real time, in a process of its own. Rejects if it is stopped. */
+export async function runInRealTime(
+  task: TestTask,
+  world: RealWorld,
+  { onEvent, signal }: WorkerListeners = {},
+  timeZone?: string,
+): Promise<TestResult> {
+  const process = newProcess(timeZone);
+  const history = new HistoryBuilder();
+  const stop = () => {
+    process.stop();
+    setTimeout(() => process.kill(), GRACE).unref();
+  };
+  const stopListening = onAbort(signal, stop);
+  try {
+    const answer = await process.ask({ run: task, world }, (news) => {
+      if (!('events' in news)) return;
+      for (const event of news.events) {
+        history.append(event);
+        if (onEvent?.(event) === 'stop') stop();
+      }
+    });
+    if (signal?.aborted) throw new Error('the run was stopped');
+    if (!('verdicts' in answer)) throw new Error('the process of the test gave an answer to something else');
+    return { ...answer, history: history.build() };
+  } finally {
+    stopListening();
+  }
+}
+
+/** Reads which tests a file declares that can't be loaded into the simulator. */
+export async function declaredInRealTime(file: string): Promise<readonly DeclaredTest[]> {
+  const answer = await newProcess().ask({ declaredIn: file });
+  return 'declared' in answer ? answer.declared : [];
+}
+
+function newProcess(timeZone?: string): TestProcess {
+  return new TestProcess(PROGRAM, [], timeZone === undefined ? {} : { TZ: timeZone });
+}

@@ -1,0 +1,27 @@
+import { type Frame, framesOf } from '../../../core/errors/stack-frames.ts';
+
+/** Frames enough to get from a configuration library to the file that called it. */
+const DEPTH = 40;
+
+/** The code that accesses `process.env`. */
+export interface Callers {
+  /** The user's frame, if the user's own code makes the access; undefined if a package or Node does. */
+  readonly direct: Frame | undefined;
+  /** The user's files on the stack. */
+  readonly files: readonly string[];
+}
+
+/** The callers of the present function, apart from Momus's own code. */
+export function callers(): Callers {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = DEPTH;
+  const lines = String(new Error().stack).split('\n');
+  Error.stackTraceLimit = stackTraceLimit;
+  const frames = lines.map((line) => (/[ (]node:/.test(line) ? 'node' : framesOf(line, '')[0]));
+  const first = frames.find((frame) => frame === 'node' || (frame !== undefined && frame.of !== 'momus'));
+  const isUsers = (frame: typeof first): frame is Frame => typeof frame === 'object' && frame.of === 'user';
+  return {
+    direct: isUsers(first) ? first : undefined,
+    files: frames.filter(isUsers).map(({ file }) => file),
+  };
+}

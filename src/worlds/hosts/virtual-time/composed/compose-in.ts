@@ -1,0 +1,81 @@
+import { errorMessage } from '../../../../core/controller/settle.ts';
+import { UsageError } from '../../../../core/errors/usage-error.ts';
+import { TESTER } from '../../../../core/function-test/run/tester.ts';
+import type { Backend } from '../../../../core/function-test/tools/backend.ts';
+import type { ComposeOptions } from '../../../../core/function-test/tools/test-tools.ts';
+import { isSecret, NOT_STORED } from '../../../../core/spec/secrets.ts';
+import type { UsedImages, UsedVariables } from '../../../../core/spec/test-spec.ts';
+import { fromFolder } from '../../../../core/text/place.ts';
+import type { ComposeProject } from '../../../compose/project.ts';
+import { readCompose } from '../../../compose/read/read-compose.ts';
+import { prepareStack, type Stack } from '../../../compose/stack.ts';
+import { type RunOfServices, startServices } from './start-services.ts';
+
+export interface ComposeRequest {
+  /** Images that an earlier run used. */
+  readonly images: UsedImages | undefined;
+  /** Variables that an earlier run read from its environment. */
+  readonly variables: UsedVariables | undefined;
+  readonly done: Parameters<Backend['compose']>[2];
+}
+
+/**
+ * Gets the images of compose files, whose paths are absolute, in real time; then has their services start in virtual time, and calls `done`. Resolves with the stack; undefined: there can
+ * be none. Rejects with a `UsageError` for files that can't be, and images that are not to be had.
+ */
+export async function composeIn(
+  run: RunOfServices,
+  files: readonly string[],
+  options: ComposeOptions,
+  { images, variables, done }: ComposeRequest,
+): Promise<Stack | undefined> {
+  const { sim } = run;
+  const fail = (error: unknown) => done(errorMessage(error), []);
+  try {
+    const stack = await stackOf(files, options, { images, variables });
+    sim.wakeAt(sim.now, () => void startServices(run, stack).then((names) => done(null, names), fail));
+    return stack;
+  } catch (error) {
+    // The services have done nothing wrong, so the test can't fail by it: there is no run.
+    if (error instanceof UsageError) throw error;
+    sim.wakeAt(sim.now, () => fail(error));
+    return undefined;
+  }
+}
+
+async function stackOf(
+  files: readonly string[],
+  options: ComposeOptions,
+  { images, variables = {} }: Pick<ComposeRequest, 'images' | 'variables'>,
+): Promise<Stack> {
+  const env = { ...process.env, ...valuesOf(variables), ...options.env };
+  const read = readCompose(files, { ...options, env });
+  const project = {
+    ...read,
+    // The history has these notes, and is the same wherever the files lie.
+    notes: [...read.notes.map((note) => fromFolder(note, read.folder)), ...idleNotes(read)],
+    variables: Object.fromEntries(
+      Object.entries(read.variables).filter(
+        ([name, value]) => !Object.hasOwn(options.env ?? {}, name) && !isSecret(name, value ?? ''),
+      ),
+    ),
+  };
+  const own = project.services.find(({ name }) => name === TESTER);
+  if (own !== undefined)
+    throw new UsageError(
+      `${own.place}: the test's own host is called ${TESTER}, too; rename the service, or start others alone: compose(file, { services: ['api'] })`,
+    );
+  return prepareStack(project, images);
+}
+
+/** Notes for the user on settings without an effect in virtual time. */
+function idleNotes({ services }: ComposeProject): string[] {
+  return services
+    .filter(({ shmSize }) => shmSize !== null)
+    .map(({ name }) => `shm_size of ${name} has no effect in virtual time: there is always room in /dev/shm`);
+}
+
+function valuesOf(variables: UsedVariables): Readonly<Record<string, string | undefined>> {
+  const stored = Object.entries(variables).filter(([, value]) => value !== NOT_STORED);
+  return Object.fromEntries(stored.map(([name, value]) => [name, value ?? undefined]));
+}

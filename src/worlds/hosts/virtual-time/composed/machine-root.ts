@@ -1,0 +1,83 @@
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import type { Container } from '../../../compose/host/container.ts';
+import { kindOf } from '../../../compose/host/storage.ts';
+import type { Mount } from '../../../compose/project.ts';
+import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
+import { limitsBy } from '../../../traced/kernel/resource-limits.ts';
+
+export interface RootOptions {
+  /** Folder of the real disk for what the compose file itself contains, such as configs; empty at first. */
+  readonly folder: string;
+  /** Finds the folder of a volume that several services have; undefined: it is the service's own. */
+  sharedVolume(name: string): string | undefined;
+}
+
+/** The file system of a service: its image, with its volumes on the simulated disk. */
+export function rootOf(container: Container, options: RootOptions): MachineRoot {
+  const { service, root, owners, mounts } = container;
+  return {
+    folder: root,
+    owners,
+    mounts: mounts.flatMap((mount, i) => mounted(mount, join(options.folder, String(i)), options)),
+    readOnly: service.readOnly,
+    hostname: service.hostname,
+    groups: container.account.groups,
+    limits: limitsBy(service.ulimits),
+    settings: Object.fromEntries(
+      Object.entries(service.sysctls).map(([name, value]) => [
+        `/proc/sys/${name.replaceAll('.', '/')}`,
+        `${value}\n`,
+      ]),
+    ),
+  };
+}
+
+/** Folders of the kernel, which each machine has for itself, and those of processes that run: the real ones differ from run to run. */
+const OF_KERNEL = /^\/(proc|sys|dev)(\/|$)/;
+const OF_PROCESSES = /^\/(var\/)?run$/;
+
+function mounted(mount: Mount, file: string, options: RootOptions): RootMount | RootMount[] {
+  const { target } = mount;
+  const { sharedVolume } = options;
+  switch (mount.type) {
+    case 'tmpfs':
+      return inMemory(target);
+    case 'text': {
+      const owners = `${file}.owners`;
+      mkdirSync(join(file, '..'), { recursive: true });
+      writeFileSync(file, mount.text);
+      chmodSync(file, mount.mode);
+      writeFileSync(owners, JSON.stringify(['', mount.uid, mount.gid, mount.mode]));
+      return { target, source: file, owners, kind: 'disk', readOnly: true };
+    }
+    case 'bind': {
+      if (OF_KERNEL.test(mount.source)) return own(target, mount.source);
+      if (OF_PROCESSES.test(mount.source)) return inMemory(target);
+      const source = kindOf(mount.source) === 'empty' ? null : mount.source;
+      const found = { target, source, kind: 'disk', readOnly: mount.readOnly } as const;
+      if (source !== '/') return found;
+      const within = (name: string) => posix.join(target, name);
+      return [
+        found,
+        ...['proc', 'sys', 'dev'].map((name) => own(within(name), `/${name}`)),
+        ...['run', 'tmp'].map((name) => inMemory(within(name))),
+      ];
+    }
+    case 'volume': {
+      const folder = mount.name === null ? undefined : sharedVolume(mount.name);
+      if (folder === undefined) return { target, source: null, kind: 'disk', readOnly: mount.readOnly };
+      const source = join(folder, mount.subpath);
+      mkdirSync(source, { recursive: true });
+      return { target, source, kind: 'shared', readOnly: mount.readOnly };
+    }
+  }
+}
+
+function own(target: string, source: string): RootMount {
+  return { target, source, kind: 'own', readOnly: true };
+}
+
+function inMemory(target: string): RootMount {
+  return { target, source: null, kind: 'memory', readOnly: false };
+}

@@ -1,0 +1,61 @@
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import type { PlannedService } from '../../../compose/host/plan.ts';
+import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
+import type { LinuxMachine } from '../../../traced/kernel/machine.ts';
+import type { ProgramEnd } from '../../../traced/readiness-watch.ts';
+import type { TracedProgram } from '../../../traced/traced-host.ts';
+import type { Surroundings } from '../programs.ts';
+import { programInRoot } from '../traced/program-in-root.ts';
+import { type RunCommand, readinessOf } from './readiness.ts';
+
+/** Pauses before a service is started again, as Docker makes them: each is twice the one before, until the service has run for a while. */
+const FIRST_PAUSE: Nanos = 100 * MILLISECOND;
+const LONGEST_PAUSE: Nanos = MINUTE;
+const RUNS_WELL: Nanos = 10 * SECOND;
+
+/** The container of a service, whose programs are to be run. */
+export interface ServiceMachine {
+  readonly machine: LinuxMachine;
+  readonly root: MachineRoot;
+  readonly surroundings: Surroundings;
+}
+
+/** The program of a service on its machine; a text says why it can't be run. `onRestart`: called when it ended with an error, and is started again. */
+export function programOf(
+  planned: PlannedService,
+  { machine, root, surroundings }: ServiceMachine,
+  onRestart: (end: ProgramEnd) => void,
+): TracedProgram | string {
+  const { files } = machine;
+  const find = ([file = '', ...args]: readonly string[]) =>
+    outside(() => programInRoot({ file, args, env: {} }, files, root, surroundings));
+  const run: RunCommand = (asked, job) => {
+    const found = find(asked);
+    if (typeof found === 'string') return found;
+    const { command, env, user, cwd } = found;
+    machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
+    return null;
+  };
+  const { service, command } = planned.container;
+  const program = find(command);
+  if (typeof program === 'string') return `${service.name}: ${program}`;
+  let pause = FIRST_PAUSE;
+  let last = machine.now;
+  return {
+    ...program,
+    file: service.name,
+    isFirst: true,
+    container: machine,
+    // Nobody types anything.
+    ...(service.hasInput && { input: () => {} }),
+    ready: readinessOf(planned, run),
+    restartAfter(end) {
+      if (service.restart === 'never' || (service.restart === 'after errors' && end.code === 0)) return null;
+      if (end.code !== 0) onRestart(end);
+      pause = machine.now - last > pause + RUNS_WELL ? FIRST_PAUSE : Math.min(2 * pause, LONGEST_PAUSE);
+      last = machine.now;
+      return pause;
+    },
+  };
+}

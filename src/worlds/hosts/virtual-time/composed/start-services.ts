@@ -1,0 +1,138 @@
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { StartError } from '../../../../core/errors/start-error.ts';
+import type { NodeId } from '../../../../core/faults/fault.ts';
+import type { Recording } from '../../../../core/function-test/run/recording.ts';
+import { shownFile } from '../../../../core/text/place.ts';
+import type { PlannedService } from '../../../compose/host/plan.ts';
+import { sharedVolumes } from '../../../compose/host/storage.ts';
+import { type Stack, startInOrder, withNotes } from '../../../compose/stack.ts';
+import type { Host } from '../../../node/machine/host.ts';
+import type { Simulation } from '../../../sim/simulation.ts';
+import { lookAt } from '../../../traced/disk/look-at.ts';
+import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
+import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
+import type { Printed, TracedHost } from '../../../traced/traced-host.ts';
+import type { Machines } from '../machines.ts';
+import type { MakeContainer } from '../programs.ts';
+import { rootOf } from './machine-root.ts';
+import { namesOf } from './names.ts';
+import { programOf, type ServiceMachine } from './service-program.ts';
+import { volumesAfterStart } from './volumes-after-start.ts';
+
+/** The parts of a run in which services start. */
+export interface RunOfServices {
+  readonly sim: Simulation;
+  readonly machines: Machines;
+  readonly recording: Recording;
+  readonly makeContainer: MakeContainer;
+}
+
+interface NewContainer extends ServiceMachine {
+  readonly host: TracedHost;
+  /** Output of its program at the first start, before this run. */
+  readonly output: readonly Printed[];
+}
+
+/**
+ * Starts the services of a stack in the order of their dependencies, each on a machine with its name, or on that whose network it shares. Resolves with the names of the machines once
+ * all are ready.
+ */
+export async function startServices(
+  { sim, machines, recording, makeContainer }: RunOfServices,
+  { project, services, notes }: Stack,
+): Promise<readonly NodeId[]> {
+  for (const value of notes) recording.observe({ f: 'note', value });
+  const names = project.services.filter(({ name, host }) => name === host).map(({ name }) => name);
+  const used = names.find((name) => machines.get(name).isUsed);
+  if (used !== undefined)
+    throw new StartError(`${used} can't become a service any more: something has run there`);
+  const hosts = new Map(names.map((name): [string, Host] => [name, machines.get(name)]));
+  const addressOf = (name: string) => hosts.get(name)!.network.address;
+  const meanings = namesOf(services);
+  for (const [name, its] of meanings) machines.hostNames.define(name, its);
+  const folder = outside(newRunFolder);
+  const shared = sharedVolumes(project.services);
+  const made = new Map<string, NewContainer>();
+  // A host comes before the services that share its network, since they depend on it.
+  for (const [name, planned] of services) {
+    const { container, apart, published } = planned;
+    const image = outside(() =>
+      rootOf(container, {
+        folder: join(folder, name),
+        sharedVolume: (volume) => (shared.has(volume) ? join(folder, 'volumes', volume) : undefined),
+      }),
+    );
+    const { environment: env, user, workingDir } = container;
+    const surroundings = { env, user, folder: workingDir };
+    const own = hosts.get(name);
+    if (own !== undefined) {
+      own.network.apart = new Set(apart.map(addressOf));
+      own.network.published = new Map(
+        published.map(({ port, host, target }) => [port, { address: addressOf(host), port: target }]),
+      );
+    }
+    const isAlone = project.services.every(
+      (other) => other.name === name || other.host !== container.service.host,
+    );
+    const { root, output } = isAlone
+      ? outside(() =>
+          volumesAfterStart({
+            ...{ name, planned, root: image, surroundings, names: meanings },
+            ...{ machines: machines.names, date: machines.date },
+          }),
+        )
+      : { root: image, output: [] };
+    const host = own
+      ? outside(() => makeContainer(own, root, surroundings))
+      : made.get(container.service.host)!.host;
+    const machine = own ? host.linux : outside(() => host.addContainer(name, root));
+    outside(() => makeFolder(workingDir, machine.files));
+    made.set(name, { host, machine, root, surroundings, output });
+  }
+  [...made.values()][0]!.machine.files.atEnd.push(() => removeRunFolder(folder));
+  const ready = new Map<string, Promise<void>>();
+  const start = async (name: string) => {
+    const planned = services.get(name)!;
+    const container = made.get(name)!;
+    const program = programOf(planned, container, ({ code, error, log }) =>
+      recording.observe({
+        ...{ f: 'process/exit', node: planned.container.service.host, error },
+        value: { process: name, code, log, expected: 'its restart policy starts it again' },
+      }),
+    );
+    if (typeof program === 'string') throw new StartError(program);
+    const over = new Promise<void>((resolve, reject) => {
+      // The answer comes amid an event of a machine, in which no promise of ours may settle.
+      machines.awaitContainer(
+        planned.container.service.host,
+        container.host.run(program, container.output),
+        imageOf(planned),
+        (error) => sim.wakeAt(sim.now, () => (error === null ? resolve() : reject(new StartError(error)))),
+      );
+    });
+    over.catch(() => {});
+    ready.set(name, over);
+  };
+  const allReady = async () => {
+    await startInOrder(project, start, (name) => ready.get(name)!);
+    await Promise.all(ready.values());
+  };
+  await withNotes(project, allReady());
+  // What services write when they start first is often not synced. No power loss takes it, so that the run tests what they do afterwards.
+  for (const { machine } of made.values()) machine.disk.syncAll();
+  return names;
+}
+
+function imageOf({ container: { service } }: PlannedService): string {
+  return service.image ?? `built from ${shownFile(service.build!.context)}`;
+}
+
+/** Makes a folder that an image lacks, as Docker does with that in which a service begins. */
+function makeFolder(path: string, files: MachineFiles): void {
+  if (lookAt(files.realTarget(path)) !== null) return;
+  makeFolder(dirname(path), files);
+  files.change(path, 'made');
+  mkdirSync(files.real(path));
+}

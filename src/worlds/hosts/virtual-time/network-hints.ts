@@ -1,0 +1,112 @@
+import type { NodeId } from '../../../core/faults/fault.ts';
+import { TESTER } from '../../../core/function-test/run/tester.ts';
+import { didYouMean } from '../../../core/text/did-you-mean.ts';
+import type { Host } from '../../node/machine/host.ts';
+import { isLoopback } from '../../sim/sockets/address.ts';
+import type { RefusalListener } from '../../sim/sockets/surroundings.ts';
+
+/** The machines of a test, with the state of their programs. */
+export interface KnownMachines {
+  all(): Iterable<Host>;
+  /** Says whether programs run there, and whether the test still waits for their start. */
+  stateOf(host: Host): 'idle' | 'starting' | 'running';
+}
+
+interface Refusal {
+  readonly why: string;
+  /** The address to use in its place: `api:4000`. */
+  readonly instead?: string;
+}
+
+const REFUSED = /\bECONNREFUSED (\S+):(\d+)/;
+const REFUSED_SOMEWHERE = /\bECONNREFUSED\b|\bconnection refused\b/i;
+const IS_HTTP = /\bfetch\b|\bhttp/i;
+const UNKNOWN_NAME = /\b(?:ENOTFOUND|EAI_AGAIN) ([\w.-]+)/;
+
+/** Key of the last refusal of all. */
+const LAST = '';
+
+/** Refusals that are remembered, each by its address. */
+const MOST = 1_000;
+
+/**
+ * Explains errors of the network by what the simulator knows and programs can't: which host listens on which port. Programs see the errors as they
+ * are on real machines.
+ */
+export class NetworkHints {
+  private readonly machines: KnownMachines;
+  /** Refused connections, by `address:port` and by the host that opened them. */
+  private readonly refusals = new Map<string, Refusal>();
+
+  constructor(machines: KnownMachines) {
+    this.machines = machines;
+  }
+
+  readonly onRefused: RefusalListener = (from, to, byFault) => {
+    const refusal = byFault
+      ? { why: `an injected fault cuts ${from} off from ${to.name}` }
+      : isLoopback(to.address)
+        ? this.refusedHere(from, to.port)
+        : { why: this.refusedBy(to.name, to.port) };
+    if (this.refusals.size > MOST) this.refusals.clear();
+    for (const key of [`${to.address}:${to.port}`, from, LAST]) this.refusals.set(key, refusal);
+  };
+
+  /** Explains an error that was thrown on this host; undefined: it is none that the network knows. */
+  explain(error: string, host: NodeId): string | undefined {
+    const [, address, port] = REFUSED.exec(error) ?? [];
+    if (address !== undefined || REFUSED_SOMEWHERE.test(error))
+      return this.whyRefused(address === undefined ? host : `${address}:${port}`, IS_HTTP.test(error));
+    const name = UNKNOWN_NAME.exec(error)?.[1];
+    return name === undefined ? undefined : this.unknown(name);
+  }
+
+  /** Says why a connection was refused last: to an address, or from a host; default: of all. */
+  whyRefused(key: string = LAST, isHttp = false): string | undefined {
+    const { why, instead } = this.refusals.get(key) ?? {};
+    return instead === undefined ? why : `${why}: use ${isHttp ? 'http://' : ''}${instead}`;
+  }
+
+  private refusedBy(name: NodeId, port: number): string {
+    const host = this.others().find((one) => one.name === name);
+    if (host === undefined) return `nothing listens on ${name}:${port}`;
+    const listeners = host.network.ports.owned();
+    if (listeners.some((one) => one.port === port))
+      return `${name} listens on port ${port} for itself alone: let it listen on 0.0.0.0, not on localhost`;
+    if (listeners.length > 0) {
+      const ports = [...new Set(listeners.map((one) => one.port))].sort((a, b) => a - b);
+      return `nothing listens on ${name}:${port}; ${name} listens on ${ports.join(', ')}`;
+    }
+    const state = this.machines.stateOf(host);
+    if (state === 'starting') return `${name} is not up yet: await its start()`;
+    if (state === 'running') {
+      const own = this.whyRefused(name);
+      return `the program on ${name} listens on no port${own === undefined ? '' : `, and was refused itself: ${own}`}`;
+    }
+    return host.isUsed ? `nothing runs on ${name} any more` : `nothing was started on ${name}`;
+  }
+
+  /** Explains a refusal by the host itself. Most often the test was written as for one machine. */
+  private refusedHere(from: NodeId, port: number): Refusal {
+    const others = this.others().filter(({ name }) => name !== from);
+    const listening = others.filter(({ network }) => network.ports.owned().some((one) => one.port === port));
+    const isComing = (host: Host) =>
+      this.machines.stateOf(host) === 'starting' && host.network.ports.owned().length === 0;
+    const [meant] = listening.length > 0 ? listening : others.filter(isComing);
+    if (meant === undefined)
+      return { why: `localhost is this host, and nothing listens on its port ${port}` };
+    return { why: 'localhost is this host', instead: `${meant.name}:${port}` };
+  }
+
+  private unknown(name: string): string {
+    const names = this.others().map((host) => host.name);
+    const near = didYouMean(name, names);
+    if (near !== '') return `there is no host "${name}"${near}`;
+    const all = names.length === 0 ? 'the test has named none yet' : `there are ${names.join(', ')}`;
+    return `there is no host "${name}": ${all}`;
+  }
+
+  private others(): Host[] {
+    return [...this.machines.all()].filter(({ name }) => name !== TESTER);
+  }
+}

@@ -1,0 +1,53 @@
+import type { NodeId } from '../../../core/faults/fault.ts';
+import type { Caller } from '../../../core/function-test/run/hosts.ts';
+import type { Recording } from '../../../core/function-test/run/recording.ts';
+import { TESTER } from '../../../core/function-test/run/tester.ts';
+import type { Process } from '../../node/process/process.ts';
+import { perform } from '../../sim/faults/inject.ts';
+import type { Simulation } from '../../sim/simulation.ts';
+import type { Machines } from './machines.ts';
+
+export interface CallerOptions {
+  readonly sim: Simulation;
+  readonly machines: Machines;
+  readonly recording: Recording;
+}
+
+/** A simulated process on this host, as a caller of the tools of a test. */
+export function processCaller(
+  process: Process,
+  host: NodeId,
+  { sim, machines, recording }: CallerOptions,
+): Caller {
+  return {
+    host,
+    program: process,
+    isAlive: () => process.alive,
+    setWhere(where) {
+      process.elsewhere = () => {
+        const name = where();
+        return name === undefined ? undefined : machines.get(name);
+      };
+    },
+    visit: (name, killed) =>
+      machines.get(name).receive(() => {
+        recording.lose(name, name, 'killed');
+        process.lose(machines.get(name));
+        process.enter(killed);
+      }),
+    entering(done) {
+      const waiting = { keepsAlive: host === TESTER, abandon() {} };
+      process.handles.add(waiting);
+      return (...answer) => {
+        process.handles.delete(waiting);
+        process.enter(() => done(...answer));
+      };
+    },
+    inject(fault, begin, done) {
+      const strike = () => begin()(perform(sim, fault));
+      if (fault.kind !== 'process/kill' && fault.kind !== 'disk/lose-unsynced') strike();
+      else machines.get(fault.node).strikeAmid(() => process.wait(process.kernel.now), strike);
+      done(null);
+    },
+  };
+}

@@ -1,0 +1,93 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import * as checkers from '../../../../checkers/index.ts';
+import * as histories from '../../../../histories/index.ts';
+import type { Declared, runTest } from '../../../core/function-test/test-file/declared-tests.ts';
+import type { Suites } from '../../../core/function-test/test-file/suites.ts';
+import type { Backend } from '../../../core/function-test/tools/backend.ts';
+import type { Connections } from '../../../core/function-test/tools/connections.ts';
+import type { TestTools } from '../../../core/function-test/tools/test-tools.ts';
+import type { Counts } from '../../../core/world/function-tests.ts';
+import type { Process } from '../../node/process/process.ts';
+
+/** The file of a test, loaded in its simulated process. */
+export interface TestFile {
+  readonly declared: readonly Declared[];
+  /** Calls one of its tests; `done` gets what it threw, if it did. */
+  run(test: Declared, given: Counts, done: Parameters<typeof runTest>[4]): void;
+}
+
+const moduleAt = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+
+/** Modules of ours that are loaded in simulated processes. */
+const FILES = {
+  tools: moduleAt('../../../core/function-test/tools/create-tools.js'),
+  promises: moduleAt('../../../core/function-test/tools/promises.js'),
+  connections: moduleAt('../../../core/function-test/tools/connections.js'),
+  declaredTests: moduleAt('../../../core/function-test/test-file/declared-tests.js'),
+  suites: moduleAt('../../../core/function-test/test-file/suites.js'),
+  runnerImports: moduleAt('../../../core/function-test/test-file/runner-imports.js'),
+} as const;
+
+/** `test` in a program, where it declares nothing. */
+const IGNORED_TEST: object = new Proxy(() => {}, { get: () => IGNORED_TEST, apply: () => IGNORED_TEST });
+
+/** Provides the modules of Momus that a program of a test can import. */
+export function provideModules({ modules, realm }: Process, backend: Backend, testFile: string): void {
+  modules.provide('momus/checkers', () => checkers);
+  modules.provide('momus/histories', () => histories);
+  modules.provide('momus/test', () => {
+    const file = realm.process.argv[1];
+    // A test file may start itself as a worker. Its other tests are no part of this run.
+    if (file !== testFile) modules.load(FILES.promises).announcePromises(backend, textOf(file));
+    return { ...toolsOf(modules, backend), test: IGNORED_TEST };
+  });
+}
+
+/**
+ * Provides them for the file of a test, where `momus/test` also declares tests: `onLoad` gets them. Test runners run outside the simulation, so
+ * what the file imports of them is replaced.
+ */
+export function provideTestModules(
+  process: Process,
+  backend: Backend,
+  file: string,
+  onLoad: (testFile: TestFile) => void,
+): void {
+  provideModules(process, backend, file);
+  const { modules } = process;
+  let suites: Suites | undefined;
+  const groups = () => (suites ??= modules.load(FILES.suites).createSuites() as Suites);
+  modules.provide('momus/test', () => {
+    const { createModule, runTest } = modules.load(FILES.declaredTests);
+    const tools = toolsOf(modules, backend);
+    const { exports, declared } = createModule(tools, groups());
+    onLoad({ declared, run: (test, given, done) => runTest(test, tools, backend, given, done) });
+    return exports;
+  });
+  const runner = () => modules.load(FILES.runnerImports);
+  modules.provide('vitest', () => runner().createVitest(groups(), packagesOf('vitest', process, file)));
+  modules.provide('test', () => runner().createNodeTest(groups()));
+}
+
+/** Reads the source of a program; empty for one that exists only on its simulated machine. */
+function textOf(file = ''): string {
+  return existsSync(file) ? readFileSync(file, 'utf8') : '';
+}
+
+function toolsOf(modules: Process['modules'], backend: Backend): TestTools {
+  // Loaded only once there are connections, since it loads Node's library for them.
+  const connections = (): Connections => modules.load(FILES.connections);
+  return modules.load(FILES.tools).createTools(backend, {
+    keepApart: (here) => connections().keepApart(here),
+    countSent: (here) => connections().countSent(here),
+  } satisfies Connections);
+}
+
+/** Loads dependencies of a package of the user's, in the simulated process. */
+function packagesOf(name: string, { realm }: Process, file: string): (dependency: string) => unknown {
+  const { createRequire: within } = realm.requireBuiltin('internal/modules/cjs/loader').Module;
+  const beside = createRequire(file).resolve(`${name}/package.json`);
+  return (dependency) => within(beside)(dependency);
+}

@@ -1,0 +1,68 @@
+import { closeSync, openSync, readFileSync, readSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { inFolders } from '../../../local/programs/search-path.ts';
+import { type CommandFiles, commandOf, nodeCommand } from '../../../node/commands/command.ts';
+import { NODE } from '../../../node/process/process-fields.ts';
+import type { ProgramToRun } from '../../../node/process/program.ts';
+import { fileAt, pathOfTests } from '../../installed-programs/test-path.ts';
+
+/** Commands that run a Node program, as scripts of a project do. */
+const RUNS_NODE = /^(npm|npx|pnpm|yarn|tsx|ts-node|ts-node-esm|sh|bash)$/;
+
+/** Files of the real machine. */
+const FILES: CommandFiles = {
+  isFile: (path) => fileAt(path) === path,
+  read: (path) => (fileAt(path) === path ? readFileSync(path, 'utf8') : undefined),
+  realPath: (path) => realpathSync(path),
+};
+
+/** Finds the program for `start('server.js')`, `start('node', 'server.js')` or `start('npm', 'start')`. A text says why the simulator can't run it. */
+export function nodeProgram(program: ProgramToRun): ProgramToRun | string {
+  const { file: name, args, cwd, env } = program;
+  const file = resolve(cwd, name);
+  const isMissing = fileAt(file) === null;
+  if (name === process.execPath || name === NODE || (name === 'node' && isMissing)) {
+    return withFlags(program, args);
+  }
+  if (isMissing && RUNS_NODE.test(name)) {
+    const command = commandOf(FILES, name, args, { cwd, env });
+    if (command !== 'ENOENT' && !('refused' in command)) return { ...program, ...command };
+  } else if (!isOther(name, file, cwd))
+    return env.NODE_OPTIONS === undefined ? { ...program, file } : withFlags(program, ['--', file, ...args]);
+  return `${[name, ...args].join(' ')} runs no Node program, and the simulator runs only those; --world virtual runs any program of this machine`;
+}
+
+/** Finds the command of an npm package, such as one in `node_modules/.bin`, if it is a Node program; null otherwise. */
+export function packageProgram(program: ProgramToRun, path: readonly string[]): ProgramToRun | string | null {
+  const found =
+    program.file.includes('/') || RUNS_NODE.test(program.file) ? null : inFolders(program.file, path);
+  if (found === null || !found.includes('/node_modules/.bin/') || !/^#!.*\bnode\b/.test(beginningOf(found)))
+    return null;
+  return nodeProgram({ ...program, file: realpathSync(found) });
+}
+
+/** The program that `node` runs with these arguments. A text says what the simulator can't honour. */
+function withFlags(program: ProgramToRun, args: readonly string[]): ProgramToRun | string {
+  const command = nodeCommand(args, program.env);
+  return typeof command === 'string'
+    ? command
+    : { ...program, ...command, file: resolve(program.cwd, command.file) };
+}
+
+/** Says whether this machine has such a program, but none for Node: a binary, a script in another language, or a command. */
+function isOther(name: string, path: string, cwd: string): boolean {
+  const file = fileAt(path);
+  if (file === null) return !name.includes('/') && inFolders(name, pathOfTests(cwd)) !== null;
+  const begin = beginningOf(file);
+  return (
+    begin.startsWith('\x7fELF') || (begin.startsWith('#!') && !/\b(node|tsx|ts-node|bun|deno)\b/.test(begin))
+  );
+}
+
+function beginningOf(path: string): string {
+  const bytes = Buffer.alloc(80);
+  const file = openSync(path, 'r');
+  const length = readSync(file, bytes);
+  closeSync(file);
+  return bytes.toString('latin1', 0, length).split('\n')[0]!;
+}

@@ -1,0 +1,73 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { HostFolder } from '../../../../node/files/host-folder.ts';
+import { type Inode, isDirectory, namesIn } from '../../../../node/files/inode.ts';
+import { find, glance } from '../../../../node/files/lookup.ts';
+import { makeFolder } from '../../../../node/files/place-file.ts';
+import { hostFoldersOf } from '../../../../node/files/project-folders.ts';
+import type { Host } from '../../../../node/machine/host.ts';
+import type { ProgramToRun } from '../../../../node/process/program.ts';
+import { isWritable, keptFolder, OWN_CACHE } from '../../../../servers/kept-folder.ts';
+import { placeProgram, programOf } from './place-program.ts';
+import { runAlone } from './run-alone.ts';
+
+const PACKAGE = '@electric-sql/pglite';
+const DATA = '/var/lib/postgresql/data';
+
+/** Files of new databases, by the folders of the real disk in which they are kept. */
+const made = new Map<string, HostFolder>();
+
+/** Puts PostgreSQL on a machine, with a new database if it has none. Reads the real disk. */
+export function installPostgres(host: Host, folder: string): ProgramToRun {
+  if (glance(host.files.root, programOf('postgres')) === null) {
+    placeProgram(host, 'postgres');
+    host.files.mount(newDatabase(folder), DATA);
+  }
+  return programIn(folder);
+}
+
+function programIn(folder: string, ...args: string[]): ProgramToRun {
+  return { file: programOf('postgres'), args, env: { PGDATA: DATA }, cwd: folder };
+}
+
+/**
+ * Gives the files of a new database. To make them takes seconds, so it is done once for each version of the package, always in the same way, and
+ * they are kept where other tools have their caches, too.
+ */
+function newDatabase(folder: string): HostFolder {
+  const main = createRequire(join(folder, 'test')).resolve(PACKAGE);
+  const home = main.slice(0, main.lastIndexOf(PACKAGE) + PACKAGE.length);
+  const { version } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8'));
+  const [major] = process.versions.node.split('.');
+  const name = `postgres-${version}-node${major}`;
+  const beside = join(dirname(dirname(home)), '.cache', 'momus');
+  const path = join(existsSync(join(beside, name)) || isWritable(beside) ? beside : OWN_CACHE, name);
+  keptFolder(path, (draft) => makeDatabase(folder, draft));
+  let database = made.get(path);
+  if (database === undefined) made.set(path, (database = new HostFolder(path)));
+  return database;
+}
+
+function makeDatabase(folder: string, into: string): void {
+  const { files } = runAlone(hostFoldersOf(join(folder, 'test')), (host) => {
+    placeProgram(host, 'postgres');
+    makeFolder(host.files, dirname(DATA));
+    host.run(programIn(folder, 'init'));
+  });
+  copyOut(find(files.root, DATA), into);
+}
+
+/** Copies a directory of a simulated machine to the real disk. */
+function copyOut(directory: Inode, into: string): void {
+  mkdirSync(into, { recursive: true });
+  for (const [name, inode] of namesIn(directory)) {
+    const path = join(into, name);
+    if (isDirectory(inode)) copyOut(inode, path);
+    else if (inode.data !== null) {
+      const bytes = Buffer.alloc(inode.data.size);
+      inode.data.read(bytes, 0);
+      writeFileSync(path, bytes);
+    }
+  }
+}

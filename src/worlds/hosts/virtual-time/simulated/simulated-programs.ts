@@ -1,0 +1,84 @@
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import type { Host, Running } from '../../../node/machine/host.ts';
+import type { ProgramToRun } from '../../../node/process/program.ts';
+import type { Simulation } from '../../../sim/simulation.ts';
+import { commandFor } from '../../installed-programs/command-for.ts';
+import { fileAt } from '../../installed-programs/test-path.ts';
+import type { Programs, ProgramsOptions, StartListener } from '../programs.ts';
+import { nodeProgram, packageProgram } from './node-program.ts';
+import { missingFor, type Service, serviceCalled } from './services/services.ts';
+
+/** Node programs as simulated processes, and services that are such programs. */
+export class SimulatedPrograms implements Programs {
+  private readonly sim: Simulation;
+  private readonly options: ProgramsOptions;
+
+  constructor(sim: Simulation, options: ProgramsOptions) {
+    this.sim = sim;
+    this.options = options;
+  }
+
+  addHost(): void {}
+
+  start(host: Host, program: ProgramToRun, listener: StartListener): void {
+    const service = serviceCalled(program.file);
+    if (service !== undefined) {
+      this.startService(host, service, program, listener);
+      return;
+    }
+    const found = outside(() => this.find(program));
+    if (typeof found === 'string') listener.refused(found);
+    else listener.begun(host.run(found));
+  }
+
+  containers(): string {
+    return 'compose() runs real programs, and this run was asked to have none: leave out --world sim';
+  }
+
+  runningOn({ running }: Host): Iterable<Running> {
+    return running;
+  }
+
+  close(): void {}
+
+  private find(program: ProgramToRun): ProgramToRun | string {
+    const { path, started } = this.options;
+    const own = nodeProgram(program);
+    const found = typeof own === 'string' ? (packageProgram(program, path) ?? own) : own;
+    if (typeof found === 'string' || found.text !== undefined) return found;
+    const file = fileAt(found.file);
+    if (file !== null) started.add(file);
+    else {
+      // It is started all the same, since the test may have written it to the host's disk.
+      const why = commandFor(program.file, [], program.cwd, path);
+      const error = `Cannot find module '${found.file}'`;
+      started.cannotStart(
+        error,
+        program.cwd,
+        typeof why === 'string' ? why : `there is no file ${found.file}`,
+      );
+    }
+    return found;
+  }
+
+  private startService(
+    host: Host,
+    service: Service,
+    { args, cwd: folder }: ProgramToRun,
+    listener: StartListener,
+  ): void {
+    const mistake =
+      args.length > 0 && service.takesArguments !== true
+        ? `${service.name} takes no arguments here; got ${args.join(' ')}`
+        : missingFor(service, folder);
+    // Its files may be made by other simulated programs, which can't run while the test is at work.
+    this.sim.at(this.sim.now, () => {
+      if (mistake !== null) listener.refused(mistake);
+      else
+        listener.begun(
+          host.run({ ...outside(() => service.install(host, folder)), ...(args.length > 0 && { args }) }),
+          service.about,
+        );
+    });
+  }
+}

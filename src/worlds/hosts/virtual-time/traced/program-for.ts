@@ -1,0 +1,39 @@
+import { delimiter } from 'node:path';
+import { own } from '../../../../core/world/own.ts';
+import { LINE_VARIABLES, MESSAGES_TO } from '../../../../core/world/program-lines.ts';
+import { howToGet } from '../../../local/programs/missing.ts';
+import { placeOf } from '../../../local/programs/required.ts';
+import type { ProgramToRun } from '../../../node/process/program.ts';
+import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
+import { HOME, SHARED_HOME, type TracedProgram } from '../../../traced/traced-host.ts';
+import { commandFor } from '../../installed-programs/command-for.ts';
+import { SERVERS } from './servers.ts';
+
+/**
+ * Finds the program for `start(...)`: a file beside the test, a server by its name, or any program of this machine. A text says why there is none, and
+ * what to do. Reads the real disk, and puts the files of a server on that of the machine.
+ */
+export function programFor(
+  asked: ProgramToRun,
+  files: MachineFiles,
+  sharesHosts: boolean,
+  path: readonly string[],
+): TracedProgram | string {
+  const { file, args, env, cwd } = asked;
+  const home = sharesHosts ? SHARED_HOME : HOME;
+  const surroundings = {
+    ...{ LANG: 'C.UTF-8', TZ: process.env.TZ ?? 'UTC', PYTHONDONTWRITEBYTECODE: '1' },
+    ...{ PATH: path.join(delimiter), HOME: home, TMPDIR: '/tmp', [MESSAGES_TO]: '', ...env },
+  };
+  const server = own(SERVERS, file);
+  if (server !== undefined) {
+    const binary = placeOf(server.program);
+    if (binary === null) return howToGet([server.program]);
+    const settings = sharesHosts ? (server.settings ?? []) : [];
+    const started = server.prepare(binary, [...settings, ...args], env, files);
+    return { file, args, cwd: home, env: surroundings, command: [binary, ...started], ready: server.ready };
+  }
+  const found = commandFor(file, args, cwd, path);
+  if (typeof found === 'string') return found;
+  return { args, cwd, env: { ...LINE_VARIABLES, ...surroundings }, ...found };
+}

@@ -1,0 +1,17 @@
+import { MARK } from '../../../../core/function-test/program-messages/messages.ts';
+import { messageLine } from '../../../../core/world/program-lines.ts';
+import type { HostListener } from '../../../node/machine/host.ts';
+
+/** Takes messages of real programs to their test out of their output, and passes them on as lines. */
+export function withoutMessages(listener: HostListener): HostListener {
+  return {
+    ...listener,
+    onOutput(host, running, stream, text) {
+      const lines = text.includes(MARK) ? text.split(/(?<=\n)/) : [text];
+      for (const line of lines)
+        if (line.startsWith(MARK))
+          listener.onLine?.(host, running, messageLine(JSON.parse(line.slice(MARK.length)).what));
+        else listener.onOutput(host, running, stream, line);
+    },
+  };
+}

@@ -1,0 +1,210 @@
+import { join } from 'node:path';
+import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
+import { JOURNAL_ON_SYNC } from '../../../core/faults/durability.ts';
+import type { UnsyncedFate } from '../../../core/faults/fault.ts';
+import { type DataChange, flipBitOf, resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
+import { type PowerLoss, type Stamp, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import { FileData } from './file-data.ts';
+import { FileSystemError } from './fuse.ts';
+import { DIRECTORY, type Inode, isDirectory, REGULAR, TYPE_MASK, timeNow } from './inode.ts';
+
+/** The part of a disk's policy that is carried out here. The session delays syncs. */
+export type DiskFaults = Pick<DiskPolicy, 'eio' | 'full'>;
+
+/** Outcome of a power loss, and how much the disk was in use. */
+export interface DiskPowerLoss extends PowerLoss {
+  /** Changes since the run began, or since the power loss before this one: without any, the disk was not in use. */
+  readonly changes: number;
+}
+
+/** Addition or removal of a name in a directory. */
+interface EntryChange {
+  readonly kind: 'add' | 'remove';
+  readonly directory: Inode;
+  readonly name: string;
+  readonly inode: Inode;
+}
+
+/** Attributes that programs set, and that a power loss may take back. */
+export type Owned = Pick<Inode, 'mode' | 'uid' | 'gid' | 'atime' | 'mtime'>;
+
+/**
+ * A disk whose unsynced changes a power loss can undo (`UnsyncedChanges`). Nothing becomes safe by itself as time goes by, so
+ * that a server which relies on more than fsync promises fails soon.
+ */
+export class VolatileDisk {
+  faults: DiskFaults = HEALTHY_DISK;
+  readonly root: Inode;
+  /** Inodes that a name, the kernel, a program or an unsynced change still refers to. */
+  readonly inodes = new Map<number, Inode>();
+  private readonly random: RandomStream;
+  private readonly objects: string;
+  private readonly unsynced = new UnsyncedChanges<Inode>(JOURNAL_ON_SYNC);
+  private changesBefore = 0;
+  private nextId = 1;
+
+  /** `objects`: an empty directory in which the bytes of files are kept. */
+  constructor(objects: string, random: RandomStream) {
+    this.objects = objects;
+    this.random = random;
+    this.root = this.newInode(DIRECTORY | 0o755, 0, 0);
+    this.root.links = 1;
+    this.root.parent = this.root;
+  }
+
+  /** How many changes have been made so far: what a sync that begins now makes safe. */
+  get now(): number {
+    return this.unsynced.latest;
+  }
+
+  /** Makes a file, directory, socket or pipe, by its mode, or a symbolic link with its target. It has no name yet. */
+  newInode(mode: number, uid: number, gid: number, rdev = 0, target: string | null = null): Inode {
+    const id = this.nextId++;
+    const now = timeNow();
+    const type = mode & TYPE_MASK;
+    const inode: Inode = {
+      ...{ id, mode, uid, gid, rdev, target },
+      ...{ atime: now, mtime: now, ctime: now, links: 0, parent: null, unsynced: 0, lookups: 0 },
+      entries: type === DIRECTORY ? new Map() : null,
+      data: type === REGULAR ? new FileData(join(this.objects, String(id))) : null,
+    };
+    this.inodes.set(id, inode);
+    return inode;
+  }
+
+  /** Changes names together: after a power loss either all of these changes are there or none. */
+  rename(changes: readonly EntryChange[]): void {
+    const stamp = this.unsynced.stamp();
+    for (const change of changes) {
+      const { kind, directory, inode } = change;
+      setEntry(change, kind === 'add');
+      this.addName(stamp, directory, inode, () => setEntry(change, kind !== 'add'));
+      directory.mtime = directory.ctime = inode.ctime = timeNow();
+    }
+    for (const { inode } of changes) this.forgetUnreachable(inode);
+  }
+
+  setAttributes(inode: Inode, change: Partial<Owned>): void {
+    const { mode, uid, gid, atime, mtime } = inode;
+    const undo = () => Object.assign(inode, { mode, uid, gid, atime, mtime });
+    this.addName(this.unsynced.stamp(), null, inode, undo);
+    Object.assign(inode, change, { ctime: timeNow() });
+  }
+
+  /** Throws a `FileSystemError` when the disk is full or fails. */
+  write(inode: Inode, bytes: Buffer, at: number): void {
+    this.requireSpace();
+    if (this.fails()) throw new FileSystemError('EIO');
+    this.addData(inode, writeBytes(inode.data!, bytes, at));
+  }
+
+  /** `allocate`: throws a `FileSystemError` if the disk is full. */
+  resize(inode: Inode, size: number, { allocate = false } = {}): void {
+    if (allocate) this.requireSpace();
+    if (size === inode.data!.size) return;
+    this.addData(inode, resizeBytes(inode.data!, size));
+  }
+
+  /** Draws whether the next write or sync fails. */
+  fails(): boolean {
+    return this.faults.eio > 0 && this.random.chance(this.faults.eio);
+  }
+
+  /** A sync of a file or directory that began at `upTo` is over. */
+  sync(inode: Inode, upTo: number, dataOnly: boolean): void {
+    this.unsynced.sync(inode, upTo, dataOnly);
+  }
+
+  /** Makes all changes so far safe, which were the set-up of the run, and no longer counts them. */
+  beginRun(): void {
+    this.unsynced.syncAll();
+    this.changesBefore = this.now;
+  }
+
+  /** Undoes what a power loss takes. No program may have a file open. */
+  losePower(fate: UnsyncedFate): DiskPowerLoss {
+    const loss = this.unsynced.losePower(fate, this.random);
+    for (const inode of [...this.inodes.values()]) {
+      inode.lookups = 0;
+      if (inode.data !== null) inode.data.handles = 0;
+      inode.data?.close();
+      this.forgetUnreachable(inode);
+    }
+    const changes = this.now - this.changesBefore;
+    this.changesBefore = this.now;
+    return { ...loss, changes };
+  }
+
+  /** Flips a bit of safe bytes in some file whose path contains `name`; null when none is found. */
+  flipBit(name: string): { readonly file: string; readonly at: number; readonly inode: Inode } | null {
+    const files = this.files()
+      .map(({ file, inode }) => ({ file, id: inode, size: inode.data!.size }))
+      .filter(({ file, size }) => file.includes(name) && size > 0);
+    const drawn = this.unsynced.drawSafeBit(files, this.random);
+    if (drawn === null) return null;
+    const { file, id: inode } = drawn.in;
+    flipBitOf(inode.data!, drawn.at, drawn.bit);
+    return { file, at: drawn.at, inode };
+  }
+
+  /** Removes an inode to which no name, no kernel, no program and no unsynced change refers. */
+  forgetUnreachable(inode: Inode): void {
+    if (inode.links > 0 || inode.unsynced > 0 || inode.lookups > 0) return;
+    if (inode.data !== null && inode.data.handles > 0) return;
+    this.inodes.delete(inode.id);
+    if (inode.data === null) return;
+    this.unsynced.forgetData(inode);
+    inode.data.remove();
+  }
+
+  /** Every regular file with one of its paths, in the order of the paths. */
+  files(): { readonly file: string; readonly inode: Inode }[] {
+    const found: { file: string; inode: Inode }[] = [];
+    const walk = (directory: Inode, path: string): void => {
+      for (const [name, inode] of directory.entries!) {
+        if (isDirectory(inode)) walk(inode, `${path}${name}/`);
+        else if (inode.data !== null) found.push({ file: path + name, inode });
+      }
+    };
+    walk(this.root, '');
+    return found.sort((a, b) => (a.file < b.file ? -1 : 1));
+  }
+
+  private requireSpace(): void {
+    if (this.faults.full) throw new FileSystemError('ENOSPC');
+  }
+
+  private addData(inode: Inode, change: DataChange): void {
+    inode.mtime = inode.ctime = timeNow();
+    this.unsynced.addData(this.unsynced.stamp(), inode, change);
+  }
+
+  private addName(stamp: Stamp, folder: Inode | null, inode: Inode, undo: () => void): void {
+    inode.unsynced++;
+    this.unsynced.addName(stamp, {
+      folder,
+      files: [inode],
+      undo() {
+        inode.unsynced--;
+        undo();
+      },
+      committed: () => {
+        inode.unsynced--;
+        this.forgetUnreachable(inode);
+      },
+    });
+  }
+}
+
+/** Adds or removes a name. */
+function setEntry({ directory, name, inode }: EntryChange, isThere: boolean): void {
+  if (isThere) {
+    directory.entries!.set(name, inode);
+    inode.links++;
+    if (isDirectory(inode)) inode.parent = directory;
+  } else {
+    directory.entries!.delete(name);
+    inode.links--;
+  }
+}

@@ -1,0 +1,93 @@
+import { execa } from 'execa';
+import { stretched } from '../../core/watchdog/deadline.ts';
+import type { ServerBinary } from '../../core/world/process-deployment.ts';
+import { clockSupport } from './clock/support.ts';
+import { diskSupport } from './disk/support.ts';
+import { loadLibc } from './libc.ts';
+import { cgroupRoot } from './process/cgroup-root.ts';
+import { placeOf } from './programs/required.ts';
+import { findProgram } from './programs/search-path.ts';
+import { versionCommand, versionIn } from './programs/version.ts';
+import { whyOutOfReach } from './programs/within-reach.ts';
+import { linuxSupport } from './support.ts';
+
+/** Whether this machine can do something, and how or why not. */
+export interface Finding {
+  readonly what: string;
+  readonly ok: boolean;
+  /** Few need it: without it the machine is fit all the same. */
+  readonly isOptional?: boolean;
+  readonly detail: string;
+}
+
+/** The abilities that this machine gives the linux world. */
+export async function examineMachine(): Promise<Finding[]> {
+  const network = await networkSupport();
+  const clocks = await clockSupport();
+  const disks = diskSupport();
+  const groups = cgroupRoot();
+  const tools = ['ip', 'nsenter', 'setpriv', 'umount'].filter((tool) => findProgram(tool) === null);
+  return [
+    finding('nodes and network', network, 'network namespaces and a switch over /dev/net/tun'),
+    {
+      what: 'tools',
+      ok: tools.length === 0,
+      detail: tools.length === 0 ? 'ip, nsenter, setpriv' : `missing: ${tools} (iproute2, util-linux)`,
+    },
+    finding('clocks', typeof clocks === 'string' ? clocks : true, 'each process has a clock of its own'),
+    finding('disks', disks, 'FUSE'),
+    {
+      what: 'processes',
+      ok: true,
+      detail:
+        groups === null
+          ? 'by signals, since there are no control groups of version 2'
+          : `control groups in ${groups}`,
+    },
+  ];
+}
+
+async function networkSupport(): Promise<true | string> {
+  const support = linuxSupport();
+  if (support !== true) return support;
+  return loadLibc().then(
+    () => true as const,
+    (error: Error) => error.message,
+  );
+}
+
+/** How long a program may take to print its version, ms. */
+const TELLS_WITHIN = 10_000;
+
+/** A program that a server needs, and whether it is there. */
+export interface FoundBinary {
+  readonly binary: ServerBinary;
+  readonly path: string | null;
+  /** The version as the program prints it, or else that of its package; null where neither does. */
+  readonly version: string | null;
+  /** Why the servers can't run it although it is there; null: they can. */
+  readonly trouble: string | null;
+}
+
+/** Looks for a program that servers need, and checks that `user`, their Unix user, can run it. */
+export async function examineBinary(binary: ServerBinary, user?: string): Promise<FoundBinary> {
+  const command = versionCommand(binary);
+  const path = placeOf(binary);
+  const version = command && (await versionOf(command));
+  // Others than root make themselves the owner of all that is theirs.
+  const trouble = path === null || process.getuid?.() !== 0 ? null : whyOutOfReach(path, user);
+  return { binary, path, version, trouble };
+}
+
+export function finding(what: string, support: true | string, how: string): Finding {
+  return { what, ok: support === true, detail: support === true ? how : support };
+}
+
+async function versionOf([program, ...args]: readonly string[]): Promise<string | null> {
+  const { stdout, stderr } = await execa(program!, args, {
+    stdin: 'ignore',
+    timeout: stretched(TELLS_WITHIN),
+    reject: false,
+  });
+  return versionIn(`${stdout}\n${stderr}`);
+}

@@ -1,0 +1,369 @@
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { CLIENTS, type Fault, type FaultKind, type Link, type NodeId } from '../../../core/faults/fault.ts';
+import { healBy } from '../../../core/faults/healing.ts';
+import { withLinks } from '../../../core/faults/other-links.ts';
+import { FIXED_MEMBERS, HONEST_PROGRAMS, isCarriedOut } from '../../../core/faults/worlds.ts';
+import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
+import type { CommandEnd } from '../../../core/world/command-end.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import type { UnexpectedExit } from '../../servers/unexpected-exit.ts';
+import { beginRun } from '../begin-run.ts';
+import { NodeClock } from '../clock/clock.ts';
+import { clockSupport } from '../clock/support.ts';
+import { diskSupport } from '../disk/support.ts';
+import { perform } from '../faults/inject.ts';
+import { clientsAddress, folderOf, type Lease, marksOf, namespaceOf } from '../lease.ts';
+import { type Libc, loadLibc } from '../libc.ts';
+import { type Devices, makeNamespace, makeNamespaces } from '../network/namespaces.ts';
+import { Switch } from '../network/switch.ts';
+import { groupOf } from '../process/node-group.ts';
+import { mountDisk, siteOf } from '../site.ts';
+import { linuxSupport } from '../support.ts';
+import { undo } from '../undo.ts';
+import { Host } from './host.ts';
+import type { LinuxHostsOptions } from './linux-hosts-options.ts';
+import { ProcessInstance } from './process-instance.ts';
+import type { HostProgram } from './program.ts';
+import { type ProgramLine, type ProgramMessage, ProgramMessages } from './program-messages.ts';
+import { closeSockets, leave, networkAt, openSocketsIn } from './sockets.ts';
+import { hostsFileOf } from './surroundings.ts';
+
+/** Hosts that a run has room for. */
+const MAX_HOSTS = 64;
+
+/**
+ * Hosts on this machine that come to be when they are named: each has a network namespace, and a disk and clock from its first program on.
+ * Throws a `UsageError` where the machine lacks something. Until `stop` it holds things of this run; `undo` finds all of them.
+ */
+export async function linuxHosts<Asked>(options: LinuxHostsOptions<Asked>): Promise<LinuxHosts<Asked>> {
+  const support = linuxSupport();
+  if (support !== true) throw new UsageError(`the linux world: ${support}`);
+  const [lease, libc, clocks] = [await beginRun(), await loadLibc(), await clockSupport()];
+  const devices = await makeNamespaces(lease, 0, libc, MAX_HOSTS);
+  return new LinuxHosts(lease, { libc, clocks, devices }, options);
+}
+
+/** Parts of this machine that the hosts use. */
+interface Machine {
+  readonly libc: Libc;
+  readonly clocks: Awaited<ReturnType<typeof clockSupport>>;
+  readonly devices: Devices;
+}
+
+/** The hosts of one run, their programs and the faults that hit them; made by `linuxHosts`. */
+export class LinuxHosts<Asked> {
+  readonly kind = 'linux';
+  readonly names: NodeId[] = [];
+  private readonly lease: Lease;
+  private readonly options: LinuxHostsOptions<Asked>;
+  private readonly clocks: true | string;
+  private readonly hosts = new Map<NodeId, Host>();
+  private readonly trouble = new DiskFaultLog();
+  private readonly devices: Devices;
+  private readonly switch: Switch;
+  private readonly logs: string;
+  private readonly began = process.hrtime.bigint();
+  private readonly programs: ProgramMessages;
+  private stopping: Promise<Readonly<Record<string, number>>> | null = null;
+
+  constructor(lease: Lease, { libc, clocks, devices }: Machine, options: LinuxHostsOptions<Asked>) {
+    this.lease = lease;
+    this.options = options;
+    this.clocks = typeof clocks === 'string' ? clocks : true;
+    this.logs = resolve(options.folder ?? folderOf(lease), 'logs');
+    this.devices = devices;
+    this.programs = new ProgramMessages({
+      ...{ folder: folderOf(lease), libc, began: Number(this.began), now: () => this.now() },
+      onLines: () => options.onLines(),
+    });
+    this.switch = new Switch({
+      lease,
+      nodes: Array.from({ length: MAX_HOSTS }, (_, i) => placeOf(i + 1)),
+      devices: devices.all,
+      seed: options.random.fork('network').uint32(),
+      ...{ faultyClients: false, capture: false, breaks: true },
+    });
+    this.switch.failure.catch(options.fail);
+    openSocketsIn(() => this.hosts.get(options.here() ?? '')?.network, libc);
+    this.writeNames();
+  }
+
+  get victims(): NodeId[] {
+    return [...this.hosts.keys()];
+  }
+
+  now(): Nanos {
+    return Number(process.hrtime.bigint() - this.began);
+  }
+
+  add(name: NodeId): void {
+    if (this.names.includes(name)) return;
+    if (name !== this.options.self) {
+      const number = this.hosts.size + 1;
+      if (number > MAX_HOSTS)
+        throw new Error(`the linux world has room for ${MAX_HOSTS} hosts, and "${name}" is one more`);
+      makeNamespace(this.lease, number);
+      this.hosts.set(name, this.newHost(name, number));
+    }
+    this.names.push(name);
+    this.writeNames();
+  }
+
+  private newHost(name: NodeId, number: number): Host {
+    const { lease, options } = this;
+    const place = placeOf(number);
+    return new Host({
+      site: { ...siteOf(lease, place, number), id: name },
+      network: networkAt(`/run/netns/${namespaceOf(lease, number)}`),
+      mountDisk:
+        diskSupport() === true ? () => mountDisk(lease, place, options.random.fork(`disk/${name}`)) : null,
+      openClock:
+        this.clocks === true
+          ? (processes, frozen) =>
+              NodeClock.open({
+                ...{ now: () => this.now(), processes, frozen },
+                onRefusal: (pid, why) =>
+                  options.observe({ f: 'clock/refused', node: name, value: { pid, why } }),
+              })
+          : null,
+    });
+  }
+
+  placeOf(name: string): { readonly host: string } | undefined {
+    return this.names.includes(name) ? { host: this.addressOf(name) } : undefined;
+  }
+
+  addressOf(name: NodeId): string {
+    return this.hosts.get(name)?.site.address ?? clientsAddress(this.lease);
+  }
+
+  isUsed(name: NodeId): boolean {
+    return (this.hosts.get(name)?.lives.length ?? 0) > 0;
+  }
+
+  outputOf(name: NodeId): string {
+    return this.hosts.get(name)?.output ?? '';
+  }
+
+  lastLines(): Readonly<Record<NodeId, readonly string[]>> {
+    const all = [...this.hosts].map(([name, host]) => [name, host.lastLines] as const);
+    return Object.fromEntries(all.filter(([, lines]) => lines.length > 0));
+  }
+
+  /** Messages that programs have sent since the last call, and lines that they have written, each in their order. */
+  messages(): (ProgramMessage | ProgramLine)[] {
+    return this.programs.take();
+  }
+
+  start(name: NodeId, asked: Asked): Promise<void> {
+    return this.run(name, this.options.programFor(asked));
+  }
+
+  /** Starts a program; resolves when others can count on it. */
+  async run(name: NodeId, program: HostProgram): Promise<void> {
+    const life = await this.begin(name, program);
+    await life.ready();
+  }
+
+  /** Runs a program to its end, beside what was started. */
+  async runToEnd(name: NodeId, program: HostProgram): Promise<CommandEnd> {
+    const life = await this.begin(name, { ...program, isCommand: true });
+    return life.ended;
+  }
+
+  private async begin(name: NodeId, program: HostProgram): Promise<ProcessInstance> {
+    const host = this.host(name);
+    await host.provision();
+    const project = program.project === undefined ? [] : await host.projectAt(program.project.root);
+    const key = `${placeOf(host.site.number)}-${this.programs.count + 1}`;
+    const started = { host: name, name: program.name };
+    const messages = this.programs.add(key, started);
+    const life = new ProcessInstance({
+      ...{ site: host.site, program, logs: join(this.logs, name) },
+      mounts: [{ from: hostsFileOf(folderOf(this.lease)), at: '/etc/hosts' }, ...project],
+      group: groupOf(this.lease, key, host.site.number),
+      namespace: namespaceOf(this.lease, host.site.number),
+      environment: { ...marksOf(this.lease), ...messages },
+      mark: key,
+      onEnd: (exit, isAwaited) => {
+        this.programs.end(started);
+        this.options.onProgramOver(started, 'its program has ended');
+        // A command may have left others that still write.
+        if (life.isCommand && life.processes.pids().length === 0) this.programs.remove(key);
+        this.ended(name, exit, isAwaited);
+      },
+    });
+    if (program.prepare !== undefined) {
+      await program.prepare(host.site, (command) => life.processes.run(command));
+      await host.keep();
+    }
+    if (this.stopping !== null) throw new Error('the run has ended');
+    host.lives.push(life);
+    this.trouble.start(name);
+    life.start();
+    host.clock?.apply();
+    return life;
+  }
+
+  siteOf(name: NodeId): NodeSite {
+    return this.host(name).site;
+  }
+
+  /** Makes all that was written on these hosts so far safe from power losses. */
+  async keepSetUp(names: readonly NodeId[]): Promise<void> {
+    await Promise.all(names.map((name) => this.host(name).keep()));
+  }
+
+  /** Notes something for the user: it stands in the history, and beside a pass. */
+  note(text: string): void {
+    this.options.observe({ f: 'note', value: text });
+  }
+
+  async ready(name: NodeId): Promise<void> {
+    await this.hosts.get(name)?.ready();
+  }
+
+  async stillReady(name: NodeId): Promise<void> {
+    await this.hosts.get(name)?.stillReady();
+  }
+
+  can(fault: FaultKind): true | string {
+    if (fault === 'process/lie' || fault === 'process/honest') return HONEST_PROGRAMS;
+    if (fault.startsWith('members/')) return FIXED_MEMBERS;
+    if (fault.startsWith('clock/')) return this.clocks;
+    return fault.startsWith('disk/') ? diskSupport() : isCarriedOut('linux', fault);
+  }
+
+  async inject(fault: Fault): Promise<unknown> {
+    if (fault.kind !== 'process/kill' && fault.kind !== 'disk/lose-unsynced') return this.perform(fault);
+    const { node } = fault;
+    this.options.onKilled(node);
+    closeSockets(this.host(node).network);
+    const answer = await this.perform(fault);
+    for (const program of this.programs.end(node)) this.options.onProgramOver(program, 'killed');
+    return answer;
+  }
+
+  private perform(fault: Fault): Promise<unknown> {
+    return perform(
+      {
+        diskTrouble: this.trouble,
+        network: this.network,
+        clock: (node) => this.part(node, 'clock'),
+        disk: (node) => this.part(node, 'disk'),
+        cluster: {
+          node: (node) => this.host(node),
+          kill: (node) => this.host(node).kill(),
+          start: async (node) => this.restart(this.host(node)),
+        },
+        lie: () => Promise.reject(new Error(HONEST_PROGRAMS)),
+      },
+      fault,
+    );
+  }
+
+  /** Undoes every fault. */
+  healAll(): Promise<unknown> {
+    const hosts = [...this.hosts.values()];
+    return healBy<'linux'>({
+      'network/heal': () => this.switch.heal(),
+      'network/unshape': null,
+      'clock/reset': () => {
+        for (const { clock } of hosts) clock?.reset();
+      },
+      'disk/heal': async () => {
+        await Promise.all(hosts.map(({ disk }) => disk?.heal()));
+        this.trouble.healAll();
+      },
+      'process/resume': () => Promise.all(hosts.map((host) => host.resume())),
+      'process/start': () => {
+        for (const host of hosts) if (!host.gone) this.restart(host);
+        return Promise.all(hosts.map((host) => host.settled()));
+      },
+      // Its programs neither lie nor have members.
+      'process/honest': null,
+      'members/join': null,
+    });
+  }
+
+  /** Ends everything and takes it away again. */
+  stop(): Promise<Readonly<Record<string, number>>> {
+    this.stopping ??= this.takeAway();
+    return this.stopping;
+  }
+
+  private async takeAway(): Promise<Readonly<Record<string, number>>> {
+    const counts = { ...this.switch.counts, nanos: this.now(), hosts: this.hosts.size };
+    const hosts = [...this.hosts.values()];
+    for (const { clock, network } of hosts) {
+      clock?.close();
+      closeSockets(network);
+    }
+    const killed = Promise.allSettled(hosts.map((host) => host.kill()));
+    // Processes that wait for a slow disk end only with it.
+    await Promise.allSettled(hosts.map(({ disk }) => disk?.heal()));
+    await killed;
+    await Promise.allSettled(hosts.map(({ disk }) => disk?.unmount()));
+    await this.switch.stop();
+    for (const { network } of hosts) leave(network);
+    this.programs.close();
+    this.devices.close();
+    undo(this.lease);
+    return counts;
+  }
+
+  private readonly network = {
+    inject: (fault: Extract<Fault, { readonly kind: `network/${string}` }>) =>
+      this.switch.inject(
+        withLinks(fault, (links) => links.map(([from, to]): Link => [this.placeIn(from), this.placeIn(to)])),
+      ),
+  };
+
+  /** The switch's name for a host: it has places for hosts before these have any names. */
+  private placeIn(name: NodeId): NodeId {
+    return name === this.options.self ? CLIENTS : placeOf(this.host(name).site.number);
+  }
+
+  private restart(host: Host): void {
+    this.trouble.start(host.id);
+    host.start();
+  }
+
+  private part<K extends 'clock' | 'disk'>(name: NodeId, what: K): NonNullable<Host[K]> {
+    const part = this.host(name)[what];
+    if (part === null) throw new Error(`${name} has no ${what}: nothing was started there`);
+    return part as NonNullable<Host[K]>;
+  }
+
+  private host(name: NodeId): Host {
+    const host = this.hosts.get(name);
+    if (host === undefined) throw new Error(`"${name}" is no host of its own, so only cuts can hit it`);
+    return host;
+  }
+
+  private ended(node: NodeId, { error, thrown, ...value }: UnexpectedExit, isAwaited: boolean): void {
+    if (value.code === 0 || this.stopping !== null) return;
+    const expected = this.trouble.of(node) ?? (isAwaited ? 'its start was awaited' : undefined);
+    const end = { ...value, ...thrown, ...(expected === undefined ? {} : { expected }) };
+    this.options.observe({
+      f: thrown === undefined ? 'process/exit' : 'process/crash',
+      node,
+      value: end,
+      error,
+    });
+  }
+
+  /** Writes the names and addresses of all hosts; programs that run already read the file again. */
+  private writeNames(): void {
+    const lines = this.names.map((name) => `${this.addressOf(name)} ${name}`);
+    writeFileSync(hostsFileOf(folderOf(this.lease)), ['127.0.0.1 localhost', ...lines, ''].join('\n'));
+  }
+}
+
+/** How the switch and the file system know a host: names may hold anything. */
+function placeOf(number: number): string {
+  return `n${number}`;
+}

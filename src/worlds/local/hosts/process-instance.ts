@@ -1,0 +1,159 @@
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Deadline } from '../../../core/watchdog/deadline.ts';
+import type { CommandEnd } from '../../../core/world/command-end.ts';
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { PROGRAM_MARK } from '../../../core/world/program-lines.ts';
+import { ProcessLog } from '../../servers/process-log.ts';
+import { describeExit } from '../../servers/server-cluster.ts';
+import type { UnexpectedExit } from '../../servers/unexpected-exit.ts';
+import type { NodeGroup } from '../process/node-group.ts';
+import { NodeProcesses } from '../process/node-processes.ts';
+import { processesMarked } from '../process/process-table.ts';
+import { commandsWith } from '../programs/required.ts';
+import { CommandOutput } from './command-output.ts';
+import { Calm, isListening } from './listening.ts';
+import type { HostProgram } from './program.ts';
+import { type Mount, surrounded } from './surroundings.ts';
+
+/** How often a program is asked whether it is ready, and how long it may take, ms. */
+const ASK_EVERY = 50;
+const READY_WITHIN = 60_000;
+
+export interface LifeOptions {
+  readonly site: NodeSite;
+  readonly program: HostProgram;
+  readonly mounts: readonly Mount[];
+  readonly group: NodeGroup;
+  readonly namespace: string;
+  readonly environment: Readonly<Record<string, string>>;
+  /** A name that no other program of the run has. */
+  readonly mark: string;
+  readonly logs: string;
+  /** It has ended by itself. `isAwaited`: a caller still waits for its start, which now fails. */
+  onEnd(exit: UnexpectedExit, isAwaited: boolean): void;
+}
+
+/** One program of a host, from its first start through all restarts. */
+export class ProcessInstance {
+  readonly processes: NodeProcesses;
+  /** Whether a fault has ended it, so that a start brings it back. */
+  isKilled = false;
+  private readonly options: LifeOptions;
+  /** All that it has printed. */
+  readonly log: ProcessLog;
+  private exit: UnexpectedExit | null = null;
+  private readonly output: CommandOutput | null;
+  /** The end of a command. */
+  readonly ended: Promise<CommandEnd>;
+  private end!: (exit: UnexpectedExit | null) => void;
+  private waiting = 0;
+
+  constructor(options: LifeOptions) {
+    this.options = options;
+    const { site, program, group, namespace, logs } = options;
+    const environment = { ...options.environment, [PROGRAM_MARK]: options.mark };
+    this.log = new ProcessLog(join(logs, `${program.name}.log`));
+    this.output = program.isCommand ? new CommandOutput(join(logs, options.mark)) : null;
+    this.ended = new Promise((resolve) => {
+      this.end = (exit) =>
+        this.output && resolve(this.output.end(program.name, site.id, exit, this.log.file));
+    });
+    this.processes = new NodeProcesses({
+      ...{ site, group, namespace, environment, logs },
+      findCommand: commandsWith([]),
+      user: program.user,
+      onExit: (exit) => {
+        this.exit = exit;
+        this.end(exit);
+        options.onEnd(exit, this.waiting > 0 || this.isCommand);
+      },
+    });
+  }
+
+  get isCommand(): boolean {
+    return this.output !== null;
+  }
+
+  get name(): string {
+    return this.options.program.name;
+  }
+
+  /** Why it runs no more though its work isn't done; null: it runs, or has ended without an error. */
+  get whyOver(): string | null {
+    if (this.isKilled) return `${this.name} was killed`;
+    return this.exit === null || this.exit.code === 0 ? null : describeExit(this.exit);
+  }
+
+  start(): void {
+    const { site, program, mounts } = this.options;
+    const { name, env = {}, project, user } = program;
+    const own = program.command(site);
+    const command = this.output?.of(own) ?? own;
+    this.exit = null;
+    this.isKilled = false;
+    this.log.beginLife();
+    this.processes.start([
+      {
+        ...{ name, env },
+        command:
+          user === undefined ? surrounded(command, site, mounts, project?.folder ?? site.home) : command,
+      },
+    ]);
+  }
+
+  async kill(): Promise<boolean> {
+    const was = this.processes.alive;
+    this.isKilled ||= was;
+    await this.processes.kill();
+    if (was) this.end(null);
+    return was;
+  }
+
+  /** Resolves when others can count on it, or when it is killed. Rejects if it fails before that. */
+  async ready(): Promise<void> {
+    this.waiting++;
+    try {
+      await this.untilReady();
+    } finally {
+      this.waiting--;
+    }
+  }
+
+  /** Resolves when it is ready or has failed: others report how. */
+  async settled(): Promise<void> {
+    await this.untilReady().catch(() => {});
+  }
+
+  private async untilReady(): Promise<void> {
+    const { site, program } = this.options;
+    const { ready, readyWithin = READY_WITHIN } = program;
+    const patience = new Deadline(readyWithin);
+    let answer = '';
+    const calm = new Calm();
+    while (!this.isKilled) {
+      if (this.exit !== null) {
+        if (this.exit.code === 0) return;
+        throw new Error(`${site.id}: ${describeExit(this.exit, ' before it was ready')}`);
+      }
+      if (typeof ready === 'function') {
+        answer = await ready(site, (command) => this.processes.run(command)).then(
+          String,
+          (error: Error) => error.message,
+        );
+        if (answer === 'true') return;
+      } else if (ready !== undefined) {
+        if (this.log.lastLife().includes(ready)) return;
+      } else {
+        // The group may be that of the host.
+        const pids = processesMarked(`${PROGRAM_MARK}=${this.options.mark}`);
+        if (isListening(pids) || calm.has(pids)) return;
+      }
+      if (patience.isOver)
+        throw new Error(
+          `${program.name} on ${site.id} was not ready within ${readyWithin / 1e3} s${answer === '' ? '' : `: ${answer}`}`,
+        );
+      await sleep(ASK_EVERY);
+    }
+  }
+}

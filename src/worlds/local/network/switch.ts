@@ -1,0 +1,153 @@
+import { Worker } from 'node:worker_threads';
+import { CLIENTS, type Fault, type Link, type NodeId } from '../../../core/faults/fault.ts';
+import { BARE_LINK, type LinkPolicy } from '../../../core/faults/link.ts';
+import { LinkTable } from '../../../core/faults/link-table.ts';
+import type { Seed } from '../../../core/world/random.ts';
+import { addressOf, clientsAddress, type Lease } from '../lease.ts';
+import { CaptureRing } from './capture.ts';
+import { call, newSharedMemory, type SharedMemory, writePolicy } from './shared-policies.ts';
+import type { SwitchTask } from './switch-loop.ts';
+
+const WORKER = new URL('./switch-worker.js', import.meta.url);
+
+export interface SwitchOptions {
+  /** The run whose addresses the nodes and the clients have. */
+  readonly lease: Lease;
+  readonly nodes: readonly NodeId[];
+  /** TUN devices of the nodes, and last that of the clients. */
+  readonly devices: readonly number[];
+  readonly seed: Seed;
+  /** Whether clients suffer what `nodes[0]` suffers: they stand beside it. Otherwise their links are always healthy. */
+  readonly faultyClients: boolean;
+  readonly capture: boolean;
+  /** Whether there will be `network/reset`: else connections go unnoticed, which is cheaper. */
+  readonly breaks: boolean;
+}
+
+/** The losses of links that were cut. */
+export interface Healed {
+  /** Packets. */
+  readonly lostToCuts: number;
+}
+
+/** The switch between nodes and clients, in a thread of its own, so that a busy controller doesn't stall it. */
+export class Switch {
+  private readonly options: SwitchOptions;
+  private readonly table: LinkTable;
+  private readonly memory: SharedMemory;
+  private readonly ring: CaptureRing | null;
+  private readonly ended: Promise<unknown>;
+  /** For each link that is cut, how many packets it had lost before. */
+  private readonly cuts = new Map<number, number>();
+  /** Rejects when the switch fails; never resolves. */
+  readonly failure: Promise<never>;
+
+  constructor(options: SwitchOptions) {
+    const { lease, nodes, devices, seed, breaks } = options;
+    const addresses = [...nodes.map((_, i) => addressOf(lease, i + 1)), clientsAddress(lease)].map(asNumber);
+    this.options = options;
+    this.table = new LinkTable([...nodes, CLIENTS], BARE_LINK);
+    this.memory = newSharedMemory(devices.length ** 2);
+    for (let link = 0; link < devices.length ** 2; link++) writePolicy(this.memory, link, BARE_LINK);
+    this.ring = options.capture ? new CaptureRing() : null;
+    const capture = this.ring === null ? null : this.ring.memory;
+    const task: SwitchTask = { devices, addresses, memory: this.memory, seed, capture, breaks };
+    const worker = new Worker(WORKER, { workerData: task });
+    this.ended = new Promise((resolve) => worker.once('exit', resolve));
+    this.failure = new Promise((_, reject) => {
+      worker.once('error', (cause) => reject(new Error('the network switch failed', { cause })));
+    });
+    // Callers that await it see it.
+    this.failure.catch(() => {});
+  }
+
+  /** Packets that went into links, and of these, those that were lost on the way. */
+  get counts(): { readonly sent: number; readonly lost: number } {
+    const total = (of: Int32Array) => of.reduce((sum, count) => sum + count, 0);
+    return { sent: total(this.memory.sent), lost: total(this.memory.lost) };
+  }
+
+  /** Losses on links that are cut no longer: a cut over which nothing was sent has had no effect. */
+  private healed(): Healed | null {
+    const healed = [...this.cuts].filter(([link]) => this.table.policies[link]!.cut === 'none');
+    for (const [link] of healed) this.cuts.delete(link);
+    if (healed.length === 0) return null;
+    return {
+      lostToCuts: healed.reduce((sum, [link, before]) => sum + this.memory.lost[link]! - before, 0),
+    };
+  }
+
+  /** Performs a fault of the network; the answer says what came of it. */
+  inject(fault: Extract<Fault, { readonly kind: `network/${string}` }>): Healed | null {
+    const { table, memory } = this;
+    if (fault.kind === 'network/unshape') {
+      this.unshape(fault.links);
+      return null;
+    }
+    if (fault.kind === 'network/reset') {
+      if (!this.options.breaks) throw new Error("connections can't be broken in this run");
+      const back = fault.links.map(([from, to]): Link => [to, from]);
+      call(memory.resets, this.alsoOfClients(table.numbers([...fault.links, ...back])));
+      return null;
+    }
+    if (fault.kind === 'network/cut') table.cut(fault.grudge, fault.mode);
+    else if (fault.kind === 'network/heal') table.heal(fault.grudge);
+    else table.shape(fault.links, fault.policy);
+    this.publish();
+    return this.healed();
+  }
+
+  heal(): Healed | null {
+    this.table.heal();
+    this.unshape();
+    return this.healed();
+  }
+
+  /** Gives links, or all, their first policy back, also for what is under way: it comes at once, in its order. */
+  private unshape(links?: readonly Link[]): void {
+    const lifted = this.table.unshape(links);
+    this.publish();
+    call(this.memory.lifts, this.alsoOfClients(lifted));
+  }
+
+  /** Ends the switch; returns once it touches no device any more. Writes what was captured to `pcap`. */
+  async stop(pcap?: string): Promise<void> {
+    Atomics.store(this.memory.stop, 0, 1);
+    await this.ended;
+    if (pcap !== undefined) this.ring?.writeTo(pcap);
+  }
+
+  private publish(): void {
+    for (const [link, { cut }] of this.table.policies.entries()) {
+      if (cut !== 'none' && !this.cuts.has(link)) this.cuts.set(link, this.memory.lost[link]!);
+      writePolicy(this.memory, link, this.policyOf(link));
+    }
+  }
+
+  /** The policy of a link. Where clients suffer the faults of the first node, these come besides their own. */
+  private policyOf(link: number): LinkPolicy {
+    const { table, options } = this;
+    const policy = table.policies[link]!;
+    const clients = options.nodes.length;
+    const [from, to] = [Math.floor(link / table.size), link % table.size];
+    if (!options.faultyClients || policy.cut !== 'none' || (from !== clients && to !== clients))
+      return policy;
+    return table.policy(from === clients ? 0 : from, to === clients ? 0 : to);
+  }
+
+  /** The links, and where clients suffer what the first node does also theirs. */
+  private alsoOfClients(links: readonly number[]): number[] {
+    const { size } = this.table;
+    const clients = this.options.nodes.length;
+    if (!this.options.faultyClients) return [...links];
+    return links.flatMap((link) => {
+      const [from, to] = [Math.floor(link / size), link % size];
+      if (from === 0) return [link, clients * size + to];
+      return to === 0 ? [link, from * size + clients] : [link];
+    });
+  }
+}
+
+function asNumber(address: string): number {
+  return address.split('.').reduce((number, part) => number * 256 + Number(part), 0);
+}

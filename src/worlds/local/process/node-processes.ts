@@ -1,0 +1,97 @@
+import { existsSync } from 'node:fs';
+import { execa } from 'execa';
+import { stretched } from '../../../core/watchdog/deadline.ts';
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { CommandProcesses, type NodeCommands } from '../../servers/command-processes.ts';
+import type { UnexpectedExit } from '../../servers/unexpected-exit.ts';
+import type { FindCommand } from '../programs/required.ts';
+import { asUser, userOf } from '../users.ts';
+import type { NodeGroup } from './node-group.ts';
+
+export interface NodeProcessesOptions {
+  readonly site: NodeSite;
+  readonly group: NodeGroup;
+  /** The network namespace. */
+  readonly namespace: string;
+  readonly findCommand: FindCommand;
+  /** Unix user of the servers; root without. */
+  readonly user: string | undefined;
+  /** Marks in the environment of every process. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** Folder of the node's logs. */
+  readonly logs: string;
+  onExit(exit: UnexpectedExit): void;
+}
+
+/** How long a command may take on a node, ms: what sets up a database takes its time on a busy machine. */
+const COMMAND_WITHIN = 180_000;
+
+type Command = readonly string[];
+
+/** The processes of one node of this machine. */
+export class NodeProcesses extends CommandProcesses {
+  private readonly group: NodeGroup;
+
+  constructor(options: NodeProcessesOptions) {
+    const { site, group, logs, onExit } = options;
+    super({ node: site.id, logs, onExit, commands: commandsOn(options) });
+    this.group = group;
+  }
+
+  pids(): number[] {
+    return this.group.pids();
+  }
+}
+
+function commandsOn(options: NodeProcessesOptions): NodeCommands {
+  const { site, group, findCommand } = options;
+  const environment = ([program]: Command, more: Readonly<Record<string, string>> = {}) => {
+    const { home } = site;
+    const { PATH } = findCommand(program!);
+    return { PATH, LANG: 'C.UTF-8', HOME: home, TMPDIR: home, ...options.environment, ...more };
+  };
+  /** A command line that runs in the node's network as its user; each step becomes the next, so the pid is the server's. */
+  const inNode = ([program, ...args]: Command, user: string | undefined): Command => {
+    const command = [findCommand(program!).file ?? program!, ...args];
+    const enter = ['nsenter', `--net=/run/netns/${options.namespace}`, '--'];
+    if (user === undefined || user === 'root') return [...enter, ...command];
+    return [...enter, ...asUser(userOf(user), command)];
+  };
+  return {
+    start({ command, env, folder = site.home }, log) {
+      // Output goes straight to the file: a controller that dies or stalls breaks no pipe of a server.
+      const logging = ['sh', '-c', 'exec "$@" >> "$0" 2>&1', log, ...inNode(command, options.user)];
+      const [program, ...args] = group.joining(logging);
+      return execa(program!, args, {
+        env: environment(command, env),
+        extendEnv: false,
+        cwd: folder,
+        stdio: 'ignore',
+        // A session of its own: Ctrl-C at the terminal is for the controller.
+        detached: true,
+        cleanup: false,
+        reject: false,
+      });
+    },
+    // Without a folder to begin in, the program itself is said to be missing.
+    whyNot: ({ folder = site.home }) => (existsSync(folder) ? undefined : `there is no folder ${folder}`),
+    run(command, { user = options.user, env, input }) {
+      const [program, ...args] = group.joining(inNode(command, user));
+      return execa(program!, args, {
+        env: environment(command, env),
+        extendEnv: false,
+        cwd: site.home,
+        cleanup: false,
+        reject: false,
+        timeout: stretched(COMMAND_WITHIN),
+        ...(input === undefined ? {} : { input }),
+      });
+    },
+    terminate(servers) {
+      for (const server of servers) server.kill('SIGTERM');
+    },
+    kill: () => group.kill(),
+    freeze: () => group.freeze(),
+    thaw: () => group.thaw(),
+  };
+}

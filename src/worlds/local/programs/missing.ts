@@ -1,0 +1,29 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { ServerBinary } from '../../../core/world/process-deployment.ts';
+import { placeOf } from './required.ts';
+import { findProgram } from './search-path.ts';
+
+/** Throws a `UsageError` that says how to get them where programs of a system are missing. */
+export function refuseMissingPrograms(requires: readonly ServerBinary[] = []): void {
+  const missing = requires.filter((required) => placeOf(required) === null);
+  if (missing.length > 0) throw new UsageError(howToGet(missing));
+}
+
+/** Says that these are missing, and how to get them. */
+export function howToGet(missing: readonly ServerBinary[]): string {
+  for (const { binary, beside = [] } of missing) {
+    const found = findProgram(binary);
+    if (found !== null)
+      return `${found} is the ${binary} on your PATH, but what comes with it is not all there (${beside.join(', ')}): install the whole of it, or put another one before it on the PATH`;
+  }
+  const names = missing.map(({ binary }) => binary).join(', ');
+  const packages = [...new Set(missing.map(({ package: name }) => name))].join(' ');
+  const [is, it] = missing.length === 1 ? ['is', 'it'] : ['are', 'them'];
+  return `${names} ${is} neither on your PATH nor in the system's folders: install ${it} (on Debian apt-get install ${packages}), or add the folder that has ${it} to the PATH${sudoHint()}`;
+}
+
+function sudoHint(): string {
+  return process.env.SUDO_USER === undefined
+    ? ''
+    : '; sudo has a PATH of its own, and sudo env "PATH=$PATH" momus ... keeps yours';
+}

@@ -1,0 +1,47 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join } from 'node:path';
+import type { ServerBinary } from '../../../core/world/process-deployment.ts';
+import { isOfDistribution, pathTo, SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
+import { findProgram, inFolders, isExecutable } from './search-path.ts';
+
+/** Where something is that a system requires; null: it is missing, or what must stand beside it is. */
+export function placeOf(required: ServerBinary): string | null {
+  const { binary, neededBy } = required;
+  // A library, or a folder of them.
+  if (isAbsolute(binary)) {
+    const user = neededBy === undefined ? null : findProgram(neededBy);
+    if (user !== null && !isOfDistribution(user)) return user;
+    return existsSync(binary) ? binary : null;
+  }
+  const found = findProgram(binary);
+  if (found === null) return null;
+  // Only some programs of a package may have links on the PATH.
+  const places = [found, join(dirname(realpathSync(found)), basename(found))];
+  return places.find((place) => programsAt(place, required).every(isExecutable)) ?? null;
+}
+
+/** The file of a program, null where it is not on this machine, and the PATH that it has when it runs. */
+export type FindCommand = (program: string) => { readonly file: string | null; readonly PATH: string };
+
+/**
+ * Finds the commands of a system, and the PATH for them. A required program is the first on the user's PATH, and those
+ * that belong to it come from the same folder, so that versions never mix. Otherwise the PATH of servers has only the
+ * machine's own folders: no run depends on what else a user has on the PATH.
+ */
+export function commandsWith(requires: readonly ServerBinary[] = []): FindCommand {
+  const files = requires.flatMap((required) => {
+    const place = isAbsolute(required.binary) ? null : placeOf(required);
+    return place === null ? [] : programsAt(place, required);
+  });
+  const known = new Map(files.map((file) => [basename(file), file]));
+  return (program) => {
+    const file = known.get(program) ?? findProgram(program);
+    const own = file === null || isAbsolute(program) ? [] : [file];
+    return { file, PATH: pathTo([...files, ...own], (one) => inFolders(basename(one), SYSTEM_FOLDERS)) };
+  };
+}
+
+/** A required program, and those that must stand beside it. */
+function programsAt(place: string, { beside = [] }: ServerBinary): string[] {
+  return [place, ...beside.map((other) => join(dirname(place), other))];
+}

@@ -1,0 +1,22 @@
+import type { ServerBinary } from '../../../core/world/process-deployment.ts';
+import { isOfDistribution } from '../../servers/program-folders.ts';
+import { placeOf } from './required.ts';
+import { findProgram } from './search-path.ts';
+
+/** The command that prints the version of a program: its own, or that of its package. Null where neither can. */
+export function versionCommand(required: ServerBinary): readonly string[] | null {
+  const { binary, version, package: name } = required;
+  const place = placeOf(required);
+  if (place === null) return null;
+  if (version !== undefined) {
+    const [program, ...args] = version;
+    return [program === binary ? place : (findProgram(program) ?? program), ...args];
+  }
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: it is dpkg that fills it in
+  return isOfDistribution(place) ? ['dpkg-query', '--show', '--showformat=${Version}', name] : null;
+}
+
+/** The version in what such a command prints; null where there is none. */
+export function versionIn(printed: string): string | null {
+  return /\d+\.\d+[\w.+~-]*/.exec(printed)?.[0] ?? null;
+}

@@ -1,0 +1,52 @@
+import { closeSync, fsyncSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
+import type { RandomStream } from '../../core/world/random.ts';
+import { NodeDisk } from './disk/disk.ts';
+import { addressOf, folderOf, type Lease } from './lease.ts';
+import { give, type Owner, userOf } from './users.ts';
+
+/** Where a node of a run lives. Nothing is made yet. */
+export function siteOf(lease: Lease, id: NodeId, number: number): NodeSite {
+  const folder = join(folderOf(lease), id);
+  const address = addressOf(lease, number);
+  return { id, number, address, data: join(folder, 'data'), home: join(folder, 'home') };
+}
+
+/** Mounts the disk on which its data lie. */
+export function mountDisk(lease: Lease, id: NodeId, random: RandomStream): Promise<NodeDisk> {
+  const folder = join(folderOf(lease), id);
+  return NodeDisk.mount({
+    ...{ run: String(lease.id), node: id, mountPoint: join(folder, 'data'), backing: join(folder, 'disk') },
+    seed: String(random.uint32()),
+  });
+}
+
+/** Makes the folders of a node, and writes the files that its deployment wants there; all belong to its user. */
+export function makeSite(site: NodeSite, sites: readonly NodeSite[], deployment: ProcessDeployment): void {
+  const owner = userOf(deployment.user ?? 'root');
+  for (const folder of [site.data, site.home]) makeFolder(folder, owner);
+  // A power loss must not take the ownership away.
+  sync(site.data);
+  for (const [path, content] of Object.entries(deployment.files?.(site, sites) ?? {})) {
+    const file = join(site.home, path);
+    if (typeof content !== 'string')
+      throw new UsageError(`files() gives ${typeof content} for "${path}" of ${site.id}; it must be text`);
+    makeFolder(dirname(file), owner);
+    writeFileSync(file, content, { mode: content.startsWith('#!') ? 0o755 : 0o644 });
+    give(file, owner);
+  }
+}
+
+function makeFolder(path: string, owner: Owner): void {
+  mkdirSync(path, { recursive: true });
+  give(path, owner);
+}
+
+function sync(folder: string): void {
+  const file = openSync(folder, 'r');
+  fsyncSync(file);
+  closeSync(file);
+}

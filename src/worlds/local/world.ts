@@ -1,0 +1,78 @@
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { FaultKind } from '../../core/faults/fault.ts';
+import { FIXED_MEMBERS, HONEST_PROGRAMS, isCarriedOut } from '../../core/faults/worlds.ts';
+import type { World } from '../../core/world/world.ts';
+import { aborted, RealTimers } from '../servers/real-time.ts';
+import { beginRun } from './begin-run.ts';
+import { clockSupport } from './clock/support.ts';
+import { diskSupport } from './disk/support.ts';
+import { healAll, perform } from './faults/inject.ts';
+import { MAX_NODES } from './lease.ts';
+import { refuseMissing } from './npm-packages.ts';
+import { refuseMissingPrograms } from './programs/missing.ts';
+import { refuseOutOfReach } from './programs/within-reach.ts';
+import { type LinuxOptions, LinuxRun } from './run.ts';
+import { linuxSupport } from './support.ts';
+
+export type { LinuxOptions } from './run.ts';
+
+/**
+ * Real servers on this machine, each node in a network namespace of its own. Throws a `UsageError` when the machine lacks
+ * something, with what would help. Until `stop` the machine holds things of this run; `undo` finds all of them.
+ */
+export async function linuxWorld(options: LinuxOptions): Promise<World> {
+  const { deployment, nodes, timeout, random, signal } = options;
+  refuseMachine(options);
+  const clocks = await clockSupport();
+  const run = new LinuxRun(await beginRun(), options);
+  const timers = new RealTimers();
+  return {
+    kind: 'linux',
+    nodes,
+    can: (fault) => whyNot(fault, clocks, options),
+    now: () => run.now(),
+    after: (delay, wake) => timers.after(delay, wake),
+    client: (process) =>
+      deployment.newClient({
+        process,
+        nodes: run.cluster.nodes,
+        random: random.fork(`client/${process}`),
+        timeout,
+      }),
+    primaries: () => run.leaders(),
+    inject: (fault) => perform(run, fault),
+    healAll: () => healAll(run),
+    start: () => run.start(),
+    async stop() {
+      timers.close();
+      return { counts: await run.stop(), images: options.deployment.images?.() };
+    },
+    observe: (listener) => run.observe(listener),
+    run: (body) => Promise.race([body(), run.failure, aborted(signal)]),
+  };
+}
+
+function refuseMachine({ system, deployment, nodes }: LinuxOptions): void {
+  const support = linuxSupport();
+  if (support !== true) throw new UsageError(`the linux world: ${support}`);
+  if (nodes.length > MAX_NODES)
+    throw new UsageError(`the linux world has room for ${MAX_NODES} nodes, not for ${nodes.length}`);
+  refuseMissingPrograms(deployment.requires);
+  refuseOutOfReach(deployment.requires, deployment.user);
+  refuseMissing(system, deployment.npm);
+}
+
+function whyNot(
+  fault: FaultKind,
+  clocks: Awaited<ReturnType<typeof clockSupport>>,
+  { plainDisks, deployment }: LinuxOptions,
+): true | string {
+  if (fault.startsWith('clock/') && typeof clocks === 'string') return clocks;
+  if (fault.startsWith('disk/'))
+    return plainDisks ? '--disk plain leaves the data on the disk of the machine' : diskSupport();
+  if (fault.startsWith('members/'))
+    return (deployment.members ?? deployment.operator) !== undefined || FIXED_MEMBERS;
+  if ((fault === 'process/lie' || fault === 'process/honest') && deployment.lie === undefined)
+    return HONEST_PROGRAMS;
+  return isCarriedOut('linux', fault);
+}

@@ -1,0 +1,116 @@
+import { drawLatency, type Latency } from '../../../../core/faults/latency.ts';
+import { internals, type Untyped } from '../../realm/internals.ts';
+import type { Owner } from '../owner.ts';
+import { type CallNames, errorFor } from './errors.ts';
+import { type PathArgument, type ProcessFiles, textOf } from './process-files.ts';
+import { isSyncing, type Outcome, outcomeOf } from './thread-pool.ts';
+
+/** A function of `internalBinding('fs')`. */
+export interface FileCall {
+  /** Number of arguments before the request, which says how the answer is returned. */
+  readonly count: number;
+  /** Name in errors. */
+  readonly syscall: string;
+  /** Kind of its first arguments: a descriptor, which must be a number, or one or two paths, which errors name. */
+  readonly subject: Subject;
+  /** Index of an argument that must be a number from 0 to 7, if there is one. */
+  readonly mode?: number;
+  /** Carries it out. May return a `Syncing`. Throws a `FileError` or `StepError`. */
+  readonly run: (...args: Untyped[]) => unknown;
+}
+
+type Subject = 'fd' | 'path' | 'paths' | 'nothing';
+
+export type FileCalls = Readonly<Record<string, FileCall>>;
+
+export function fileCall(
+  syscall: string,
+  count: number,
+  subject: Subject,
+  run: (...args: Untyped[]) => unknown,
+): FileCall {
+  return { syscall, count, subject, run };
+}
+
+const MAX_DESCRIPTORS = 2 ** 31 - 1;
+
+/** Throws Node's error for a bad argument. Newer versions leave this check to C++. */
+function requireInteger({ realm }: Owner, value: unknown, name: string, most: number): void {
+  if (Number.isInteger(value) && (value as number) >= 0 && (value as number) <= most) return;
+  realm.requireBuiltin!('internal/validators').validateInteger(value, name, 0, most);
+}
+
+/** Time of a system call that needs no disk. */
+const SYSCALL: Latency = { base: 2_000, tail: 3_000 };
+
+/** Makes the function that Node's library calls. It answers synchronously, by a promise, or by the callback of a request. */
+export function callable(files: ProcessFiles, call: FileCall): Untyped {
+  const { owner, pool } = files;
+  const { kUsePromises } = internals().binding('fs');
+  const callee = (...args: Untyped[]): unknown => {
+    if (call.subject === 'fd') requireInteger(owner, args[0], 'fd', MAX_DESCRIPTORS);
+    if (call.mode !== undefined && args[call.mode] !== undefined)
+      requireInteger(owner, args[call.mode], 'mode', 7);
+    const request = args[call.count];
+    const isFree = call.syscall === 'write' && files.isFreePrint(args[0]);
+    const act = files.here(() => (isFree ? files.inNoTime(() => call.run(...args)) : call.run(...args)));
+    const run = isFree ? pool.runAtOnce.bind(pool) : pool.run.bind(pool);
+    const fault = (error: unknown) => errorFor(owner, error, namesOf(call, args));
+    if (request === undefined) {
+      const outcome = isFree ? outcomeOf(act) : atOnce(files, act);
+      if ('value' in outcome) return outcome.value;
+      const error = fault(outcome.error) as Untyped;
+      // Older versions pass an object for some errors.
+      const context = args[call.count + 1];
+      if (typeof context !== 'object' || context === null)
+        throw withStackOf(callee, error, owner.realm.global);
+      return void Object.assign(context, { errno: error.errno, syscall: error.syscall });
+    }
+    if (request === kUsePromises)
+      return new owner.realm.global.Promise((resolve: Untyped, reject: Untyped) =>
+        run(act, (outcome) => ('value' in outcome ? resolve(outcome.value) : reject(fault(outcome.error)))),
+      );
+    run(act, (outcome) =>
+      owner.async.as(request, () => {
+        if ('error' in outcome) request.oncomplete(fault(outcome.error));
+        else if (outcome.value === undefined) request.oncomplete(null);
+        else request.oncomplete(null, outcome.value);
+      }),
+    );
+    return undefined;
+  };
+  return callee;
+}
+
+/** Carries out a synchronous call: the process waits for it, also until a sync is done. */
+function atOnce({ owner, takesTime }: ProcessFiles, act: () => unknown): Outcome {
+  if (!takesTime) return outcomeOf(act);
+  owner.clock.work(drawLatency(SYSCALL, owner.random));
+  owner.kernel.called();
+  if (!owner.alive) owner.exit(1);
+  const outcome = outcomeOf(act);
+  if (!owner.alive) owner.exit(1);
+  if (!isSyncing(outcome)) {
+    owner.wait();
+    return outcome;
+  }
+  const { sync } = outcome.value;
+  owner.clock.work(sync.done - owner.kernel.now);
+  owner.wait(sync.done);
+  return outcome.value.finish();
+}
+
+function namesOf({ syscall, subject }: FileCall, args: readonly PathArgument[]): CallNames {
+  const isPath = subject === 'path' || subject === 'paths';
+  return {
+    syscall,
+    path: isPath ? textOf(args[0]!) : undefined,
+    dest: subject === 'paths' ? textOf(args[1]!) : undefined,
+  };
+}
+
+/** Makes the stack of an error begin at the caller of `callee`. */
+function withStackOf(callee: Untyped, error: Untyped, global: Untyped): unknown {
+  if (error instanceof global.Error) global.Error.captureStackTrace(error, callee);
+  return error;
+}

@@ -1,0 +1,167 @@
+import {
+  type Answer,
+  decode,
+  encode,
+  type Packet,
+  type Question,
+  RECURSION_DESIRED,
+  streamDecode,
+  streamEncode,
+  TRUNCATED_RESPONSE,
+} from 'dns-packet';
+import { MILLISECOND } from '../../../../core/world/nanos.ts';
+import { ANY, type Endpoint } from '../../../sim/sockets/address.ts';
+import type { Kernel } from '../../machine/kernel.ts';
+import type { Handle, Owner } from '../owner.ts';
+
+/** Address and port of a name server. */
+export type Server = readonly [address: string, port: number];
+
+/** How long a client waits for the answer of a server (ms), twice as long in each round, and how often it asks them all. */
+export interface Patience {
+  readonly timeout: number;
+  readonly tries: number;
+}
+
+/** Errors of c-ares, by the codes of answers. */
+const ERRORS: Readonly<Record<string, string>> = {
+  FORMERR: 'EFORMERR',
+  SERVFAIL: 'ESERVFAIL',
+  NXDOMAIN: 'ENOTFOUND',
+  NOTIMP: 'ENOTIMP',
+  REFUSED: 'EREFUSED',
+};
+
+/** Codes with which another server is asked. */
+const TRIES_OTHERS = /^E(SERVFAIL|NOTIMP|REFUSED|CONNREFUSED)$/;
+
+type Found = (error: string | null, answers: readonly Answer[]) => void;
+
+/** Asks name servers that programs of the network are, one after another, as c-ares does. `done` is called as a callback of the process. */
+export function askServers(
+  owner: Owner,
+  servers: readonly Server[],
+  question: Question,
+  patience: Patience,
+  done: Found,
+): void {
+  const inquiry = new Inquiry(owner, servers, question, patience, done);
+  owner.handles.add(inquiry);
+  inquiry.ask(0);
+}
+
+class Inquiry implements Handle {
+  readonly keepsAlive = true;
+  private readonly owner: Owner;
+  private readonly servers: readonly Server[];
+  private readonly question: Question;
+  private readonly patience: Patience;
+  private readonly done: Found;
+  /** Functions that close what the present attempt has opened. */
+  private opened: (() => void)[] = [];
+
+  constructor(owner: Owner, servers: readonly Server[], question: Question, patience: Patience, done: Found) {
+    this.owner = owner;
+    this.servers = servers;
+    this.question = question;
+    this.patience = patience;
+    this.done = done;
+  }
+
+  abandon(): void {
+    for (const close of this.opened.splice(0)) close();
+  }
+
+  /** `last`: why the attempt before has failed. */
+  ask(attempt: number, last = 'ETIMEOUT'): void {
+    this.abandon();
+    const { owner, servers, patience } = this;
+    const { here, kernel } = owner;
+    const round = Math.floor(attempt / servers.length);
+    if (round === patience.tries) {
+      this.end(last, []);
+      return;
+    }
+    const next = (error: string) => this.ask(attempt + 1, error);
+    const wait = patience.timeout * 2 ** round * MILLISECOND;
+    const alarm = kernel.at(kernel.now + wait, () => next('ETIMEOUT'));
+    this.opened.push(() => {
+      alarm.wake = null;
+    });
+    const socket = here.network.openDatagrams(ANY, 0);
+    if (typeof socket === 'string') return;
+    this.opened.push(() => socket.close());
+
+    const [address, port] = servers[attempt % servers.length]!;
+    const id = attempt + 1;
+    const query: Packet = { type: 'query', id, flags: RECURSION_DESIRED, questions: [this.question] };
+    const take = (packet: Packet | null) => {
+      const error = packet === null ? 'ECONNREFUSED' : errorIn(packet);
+      if (error !== null && TRIES_OTHERS.test(error)) next(error);
+      else this.end(error, packet?.answers ?? []);
+    };
+    socket.onReady = () => {
+      const got = socket.receive();
+      if (typeof got === 'string') next('ECONNREFUSED');
+      const packet = got instanceof Object ? read(() => decode(Buffer.from(got.bytes))) : null;
+      if (packet?.id !== id) return;
+      if (((packet.flags ?? 0) & TRUNCATED_RESPONSE) === 0) take(packet);
+      else this.opened.push(askWhole(here, { address, port }, query, take));
+    };
+    socket.connect({ address, port });
+    socket.send(encode(query));
+  }
+
+  private end(error: string | null, answers: readonly Answer[]): void {
+    this.abandon();
+    this.owner.handles.delete(this);
+    this.owner.enter(() => this.done(error, answers));
+  }
+}
+
+/** The error of c-ares for an answer; null: it is none. */
+function errorIn(packet: Packet): string | null {
+  const { rcode = 'NOERROR' } = packet as { readonly rcode?: string };
+  return rcode === 'NOERROR' ? null : (ERRORS[rcode] ?? 'EBADRESP');
+}
+
+/** Asks over TCP, where answers may be long; null: the server doesn't answer there. Returns the function that closes the connection. */
+function askWhole(
+  machine: Kernel,
+  server: Endpoint,
+  query: Packet,
+  done: (answer: Packet | null) => void,
+): () => void {
+  const socket = machine.network.connect(server);
+  if (typeof socket === 'string') {
+    machine.at(machine.now, () => done(null));
+    return () => {};
+  }
+  let received = Buffer.alloc(0);
+  socket.onReady = (what) => {
+    if (what === 'connected') socket.write(streamEncode(query));
+    for (;;) {
+      const bytes = socket.read(65_536);
+      if (bytes === 'EAGAIN') return;
+      if (typeof bytes === 'string') {
+        done(null);
+        return;
+      }
+      received = Buffer.concat([received, bytes]);
+      if (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) {
+        done(read(() => streamDecode(received)));
+        return;
+      }
+    }
+  };
+  return () => socket.reset();
+}
+
+/** Null for a packet that is damaged. */
+function read(decoded: () => Packet): Packet | null {
+  try {
+    return decoded();
+  } catch {
+    return null;
+  }
+}

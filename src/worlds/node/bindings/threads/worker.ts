@@ -1,0 +1,147 @@
+import { fileURLToPath } from 'node:url';
+import { drawLatency, type Latency } from '../../../../core/faults/latency.ts';
+import { type NodeFlags, readNodeCommand } from '../../process/node-command.ts';
+import type { Binding, Untyped } from '../../realm/internals.ts';
+import { PortEnd } from '../../threads/port-end.ts';
+import type { Thread } from '../../threads/thread-group.ts';
+import { changed } from '../lent.ts';
+import type { Handle, Owner } from '../owner.ts';
+import { Referenced } from '../referenced.ts';
+import { refusal } from '../refused.ts';
+import { portFor } from './messaging.ts';
+
+/** Time from the call to the first line of the thread. */
+const START: Latency = { base: 10_000_000, tail: 10_000_000 };
+
+/** Time from the end of a thread to the event `exit`. */
+const END = 10_000;
+
+/** Threads of pools wait for messages, and don't block between two tasks: piscina and tinypool read this. */
+const POOLS = { PISCINA_DISABLE_ATOMICS: '1' };
+
+/** Exit code of a thread that was ended by `terminate()`. */
+const TERMINATED = 1;
+
+/** Limits of a thread where its program sets none: MB of young and old objects, of code and of its stack. Only their values are simulated. */
+const LIMITS = [48, 2048, 0, 4];
+
+/** Reads the flags of `node` that a program gives to a thread. */
+function flagsOf(owner: Owner, typed: readonly string[]): NodeFlags {
+  const command = readNodeCommand([...typed, 'thread']);
+  if (typeof command === 'string')
+    throw refusal(owner, `worker_threads: a thread with the flags ${typed.join(' ')}`);
+  return command.flags;
+}
+
+/** `internalBinding('worker')`: each thread is a realm of its own, in the same simulated process. */
+export function worker(owner: Owner, real: Binding): Binding {
+  const { group, kernel, program } = owner;
+  const own = program.thread;
+
+  class Worker extends Referenced implements Handle {
+    readonly threadId = ++group.lastThread;
+    readonly messagePort: Untyped;
+    onexit: ((code: number, error: null, reason: null) => void) | null = null;
+    private state: 'new' | 'runs' | 'over' = 'new';
+    private thread: Thread | null = null;
+    private readonly port: PortEnd;
+    private readonly file: string;
+    /** Environment of its own; null: a copy of this thread's; undefined: the same. */
+    private readonly env: Readonly<Record<string, string>> | null | undefined;
+    private readonly threadName: string;
+    private readonly flags: NodeFlags | undefined;
+    private readonly limits: Float64Array;
+
+    constructor(
+      url: unknown,
+      env: Untyped,
+      flags: readonly unknown[] | undefined,
+      limits: Float64Array,
+      ...more: readonly unknown[]
+    ) {
+      super();
+      const [here, there] = PortEnd.pair();
+      this.messagePort = portFor(owner, here);
+      this.port = there;
+      this.file = url == null ? '[worker eval]' : String(url);
+      this.env = env;
+      this.flags = flags == null ? program.flags : flagsOf(owner, flags.map(String));
+      this.limits = limits.map((limit, i) => (limit > 0 ? limit : LIMITS[i]!));
+      const name = more.at(-1);
+      this.threadName = typeof name === 'string' ? name : '';
+    }
+
+    get keepsAlive(): boolean {
+      return this.isRefed && this.state === 'runs';
+    }
+
+    startThread(): void {
+      this.state = 'runs';
+      owner.handles.add(this);
+      kernel.at(kernel.now + drawLatency(START, owner.random), () => {
+        if (this.state === 'runs' && owner.alive) this.begin();
+      });
+    }
+
+    private begin(): void {
+      const { threadId: id, threadName: name, port, file, limits } = this;
+      const { env } = owner.realm.process;
+      const sharedEnv = this.env === undefined ? env : undefined;
+      this.thread = owner.startThread(
+        { ...{ id, name, group, port, limits }, sharedEnv },
+        {
+          ...program,
+          file: file.startsWith('file:') ? fileURLToPath(file) : file,
+          args: [],
+          env: { ...POOLS, ...(this.env ?? env) },
+          flags: this.flags,
+          text: undefined,
+        },
+        (code) => this.ended(code),
+      );
+    }
+
+    private ended(code: number): void {
+      if (this.state === 'over') return;
+      this.state = 'over';
+      owner.later(END, () => {
+        owner.handles.delete(this);
+        this.onexit?.(code, null, null);
+      });
+    }
+
+    stopThread(): void {
+      this.thread?.kill();
+      this.ended(TERMINATED);
+    }
+
+    abandon(): void {
+      this.state = 'over';
+      this.thread?.kill();
+    }
+
+    getResourceLimits(): Float64Array {
+      return this.limits;
+    }
+
+    loopStartTime(): number {
+      return this.thread === null ? -1 : 0;
+    }
+
+    loopIdleTime(): number {
+      return 0;
+    }
+  }
+
+  let port: Untyped;
+  return changed(real, {
+    Worker,
+    isMainThread: own === undefined,
+    isInternalThread: false,
+    threadId: own?.id ?? 0,
+    threadName: own?.name ?? 'main',
+    ownsProcessState: own === undefined,
+    resourceLimits: own?.limits ?? new Float64Array(real.kTotalResourceLimitCount),
+    getEnvMessagePort: () => own && (port ??= portFor(owner, own.port)),
+  });
+}

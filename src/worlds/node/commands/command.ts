@@ -1,0 +1,213 @@
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { inShellQuotes } from '../../../core/text/in-quotes.ts';
+import { foldersAbove } from '../files/project-folders.ts';
+import { type NodeCommand, readNodeCommand } from '../process/node-command.ts';
+import { PATH } from '../process/process-fields.ts';
+import type { ProgramToRun } from '../process/program.ts';
+import { readScript, type ShellCommand } from './shell.ts';
+
+/** Files among which commands are looked for. */
+export interface CommandFiles {
+  isFile(path: string): boolean;
+  /** Text of a file; undefined if there is none. */
+  read(path: string): string | undefined;
+  /** Resolves symbolic links. */
+  realPath(path: string): string;
+}
+
+/** Surroundings of a command. */
+export interface Place {
+  readonly cwd: string;
+  readonly env: Readonly<Record<string, string>>;
+  /** Folders of the real disk in which traced programs of the machine find commands, as in `Kernel`. */
+  readonly installedIn?: readonly string[] | undefined;
+}
+
+/** A command as a process of a simulated machine: a program for Node, `ENOENT`, or a name for what can't be simulated. */
+export type Command = ProgramToRun | 'ENOENT' | { readonly refused: string };
+
+const SHELLS = /^(sh|bash|dash)$/;
+const MANAGERS = /^(npm|pnpm|yarn)$/;
+/** Flags of npx that change nothing for a package that is installed. */
+const FOR_INSTALLING = /^(-y|--yes|--no|--no-install|-q|--quiet|--silent)$/;
+/** Compiles as simulated programs are compiled. Others, such as ts-node, read settings of the project, and run as they are. */
+const TSX = 'tsx';
+
+/** Finds what a command runs, as execvp(3) does on a machine that has Node, a shell and package managers. */
+export function commandOf(files: CommandFiles, file: string, args: readonly string[], place: Place): Command {
+  const name = basename(file);
+  if (file === process.execPath || name === 'node' || name === 'nodejs') return nodeProgram(args, place);
+  if (SHELLS.test(name)) {
+    const at = args.findIndex((arg) => /^-[a-z]*c$/.test(arg));
+    return at < 0 ? { refused: `${name} without -c` } : shellProgram(files, file, args[at + 1] ?? '', place);
+  }
+  if (MANAGERS.test(name)) return managed(files, name, args, place);
+  if (name === TSX) return args[0] === 'watch' ? { refused: `${name} watch` } : nodeProgram(args, place);
+  if (name === 'npx') return ofPackage(files, args, place);
+  const refused = { refused: `${file} is no Node program, and` };
+  const paths = pathsOf(file, place);
+  const path = paths.find((one) => files.isFile(one));
+  // What the real machine has is refused by name, and not missing.
+  if (path === undefined)
+    return [...paths, ...installedPathsOf(file, place)].some((one) => existsSync(one)) ? refused : 'ENOENT';
+  const real = files.realPath(path);
+  const [first = ''] = files.read(real)!.split('\n', 1);
+  const isNode = /^#!.*\b(node|tsx|ts-node)\b/.test(first) || /\.[cm]?[jt]s$/.test(real);
+  return isNode ? nodeProgram([real, ...args], place) : refused;
+}
+
+/** Paths at which a program may be: its own, or one in each folder of the PATH. */
+function pathsOf(file: string, { cwd, env }: Place): string[] {
+  const folders = file.includes('/') ? [cwd] : (env.PATH ?? PATH).split(':');
+  return folders.map((folder) => resolve(cwd, folder, file));
+}
+
+function nodeProgram(args: readonly string[], { cwd, env }: Place): Command {
+  const command = nodeCommand(args, env);
+  if (typeof command === 'string') return { refused: `node ${[...generalFlags(env), ...args].join(' ')}` };
+  return { ...command, file: resolve(cwd, command.file), cwd, env };
+}
+
+/** Paths at which a traced process finds a program, unless the PATH was set to other folders. */
+function installedPathsOf(file: string, { env, installedIn = [] }: Place): string[] {
+  const isUsual = !file.includes('/') && (env.PATH ?? PATH).endsWith(PATH);
+  return isUsual ? installedIn.map((folder) => join(folder, file)) : [];
+}
+
+/** Parses the arguments of `node` with the flags that its environment has for all programs. Returns a message if the simulator can't honour them. */
+export function nodeCommand(args: readonly string[], env: Place['env']): NodeCommand | string {
+  const general = generalFlags(env);
+  const command = readNodeCommand([...general, ...args]);
+  if (typeof command === 'string') return command;
+  return { ...command, flags: { ...command.flags, typed: command.flags.typed.slice(general.length) } };
+}
+
+/** Flags of `node` in NODE_OPTIONS. */
+function generalFlags({ NODE_OPTIONS = '' }: Place['env']): readonly string[] {
+  return NODE_OPTIONS.match(/("[^"]*"|\S)+/g)?.map((word) => word.replaceAll('"', '')) ?? [];
+}
+
+/** Finds the program of `sh -c`. A single command takes the place of the shell. */
+function shellProgram(files: CommandFiles, shell: string, text: string, place: Place): Command {
+  const script = readScript(text, place.env);
+  if (script === null) return { refused: `the command "${text}" needs a shell, which` };
+  const [first] = script;
+  if (script.length === 1 && first !== undefined && !first.isBuiltIn) {
+    const { words, env } = first;
+    const found = commandOf(files, words[0]!, words.slice(1), { ...place, env: { ...place.env, ...env } });
+    if (found !== 'ENOENT') return found;
+  }
+  return textProgram(runScript, [shell, script], place);
+}
+
+/** Makes a program of a function, whose text runs in the new process. */
+function textProgram<A extends readonly unknown[]>(
+  run: (...args: A) => void,
+  args: A,
+  place: Place,
+): ProgramToRun {
+  const code = `(${run})(...${JSON.stringify(args)})`;
+  return {
+    cwd: place.cwd,
+    env: place.env,
+    file: resolve(place.cwd, '[shell]'),
+    args: [],
+    text: { code, prints: false },
+  };
+}
+
+/** Runs the commands of a script one after another, as a shell does. The text of this function is evaluated **inside** a process. */
+function runScript(shell: string, script: readonly ShellCommand[]): void {
+  const { spawn } = require('node:child_process');
+  const { signals } = require('node:os').constants;
+  const builtIns: Readonly<Record<string, (args: string[]) => number>> = {
+    ':': () => 0,
+    true: () => 0,
+    false: () => 1,
+    echo(args) {
+      const isLine = args[0] !== '-n';
+      process.stdout.write(isLine ? `${args.join(' ')}\n` : args.slice(1).join(' '));
+      return 0;
+    },
+    cd([folder = process.env.HOME ?? '/']) {
+      try {
+        process.chdir(folder);
+        return 0;
+      } catch {
+        process.stderr.write(`${shell}: 1: cd: can't cd to ${folder}\n`);
+        return 2;
+      }
+    },
+    exit: ([code]) => process.exit(code === undefined ? process.exitCode : Number(code)),
+  };
+  const next = (i: number, code: number): void => {
+    process.exitCode = code;
+    const command = script[i];
+    if (command === undefined) return;
+    const { words, env, when, isBuiltIn } = command;
+    if ((when === '&&' && code !== 0) || (when === '||' && code === 0)) {
+      next(i + 1, code);
+      return;
+    }
+    const [name = ':', ...args] = words;
+    if (isBuiltIn) {
+      next(i + 1, builtIns[name]!(args));
+      return;
+    }
+    spawn(name, args, { stdio: 'inherit', env: { ...process.env, ...env } })
+      .on('error', () => {
+        process.stderr.write(`${shell}: 1: ${name}: not found\n`);
+        next(i + 1, 127);
+      })
+      .on('exit', (status: number | null, signal: NodeJS.Signals | null) =>
+        next(i + 1, status ?? 128 + signals[signal!]),
+      );
+  };
+  next(0, 0);
+}
+
+/** Finds a command of an installed package, as npx does. It would install another one. */
+function ofPackage(files: CommandFiles, args: readonly string[], place: Place): Command {
+  const [name = '', ...own] = args.slice(args.findIndex((arg) => !FOR_INSTALLING.test(arg)));
+  const found = name === '' ? 'ENOENT' : commandOf(files, name, own, inProject(place, place.cwd));
+  return found === 'ENOENT' ? { refused: ['npx', ...args].join(' ') } : found;
+}
+
+/** Finds the script of package.json that `npm start` and the like run. */
+function managed(files: CommandFiles, manager: string, args: readonly string[], place: Place): Command {
+  const refused = { refused: [manager, ...args].join(' ') };
+  const end = args.indexOf('--');
+  const own = end < 0 ? args : args.slice(0, end);
+  const withoutFlags = (some: readonly string[]) => some.slice(some.findIndex((arg) => !arg.startsWith('-')));
+  const words = withoutFlags(own);
+  const isRun = /^run(-script)?$/.test(words[0] ?? '');
+  const [name, ...further] = isRun ? withoutFlags(words.slice(1)) : words;
+  // npm takes flags before `--` for its own.
+  const more = further.filter((arg) => manager !== 'npm' || !arg.startsWith('-'));
+  if (end >= 0) more.push(...args.slice(end + 1));
+  const isProject = (one: string) => files.isFile(join(one, 'package.json'));
+  const folder = foldersAbove(join(place.cwd, 'package.json')).find(isProject) ?? '/';
+  const { name: project = '', scripts = {} } = parsed(files.read(join(folder, 'package.json')));
+  if (name === undefined || typeof scripts[name] !== 'string') return refused;
+  const quoted = more.map((word) => ` ${inShellQuotes(word)}`).join('');
+  const steps = [scripts[`pre${name}`], `${scripts[name]}${quoted}`, scripts[`post${name}`]];
+  const env = { ...inProject(place, folder).env, npm_lifecycle_event: name, npm_package_name: project };
+  return shellProgram(files, 'sh', steps.filter(Boolean).join(' && '), { ...place, cwd: folder, env });
+}
+
+/** Fields of a package.json; none if it can't be read. */
+function parsed(text = ''): { readonly name?: string; readonly scripts?: Readonly<Record<string, unknown>> } {
+  try {
+    return JSON.parse(text) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+/** Puts the commands of a project's packages on the PATH. */
+function inProject(place: Place, folder: string): Place {
+  const { env } = place;
+  const commands = foldersAbove(join(folder, 'package.json')).map((one) => join(one, 'node_modules/.bin'));
+  return { ...place, env: { ...env, PATH: [...commands, env.PATH ?? PATH].join(':') } };
+}

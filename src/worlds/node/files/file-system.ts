@@ -1,0 +1,368 @@
+import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
+import { DURABILITY, type FileSystemKind } from '../../../core/faults/durability.ts';
+import type { UnsyncedFate } from '../../../core/faults/fault.ts';
+import { flipBitOf, resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
+import { type PowerLoss, type Stamp, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import { type Chance, streamOfChance } from '../../sim/chance.ts';
+import { type DiskSync, DiskSyncs } from '../../sim/disk-syncs.ts';
+import type { MachineDisk } from '../../sim/machine.ts';
+import { FileError } from './file-error.ts';
+import { contentOf, type FileTraceEvent, lossesOf, type SizedFile, shownPath } from './file-trace.ts';
+import type { HostEntry, HostFolder } from './host-folder.ts';
+import {
+  type Attributes,
+  CHARACTER_DEVICE,
+  type Device,
+  DIRECTORY,
+  type FileContent,
+  type Inode,
+  isDirectory,
+  type Naming,
+  namesIn,
+  placeName,
+  REGULAR,
+  SYMLINK,
+} from './inode.ts';
+import { MadeText } from './made-text.ts';
+import type { OuterFiles } from './outer-files.ts';
+import { Pages } from './pages.ts';
+import { requirePermission, USER, WRITE } from './permissions.ts';
+import { Watchers } from './watchers.ts';
+
+export interface FileSystemOptions {
+  readonly random: RandomStream;
+  /** True time, ns. */
+  now(): Nanos;
+  /** The machine's wall clock, ms since 1970: the times of files. */
+  wallClock(): number;
+  readonly kind?: FileSystemKind;
+  /** Random numbers for syncs. */
+  readonly chance?: Chance;
+  /** Called with changes, syncs and losses, for the trace of the run. */
+  readonly onEvent?: ((event: FileTraceEvent) => void) | undefined;
+}
+
+/** Content of an inode, by its type. */
+interface Content {
+  readonly data?: FileContent;
+  readonly target?: string;
+  readonly device?: Device | null;
+}
+
+/** Number of the folder with files that the machine makes up; those of all others are higher. */
+const SHOWN = 1;
+
+/** An fsync or fdatasync under way. */
+export interface FileSync extends DiskSync {
+  readonly inode: Inode;
+  readonly dataOnly: boolean;
+  /** Number of the last change that it makes safe: a power loss no longer takes it. */
+  readonly upTo: number;
+}
+
+/**
+ * File system of a simulated machine. It outlives the processes; a power loss takes what was not synced
+ * (`UnsyncedChanges`). This class has the basic changes. The system calls, which consist of them, are in `names.ts`,
+ * `attributes.ts` and `open-file.ts`. Reading changes no times (`noatime`).
+ */
+export class FileSystem implements MachineDisk {
+  policy: DiskPolicy = HEALTHY_DISK;
+  readonly kind: FileSystemKind;
+  readonly root: Inode;
+  readonly watchers = new Watchers();
+  /** Folders of the real disk that programs see here, and the inodes at which they are mounted. */
+  readonly folders: HostFolder[] = [];
+  readonly mounts = new Set<Inode>();
+  /** Directories in which programs have made, renamed or removed something. */
+  readonly renamedIn = new WeakSet<Inode>();
+  private readonly options: FileSystemOptions;
+  private readonly durability;
+  private readonly unsynced: UnsyncedChanges<Inode>;
+  private readonly pending: DiskSyncs;
+  private nextId = 2;
+  /** Set on a machine with traced programs, which change the same files. */
+  outer: OuterFiles | null = null;
+
+  constructor(options: FileSystemOptions) {
+    this.options = options;
+    this.kind = options.kind ?? 'ext4';
+    this.durability = DURABILITY[this.kind];
+    this.unsynced = new UnsyncedChanges(this.durability, options.random.float(), () => this.policy.sabotage);
+    this.pending = new DiskSyncs(options.chance ?? streamOfChance(options.random));
+    this.root = this.newInode(DIRECTORY | 0o755);
+    this.root.links = 1;
+  }
+
+  /** Makes a directory, a regular file, a symbolic link or a device, which has no name yet. */
+  newInode(
+    mode: number,
+    { data = new Pages(), target = '', device = null }: Content = {},
+    id = this.nextId++,
+  ): Inode {
+    const now = this.options.wallClock();
+    const type = mode & ~0o7777;
+    return {
+      ...{ id, mode, uid: USER, gid: USER, links: 0, parent: null, name: '' },
+      ...{ accessed: now, modified: now, changed: now, born: now },
+      names: type === DIRECTORY ? new Map() : null,
+      data: type === REGULAR ? data : null,
+      target: type === SYMLINK ? target : null,
+      device,
+    };
+  }
+
+  /** Mounts a folder of the real disk, at its own path or another. It counts as synced; changes there stay in memory. */
+  mount(folder: HostFolder, at = folder.path): void {
+    for (const { path, target } of folder.links)
+      this.placeAt(path, () => this.newInode(SYMLINK | 0o777, { target }));
+    this.placeAt(at, (name) => {
+      const entry: HostEntry = { name, kind: 'directory', executable: true, size: 0, target: null };
+      const inode = this.hostInode(folder, folder.path, entry);
+      this.folders.push(folder);
+      this.mounts.add(inode);
+      return inode;
+    });
+  }
+
+  /**
+   * Puts a folder at a path with files whose texts the machine makes up, until programs change them. They are made when a program first looks there, and the
+   * folder has a number of its own, so that all other files have the numbers that they have without it.
+   */
+  show(folder: string, texts: Readonly<Record<string, () => string>>): void {
+    this.placeAt(folder, () => {
+      const directory = this.newInode(DIRECTORY | 0o755, {}, SHOWN);
+      directory.names = () => {
+        directory.names = new Map();
+        for (const [path, make] of Object.entries(texts))
+          this.placeAt(path, () => this.newInode(REGULAR | 0o644, { data: new MadeText(make) }));
+        return directory.names;
+      };
+      return directory;
+    });
+  }
+
+  /** Puts a device at a path. Like `show`, it does not change the numbers of other files. */
+  showDevice(path: string, device: Device): void {
+    this.placeAt(path, () => this.newInode(CHARACTER_DEVICE | 0o666, { device }, SHOWN));
+  }
+
+  /** Changes names together: after a power loss either all of these changes are there or none. */
+  rename(namings: readonly Naming[]): void {
+    for (const { directory } of namings) requirePermission(directory, WRITE);
+    this.traceNames(namings);
+    const stamp = this.stamp();
+    const before = namings.map(({ directory, name }) => namesIn(directory).get(name) ?? null);
+    if (this.outer === null) for (const naming of namings) this.putName(stamp, naming);
+    else this.outer.rename(namings);
+    for (const [i, { directory, name, inode }] of namings.entries()) {
+      const old = before[i]!;
+      this.renamedIn.add(directory);
+      const isMoved = namings.some((other) => other.inode === old);
+      if (old !== null && !isMoved) this.watchers.notifyRemoved(old);
+      this.watchers.notifyName(directory, name);
+      if (old !== null && inode !== null && this.durability.flushOnReplace)
+        this.unsynced.flushWithJournal(inode, stamp.time);
+    }
+    const [from, to] = namings;
+    if (from?.inode === null && to?.inode) this.watchers.notifyMoved(to.inode);
+  }
+
+  setAttributes(inode: Inode, change: Partial<Attributes>): void {
+    if (this.outer !== null) {
+      this.outer.setAttributes(inode, change);
+      this.watchers.notify(inode, 'change');
+      return;
+    }
+    const { mode, uid, gid, accessed, modified } = inode;
+    const undo = () => Object.assign(inode, { mode, uid, gid, accessed, modified });
+    this.unsynced.addName(this.stamp(), { folder: null, files: [inode], undo });
+    Object.assign(inode, change);
+    inode.changed = this.options.wallClock();
+    this.watchers.notify(inode, 'change');
+  }
+
+  /** Throws ENOSPC or EIO when the disk is full or fails. */
+  write(inode: Inode, bytes: Uint8Array, at: number): void {
+    if (bytes.length === 0) return;
+    if (this.policy.full) throw new FileError('ENOSPC');
+    if (this.policy.eio > 0 && this.options.random.chance(this.policy.eio)) throw new FileError('EIO');
+    if (this.outer === null) this.unsynced.addData(this.stamp(), inode, writeBytes(inode.data!, bytes, at));
+    else inode.data!.write(bytes, at);
+    this.touch(inode);
+    this.options.onEvent?.({ what: 'disk', call: 'write', file: this.nameOf(inode), data: contentOf(bytes) });
+  }
+
+  resize(inode: Inode, size: number): void {
+    if (this.outer !== null) inode.data!.resize(size);
+    else if (size !== inode.data!.size) {
+      const stamp = this.stamp();
+      this.unsynced.addData(stamp, inode, resizeBytes(inode.data!, size));
+      // The journal has that the file was emptied, but not the bytes written after that.
+      if (size === 0 && this.durability.oneJournal) this.unsynced.flushWithJournal(inode, stamp.time);
+    }
+    this.touch(inode);
+  }
+
+  /** Closes a file that was emptied and written anew; some file systems then write its bytes with the journal. */
+  closeRewritten(inode: Inode): void {
+    if (this.durability.flushOnRewrite) this.unsynced.flushWithJournal(inode, this.options.now());
+  }
+
+  get syncs(): number {
+    return this.pending.count;
+  }
+
+  /** Begins a sync; the caller calls `finishSync` at its time. */
+  beginSync(inode: Inode, { dataOnly = false } = {}): FileSync {
+    const { latest: upTo } = this.outer ?? this.unsynced;
+    return { inode, dataOnly, upTo, ...this.pending.begin(this.policy, this.options.now()) };
+  }
+
+  /** Makes safe what the sync covers, unless it failed. Returns false if the power went before. */
+  finishSync(sync: FileSync): boolean {
+    if (this.pending.isLost(sync)) return false;
+    const { inode, upTo, dataOnly, fails } = sync;
+    if (!fails) (this.outer ?? this.unsynced).sync(inode, upTo, dataOnly);
+    this.options.onEvent?.({ what: 'synced', tag: this.nameOf(inode), ...(fails ? { error: 'EIO' } : {}) });
+    return true;
+  }
+
+  /** Makes all names and attributes safe, but no bytes of files. */
+  syncNames(): void {
+    this.unsynced.syncNames();
+  }
+
+  /** Makes everything safe. */
+  syncAll(): void {
+    (this.outer ?? this.unsynced).syncAll();
+  }
+
+  /** Whether a power loss would take none of a file's bytes. */
+  isSynced(inode: Inode): boolean {
+    return !this.unsynced.hasData(inode);
+  }
+
+  /** The outcome names the kind of file system, since each loses other things. */
+  losePower(fate: UnsyncedFate): PowerLoss & { readonly fileSystem: FileSystemKind } {
+    this.pending.losePower();
+    const { onEvent } = this.options;
+    const before = onEvent === undefined ? [] : this.sizedFiles();
+    const loss = this.unsynced.losePower(fate, this.options.random, this.options.now());
+    if (onEvent !== undefined) for (const lost of lossesOf(before, this.sizedFiles())) onEvent(lost);
+    return { fileSystem: this.kind, ...loss };
+  }
+
+  /** Flips a bit of synced data, but not in files that are unchanged since they were mounted, such as the programs themselves. */
+  flipBit(name: string): { readonly file: string; readonly at: number } | null {
+    this.unsynced.writeBack(this.options.now());
+    const files = this.files()
+      .map(({ file, inode }) => ({ file, id: inode, size: inode.data!.size }))
+      .filter(({ file, size }) => file.includes(name) && size > 0);
+    const drawn = this.unsynced.drawSafeBit(files, this.options.random);
+    if (drawn === null) return null;
+    flipBitOf(drawn.in.id.data!, drawn.at, drawn.bit);
+    return { file: drawn.in.file, at: drawn.at };
+  }
+
+  /** Regular files with their paths, in the order of the paths, without unchanged files of the real disk. */
+  private files(): { readonly file: string; readonly inode: Inode }[] {
+    const found: { file: string; inode: Inode }[] = [];
+    if (this.outer !== null) return found;
+    const walk = (directory: Inode, path: string): void => {
+      if (typeof directory.names === 'function') return;
+      for (const [name, inode] of namesIn(directory)) {
+        if (isDirectory(inode)) walk(inode, `${path}${name}/`);
+        else if (inode.data?.isOwn) found.push({ file: path + name, inode });
+      }
+    };
+    walk(this.root, '/');
+    return found.sort((a, b) => (a.file < b.file ? -1 : 1));
+  }
+
+  private sizedFiles(): SizedFile[] {
+    return this.files().map(({ inode }) => ({ file: this.nameOf(inode), inode, size: inode.data!.size }));
+  }
+
+  private nameOf(inode: Inode, name?: string): string {
+    return shownPath(
+      inode,
+      name,
+      this.folders.map(({ path }) => path),
+    );
+  }
+
+  /** Records renames and removals. A new file is recorded when it is written. */
+  private traceNames([from, to]: readonly Naming[]): void {
+    if (this.options.onEvent === undefined || from === undefined || from.inode !== null) return;
+    const file = this.nameOf(from.directory, from.name);
+    const data = to === undefined ? undefined : this.nameOf(to.directory, to.name);
+    this.options.onEvent({
+      what: 'disk',
+      file,
+      ...(data === undefined ? { call: 'remove' } : { call: 'rename', data }),
+    });
+  }
+
+  private putName(stamp: Stamp, { directory, name, inode }: Naming): void {
+    const before = placeName(directory, name, inode);
+    const now = this.options.wallClock();
+    directory.modified = directory.changed = now;
+    for (const one of [before, inode]) if (one !== null) one.changed = now;
+    const named = inode ?? before;
+    this.unsynced.addName(stamp, {
+      folder: directory,
+      files: [before, inode].filter((one) => one !== null),
+      movedFolder: named !== null && isDirectory(named) ? named : null,
+      undo: () => placeName(directory, name, before),
+    });
+  }
+
+  private stamp(): Stamp {
+    return this.unsynced.stamp(this.options.now());
+  }
+
+  /** Sets the times of a file whose bytes have changed, and notifies its watchers. */
+  private touch(inode: Inode): void {
+    if (this.outer === null) inode.modified = inode.changed = this.options.wallClock();
+    this.watchers.notify(inode, 'change');
+  }
+
+  /** Makes an inode at a path, and the folders above it, if nothing is there. It counts as synced. */
+  private placeAt(path: string, make: (name: string) => Inode): void {
+    let directory = this.root;
+    const parts = path.split('/').filter((part) => part !== '');
+    const last = parts.pop();
+    if (last === undefined)
+      throw new Error('the root of the real disk can’t be shown to programs; name a folder');
+    for (const name of parts) {
+      const there = namesIn(directory).get(name);
+      if (there !== undefined && !isDirectory(there)) throw new FileError('ENOTDIR');
+      directory = there ?? this.placeSafely(directory, name, this.newInode(DIRECTORY | 0o755));
+    }
+    if (!namesIn(directory).has(last)) this.placeSafely(directory, last, make(last));
+  }
+
+  private placeSafely(directory: Inode, name: string, inode: Inode): Inode {
+    namesIn(directory).set(name, inode);
+    return Object.assign(inode, { parent: directory, name, links: 1 });
+  }
+
+  private hostInode(folder: HostFolder, path: string, { kind, executable, size, target }: HostEntry): Inode {
+    if (kind === 'link') return this.newInode(SYMLINK | 0o777, { target: target! });
+    if (kind === 'file') {
+      const data = new Pages(() => folder.read(path), size);
+      return this.newInode(REGULAR | (executable ? 0o755 : 0o644), { data });
+    }
+    const directory = this.newInode(DIRECTORY | 0o755);
+    directory.names = () => {
+      const names = new Map<string, Inode>();
+      directory.names = names;
+      for (const entry of folder.list(path))
+        this.placeSafely(directory, entry.name, this.hostInode(folder, `${path}/${entry.name}`, entry));
+      return names;
+    };
+    return directory;
+  }
+}

@@ -1,0 +1,48 @@
+import type { Happening } from '../../../core/world/happening.ts';
+import { type Inode, pathOf } from './inode.ts';
+
+/** Change, sync or loss of a file in the trace of a run, without its time and machine. */
+export type FileTraceEvent =
+  Extract<Happening, { what: 'disk' | 'synced' | 'lost' }> extends infer Event
+    ? Event extends unknown
+      ? Omit<Event, 'time' | 'node'>
+      : never
+    : never;
+
+/** Bytes of a write that a trace shows. */
+const LONGEST = 60;
+
+/** Beginning of written bytes if they are text, else their number. */
+export function contentOf(bytes: Uint8Array): string {
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, LONGEST)).toString();
+  // The last character may be cut in two.
+  return /[^\P{Cc}\s]|\ufffd(?!$)/u.test(text) ? `${bytes.length} bytes` : text.replace(/\s+/g, ' ');
+}
+
+/** A file with its size, before or after a power loss. */
+export interface SizedFile {
+  readonly file: string;
+  readonly inode: Inode;
+  readonly size: number;
+}
+
+/** Effects of a power loss: files that are gone, of another size, replaced by an earlier one, or back. */
+export function lossesOf(before: readonly SizedFile[], after: readonly SizedFile[]): FileTraceEvent[] {
+  const left = new Map(after.map((one) => [one.file, one]));
+  const had = new Set(before.map(({ file }) => file));
+  const lost = before.flatMap(({ file, inode, size }): FileTraceEvent[] => {
+    const now = left.get(file);
+    if (now === undefined) return [{ what: 'lost', file, left: 'is gone' }];
+    if (now.size !== size) return [{ what: 'lost', file, left: `has ${now.size} of ${size} bytes` }];
+    return now.inode === inode ? [] : [{ what: 'lost', file, left: 'is the one before' }];
+  });
+  const back = after.filter(({ file }) => !had.has(file));
+  return [...lost, ...back.map(({ file }) => ({ what: 'lost', file, left: 'is back' }) as const)];
+}
+
+/** Path of a file, or of a name in a directory, as traces show it: relative to the project, if it is in one. */
+export function shownPath(inode: Inode, name: string | undefined, projects: readonly string[]): string {
+  const path = name === undefined ? pathOf(inode) : `${pathOf(inode)}/${name}`.replace('//', '/');
+  const project = projects.find((folder) => path.startsWith(`${folder}/`));
+  return project === undefined ? path : path.slice(project.length + 1);
+}

@@ -1,0 +1,128 @@
+import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { outside } from '../../../core/determinism/thread-state.ts';
+
+/** An entry of a folder of the real disk. */
+export interface HostEntry {
+  readonly name: string;
+  readonly kind: 'file' | 'directory' | 'link';
+  readonly executable: boolean;
+  /** Size of a file in bytes. */
+  readonly size: number;
+  /** Target of a link. */
+  readonly target: string | null;
+}
+
+/** A symbolic link on the way to a folder. */
+export interface HostLink {
+  readonly path: string;
+  readonly target: string;
+}
+
+/**
+ * A folder of the real disk that simulated machines see, read only: a project with its packages. Each part is read at first
+ * use and cached, so that all machines, and all runs that share it, see the same.
+ */
+export class HostFolder {
+  /** Its path without symbolic links. */
+  readonly path: string;
+  /** Symbolic links on the given path, so that programs can use that path as well. */
+  readonly links: readonly HostLink[];
+  private readonly listings = new Map<string, readonly HostEntry[]>();
+  private readonly contents = new Map<string, Uint8Array>();
+  /** Inodes, sizes and times of the project's own files when they were read. Packages are taken not to change. */
+  private readonly stamps = new Map<string, string>();
+
+  constructor(path: string) {
+    this.path = realPathOf(resolve(path));
+    this.links = linksOn(resolve(path));
+  }
+
+  /** Takes in new hidden folders. Returns false if anything else has changed since it was read. Only between runs. */
+  catchUp(): boolean {
+    return [...this.stamps].every(([path, stamp]) => stampOf(path) === stamp || this.addHiddenFolders(path));
+  }
+
+  /**
+   * Lists a directory anew; true if only hidden folders are new in it. The first run in a project makes one, `.momus`. No module is
+   * looked for in them, so all that is known of modules stays true.
+   */
+  private addHiddenFolders(path: string): boolean {
+    const before = this.listings.get(path);
+    if (before === undefined || !lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) return false;
+    const stamp = stampOf(path);
+    const listing = listingOf(path);
+    const isOld = ({ name, kind }: HostEntry) =>
+      kind !== 'directory' || !name.startsWith('.') || before.some((entry) => entry.name === name);
+    const old = listing.filter(isOld);
+    if (old.length === listing.length || !isDeepStrictEqual(old, before)) return false;
+    this.listings.set(path, listing);
+    this.stamps.set(path, stamp);
+    return true;
+  }
+
+  /** Entries of one of its directories, in the order of their names, without sockets and devices. */
+  list(path: string): readonly HostEntry[] {
+    const known = this.listings.get(path);
+    if (known !== undefined) return known;
+    this.note(path);
+    const listing = outside(() => listingOf(path));
+    this.listings.set(path, listing);
+    return listing;
+  }
+
+  /** Bytes of a file. They are shared and must not be changed. */
+  read(path: string): Uint8Array {
+    let bytes = this.contents.get(path);
+    if (bytes === undefined) {
+      this.note(path);
+      bytes = outside(() => readFileSync(path));
+      this.contents.set(path, bytes);
+    }
+    return bytes;
+  }
+
+  private note(path: string): void {
+    if (!path.includes('node_modules'))
+      this.stamps.set(
+        path,
+        outside(() => stampOf(path)),
+      );
+  }
+}
+
+/** Resolves the symbolic links of a path, as far as it exists. */
+export function realPathOf(path: string): string {
+  if (existsSync(path)) return realpathSync(path);
+  return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
+}
+
+function linksOn(path: string): HostLink[] {
+  if (dirname(path) === path) return [];
+  const above = linksOn(dirname(path));
+  if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return above;
+  const target = readlinkSync(path);
+  const place = realPathOf(dirname(path));
+  return [...above, { path: join(place, basename(path)), target }, ...linksOn(resolve(place, target))];
+}
+
+function stampOf(path: string): string {
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  return stats === undefined ? 'none' : `${stats.ino} ${stats.size} ${stats.mtimeMs}`;
+}
+
+function listingOf(directory: string): HostEntry[] {
+  const listing = readdirSync(directory).flatMap((name) => entryOf(directory, name));
+  return listing.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function entryOf(directory: string, name: string): HostEntry[] {
+  const path = join(directory, name);
+  const stats = lstatSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return [];
+  const common = { name, executable: (stats.mode & 0o100) !== 0, size: stats.size, target: null };
+  if (stats.isFile()) return [{ ...common, kind: 'file' }];
+  if (stats.isDirectory()) return [{ ...common, kind: 'directory' }];
+  return stats.isSymbolicLink() ? [{ ...common, kind: 'link', target: readlinkSync(path) }] : [];
+}

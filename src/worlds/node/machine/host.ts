@@ -1,0 +1,396 @@
+import { type ClockState, driftClock, trueClock, wallAt } from '../../../core/faults/clock.ts';
+import type { FileSystemKind } from '../../../core/faults/durability.ts';
+import { drawLatency, type Latency } from '../../../core/faults/latency.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { LINES_FILE } from '../../../core/world/program-lines.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import type { Alarm } from '../../sim/event-queue.ts';
+import type { Machine } from '../../sim/machine.ts';
+import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
+import { type Steps, stepWithin } from '../../sim/step-within.ts';
+import type { Tracer } from '../../sim/trace/tracer.ts';
+import type { OutputStream } from '../bindings/owner.ts';
+import { FileSystem } from '../files/file-system.ts';
+import type { HostFolder } from '../files/host-folder.ts';
+import { layOut } from '../files/layout.ts';
+import { isRunning } from '../process/current-process.ts';
+import { Process } from '../process/process.ts';
+import type { ProcessEnd, ProcessObserver } from '../process/process-end.ts';
+import type { ProgramToRun } from '../process/program.ts';
+import { type ChildProcess, Children } from './children.ts';
+import { drawFileCalls, drawFileSystem } from './drawn-disk.ts';
+import type { Child, ChildListener, Kernel } from './kernel.ts';
+import { lineDevice } from './line-device.ts';
+import type { Neighbours } from './neighbours.ts';
+import { socketFiles } from './socket-files.ts';
+import { systemFiles } from './system-files.ts';
+
+/** Time from the start of a process to the first line of its program. */
+const START: Latency = { base: 20_000_000, tail: 20_000_000 };
+
+/** Default date at which a run begins, ms since 1970. */
+export const BEGINNING = Date.UTC(2026, 0, 5, 9);
+
+/** Longest time that a fault waits for the system calls after which it is to strike. */
+const LAST_CALLS: Nanos = 20_000_000;
+
+/** Bounds the system calls after which a fault of the test's own code strikes: fewer than 2 ** 5, with small numbers the likeliest. */
+const DOUBLINGS = 6;
+
+/** The part of a simulation that a machine uses. */
+export interface HostSurroundings extends Steps {
+  readonly now: Nanos;
+  /** True time 0 by wall clocks. */
+  readonly epoch: Nanos;
+  at(time: Nanos, act: () => void): Alarm;
+  readonly upcoming: Nanos;
+  needsHost: boolean;
+  readonly looksTakeTime: boolean;
+  /** Trace of the run, if it has one. */
+  readonly tracer: Pick<Tracer, 'record'> | null;
+}
+
+export interface HostOptions {
+  readonly name: string;
+  readonly network: NetworkStack;
+  readonly random: RandomStream;
+  /** Date at which the run begins, ms since 1970. */
+  readonly date: number;
+  /** Folders of the real disk that programs see. */
+  readonly folders: readonly HostFolder[];
+  readonly listener: HostListener;
+  /** Default: the seed draws one. */
+  readonly fileSystem?: FileSystemKind | undefined;
+  /** Starts the machine's programs after a fault ended them; default: each is started as it was. */
+  readonly restart?: (() => void) | undefined;
+}
+
+/** Callbacks for the programs of a machine. */
+export interface HostListener {
+  /** Observes the programs together with all their child processes and threads. */
+  readonly observer?: ProcessObserver<Process> | undefined;
+  onStart(host: Host, running: Running): void;
+  /** Called once its main file has run to its end. */
+  onLoaded(host: Host, running: Running): void;
+  /** Called when it begins to listen at a port or path. */
+  onListening(host: Host, running: Running): void;
+  /** Called when it runs, and others still can't count on it. */
+  onUnready?(host: Host, running: Running, why: string): void;
+  onOutput(host: Host, running: Running, stream: OutputStream, text: string): void;
+  /** Called when a program in any language has written a line for its test. */
+  onLine?(host: Host, running: Running, line: string): void;
+  /** Called when the simulator has refused it something without which it does not run as it is. */
+  onRefused?(host: Host, running: Running): void;
+  /** Called when it ends by itself. */
+  onEnd(host: Host, running: Running, end: ProcessEnd): void;
+  /** Called when a fault has ended it. */
+  onKilled(host: Host, running: Running): void;
+}
+
+/** One run of a program on a machine, from its start to its end. */
+export interface Running {
+  readonly program: ProgramToRun;
+  readonly pid: number;
+  /** Null until it has begun, and once it has ended. */
+  process: Process | null;
+}
+
+/** The writer of lines on a machine without programs, where only functions of the test act. */
+const NO_PROGRAM: Running = { program: { file: 'test', args: [], env: {}, cwd: '/' }, pid: 0, process: null };
+
+/**
+ * A simulated machine on which unmodified Node programs run as `Process`es. Its network, files and clock outlive them, and
+ * faults hit them here (`Machine`). To its processes it is the kernel (`Kernel`).
+ */
+export class Host implements Machine, Kernel {
+  readonly id: string;
+  readonly network: NetworkStack;
+  readonly files: FileSystem;
+  readonly fileCalls: Latency;
+  readonly random: RandomStream;
+  readonly date: number;
+  clock: ClockState;
+  gone = false;
+  /** Whether it believes itself leader. */
+  leads: () => boolean = () => false;
+  private readonly sim: HostSurroundings;
+  private readonly listener: HostListener;
+  private readonly restart: (() => void) | undefined;
+  readonly running = new Set<Running>();
+  private latest = NO_PROGRAM;
+  private readonly children = new Children();
+  /** Programs that faults have ended, to be started again. */
+  private interrupted: ProgramToRun[] = [];
+  paused = false;
+  /** Whether other events may happen within system calls of its processes. */
+  waits = true;
+  /** Whether anything was ever started here. */
+  isUsed = false;
+  private lastPid = 100;
+  neighbours: Neighbours | null = null;
+  installedIn?: readonly string[];
+  private readonly strikes: RandomStream;
+  /** Called when the machine is killed, for code that runs on its behalf in processes of other machines. */
+  private readonly guests = new Set<() => void>();
+  /** Fault that strikes after so many more system calls for files, so that it can hit a program between two of its writes. */
+  private awaited: { calls: number; readonly strike: () => void } | null = null;
+
+  constructor(sim: HostSurroundings, options: HostOptions) {
+    this.sim = sim;
+    this.id = options.name;
+    this.network = options.network;
+    this.random = options.random;
+    this.listener = options.listener;
+    this.restart = options.restart;
+    this.clock = trueClock(sim.epoch);
+    this.date = options.date - sim.epoch / 1e6;
+    this.files = new FileSystem({
+      kind: options.fileSystem ?? drawFileSystem(this.random),
+      random: this.random.fork('disk'),
+      now: () => sim.now,
+      wallClock: () => this.date + wallAt(this.clock, sim.now) / 1e6,
+      onEvent: sim.tracer === null ? undefined : (event) => sim.tracer?.record({ ...event, node: this.id }),
+    });
+    layOut(this.files);
+    this.strikes = this.random.fork('strikes');
+    this.fileCalls = drawFileCalls(this.random);
+    for (const folder of options.folders) this.files.mount(folder);
+    this.files.show('/etc', systemFiles(this.network));
+    const onLine = (line: string) => this.listener.onLine?.(this, this.writer, line);
+    this.files.showDevice(LINES_FILE, lineDevice(onLine));
+    this.network.unix.files = socketFiles(this.files);
+  }
+
+  get name(): string {
+    return this.id;
+  }
+
+  private get processes(): (Running | ChildProcess)[] {
+    return [...this.running, ...this.children];
+  }
+
+  /** The program whose code runs now. A write by a child process or the thread pool counts for the latest program. */
+  private get writer(): Running {
+    return [...this.running].find(({ process }) => process !== null && isRunning(process)) ?? this.latest;
+  }
+
+  get disk(): FileSystem {
+    return this.files;
+  }
+
+  get looksTakeTime(): boolean {
+    return this.sim.looksTakeTime;
+  }
+
+  get now(): Nanos {
+    return this.sim.now;
+  }
+
+  at(time: Nanos, act: () => void): Alarm {
+    return this.sim.at(time, act);
+  }
+
+  get upcoming(): Nanos {
+    return this.waits ? this.sim.upcoming : Number.POSITIVE_INFINITY;
+  }
+
+  step(): void {
+    this.sim.step();
+  }
+
+  get isOver(): boolean {
+    return this.sim.isOver();
+  }
+
+  stepWithin(): boolean {
+    return stepWithin(this.sim);
+  }
+
+  /** The number of the next process. */
+  newPid(): number {
+    return ++this.lastPid;
+  }
+
+  signal(to: number, signal: number): boolean {
+    const hasNeighbour = this.neighbours?.signal(to, signal) ?? false;
+    return this.signalOwn(to, signal) || hasNeighbour;
+  }
+
+  /** Sends a signal to simulated processes alone. */
+  signalOwn(to: number, signal: number): boolean {
+    const wanted = this.processes.filter(({ pid, program }) => pid === to || -(program.group ?? pid) === to);
+    if (signal === 0) return wanted.length > 0;
+    // The sender may not return from its own signal.
+    const isSender = ({ process }: Running | ChildProcess) => process !== null && isRunning(process);
+    for (const one of wanted.sort((a, b) => Number(isSender(a)) - Number(isSender(b))))
+      if ('listener' in one) this.children.signal(one, signal);
+      else one.process?.receive(signal);
+    return wanted.length > 0;
+  }
+
+  turnHost(): void {
+    this.sim.needsHost = true;
+  }
+
+  spawn(program: ProgramToRun, listener: ChildListener): Child {
+    const child = this.children.add(this.newPid(), program, listener);
+    this.at(this.now + drawLatency(START, this.random), () => {
+      if (!this.children.has(child)) return;
+      const process = new Process(
+        this,
+        child.pid,
+        program,
+        {
+          ...listener,
+          onLoaded() {},
+          onExit: (end) => this.children.exit(child, end),
+        },
+        this.listener.observer,
+      );
+      child.process = process;
+      if (this.paused || child.isStopped) process.pause();
+      process.start();
+    });
+    return child;
+  }
+
+  /** Starts a program, whose first line runs a little later. */
+  run(program: ProgramToRun): Running {
+    this.isUsed = true;
+    const running: Running = { program, pid: this.newPid(), process: null };
+    this.running.add(running);
+    this.latest = running;
+    this.at(this.now + drawLatency(START, this.random), () => {
+      if (this.running.has(running)) this.begin(running);
+    });
+    return running;
+  }
+
+  private begin(running: Running): void {
+    const { listener } = this;
+    const process = new Process(
+      this,
+      running.pid,
+      running.program,
+      {
+        onOutput: (stream, text) => listener.onOutput(this, running, stream, text),
+        onLoaded: () => listener.onLoaded(this, running),
+        onListening: () => listener.onListening(this, running),
+        onRefused: () => listener.onRefused?.(this, running),
+        onExit: (end) => {
+          this.running.delete(running);
+          listener.onEnd(this, running, end);
+          running.process = null;
+        },
+      },
+      listener.observer,
+    );
+    running.process = process;
+    listener.onStart(this, running);
+    if (this.paused) process.pause();
+    process.start();
+  }
+
+  /** Ends one program at once, without a restart. */
+  end(running: Running): boolean {
+    if (!this.running.delete(running)) return false;
+    running.process?.kill();
+    this.children.kill(running.pid);
+    this.listener.onKilled(this, running);
+    running.process = null;
+    return true;
+  }
+
+  /**
+   * Lets a process of another machine run code on behalf of this one. `killed` is called when a fault ends the programs here.
+   * Returns the function that ends it.
+   */
+  receive(killed: () => void): () => void {
+    this.isUsed = true;
+    this.guests.add(killed);
+    return () => void this.guests.delete(killed);
+  }
+
+  called(): void {
+    this.neighbours?.called();
+    if (this.awaited !== null && --this.awaited.calls < 0) this.awaited.strike();
+  }
+
+  strikeAfter(calls: number, inject: () => void): boolean {
+    if (this.running.size === 0) return false;
+    this.at(this.now + LAST_CALLS, this.awaitFault(calls, inject));
+    return true;
+  }
+
+  /** Injects a fault while `pass` performs the other events that are due now: it may strike within one of them. */
+  strikeAmid(pass: () => void, inject: () => void): void {
+    const { strikes } = this;
+    const strike = this.awaitFault(strikes.int(2 ** strikes.int(DOUBLINGS)), inject);
+    pass();
+    strike();
+  }
+
+  /** Injects a fault after so many system calls. The returned function injects it at once, unless it has struck. */
+  private awaitFault(calls: number, inject: () => void): () => void {
+    this.awaited?.strike();
+    const strike = () => {
+      if (this.awaited !== awaited) return;
+      this.awaited = null;
+      inject();
+    };
+    const awaited = { calls, strike };
+    this.awaited = awaited;
+    return strike;
+  }
+
+  start(): boolean {
+    this.awaited?.strike();
+    if (this.gone) return false;
+    this.network.regainPower();
+    const programs = this.interrupted;
+    this.interrupted = [];
+    if (this.restart !== undefined) {
+      if (this.running.size > 0) return false;
+      this.restart();
+      return true;
+    }
+    for (const program of programs) this.run(program);
+    return programs.length > 0;
+  }
+
+  kill(resets: boolean): boolean {
+    const isUp = this.processes.length + this.guests.size > 0;
+    this.awaited?.strike();
+    if (!resets) this.network.losePower();
+    this.paused = false;
+    const ended = [...this.running];
+    for (const running of ended) {
+      if (!running.program.isCommand) this.interrupted.push(running.program);
+      this.end(running);
+    }
+    this.children.kill();
+    const guests = [...this.guests];
+    this.guests.clear();
+    for (const killed of guests) killed();
+    return isUp;
+  }
+
+  pause(): boolean {
+    if (this.processes.length === 0) return false;
+    this.paused = true;
+    for (const { process } of this.processes) process?.pause();
+    return true;
+  }
+
+  resume(): boolean {
+    if (!this.paused) return false;
+    this.paused = false;
+    for (const { process } of this.processes) process?.resume();
+    return true;
+  }
+
+  drift(ppm: number): void {
+    this.clock = driftClock(this.clock, this.now, ppm);
+    for (const { process } of this.processes) process?.retime();
+  }
+}

@@ -1,0 +1,122 @@
+import { createHash } from 'node:crypto';
+import module, { createRequire } from 'node:module';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { shownFile } from '../../../core/text/place.ts';
+import { compilerOptionsOf } from './tsconfig.ts';
+
+/** `node:module` with a function that the types of Node 20 lack. */
+interface WithStripping {
+  stripTypeScriptTypes?(text: string, options?: object): string;
+}
+
+/** The part of esbuild that is used. */
+interface Esbuild {
+  transformSync(text: string, options: object): { readonly code: string };
+}
+
+/** Exception of esbuild. */
+interface EsbuildFailure {
+  readonly errors?: readonly {
+    readonly text: string;
+    readonly location: { readonly line: number; readonly column: number; readonly lineText: string } | null;
+  }[];
+}
+
+/** Syntax error in a TypeScript file. */
+export class TypeScriptMistake extends Error {
+  /** File and line number, and the line with a mark below the error. */
+  readonly place: string;
+
+  constructor(message: string, place: string) {
+    super(message);
+    this.place = place;
+  }
+}
+
+/** Packages through which esbuild is found, since they depend on it; the empty name stands for the project itself. */
+const BRING = ['', 'tsx', 'vite', 'vitest'] as const;
+
+export function isTypeScript(file: string): boolean {
+  return /\.[cm]?tsx?$/.test(file);
+}
+
+/** Compiled files of this thread, by their names and texts. */
+const known = new Map<string, string>();
+
+/**
+ * Converts the text of a program's file to JavaScript. If it is enough to remove types, all lines and columns stay; else a
+ * compiler adds a source map at the end. Throws a `UsageError` if a compiler is needed and not installed.
+ */
+export function javascriptOf(file: string, text: string): string {
+  if (!isTypeScript(file)) return text;
+  const key = `${file}\0${createHash('sha256').update(text).digest('base64')}`;
+  let code = known.get(key);
+  if (code === undefined) known.set(key, (code = withoutTypes(file, text) ?? compiled(file, text)));
+  return code;
+}
+
+/** Removes types by Node itself; undefined if it can't: older versions, JSX, decorators, enums and the like. */
+function withoutTypes(file: string, text: string): string | undefined {
+  const { stripTypeScriptTypes } = module as WithStripping;
+  if (stripTypeScriptTypes === undefined || file.endsWith('x') || /^\s*@\w/m.test(text)) return undefined;
+  try {
+    return stripTypeScriptTypes(text);
+  } catch (error) {
+    const { code, message, stack } = error as NodeJS.ErrnoException;
+    if (code !== 'ERR_INVALID_TYPESCRIPT_SYNTAX') return undefined;
+    throw new TypeScriptMistake(message, file + stack!.slice(0, stack!.search(/\n\w*Error/)).trimEnd());
+  }
+}
+
+function compiled(file: string, text: string): string {
+  const esbuild = esbuildNear(file) ?? esbuildNear(import.meta.url);
+  if (esbuild === undefined) {
+    const transformed = transformedByNode(file, text);
+    if (transformed !== undefined) return transformed;
+    const whole = (module as WithStripping).stripTypeScriptTypes === undefined ? '' : ' all of';
+    throw new UsageError(
+      `${shownFile(file)}: Node ${process.version} can't run${whole} TypeScript by itself; npm install --save-dev tsx beside it`,
+    );
+  }
+  const options = {
+    loader: file.endsWith('x') ? 'tsx' : 'ts',
+    sourcefile: file,
+    sourcemap: 'inline',
+    sourcesContent: false,
+    target: `node${process.versions.node}`,
+    tsconfigRaw: { compilerOptions: compilerOptionsOf(file) },
+    logLevel: 'silent',
+  };
+  try {
+    return esbuild.transformSync(text, options).code;
+  } catch (error) {
+    const [first] = (error as EsbuildFailure).errors ?? [];
+    if (first?.location == null) throw error;
+    const { line, column, lineText } = first.location;
+    throw new TypeScriptMistake(first.text, `${file}:${line}\n${lineText}\n${' '.repeat(column)}^`);
+  }
+}
+
+/** Compiles by Node itself, which in versions 22 and 24 supports enums and parameter properties, too. */
+function transformedByNode(file: string, text: string): string | undefined {
+  const { stripTypeScriptTypes } = module as WithStripping;
+  if (file.endsWith('x') || /^\s*@\w/m.test(text)) return undefined;
+  try {
+    return stripTypeScriptTypes?.(text, { mode: 'transform', sourceMap: true, sourceUrl: file });
+  } catch {
+    return undefined;
+  }
+}
+
+function esbuildNear(file: string): Esbuild | undefined {
+  const near = createRequire(file);
+  for (const name of BRING) {
+    try {
+      const from = name === '' ? near : createRequire(near.resolve(`${name}/package.json`));
+      return from('esbuild') as Esbuild;
+    } catch {
+      // The next package may have it.
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,98 @@
+import { framesOf } from '../../../core/errors/stack-frames.ts';
+import type { Owner } from '../bindings/owner.ts';
+import { ModuleFiles } from '../modules/module-files.ts';
+import { internals } from '../realm/internals.ts';
+import type { Realm } from '../realm/realm.ts';
+import { EVAL } from './node-command.ts';
+
+/** Way in which an error ended a process if nothing threw it directly, as Node's documentation calls it. */
+export type Unhandled = 'unhandled rejection' | `unhandled 'error' event${string}`;
+
+/** An error that ends a process: the text that Node prints, and how it came about. */
+export interface FatalError {
+  readonly text: string;
+  readonly how?: Unhandled | undefined;
+}
+
+/** Line of Node's library that throws the error of an `error` event without a listener. */
+const THROWS_EVENT = "throw er; // Unhandled 'error' event";
+/** Place in a program that has no file, at the end of a line of a stack. */
+const IN_TEXT = /\[eval\]:(\d+):(\d+)\)?$/;
+const EMITTED = /^Emitted 'error' event( on .* instance)? at:$/m;
+
+/**
+ * Describes an uncaught error as Node prints it, by the functions of its library: the source line, the message, the stack,
+ * the place where it was emitted, causes and other fields. As in Node, the error's own stack has all that afterwards.
+ */
+export function describeFatal(owner: Owner, error: unknown, isRejection: boolean): FatalError {
+  const realm = owner.realm as Realm;
+  const how = isRejection ? 'unhandled rejection' : undefined;
+  if (Object(error) !== error) return { text: textOf(realm, error), how };
+  const { beforeInspector, afterInspector } =
+    realm.requireBuiltin('internal/errors').fatalExceptionStackEnhancers;
+  const stack = quietly(() => String(beforeInspector(error))) ?? '';
+  const emitted = EMITTED.exec(stack);
+  const text = quietly(() => String(afterInspector(error))) ?? stack;
+  let place = placeBeside(error);
+  if (place === undefined) place = emitted === null ? sourceLine(owner, error, stack) : lineOfLibrary();
+  return {
+    text: place == null ? text : `${place}\n${text}`,
+    how: emitted === null ? how : `unhandled 'error' event${emitted[1] ?? ''}`,
+  };
+}
+
+/** Calls `act`, which reads fields of the program's objects. Their getters may throw; the answer is undefined then. */
+function quietly<T>(act: () => T): T | undefined {
+  try {
+    return act();
+  } catch {
+    return undefined;
+  }
+}
+
+function textOf({ requireBuiltin }: Realm, value: unknown): string {
+  const { inspect } = requireBuiltin('internal/util/inspect');
+  return (
+    quietly(() => (typeof value === 'string' ? value : inspect(value))) ?? 'a value that cannot be shown'
+  );
+}
+
+/** Place that C++ keeps beside an error, such as that of a syntax error; undefined if there is none, null if the stack begins with it. */
+function placeBeside(error: unknown): string | null | undefined {
+  const { arrow_message_private_symbol: PLACE, decorated_private_symbol: IS_IN_STACK } =
+    internals().binding('util').privateSymbols;
+  const { [PLACE]: place, [IS_IN_STACK]: isInStack } = error as Record<symbol, unknown>;
+  if (isInStack === true) return null;
+  return place === undefined ? undefined : String(place);
+}
+
+function lineOfLibrary(): string | undefined {
+  const lines = internals().sources.events!.split('\n');
+  const i = lines.findIndex((line) => line.includes(THROWS_EVENT));
+  return i < 0 ? undefined : marked(`node:events:${i + 1}`, lines[i]!, lines[i]!.indexOf(THROWS_EVENT));
+}
+
+/** Line of the program in which the error was made; undefined if it came from Node's library. */
+function sourceLine({ kernel, program }: Owner, error: unknown, stack: string): string | undefined {
+  const message = quietly(() => String((error as Error).message)) ?? '';
+  const [first = ''] = /^ +at .*/m.exec(stack.slice(message.length)) ?? [];
+  const [, row, column] = IN_TEXT.exec(first) ?? [];
+  const [frame] =
+    row === undefined ? framesOf(first, '') : [{ file: EVAL, line: Number(row), column: Number(column) }];
+  if (frame === undefined) return undefined;
+  const { file, line } = frame;
+  const source = file === EVAL ? program.text?.code : new ModuleFiles(kernel.files).read(file);
+  const text = source?.split('\n')[line - 1];
+  if (text === undefined) return undefined;
+  return marked(`${file}:${line}`, text, text.slice(0, frame.column - 1).replace(/throw\s+$/, '').length);
+}
+
+/** A line of source with a mark below one of its characters. */
+function marked(place: string, line: string, at: number): string {
+  return `${place}\n${line}\n${line.slice(0, at).replace(/[^\t]/g, ' ')}^\n`;
+}
+
+/** Whether a program has a handler that gets uncaught exceptions in place of the default, which ends the process. */
+export function handlesUncaught({ process }: Realm): boolean {
+  return process.listenerCount('uncaughtException') > 0 || process.hasUncaughtExceptionCaptureCallback();
+}

@@ -1,0 +1,52 @@
+import { fileURLToPath } from 'node:url';
+import { USUAL_DEPTH, WHOLE_STACK } from '../realm/globals.ts';
+
+/** Folder of Momus's own modules. */
+const MOMUS = fileURLToPath(new URL('../../..', import.meta.url));
+/** The module among them that calls programs. `scripts/build-packs.mjs` leaves it and the next one the names of their files. */
+const CALLER = /[\\/]current-process\.\w+/;
+/** Module whose function `drain` runs microtasks. */
+const REALM = /[\\/]realm\.\w+/;
+
+/**
+ * Removes the simulator's frames from a stack, so that a program sees what it would see on a real machine. Below the point
+ * where the simulator called the program, only async frames stay, and only if a microtask of the program's realm was running:
+ * those are its own functions that await the present one.
+ */
+export function withoutSimulator(trace: readonly NodeJS.CallSite[], limit: unknown): NodeJS.CallSite[] {
+  const kept: NodeJS.CallSite[] = [];
+  let isBelow = false;
+  let inMicrotask = false;
+  for (const frame of trace) {
+    const file = fileOf(frame);
+    const isOwn = file.startsWith(MOMUS);
+    isBelow ||= isOwn && CALLER.test(file);
+    inMicrotask ||= isOwn && REALM.test(file) && frame.getFunctionName() === 'drain';
+    if (isBelow) {
+      if (inMicrotask && (frame as AsyncCallSite).isAsync()) kept.push(frame);
+    } else if (!isOwn) kept.push(frame);
+    // Microtasks are called by a script that does nothing else.
+    else if (fileOf(kept.at(-1)) === 'node:vm') kept.pop();
+  }
+  return limit === WHOLE_STACK ? kept.slice(0, USUAL_DEPTH) : kept;
+}
+
+/** Cuts a stack where the simulator called the newest program: below are other processes, which stand still while that one runs. */
+export function withoutOthers(stack: string): string {
+  const lines = stack.split('\n');
+  const end = lines.findIndex(
+    (line) => line.includes('at runAs ') && line.includes(MOMUS) && CALLER.test(line),
+  );
+  const own = lines.slice(0, end < 0 ? undefined : end);
+  return own.filter((line) => !line.includes(MOMUS)).join('\n');
+}
+
+/** Not in the types of Node 20. */
+interface AsyncCallSite extends NodeJS.CallSite {
+  isAsync(): boolean;
+}
+
+function fileOf(frame: NodeJS.CallSite | undefined): string {
+  const file = frame?.getFileName() ?? '';
+  return file.startsWith('file:') ? fileURLToPath(file) : file;
+}

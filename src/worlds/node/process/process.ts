@@ -1,0 +1,396 @@
+import { outside } from '../../../core/determinism/thread-state.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import { filesForWebAssembly } from '../bindings/fs/for-web-assembly.ts';
+import { bindingFor } from '../bindings/index.ts';
+import type { Handle, OutputStream, Owner } from '../bindings/owner.ts';
+import { refusal } from '../bindings/refused.ts';
+import type { Kernel } from '../machine/kernel.ts';
+import { type ModuleHooks, Modules } from '../modules/modules.ts';
+import type { Binding, Untyped } from '../realm/internals.ts';
+import { bootRealm, type Realm } from '../realm/realm.ts';
+import { atomicsOf } from '../threads/shared-memory.ts';
+import { type Thread, ThreadGroup, type ThreadToRun } from '../threads/thread-group.ts';
+import { AsyncContext } from './async-context.ts';
+import { ProcessClock } from './clock.ts';
+import { isRunning, type Runner, runAs, setHooks } from './current-process.ts';
+import { Ended } from './ended.ts';
+import { EventLoop } from './event-loop.ts';
+import { emitExit } from './exit-event.ts';
+import { describeFatal, handlesUncaught } from './fatal-error.ts';
+import { Interruption } from './interruption.ts';
+import { withoutOthers, withoutSimulator } from './own-frames.ts';
+import type { ProcessEnd, ProcessListener, ProcessObserver } from './process-end.ts';
+import { processFields } from './process-fields.ts';
+import type { ProgramToRun } from './program.ts';
+import { Refusals } from './refusals.ts';
+import { runProgram } from './run-program.ts';
+import { effectOf } from './signals.ts';
+import { Waits } from './waits.ts';
+
+/** Working time of an event from which on later events must wait until the process is done. */
+const BUSY: Nanos = 1_000_000;
+
+/** Exit code of a process whose handler of uncaught exceptions has thrown one. */
+const HANDLER_FAILED = 7;
+
+/**
+ * One simulated process of Node, or one of its threads. It has a realm (a V8 context) with Node's own JavaScript library, whose C++ bindings are
+ * replaced by ones that lead to the simulated machine. Each event of the simulation enters it through `enter`, which runs the
+ * callback and then all ticks and microtasks that follow from it.
+ */
+export class Process implements Owner, Runner {
+  readonly kernel: Kernel;
+  readonly random: RandomStream;
+  readonly pid: number;
+  readonly clock: ProcessClock;
+  readonly loop: EventLoop;
+  readonly async: AsyncContext;
+  readonly handles = new Set<Handle>();
+  readonly realm: Realm;
+  readonly modules: Modules;
+  readonly program: ProgramToRun;
+  readonly group: ThreadGroup;
+  promiseHooks: readonly Untyped[] | null = null;
+  alive = true;
+  /** Gives the machine on whose behalf the code runs now, if that is another one than its own. */
+  elsewhere: (() => Kernel | undefined) | null = null;
+  /** The function of Node's library that makes the text of a stack. */
+  private stackDescriber: Untyped;
+  private readonly listener: ProcessListener;
+  private readonly bindings: Binding[] = [];
+  private defersToHost = false;
+  hasBegun = false;
+  private readonly interruption = new Interruption();
+  private readonly waits: Waits;
+  /** Requests under way, which keep it alive. */
+  private pending = 0;
+  /** Whether a fault or a signal has paused it. */
+  isStopped = false;
+  /** Whether it still works on the last event. */
+  private busy = false;
+  private backlog: (() => void)[] = [];
+  readonly refusals: Refusals;
+  private readonly observer: ProcessObserver<Process> | undefined;
+
+  constructor(
+    kernel: Kernel,
+    pid: number,
+    program: ProgramToRun,
+    listener: ProcessListener,
+    observer?: ProcessObserver<Process>,
+  ) {
+    this.observer = observer;
+    this.kernel = kernel;
+    this.pid = pid;
+    this.refusals = new Refusals(listener, () => kernel.now);
+    this.listener = this.refusals.listener;
+    this.program = program;
+    const { thread } = program;
+    this.group = thread?.group ?? new ThreadGroup(program.cwd, (what) => this.refuse(what));
+    this.random = kernel.random.fork(`process/${pid}${thread === undefined ? '' : `/thread/${thread.id}`}`);
+    this.waits = new Waits(this);
+    this.clock = new ProcessClock(kernel, () => isRunning(this));
+    this.modules = new Modules(() => this.realm, kernel.files);
+    this.loop = new EventLoop(this);
+    this.async = new AsyncContext((act) => this.enter(act));
+    const owner = this;
+    this.realm = outside(() =>
+      bootRealm({
+        name: kernel.name,
+        program: program.file,
+        isThread: thread !== undefined,
+        atomics: atomicsOf(owner),
+        clocks: { now: () => Math.floor(owner.clock.wall(owner.here)), random: () => owner.random.float() },
+        files: filesForWebAssembly(owner),
+        process: processFields(program, pid),
+        binding(name, realm) {
+          Object.assign(owner, { realm });
+          if (name === 'spawn_sync') owner.waits.canBlock = true;
+          const binding = bindingFor(name, owner);
+          owner.bindings.push(binding);
+          return binding;
+        },
+      }),
+    );
+    this.async.begin(this.realm);
+  }
+
+  /** Runs its program. */
+  start(): void {
+    this.observer?.onStart?.(this);
+    this.hasBegun = true;
+    this.enter(() => runProgram(this.realm, this.modules, this.program, () => this.listener.onLoaded()));
+  }
+
+  startThread(thread: ThreadToRun, program: ProgramToRun, ended: (code: number) => void): Thread {
+    this.waits.canBlock = true;
+    const process = new Process(
+      this.kernel,
+      this.pid,
+      { ...program, thread },
+      { ...this.listener, onLoaded() {}, onExit: ({ code }) => ended(code) },
+      this.observer,
+    );
+    this.group.threads.add(process);
+    if (this.isStopped) process.pause();
+    process.start();
+    return process;
+  }
+
+  get here(): Kernel {
+    return this.elsewhere?.() ?? this.kernel;
+  }
+
+  get host(): string {
+    return this.here.name;
+  }
+
+  enter<T>(act: () => T): T | undefined {
+    if (!this.alive) return undefined;
+    // Native code calls back within a call of the process.
+    if (isRunning(this)) return act();
+    if (this.isStopped || this.busy || this.waits.mustWait(() => this.goOn())) {
+      this.backlog.push(() => this.enter(act));
+      return undefined;
+    }
+    let answer: T | undefined;
+    const work = () => {
+      try {
+        answer = act();
+      } catch (error) {
+        this.fail(error);
+      }
+      this.loop.settle(() => this.modules.settle());
+      this.refusals.settle();
+      this.endIfIdle();
+    };
+    runAs(this, () => this.interruption.run(work));
+    this.waits.settle();
+    this.clock.endEvent();
+    if (this.defersToHost) this.kernel.turnHost();
+    if (this.alive && this.clock.busyUntil > this.kernel.now + BUSY) this.workUntil(this.clock.busyUntil);
+    else if (this.backlog.length > 0) this.goOn();
+    return answer;
+  }
+
+  later(delay: Nanos, act: () => void): void {
+    this.pending++;
+    this.kernel.at(this.kernel.now + delay, () =>
+      this.enter(() => {
+        this.pending--;
+        act();
+      }),
+    );
+  }
+
+  wait(done?: Nanos): void {
+    if (this.hasBegun) this.waits.forFiles(done);
+  }
+
+  block(call: string, isOver: () => boolean): void {
+    if (!this.alive) this.interruption.leave();
+    this.waits.block(call, isOver);
+  }
+
+  deferToHost(): void {
+    this.defersToHost = true;
+  }
+
+  listening(): void {
+    this.listener.onListening();
+  }
+
+  refused(what: string | null, isMissed?: () => boolean): void {
+    this.refusals.add(what, isMissed);
+  }
+
+  fail(error: unknown, isRejection = false): void {
+    if (error instanceof Ended || !this.alive) return;
+    const on = this.here.name;
+    let uncaught = error;
+    let code: number | undefined;
+    this.observer?.onUncaught(this, error, !handlesUncaught(this.realm));
+    try {
+      if (this.realm.process._fatalException(error, isRejection) === true) return;
+    } catch (later) {
+      if (later instanceof Ended) return;
+      uncaught = later;
+      code = HANDLER_FAILED;
+    }
+    if (!this.alive) return;
+    const { text, how } = describeFatal(this, uncaught, isRejection);
+    this.print('stderr', `${text}\n`);
+    // A listener of `exit` may have set another one.
+    this.end({ code: code ?? (Number(this.realm.process.exitCode) || 1), error: uncaught, how, on });
+  }
+
+  /** Ends the process since it needs what the simulator can't do, though only later events have shown that. Its program can't catch it. */
+  private refuse(what: string): void {
+    const error = outside(() => refusal(this, what));
+    error.stack = withoutOthers(String(error.stack));
+    this.print('stderr', `${error.message}\n`);
+    this.end({ code: 1, error });
+  }
+
+  exit(code: number): never {
+    this.end({ code });
+    return this.interruption.leave();
+  }
+
+  /** Takes a signal from a process of this machine, perhaps itself. */
+  receive(signal: number): void {
+    const { handlers, effect } = effectOf(signal, this.handles);
+    if (effect === 'continues') this.resume();
+    for (const handler of handlers) this.later(0, () => handler.onsignal?.(signal));
+    const isItself = isRunning(this);
+    if (effect === 'stops') {
+      this.pause();
+      if (isItself) this.block('a stop signal', () => true);
+    } else if (effect === 'ends') {
+      this.end({ code: 128 + signal, signal });
+      if (isItself) throw new Ended();
+    }
+  }
+
+  print(stream: OutputStream, text: string): void {
+    this.listener.onOutput(stream, text);
+  }
+
+  onRejection(type: number, promise: unknown, reason: unknown): void {
+    if (this.alive && !this.modules.ownsRejection(reason)) this.loop.onRejection(type, promise, reason);
+  }
+
+  get moduleHooks(): ModuleHooks {
+    return this.modules.hooks!;
+  }
+
+  describeStack(global: unknown, error: unknown, trace: readonly NodeJS.CallSite[]): unknown {
+    // Remaining code of a process that has ended may read a stack, too.
+    const { stackTraceLimit } = this.alive ? this.realm.global.Error : Error;
+    const seen = withoutSimulator(trace, stackTraceLimit);
+    const stack = this.stackDescriber?.(global, error, seen) ?? `${error}\n    at ${seen.join('\n    at ')}`;
+    this.observer?.onStack?.(this, error, stack);
+    return stack;
+  }
+
+  setStackDescriber(describer: Untyped): void {
+    this.stackDescriber = describer;
+  }
+
+  setPromiseHooks(hooks: readonly Untyped[]): void {
+    this.promiseHooks = hooks.some((hook) => hook !== undefined) ? hooks : null;
+    if (isRunning(this)) setHooks(this);
+  }
+
+  /** Whether requests are under way, or events wait for it to go on. */
+  get isPending(): boolean {
+    return this.pending > 0 || this.isStopped || this.busy || this.waits.isWithin;
+  }
+
+  pause(): void {
+    this.isStopped = true;
+    this.forThreads((thread) => thread.pause());
+  }
+
+  resume(): void {
+    this.isStopped = false;
+    this.goOn();
+    this.forThreads((thread) => thread.resume());
+  }
+
+  /** Sets its timers anew after the machine's clock has changed its rate. */
+  retime(): void {
+    this.loop.retime();
+    this.forThreads((thread) => thread.retime());
+  }
+
+  /** Calls `act` for all other threads, if this is the first. */
+  private forThreads(act: (thread: Thread) => void): void {
+    if (this.program.thread === undefined) for (const thread of [...this.group.threads]) act(thread);
+  }
+
+  /** Ends it at once, as SIGKILL does. Its machine closes its sockets and files. */
+  kill(): void {
+    if (!this.alive) return;
+    this.alive = false;
+    this.forThreads((thread) => thread.kill());
+    this.group.threads.delete(this);
+    this.loop.cancel();
+    for (const handle of this.handles) handle.abandon();
+    this.handles.clear();
+    this.backlog = [];
+    // Code of it that still runs in microtasks (`catch`, `finally`) can no longer reach the machine.
+    const ended = () => this.interruption.leave();
+    for (const binding of this.bindings)
+      for (const name of Object.keys(binding))
+        if (typeof binding[name] === 'function' && !/^[A-Z]/.test(name)) binding[name] = ended;
+    this.bindings.length = 0;
+    this.modules.close();
+    this.async.end();
+    Object.assign(this, { realm: undefined });
+    this.observer?.onGone?.(this);
+  }
+
+  /** Closes what its code opened on behalf of another machine, whose programs a fault has killed. */
+  lose(machine: Kernel): void {
+    for (const handle of [...this.handles]) handle.lose?.(machine);
+  }
+
+  private end(end: ProcessEnd): void {
+    if (!this.alive) return;
+    this.kill();
+    try {
+      this.listener.onExit(end);
+    } catch (error) {
+      // Thrown here it would pass for an error of the program.
+      this.kernel.at(this.kernel.now, () => {
+        throw error;
+      });
+    }
+  }
+
+  /** Ends the process once nothing keeps its event loop alive, after `beforeExit`. */
+  private endIfIdle(): void {
+    if (this.isBusy()) return;
+    this.insideItself(() => this.realm.process.emit('beforeExit', this.realm.process.exitCode ?? 0));
+    this.loop.settle(() => this.modules.settle());
+    if (this.isBusy()) return;
+    const { isUnfinished } = this.modules;
+    if (isUnfinished)
+      this.print('stderr', `Warning: Detected unsettled top-level await in ${this.program.file}\n`);
+    this.insideItself(() => emitExit(this.realm.process, isUnfinished));
+    // Microtasks of its listeners still run, ticks and timers do not.
+    this.loop.settle(() => this.modules.settle());
+    if (this.alive) this.end({ code: Number(this.realm.process.exitCode ?? 0) });
+  }
+
+  private insideItself(act: () => void): void {
+    try {
+      act();
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  private isBusy(): boolean {
+    if (!this.alive || this.pending > 0 || this.loop.keepsAlive) return true;
+    for (const handle of this.handles) if (handle.keepsAlive) return true;
+    return false;
+  }
+
+  private workUntil(time: Nanos): void {
+    this.busy = true;
+    this.kernel.at(time, () => {
+      this.busy = false;
+      this.goOn();
+    });
+  }
+
+  private goOn(): void {
+    if (this.isStopped || this.busy) return;
+    const { backlog, kernel } = this;
+    this.backlog = [];
+    for (const act of backlog) kernel.at(kernel.now, act);
+  }
+}

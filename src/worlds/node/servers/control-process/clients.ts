@@ -1,0 +1,37 @@
+import { plainValue } from '../../../../../histories/plain-value.ts';
+import type { NodeId } from '../../../../core/faults/fault.ts';
+import type { Client } from '../../../../core/world/client.ts';
+import type { ProcessDeployment } from '../../../../core/world/process-deployment.ts';
+import { randomOf } from '../../../../core/world/random.ts';
+import type { ControlTask } from './protocol.ts';
+
+/** Clients of a run, by the numbers that the simulation gives them. */
+export class Clients {
+  private readonly deployment: ProcessDeployment;
+  private readonly task: ControlTask;
+  private readonly clients = new Map<number, Client>();
+
+  constructor(deployment: ProcessDeployment, task: ControlTask) {
+    this.deployment = deployment;
+    this.task = task;
+  }
+
+  async open(number: number, process: number, node: NodeId): Promise<void> {
+    const { nodes, timeout, seed } = this.task;
+    const random = randomOf(`${seed}/${process}`);
+    const client = this.deployment.newClient({ process, nodes, timeout, random });
+    this.clients.set(number, client);
+    await client.open(node);
+  }
+
+  /** Performs an `Invocation`, given as JSON. Returns a `Completion`. */
+  async invoke(number: number, operation: string): Promise<unknown> {
+    return plainValue(await this.clients.get(number)!.invoke(JSON.parse(operation)));
+  }
+
+  async close(number: number): Promise<void> {
+    const client = this.clients.get(number);
+    this.clients.delete(number);
+    await client?.close();
+  }
+}

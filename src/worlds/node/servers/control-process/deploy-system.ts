@@ -1,0 +1,26 @@
+import { pathToFileURL } from 'node:url';
+import type { ProcessDeployment } from '../../../../core/world/process-deployment.ts';
+import type { System } from '../../../../core/world/system.ts';
+import type { ControlTask } from './protocol.ts';
+
+type Exports = Readonly<Record<string, unknown>>;
+
+/** Imports the module that declares the system, and calls the system's `deploy` for this task. */
+export async function deployedFor(task: ControlTask): Promise<ProcessDeployment> {
+  const exports: Exports = await import(pathToFileURL(task.module).href);
+  const system = systemIn(exports, task.system) ?? systemIn((exports.default ?? {}) as Exports, task.system);
+  if (system === undefined) throw new Error(`${task.module} exports no system "${task.system}"`);
+  const { workload, bugs, parameters, changesMembers } = task;
+  return system.deploy({
+    workload,
+    bugs: new Set(bugs),
+    parameters,
+    changesMembers,
+  } as never) as ProcessDeployment;
+}
+
+/** Finds a system among the exports of a module, by its name. */
+function systemIn(exports: Exports, name: string): System | undefined {
+  const all = Object.values(exports) as (Partial<System> | null | undefined)[];
+  return all.find((one) => one?.name === name && typeof one.deploy === 'function') as System | undefined;
+}

@@ -1,0 +1,116 @@
+import { createRequire } from 'node:module';
+import { thrownBy } from '../../../../core/errors/thrown.ts';
+import { FIXED_MEMBERS } from '../../../../core/faults/worlds.ts';
+import type { NodeSite, ProcessDeployment } from '../../../../core/world/process-deployment.ts';
+import type { Observation } from '../../../../core/world/world.ts';
+import { every } from '../../../servers/every.ts';
+import { Operator } from '../../../servers/operator.ts';
+import { ServerCluster, type ServerNode } from '../../../servers/server-cluster.ts';
+import { Supervisor } from '../../../servers/supervisor.ts';
+import { unexpectedExit } from '../../../servers/unexpected-exit.ts';
+import { Clients } from './clients.ts';
+import { deployedFor } from './deploy-system.ts';
+import { plainError } from './plain-error.ts';
+import type { ControlCalls, ControlTask, Done, EndedServer, SimulationCalls } from './protocol.ts';
+import { RemoteProcesses } from './remote-processes.ts';
+
+/**
+ * Program of the control machine. The functions of a system that start, watch and call its servers run here, in virtual time and
+ * with Node's real library.
+ */
+
+/** Interval at which nodes are polled for leaders, ms. */
+const ASK_LEADERS_EVERY = 250;
+
+const { simulation } = createRequire(import.meta.url)('momus/simulation') as {
+  readonly simulation: SimulationCalls;
+};
+const task: ControlTask = JSON.parse(simulation.task);
+const deployment = await deployedFor(task);
+writeFiles(deployment, task.nodes);
+simulation.ready(controlCalls(deployment));
+
+function controlCalls(deployment: ProcessDeployment): ControlCalls {
+  const cluster = new ServerCluster(task.nodes.map(serverOn), deployment, () => {});
+  const report = (observation: Observation) => simulation.report(JSON.stringify(observation));
+  const supervisor = new Supervisor({
+    cluster,
+    deployment,
+    explains: (node) => simulation.explains(node) || undefined,
+    report,
+  });
+  const { members: changes } = deployment;
+  const operator = changes && new Operator({ cluster, changes, report });
+  const clients = new Clients(deployment, task);
+  let endWatch = () => {};
+  return {
+    bootstrap: (done) =>
+      answer(done, async () => {
+        await cluster.bootstrap();
+        if (task.watchesLeaders && deployment.leads !== undefined)
+          endWatch = every(ASK_LEADERS_EVERY, async () =>
+            simulation.leads(JSON.stringify(await cluster.leaders())),
+          );
+      }),
+    recover: (done) =>
+      answer(done, async () => {
+        // After the last fault nothing aims at leaders.
+        endWatch();
+        operator?.wantAll();
+        for (const [node, why] of await cluster.recover())
+          report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
+      }),
+    start: (node) =>
+      void cluster
+        .start(node)
+        .catch((error) => report({ f: 'process/not-ready', node, value: thrownBy(error).error })),
+    want: (node, isMember, done) =>
+      answer(done, async () => {
+        if (operator === undefined) throw new Error(FIXED_MEMBERS);
+        return operator.want(node, isMember);
+      }),
+    hasLeft: (node, done) => answer(done, async () => cluster.departures.get(node) === 'left'),
+    killed(node) {
+      cluster.node(node).exit = null;
+    },
+    exited(node, end) {
+      const { process, code, error }: EndedServer = JSON.parse(end);
+      const exit = unexpectedExit({ process, code, signal: null }, simulation.printed(node, process));
+      if (error === undefined) supervisor.exited(cluster.node(node), exit);
+      else {
+        const { error: message, at = null, stack } = thrownBy(Object.assign(new Error(), error));
+        supervisor.exited(cluster.node(node), { ...exit, error: message, thrown: { at, stack } });
+      }
+    },
+    open: (client, process, node, done) => answer(done, () => clients.open(client, process, node)),
+    invoke: (client, operation, done) => answer(done, () => clients.invoke(client, operation)),
+    close: (client, done) => answer(done, () => clients.close(client)),
+  };
+}
+
+function serverOn(site: NodeSite): ServerNode {
+  return {
+    site,
+    processes: new RemoteProcesses(simulation, site.id),
+    exit: null,
+    get gone() {
+      return simulation.isGone(site.id);
+    },
+  };
+}
+
+function writeFiles({ files }: ProcessDeployment, nodes: readonly NodeSite[]): void {
+  for (const site of nodes)
+    for (const [path, content] of Object.entries(files?.(site, nodes) ?? {})) {
+      if (typeof content !== 'string')
+        throw new TypeError(`files() gives ${typeof content} for "${path}" of ${site.id}; it must be text`);
+      simulation.write(site.id, path, content);
+    }
+}
+
+function answer(done: Done, act: () => Promise<unknown>): void {
+  act().then(
+    (value) => done(null, JSON.stringify(value ?? null)),
+    (error) => done(JSON.stringify(plainError(error))),
+  );
+}

@@ -1,0 +1,59 @@
+import type { NodeId } from '../../../../core/faults/fault.ts';
+import type { ServerProcess } from '../../../../core/world/process-deployment.ts';
+import { lastLines } from '../../../servers/last-words.ts';
+import {
+  CommandError,
+  type CommandOptions,
+  type ServerProcesses,
+} from '../../../servers/server-processes.ts';
+import type { EndedCommand, SimulationCalls } from './protocol.ts';
+
+const LAST_LINES = 5;
+
+/** Processes of a simulated node, as the control process starts and ends them. */
+export class RemoteProcesses implements ServerProcesses {
+  private readonly simulation: SimulationCalls;
+  private readonly node: NodeId;
+
+  constructor(simulation: SimulationCalls, node: NodeId) {
+    this.simulation = simulation;
+    this.node = node;
+  }
+
+  get alive(): boolean {
+    return this.simulation.isAlive(this.node);
+  }
+
+  get paused(): boolean {
+    return this.simulation.isPaused(this.node);
+  }
+
+  start(processes: readonly ServerProcess[]): void {
+    this.simulation.start(this.node, JSON.stringify(processes));
+  }
+
+  async kill(): Promise<boolean> {
+    return this.simulation.kill(this.node);
+  }
+
+  /** Ends them at once, since `NodeMachine` has no signals. */
+  async stop(): Promise<void> {
+    this.simulation.kill(this.node);
+  }
+
+  async run(command: readonly string[], how: CommandOptions = {}): Promise<string> {
+    const text = await new Promise<string>((resolve) =>
+      this.simulation.run(this.node, JSON.stringify(command), JSON.stringify(how), resolve),
+    );
+    const { code, stdout, stderr }: EndedCommand = JSON.parse(text);
+    if (code === 0) return stdout;
+    const said = lastLines(stderr, LAST_LINES).map((line) => `\n  ${line}`);
+    throw new CommandError(
+      `this command ended with code ${code} on ${this.node}: ${command.join(' ')}${said.join('')}`,
+    );
+  }
+
+  lastLines(process: string): string[] {
+    return lastLines(this.simulation.printed(this.node, process), LAST_LINES);
+  }
+}

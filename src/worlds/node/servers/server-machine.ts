@@ -1,0 +1,153 @@
+import { resolve } from 'node:path';
+import { nodeScript } from '../../../core/world/node-script.ts';
+import type { NodeSite, ServerProcess } from '../../../core/world/process-deployment.ts';
+import { lineFrom } from '../../../core/world/program-lines.ts';
+import type { CommandOptions } from '../../servers/server-processes.ts';
+import type { OutputStream } from '../bindings/owner.ts';
+import type { HostFolder } from '../files/host-folder.ts';
+import { makeFolder, placeFile } from '../files/place-file.ts';
+import { Host, type Running } from '../machine/host.ts';
+import type { ProcessEnd } from '../process/process-end.ts';
+import { plainError } from './control-process/plain-error.ts';
+import type { EndedCommand } from './control-process/protocol.ts';
+import type { NodeListener, NodeMachine, NodeMachineOptions } from './node-machine.ts';
+import { reportCrashedChildren } from './report-crashed-children.ts';
+import { ServerLog } from './server-log.ts';
+
+/** A command under way. */
+interface Command {
+  readonly stdout: string[];
+  readonly stderr: string[];
+  readonly done: (ended: EndedCommand) => void;
+}
+
+/** Machine whose servers are Node programs, which run as simulated processes. */
+export class ServerMachine implements NodeMachine {
+  private readonly host: Host;
+  private readonly site: NodeSite;
+  private readonly listener: NodeListener;
+  private readonly log: ServerLog;
+  /** Names of the running servers. */
+  private readonly servers = new Map<Running, string>();
+  private readonly commands = new Map<Running, Command>();
+  private hasStarted = false;
+  /** Number of servers that were started and should run. */
+  private expected = 0;
+  /** Number of commands so far. */
+  private asked = 0;
+
+  /** `folders`: folders of the real disk that its programs see. */
+  constructor(options: NodeMachineOptions, folders: readonly HostFolder[]) {
+    const { sim, site, network, random, date, logs, listener, restart } = options;
+    this.site = site;
+    this.listener = listener;
+    this.log = new ServerLog(logs);
+    this.host = new Host(sim, {
+      ...{ name: site.id, network, random, date, folders, restart },
+      listener: {
+        observer: reportCrashedChildren((line) => sim.observer(lineFrom(site.id, line))),
+        onLine: (_, __, line) => sim.observer(lineFrom(site.id, line)),
+        onStart: () => listener.onStart(site.id),
+        onLoaded() {},
+        onListening() {},
+        onOutput: (_, running, stream, text) => this.onOutput(running, stream, text),
+        onEnd: (_, running, end) => this.onEnd(running, end),
+        onKilled: (_, running) => this.onKilled(running),
+      },
+    });
+    sim.machines.set(site.id, this.host);
+    for (const path of [site.data, site.home]) makeFolder(this.host.files, path);
+    this.host.files.syncAll();
+  }
+
+  get alive(): boolean {
+    return this.expected > 0 && this.servers.size === this.expected;
+  }
+
+  get paused(): boolean {
+    return this.host.paused;
+  }
+
+  get gone(): boolean {
+    return this.host.gone;
+  }
+
+  write(path: string, content: string): void {
+    placeFile(this.host.files, path, content);
+    this.host.files.syncAll();
+  }
+
+  start(processes: readonly ServerProcess[]): void {
+    this.host.network.regainPower();
+    this.expected = processes.length;
+    for (const { name, command, env = {}, folder } of processes) {
+      this.servers.set(this.run(name, command, env, folder), name);
+      this.log.begin(name);
+    }
+    if (!this.hasStarted) this.host.files.syncAll();
+    this.hasStarted = true;
+  }
+
+  perform(command: readonly string[], { env = {}, input }: CommandOptions, done: Command['done']): void {
+    if (input !== undefined) {
+      done({ code: 1, stdout: '', stderr: 'the simulator gives a command no input' });
+      return;
+    }
+    this.commands.set(this.run(`command ${++this.asked}`, command, env), { stdout: [], stderr: [], done });
+  }
+
+  kill(): boolean {
+    const was = this.alive;
+    this.expected = 0;
+    for (const running of [...this.host.running]) this.host.end(running);
+    return was;
+  }
+
+  printed(name: string): string {
+    return this.log.of(name);
+  }
+
+  close(): void {}
+
+  private run(
+    name: string,
+    command: readonly string[],
+    env: Readonly<Record<string, string>>,
+    folder = this.site.home,
+  ): Running {
+    const script = nodeScript(command);
+    if (script === null)
+      throw new Error(`${command[0]} is no Node program, and the simulator runs only those`);
+    const { home } = this.site;
+    // A program in the text of a command (`node -e`) gets a file, whose name stacks show.
+    const file = resolve(folder, script.text === undefined ? script.file : `[${name}]`);
+    if (script.text !== undefined) placeFile(this.host.files, file, script.text);
+    return this.host.run({ file, args: script.args, cwd: folder, env: { HOME: home, TMPDIR: home, ...env } });
+  }
+
+  private onOutput(running: Running, stream: OutputStream, text: string): void {
+    this.listener.onOutput(this.site.id, stream, text);
+    this.commands.get(running)?.[stream].push(text);
+    const server = this.servers.get(running);
+    if (server !== undefined) this.log.add(server, text);
+  }
+
+  private onEnd(running: Running, { code, error: thrown }: ProcessEnd): void {
+    const command = this.commands.get(running);
+    this.commands.delete(running);
+    command?.done({ code, stdout: command.stdout.join(''), stderr: command.stderr.join('') });
+    const process = this.servers.get(running);
+    this.servers.delete(running);
+    if (process === undefined) return;
+    const error = thrown === undefined ? undefined : plainError(thrown);
+    this.listener.onExit(this.site.id, { process, code, error });
+  }
+
+  private onKilled(running: Running): void {
+    this.servers.delete(running);
+    const command = this.commands.get(running);
+    this.commands.delete(running);
+    command?.done({ code: 137, stdout: '', stderr: 'killed' });
+    this.listener.onKilled(this.site.id);
+  }
+}

@@ -1,0 +1,277 @@
+import { dirname, join, resolve } from 'node:path';
+import type { Coverage } from '../../../core/coverage/coverage.ts';
+import { StartError, UnsupportedStartError } from '../../../core/errors/start-error.ts';
+import { CLIENTS, type NodeId } from '../../../core/faults/fault.ts';
+import { alsoBeside } from '../../../core/faults/other-links.ts';
+import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
+import type { Halt } from '../../../core/world/halt.ts';
+import type { HappeningListener } from '../../../core/world/happening.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { nodeScript } from '../../../core/world/node-script.ts';
+import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
+import { lineFrom, PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import type { World } from '../../../core/world/world.ts';
+import { HAS_LEFT } from '../../servers/process-faults.ts';
+import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
+import { healAll } from '../../sim/faults/inject.ts';
+import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
+import { Simulation } from '../../sim/simulation.ts';
+import { worldOf } from '../../sim/world.ts';
+import { hostFoldersOf } from '../files/project-folders.ts';
+import { BEGINNING, Host, type HostListener } from '../machine/host.ts';
+import { lanIn } from '../machine/lan-in.ts';
+import { keepScopes } from '../modules/scopes.ts';
+import { evaluateOn } from '../process/evaluate.ts';
+import { CONTROL, ControlMachine } from './control-machine.ts';
+import type { ControlTask, SimulationCalls } from './control-process/protocol.ts';
+import type { NodeListener, NodeMachine, NodeMachineOptions } from './node-machine.ts';
+import { ServerMachine } from './server-machine.ts';
+
+export interface ServersOptions
+  extends Pick<ControlTask, 'module' | 'system' | 'workload' | 'bugs' | 'parameters'> {
+  /** Deployment of the system. Here only its commands are read, to find the programs' files. */
+  readonly deployment: ProcessDeployment;
+  readonly nodes: readonly NodeId[];
+  readonly random: RandomStream;
+  /** Whether nemeses may aim at leaders, so that nodes are polled for them; default: yes. */
+  readonly watchesLeaders?: boolean | undefined;
+  /** Whether nodes leave the cluster and join it again; default: no. */
+  readonly changesMembers?: boolean | undefined;
+  /** Time limit of an operation, ns. */
+  readonly timeout: Nanos;
+  /** Whether delay and loss of a packet depend on its link and time alone (`SteadyChance`). */
+  readonly steady?: boolean | undefined;
+  readonly onHappening?: HappeningListener | undefined;
+  readonly coverage?: Coverage | undefined;
+  readonly halt?: Halt | undefined;
+  /** Whether network faults of the first node hit the clients, too. Otherwise clients reach every node at any time. */
+  readonly faultyClients?: boolean | undefined;
+  /** Folder for the servers' logs; null: they are not kept. */
+  readonly folder: string | null;
+  /** Makes the machine of a node; default: one for Node programs (`ServerMachine`). */
+  readonly machine?: ((options: NodeMachineOptions) => NodeMachine) | undefined;
+}
+
+/** Folders of a node on its machine. The real disk is unlikely to have such paths, which programs would see there. */
+const DATA = '/node/data';
+const HOME = '/node/home';
+
+/** World of unmodified servers, each node on a simulated machine and in virtual time. */
+export function serversWorld(options: ServersOptions): World {
+  const run = new ServersRun(options);
+  return run.world();
+}
+
+class ServersRun {
+  private readonly options: ServersOptions;
+  private readonly sim: Simulation;
+  private readonly control: ControlMachine;
+  private readonly controlHost: Host;
+  private readonly machines = new Map<NodeId, NodeMachine>();
+  private readonly sites: readonly NodeSite[];
+  private readonly trouble = new DiskFaultLog();
+  private leaders: readonly NodeId[] = [];
+  private exits = 0;
+
+  constructor(options: ServersOptions) {
+    const { nodes, random, steady = false, onHappening, deployment, module, folder } = options;
+    this.options = options;
+    const sim = new Simulation({
+      random,
+      steady,
+      coverage: options.coverage,
+      // Runs of servers are those of the first releases, so that seeds keep what they show.
+      looksTakeTime: true,
+      ...(onHappening && { onHappening }),
+    });
+    this.sim = sim;
+    this.control = new ControlMachine(sim);
+    const lan = lanIn(sim);
+    const networks = [...nodes, CLIENTS].map((name) => lan.join(name, sim.join(name)));
+    this.sites = nodes.map((id, i) => ({
+      ...{ id, number: i + 1, address: networks[i]!.address, data: DATA, home: HOME },
+    }));
+    const folders = hostFoldersOf(CONTROL, module, ...programsOf(deployment, this.sites));
+    const { machine = (one) => new ServerMachine(one, folders) } = options;
+    for (const [i, site] of this.sites.entries()) {
+      const logs = folder === null ? null : join(folder, 'logs', site.id);
+      const made = machine({
+        ...{ sim, site, logs, network: networks[i]!, listener: this.nodeListener() },
+        ...{ random: sim.random.fork(`machine/${site.id}`), date: BEGINNING },
+        restart: () => this.control.send((remote) => remote.start(site.id)),
+      });
+      this.machines.set(site.id, made);
+    }
+    this.controlHost = new Host(sim, {
+      ...{ name: CLIENTS, network: networks.at(-1)!, random: sim.random.fork(`machine/${CLIENTS}`) },
+      ...{ date: BEGINNING, folders, listener: this.controlListener() },
+    });
+    sim.machines.set(CLIENTS, this.controlHost);
+    keepScopes(options.halt?.evaluates ?? false);
+    haltIn({ sim, hosts: this.hostsAtHalt() }, options.halt);
+  }
+
+  world(): World {
+    const { sim, control, options, trouble } = this;
+    const world = worldOf(sim, {
+      nodes: options.nodes,
+      client: (process) => control.client(process),
+      changesMembers: options.deployment.members !== undefined,
+    });
+    return {
+      ...world,
+      primaries: () => this.leaders,
+      inject: async (fault) => {
+        trouble.inject(fault);
+        if (fault.kind === 'members/leave' || fault.kind === 'members/join') {
+          await world.inject(fault);
+          return control.ask((remote, done) => remote.want(fault.node, fault.kind === 'members/join', done));
+        }
+        if (fault.kind === 'process/start' && options.changesMembers) {
+          const hasLeft = await control.ask((remote, done) => remote.hasLeft(fault.node, done));
+          if (hasLeft) return HAS_LEFT;
+        }
+        // The supervisor must not restart a server that ended by itself shortly before.
+        if (fault.kind === 'process/kill' || fault.kind === 'disk/lose-unsynced')
+          control.send((remote) => remote.killed(fault.node));
+        const { nodes, faultyClients } = options;
+        return world.inject(faultyClients ? alsoBeside(fault, nodes[0]!, CLIENTS) : fault);
+      },
+      healAll: async () => {
+        healAll(sim, { starts: false });
+        trouble.healAll();
+        await control.ask((remote, done) => remote.recover(done));
+      },
+      start: () => this.start(),
+      stop: async () => {
+        const { counts } = await world.stop();
+        for (const machine of this.machines.values()) machine.close();
+        return { counts: { ...counts, exits: this.exits } };
+      },
+      run: (body) => world.run(() => Promise.race([body(), control.failure])),
+    };
+  }
+
+  private hostsAtHalt(): HostsOfRun {
+    const { machines } = this;
+    const { sim } = this;
+    return {
+      names: [...machines.keys()],
+      evaluate(name, expression, done) {
+        const host = sim.machines.get(name);
+        if (host instanceof Host) return evaluateOn(host, expression, done);
+        return `${name} runs no simulated Node program`;
+      },
+      hasPrograms: () => true,
+      whyDown: (host) => (machines.get(host)!.alive ? null : 'its server does not run'),
+      execute: (host, { command, onOutput, onEnd }) =>
+        machines.get(host)!.perform(command, {}, ({ code, stdout, stderr }) => {
+          onOutput('stdout', stdout);
+          onOutput('stderr', stderr);
+          onEnd({ exitCode: code, error: null });
+        }),
+    };
+  }
+
+  private async start(): Promise<void> {
+    await this.control.start(this.controlHost, dirname(this.options.module));
+    await this.control
+      .ask((remote, done) => remote.bootstrap(done))
+      .catch((error: Error) => {
+        const unsupported = unsupportedStartIn(error.message);
+        if (unsupported === undefined) throw new StartError(error.message, { cause: error });
+        this.sim.observer(unsupported);
+        throw new UnsupportedStartError(error.message, { cause: error });
+      });
+  }
+
+  private get task(): ControlTask {
+    const { module, system, workload, bugs, parameters, timeout, random } = this.options;
+    const { watchesLeaders = true, changesMembers = false } = this.options;
+    const seed = String(random.fork('clients').uint32());
+    return {
+      module,
+      system,
+      workload,
+      bugs,
+      parameters,
+      watchesLeaders,
+      changesMembers,
+      timeout,
+      seed,
+      nodes: this.sites,
+    };
+  }
+
+  private nodeListener(): NodeListener {
+    const { sim, control } = this;
+    return {
+      onStart: (node) => sim.tracer?.record({ what: 'started', node }),
+      onOutput: (node, stream, text) => {
+        sim.observer({ f: PROGRAM_OUTPUT, node, value: text });
+        sim.tracer?.record({ what: 'console', node, level: stream === 'stderr' ? 'error' : 'log', text });
+      },
+      onExit: (node, ended) => {
+        this.exits++;
+        control.send((remote) => remote.exited(node, JSON.stringify(ended)));
+      },
+      onKilled: (node) => sim.tracer?.record({ what: 'killed', node }),
+    };
+  }
+
+  private controlListener(): HostListener {
+    const { sim, control } = this;
+    return {
+      onLine: (_, __, line) => sim.observer(lineFrom(CLIENTS, line)),
+      onStart: () => control.equip(this.simulationCalls()),
+      onLoaded() {},
+      onListening() {},
+      onOutput: (_, __, stream, text) =>
+        sim.tracer?.record({
+          ...{ what: 'console', node: undefined, level: stream === 'stderr' ? 'error' : 'log', text },
+        }),
+      onEnd: (_, __, end) => control.onEnd(end),
+      onKilled() {},
+    };
+  }
+
+  /** Functions of the simulation that the control process calls. */
+  private simulationCalls(): Omit<SimulationCalls, 'ready'> {
+    const { sim, control, trouble } = this;
+    const machine = (node: NodeId) => this.machines.get(node)!;
+    return {
+      task: JSON.stringify(this.task),
+      write: (node, path, content) => machine(node).write(join(HOME, path), content),
+      start(node, processes) {
+        trouble.start(node);
+        machine(node).start(JSON.parse(processes));
+      },
+      kill: (node) => machine(node).kill(),
+      isAlive: (node) => machine(node).alive,
+      isPaused: (node) => machine(node).paused,
+      isGone: (node) => machine(node).gone,
+      run: (node, command, how, done) =>
+        machine(node).perform(JSON.parse(command), JSON.parse(how), (ended) =>
+          control.send(() => done(JSON.stringify(ended))),
+        ),
+      printed: (node, process) => machine(node).printed(process),
+      explains: (node) => trouble.of(node) ?? '',
+      leads: (nodes) => {
+        this.leaders = JSON.parse(nodes);
+      },
+      report: (observation) => sim.wakeAt(sim.now, () => sim.observer(JSON.parse(observation))),
+    };
+  }
+}
+
+/** Files that the commands of the nodes run. Every machine sees their projects. */
+function programsOf(deployment: ProcessDeployment, sites: readonly NodeSite[]): string[] {
+  return sites.flatMap((site) =>
+    deployment.processes(site, sites, { bootstrap: true }).flatMap(({ command, folder = site.home }) => {
+      const script = nodeScript(command);
+      // The node's own folders are not on the real disk.
+      return script === null || folder === HOME ? [] : resolve(folder, script.file);
+    }),
+  );
+}

@@ -1,0 +1,102 @@
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { quoted } from '../reach/shell.ts';
+
+/** Largest drift that the kernel takes, ppm. */
+export const MAX_DRIFT = 100_000;
+
+/**
+ * Program that changes the clock of a machine by adjtimex(2), in perl, which most machines have: `date` could only set a time that has passed when it does. The first change
+ * notes how far the clock is from one that nobody can change (CLOCK_MONOTONIC_RAW), and its rate; `reset` brings both back, whatever came between.
+ */
+const PROGRAM = String.raw`
+my ($change, @by) = @ARGV;
+my $machine = (split " ", qx(uname -m))[0];
+my %numbers = (x86_64 => [159, 228], aarch64 => [171, 113], riscv64 => [171, 113]);
+my ($adjtimex, $gettime) = @{$numbers{$machine} or die "clocks of $machine can't be changed\n"};
+my ($OFFSET, $FREQUENCY, $TICK) = (0x100, 0x2, 0x4000);
+# The struct timex of 64-bit machines has 208 bytes.
+my $fields = "L x4 q4 l x4 q3 q2 q";
+sub adjust {
+  my ($modes, $frequency, $micros, $tick) = @_;
+  my $seconds = int($micros / 1e6);
+  $seconds-- if $seconds * 1e6 > $micros;
+  my $timex = pack($fields, $modes, 0, $frequency, 0, 0, 0, 0, 0, 0, $seconds, $micros - $seconds * 1e6, $tick) . "\0" x 100;
+  syscall($adjtimex, $timex) >= 0 or die "the clock can't be changed: $!\n";
+  return (unpack($fields, $timex))[2, 11];
+}
+sub now {
+  my $time = "\0" x 16;
+  syscall($gettime, $_[0], $time) == 0 or die "the clock can't be read: $!\n";
+  my ($seconds, $nanos) = unpack("q2", $time);
+  return $seconds * 1e6 + int($nanos / 1e3);
+}
+# A busy machine may let much time pass between two readings: the closest of several count.
+sub ahead {
+  my ($least, $ahead);
+  for (1 .. 20) {
+    my ($before, $wall, $after) = (now(4), now(0), now(4));
+    ($least, $ahead) = ($after - $before, $wall - int(($before + $after) / 2)) if !defined $least || $after - $before < $least;
+  }
+  return $ahead;
+}
+my $file = "$ENV{here}/clock-before";
+if (!-e $file) {
+  my @state = (ahead(), adjust(0, 0, 0, 0));
+  open(my $before, ">", $file) or die "$file: $!\n";
+  print $before "@state" and close($before) or die "$file: $!\n";
+}
+open(my $before, "<", $file) or die "$file: $!\n";
+my ($ahead, $frequency, $tick) = split " ", <$before>;
+if ($change eq "step") { adjust($OFFSET, 0, $by[0], 0); print ahead() - $ahead }
+elsif ($change eq "drift") {
+  my $ticks = int($by[0] / 100);
+  adjust($FREQUENCY | $TICK, $frequency + int(($by[0] - 100 * $ticks) * 65536), 0, $tick + $ticks);
+}
+elsif ($change eq "strobe") {
+  my ($by, $period, $lasts) = @by;
+  for (my $i = 0; $i * $period < $lasts; $i++) {
+    adjust($OFFSET, 0, $i % 2 ? -$by : $by, 0);
+    select(undef, undef, undef, $period / 1e6);
+  }
+  adjust($OFFSET, 0, $ahead - ahead(), 0);
+}
+elsif ($change eq "reset") {
+  print ahead() - $ahead;
+  adjust($FREQUENCY | $TICK, $frequency, 0, $tick);
+  adjust($OFFSET, 0, $ahead - ahead(), 0);
+  unlink $file;
+}
+`;
+
+type Change =
+  | readonly ['step', by: Nanos]
+  | readonly ['drift', ppm: number]
+  | readonly ['strobe', by: Nanos, period: Nanos, lasts: Nanos];
+
+/** Changes the clock of a machine. */
+export function clockScript([change, ...by]: Change): string {
+  const numbers = by.map((value) => (change === 'drift' ? value : Math.round(value / 1e3))).join(' ');
+  return [
+    `cat >"$here/new.pl" <<'END' && mv "$here/new.pl" "$here/clock.pl" || exit${PROGRAM}END`,
+    `later clock ${quoted(RESET)}`,
+    'export here',
+    ...(change === 'strobe' ? [END_STROBE] : []),
+    change === 'strobe'
+      ? `perl "$here/clock.pl" strobe ${numbers} >/dev/null 2>&1 & echo $! >"$here/strobe"`
+      : `perl "$here/clock.pl" ${change} ${numbers}`,
+  ].join('\n');
+}
+
+/** How far a clock was ahead after a step, or before it was set right, from what their scripts printed. */
+export function skewIn(printed: string | null): { readonly skew: Nanos } | null {
+  const micros = printed?.split('\n').at(-1);
+  return micros === undefined || !/^-?\d+$/.test(micros) ? null : { skew: Number(micros) * 1e3 };
+}
+
+/** Ends the program that makes the clock jump. Its number may have passed to another process since it ended; one of this run shows the name of the run's folder. */
+const END_STROBE = `strobe=$(cat "$here/strobe" 2>/dev/null) && own=${'$'}{here%.over} && grep -qsF "${'$'}{own##*/}" "/proc/$strobe/cmdline" && kill "$strobe"; rm -f "$here/strobe"`;
+
+const RESET = `export here; ${END_STROBE}; [ ! -e "$here/clock-before" ] || perl "$here/clock.pl" reset`;
+
+/** Sets time and rate right. Where that fails, it is tried again when the run is over. */
+export const RESET_CLOCK = `{ ${RESET}; } && never clock`;

@@ -1,0 +1,126 @@
+import { dirname } from 'node:path';
+import { execa } from 'execa';
+import { stretched } from '../../core/watchdog/deadline.ts';
+import type { NodeSite, ServerProcess } from '../../core/world/process-deployment.ts';
+import type { CommandResult, NodeCommands, ServerCommand } from '../servers/command-processes.ts';
+import { lineOf, quoted } from './reach/shell.ts';
+import type { RemoteHost } from './remote-host.ts';
+
+/** How long a command may take there, ms: what sets up a database takes its time. */
+const COMMAND_WITHIN = 180_000;
+
+/**
+ * Functions of a shell for all processes of the run on a host. Each server has a namespace of process numbers, so that nothing that it starts can leave. `unshare` stands outside of it,
+ * and its number names a file; for a moment it has no namespace yet but that of the host, whose processes are never touched. The name of the run in its command line shows that the
+ * number has not passed to another process.
+ */
+const processesOf = (run: string) => `
+servers() {
+  for file in "$here"/servers/*; do
+    if grep -qF ${run} "/proc/${'$'}{file##*/}/cmdline"; then echo "${'$'}{file##*/}"; else rm -f "$file"; fi
+  done 2>/dev/null
+}
+members() {
+  host=$(readlink /proc/self/ns/pid)
+  for server in $(servers); do
+    namespace=$(readlink "/proc/$server/ns/pid_for_children")
+    [ -z "$host" ] || [ -z "$namespace" ] || [ "$namespace" = "$host" ] ||
+      ls -l /proc/[0-9]*/ns/pid 2>/dev/null | grep -F -- "-> $namespace"
+  done | sed 's|.*/proc/\\([0-9]*\\)/ns/pid.*|\\1|'
+}
+begun() {
+  host=$(readlink /proc/self/ns/pid)
+  for server in $(servers); do
+    while [ "$(readlink "/proc/$server/ns/pid_for_children")" = "$host" ]; do sleep 0.02; done
+  done
+}
+signal() { members=$(members); [ -z "$members" ] || kill "-$1" $members 2>/dev/null; }
+abandon() {
+  for file in "$here"/commands/*; do
+    ! grep -qsF ${run} "/proc/${'$'}{file##*/}/cmdline" || kill -KILL "-${'$'}{file##*/}"
+  done
+}
+end() { while [ -n "$(servers)" ]; do signal KILL; sleep 0.02; done; }
+`;
+
+/** Stops until there is nothing new: processes are born between two looks. */
+const FREEZE = `begun; before=none; while members=$(members); [ "$members" != "$before" ]; do [ -z "$members" ] || kill -STOP $members; before=$members; done`;
+
+/** A server of a dry run, which is never started and never ends. */
+const ENDLESS: ServerCommand = Object.assign(new Promise<CommandResult>(() => {}), {
+  ...{ exitCode: null, signalCode: null },
+  kill: () => true,
+});
+
+/** Servers of a run on a machine that is reached by ssh, each held by a connection of its own, which brings its output. */
+export function machineProcesses(
+  { session, remote }: RemoteHost,
+  site: NodeSite,
+  { user: deploymentUser, path: PATH }: { readonly user: string | undefined; readonly path: string },
+): NodeCommands {
+  const here = quoted(session.folder);
+  const there = (
+    command: readonly string[],
+    env: Readonly<Record<string, string>> = {},
+    user = deploymentUser,
+  ) => {
+    const { home } = site;
+    const all = { PATH, LANG: 'C.UTF-8', HOME: home, TMPDIR: home, ...env };
+    const variables = Object.entries(all).map(([name, value]) => `${name}=${value}`);
+    const become =
+      user === undefined || user === 'root'
+        ? []
+        : ['setpriv', `--reuid=${user}`, `--regid=$(id -g ${quoted(user)})`, '--init-groups', '--'];
+    return `${lineOf(['env', '-i', ...variables])} ${become.map((word) => (word.includes('$(') ? `"${word}"` : quoted(word))).join(' ')} ${lineOf(command)}`;
+  };
+  const startScript = ({ command, env, folder = site.home }: ServerProcess) =>
+    [
+      // There is no such folder any more once everything has been undone.
+      `: >${here}/servers/$$ || exit`,
+      `cd ${quoted(folder)} || exit`,
+      `exec unshare --pid --fork --kill-child --mount-proc sh -c ${quoted(`${there(command, env)}; exit $?`)}`,
+    ].join('\n');
+  // A group of processes of its own, whose number names a file, so that it can be ended with the run.
+  const runScript = (line: string) =>
+    `exec setsid --wait sh -c ${quoted(`: >${here}/commands/$$ && cd ${quoted(site.home)} && ${line}; code=$?; rm -f ${here}/commands/$$; exit $code`)}`;
+  return {
+    start(server, log) {
+      if (session.isDry) {
+        void session.run(startScript(server));
+        return ENDLESS;
+      }
+      const [program, ...args] = remote.shell(startScript(server));
+      const logging = ['-c', 'exec "$@" >> "$0" 2>&1', log, program, ...args];
+      return execa('sh', logging, { stdio: 'ignore', detached: true, cleanup: false, reject: false });
+    },
+    run(command, { user, env, input }) {
+      const [program, ...args] = remote.shell(runScript(there(command, env, user)));
+      const timeout = stretched(COMMAND_WITHIN);
+      return execa(program, args, {
+        cleanup: false,
+        reject: false,
+        timeout,
+        ...(input === undefined ? { stdin: 'ignore' } : { input }),
+      });
+    },
+    terminate: () => session.run(`. "$here/processes"; begun; signal TERM; :`),
+    async kill() {
+      await session.run(`. "$here/processes"; end`);
+    },
+    async freeze() {
+      await session.run(`. "$here/processes"; ${FREEZE}`);
+    },
+    async thaw() {
+      await session.run(`. "$here/processes"; signal CONT; :`);
+    },
+  };
+}
+
+/** Has a host end the servers and commands of a run, and delete what they wrote, once the run is over. */
+export function endServersLater(run: string, folder: string): string {
+  return [
+    'mkdir -p "$here/servers" "$here/commands"',
+    `cat >"$here/processes" <<'END'${processesOf(run)}END`,
+    `later servers ${quoted(`. "$here/processes"; abandon; end; rm -rf ${quoted(folder)} && { rmdir ${quoted(dirname(folder))}; :; }`)}`,
+  ].join('\n');
+}

@@ -1,0 +1,63 @@
+import { isAbsolute } from 'node:path';
+import type { ServerBinary } from '../../core/world/process-deployment.ts';
+import {
+  DISTRIBUTION,
+  isOfDistribution,
+  KEPT_APART,
+  LOCAL_FOLDERS,
+  POSTGRES_VERSIONS,
+  pathTo,
+  SYSTEM_FOLDERS,
+} from '../servers/program-folders.ts';
+import { lineOf } from './reach/shell.ts';
+import type { Session } from './session.ts';
+
+/** Programs of a system on a machine. */
+export interface MachinePrograms {
+  readonly missing: readonly ServerBinary[];
+  /** The PATH with which the others are found there. */
+  readonly path: string;
+}
+
+/**
+ * Functions of a shell. `look NAME BESIDE...` prints a line: for a program and each that must stand beside it the file and its namesake in the machine's own folders, or `missing`. Only
+ * some programs of a package may have links in those folders.
+ */
+const LOOK = String.raw`
+first() { name=$1; shift; for folder; do [ -f "$folder/$name" ] && [ -x "$folder/$name" ] && echo "$folder/$name" && return; done; }
+whole() { folder=$1; shift; for name; do [ -x "$folder/$name" ] || return; done; }
+look() {
+  case $1 in /*) [ -e "$1" ] && echo found || echo missing; return ;; esac
+  found=$(first "$1" ${lineOf(LOCAL_FOLDERS)} $(ls -dvr ${POSTGRES_VERSIONS}/*/bin 2>/dev/null) ${lineOf([...KEPT_APART, ...DISTRIBUTION])})
+  [ -z "$found" ] || for place in "$(dirname "$found")" "$(dirname "$(readlink -f "$found")")"; do
+    whole "$place" "$@" || continue
+    printf found
+    for name; do printf '\t%s\t%s' "$(cd "$place/$(dirname "$name")" && pwd)/$(basename "$name")" "$(first "$(basename "$name")" ${lineOf(SYSTEM_FOLDERS)})"; done
+    echo
+    return
+  done
+  echo missing
+}`;
+
+/** Looks for what a system requires on a machine. */
+export async function findPrograms(
+  session: Session,
+  requires: readonly ServerBinary[] = [],
+): Promise<MachinePrograms> {
+  const looks = requires.map(({ binary, beside = [] }) => `look ${lineOf([binary, ...beside])}`);
+  const printed = requires.length === 0 ? '' : await session.run([LOOK.trim(), ...looks].join('\n'));
+  const lines = printed.split('\n').map((line) => line.split('\t'));
+  const namesakes = new Map<string, string | null>();
+  for (const [, ...files] of lines)
+    for (let i = 0; i < files.length; i += 2) namesakes.set(files[i]!, files[i + 1] || null);
+  const isMissing = (binary: string) =>
+    lines[requires.findIndex((one) => one.binary === binary)]?.[0] === 'missing';
+  // A program that isn't the distribution's has brought its own libraries.
+  const isBrought = ({ binary, neededBy }: ServerBinary) =>
+    isAbsolute(binary) &&
+    [...namesakes.keys()].some((file) => file.endsWith(`/${neededBy}`) && !isOfDistribution(file));
+  return {
+    missing: requires.filter((required) => isMissing(required.binary) && !isBrought(required)),
+    path: pathTo([...namesakes.keys()], (file) => namesakes.get(file) ?? null),
+  };
+}

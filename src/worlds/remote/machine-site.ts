@@ -1,0 +1,27 @@
+import { dirname, join } from 'node:path';
+import type { NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
+import { quoted } from './reach/shell.ts';
+
+/** Makes the folders of a node on its host, with these files in its home; all belong to the user of the deployment. */
+export function makeSite(
+  { data, home }: NodeSite,
+  { user = 'root' }: Pick<ProcessDeployment, 'user'>,
+  files: Readonly<Record<string, string>> = {},
+): string {
+  const written = Object.entries(files).flatMap(([path, content]) => {
+    const file = quoted(join(home, path));
+    const mode = content.startsWith('#!') ? '755' : '644';
+    return [
+      `mkdir -p ${quoted(dirname(join(home, path)))}`,
+      `printf %s ${quoted(content)} >${file}`,
+      `chmod ${mode} ${file}`,
+    ];
+  });
+  return [
+    'set -e',
+    'umask 022',
+    `mkdir -p ${quoted(data)} ${quoted(home)}`,
+    ...written,
+    `chown -R ${quoted(user)}: ${quoted(data)} ${quoted(home)}`,
+  ].join('\n');
+}

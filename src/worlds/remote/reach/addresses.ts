@@ -1,0 +1,60 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { didYouMean } from '../../../core/text/did-you-mean.ts';
+import { inQuotes } from '../../../core/text/in-quotes.ts';
+import { own } from '../../../core/world/own.ts';
+import { containerRemote } from './containers.ts';
+import { podRemote } from './pods.ts';
+import type { Parameter, Place, Reached, Remote } from './remote.ts';
+import { sshRemote } from './ssh.ts';
+
+/** Ways to reach a host, with the parameters that they take besides `address` and `clients`. */
+const REMOTES: Readonly<
+  Record<string, { readonly open: (place: Place) => Reached; readonly takes?: readonly Parameter[] }>
+> = {
+  ssh: { open: sshRemote, takes: ['data'] },
+  docker: { open: containerRemote('docker') },
+  podman: { open: containerRemote('podman') },
+  kubectl: { open: podRemote, takes: ['context', 'namespace', 'container'] },
+};
+
+/** Whether a text is the address of a host that Momus reaches by itself, as `ssh://db1.test`, and not one for clients alone, as `db1.test:3000`. */
+export function isRemote(address: unknown): boolean {
+  return typeof address === 'string' && address.includes('://');
+}
+
+/** The host at an address such as `ssh://root@db1.test`, `docker://shop-api-1`, `kubectl://pod/db-0`. Nothing is asked of it yet. */
+export function remoteAt(url: string): Remote {
+  const [scheme = ''] = url.split('://');
+  const remote = own(REMOTES, scheme);
+  const schemes = Object.keys(REMOTES);
+  if (remote === undefined)
+    throw new UsageError(
+      `${inQuotes(url)}: hosts are reached by ${schemes.map((one) => `${one}://`).join(', ')}${didYouMean(scheme, schemes)}`,
+    );
+  let parts: URL;
+  try {
+    parts = new URL(url);
+  } catch (cause) {
+    throw new UsageError(`${inQuotes(url)} is no address of a host`, { cause });
+  }
+  const { hostname, username, port, pathname, searchParams, password } = parts;
+  // A program would take it for an option.
+  if (hostname === '' || /^-/.test(decodeURIComponent(hostname)) || username.startsWith('-'))
+    throw new UsageError(`${inQuotes(url)} names no host`);
+  if (password !== '') throw new UsageError('an address of a host has no password: let ssh use a key');
+  const known = ['address', 'clients', ...(remote.takes ?? [])];
+  for (const name of searchParams.keys())
+    if (!known.includes(name))
+      throw new UsageError(`${inQuotes(url)}: there is no "${name}"${didYouMean(name, known)}`);
+  const parameters: Place['parameters'] = Object.fromEntries(searchParams);
+  const { clients, data } = parameters;
+  if (data !== undefined && !data.startsWith('/'))
+    throw new UsageError(`${inQuotes(url)}: "data" is the whole path of a folder, as in /var/lib/etcd`);
+  const place = {
+    ...{ url, port, parameters },
+    host: decodeURIComponent(hostname).replace(/^\[(.*)\]$/, '$1'),
+    user: decodeURIComponent(username),
+    path: decodeURIComponent(pathname.slice(1)),
+  };
+  return { url, clients, data, ...remote.open(place) };
+}

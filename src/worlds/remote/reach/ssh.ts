@@ -1,0 +1,75 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { inQuotes } from '../../../core/text/in-quotes.ts';
+import type { Place, Reached } from './remote.ts';
+import { quoted } from './shell.ts';
+
+/** Time after which a host that answers nothing counts as lost: three signs of life, each so many seconds apart. */
+const ALIVE_EVERY = 5;
+
+/** Runs the script that stands in its `$0`, as root if sudo asks for no password. */
+const AS_ROOT = `
+if [ "$(id -u)" != 0 ] && sudo -n true 2>/dev/null; then exec sudo -n env "SSH_CONNECTION=$SSH_CONNECTION" sh -c "$0"; fi
+exec sh -c "$0"`;
+
+/** Prints why `$unit` has no processes. systemd takes a signal for it without a word; and some services, as Debian's postgresql, only stand for others. */
+const WITHOUT_PROCESSES = `
+shown() { systemctl show --value --property="$1" "$unit"; }
+state=$(shown LoadState) || exit
+[ "$state" != not-found ] || { echo "systemd knows no service $unit there"; exit; }
+# Where tasks aren't counted, older versions show the largest number.
+{ shown MainPID; shown TasksCurrent; } | grep -qxE '[1-9][0-9]{0,9}' && exit
+parts=$(shown ConsistsOf)
+[ -z "$parts" ] && echo "the service $unit does not run there" || echo "the service $unit has no processes of its own; name one of its parts: $parts"`;
+
+/** Prints why `$unit` cannot be started again after a kill: systemd unloads a transient unit once it has stopped. */
+const TRANSIENT = `
+transient=$(systemctl show --value --property=Transient "$unit") || exit
+[ "$transient" != yes ] || echo "$unit is a transient unit (systemd-run), so a kill would delete it"`;
+
+/** A machine that runs sshd. Users, keys, ports and jump hosts are those of the user's configuration. The path names the service that faults hit. */
+export function sshRemote({ url, host, user, port, path, parameters }: Place): Reached {
+  // systemctl takes patterns, too, and a slice holds the services of others.
+  if (
+    !/^([\w:.@\\][\w:.@\\-]*)?$/.test(path) ||
+    /\.(slice|scope|target|mount|automount|swap|device)$/.test(path)
+  )
+    throw new UsageError(`${inQuotes(url)}: ${inQuotes(path)} is no name of a service`);
+  const target = user === '' ? host : `${user}@${host}`;
+  const systemctl = (...actions: string[]) =>
+    path === ''
+      ? { why: `name the service of systemd that it hits, as in ${url}/etcd` }
+      : actions.map((action) => `systemctl ${action} ${quoted(path)}`).join('; ');
+  const options = ['BatchMode=yes', `ServerAliveInterval=${ALIVE_EVERY}`, 'ServerAliveCountMax=3'];
+  return {
+    names: `ssh -G -- ${quoted(target)} | sed -n 's/^hostname //p'`,
+    shell: (script) => [
+      ...(['ssh', '-T'] as const),
+      ...options.flatMap((option) => ['-o', option]),
+      ...(port === '' ? [] : ['-p', port]),
+      ...['--', target, `exec sh -c ${quoted(AS_ROOT)} ${quoted(script)}`],
+    ],
+    // Its own words: behind a jump host it has another address than here.
+    address:
+      parameters.address === undefined
+        ? 'set -- $SSH_CONNECTION; echo "$3"'
+        : `echo ${quoted(parameters.address)}`,
+    inNetwork: (script) => script,
+    service: {
+      kill: systemctl('kill --signal=KILL'),
+      start: systemctl('reset-failed 2>/dev/null', 'start'),
+      pause: systemctl('kill --signal=STOP'),
+      resume: systemctl('kill --signal=CONT'),
+    },
+    unfitService: path === '' ? undefined : `unit=${quoted(path)}${WITHOUT_PROCESSES}`,
+    irreversibleKill: path === '' ? undefined : `unit=${quoted(path)}${TRANSIENT}`,
+    isMachine: true,
+  };
+}
+
+/** Whether `ssh` ended because it had lost its connection, by its exit code and the last line that it printed; a program there may end with that code, too. */
+export function isLostConnection(code: number | null | undefined, last = ''): boolean {
+  return (
+    code === 255 &&
+    /^(client_loop: |Timeout, server |Connection (to|reset by|closed by) |Read from remote host )/.test(last)
+  );
+}

@@ -1,0 +1,115 @@
+import { lookup } from 'node:dns/promises';
+import { execa } from 'execa';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import { probeScript, refuseIrreversibleKill, type Traits, traitsIn } from './probe.ts';
+import { productionSign } from './production.ts';
+import type { Remote, ServiceChange } from './reach/remote.ts';
+import { quoted } from './reach/shell.ts';
+import type { RemoteRun } from './remote-run.ts';
+import { drySession, openSession, type Session } from './session.ts';
+
+/** A host on which Momus may inject faults: it is connected, and undoes everything once it is not. */
+export class RemoteHost {
+  readonly id: NodeId;
+  readonly remote: Remote;
+  readonly session: Session;
+  traits: Traits;
+
+  private constructor(id: NodeId, remote: Remote, session: Session, traits: Traits) {
+    this.id = id;
+    this.remote = remote;
+    this.session = session;
+    this.traits = traits;
+  }
+
+  /** Connects, and finds out what the host can do. Throws a `UsageError` where it can't be reached, or looks like production and `run` does not permit that. */
+  static async open(id: NodeId, remote: Remote, run: RemoteRun): Promise<RemoteHost> {
+    if (!run.mayBeProduction) refuse(id, remote, await namesOf(remote));
+    if (run.isDry) {
+      const { hostname, pathname } = new URL(remote.url);
+      const address = remote.isMachine === true ? hostname : pathname.slice(1) || hostname;
+      return new RemoteHost(id, remote, drySession(id, remote, run.name), {
+        address,
+        ...{ entrance: DRY_ENTRANCE, client: DRY_ENTRANCE.client },
+        lacks: {},
+      });
+    }
+    // Containers of one machine have their shells side by side.
+    const name = `${run.name}-${id.replace(/[^\w-]/g, (sign) => `_${sign.codePointAt(0)}_`)}`;
+    const session = await openSession(remote, name).catch((cause) => {
+      throw new UsageError(`${id}: ${cause.message}`, { cause });
+    });
+    try {
+      const found = traitsIn(await session.run(probeScript(remote)), remote);
+      const traits = { ...found, client: await clientOf(remote, found) };
+      if (!run.mayBeProduction) refuse(id, remote, [traits.address]);
+      return new RemoteHost(id, remote, session, traits);
+    } catch (cause) {
+      await session.close();
+      throw cause instanceof UsageError
+        ? cause
+        : new UsageError(`${id}: ${(cause as Error).message}`, { cause });
+    }
+  }
+
+  /** Changes all programs of the host at once. */
+  async change(change: ServiceChange): Promise<void> {
+    const undo = UNDONE_BY[change];
+    const later = undo === undefined ? '' : `later ${undo} ${quoted(this.script(undo))}\n`;
+    const done = UNDOES[change];
+    // The host may have been replaced since it was probed.
+    const guard = change === 'kill' ? `${refuseIrreversibleKill(this.remote)}\n` : '';
+    await this.session.run(
+      `${guard}${later}(${this.script(change)})${done === undefined ? '' : ` && never ${done}`}`,
+    );
+  }
+
+  private script(change: ServiceChange): string {
+    const script = this.remote.service[change];
+    if (typeof script !== 'string') throw new Error(`${this.id}: ${script.why}`);
+    return script;
+  }
+}
+
+const UNDONE_BY: Readonly<Partial<Record<ServiceChange, ServiceChange>>> = { kill: 'start', pause: 'resume' };
+
+/** Repairs that are no longer due after a change: killed programs are not paused any more. */
+const UNDOES: Readonly<Partial<Record<ServiceChange, ServiceChange>>> = {
+  ...{ start: 'start', resume: 'resume', kill: 'resume' },
+};
+
+/** The connection of a dry run, which has none. */
+const DRY_ENTRANCE = { client: 'this-machine', port: '22' };
+
+/** The address that connections of clients come from: that of the ssh connection, unless others reach the host at another address. */
+async function clientOf({ url }: Remote, { address, entrance }: Traits): Promise<string | undefined> {
+  if (entrance !== undefined && !new URL(url).searchParams.has('address')) return entrance.client;
+  const { stdout = '' } = await execa('ip', ['-o', 'route', 'get', address], { reject: false });
+  return / src (\S+)/.exec(stdout)?.[1];
+}
+
+/** The words under which this machine knows a host. */
+async function namesOf({ url, names, isMachine }: Remote): Promise<string[]> {
+  const { stdout } = await execa('sh', ['-c', names], { reject: false });
+  const printed = stdout.split(/\s+/).filter(Boolean);
+  // A name that only a jump host knows has no address here.
+  const found = await Promise.all(
+    (isMachine === true ? printed : []).map((name) => lookup(name, { all: true }).catch(() => [])),
+  );
+  return [
+    ...new URL(url).pathname.split('/'),
+    new URL(url).host,
+    ...new URL(url).searchParams.values(),
+    ...printed,
+    ...found.flat().map(({ address }) => address),
+  ];
+}
+
+function refuse(id: NodeId, { url }: Remote, names: readonly string[]): void {
+  const sign = productionSign(names);
+  if (sign !== undefined)
+    throw new UsageError(
+      `${id}: ${url} may be in production (${sign}), and faults would hit it; if that is meant, add --production`,
+    );
+}

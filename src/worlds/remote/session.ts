@@ -1,0 +1,141 @@
+import { createInterface } from 'node:readline';
+import { execa } from 'execa';
+import { StartError } from '../../core/errors/start-error.ts';
+import { every } from '../servers/every.ts';
+import { lastLines } from '../servers/last-words.ts';
+import { asLine, KEEPER } from './keeper.ts';
+import type { Remote } from './reach/remote.ts';
+import { quoted } from './reach/shell.ts';
+
+/** Time between two signs of life, ms. */
+const ALIVE_EVERY = 2_000;
+
+/** Time that a machine may take to undo everything while Momus waits for it, ms. */
+const ENDS_WITHIN = 10_000;
+
+const LAST_LINES = 3;
+
+/** An open shell on a host, or beside it, that undoes what it has changed when it is closed or lost. Scripts run one after the other. */
+export interface Session {
+  /** The folder of the run there, `$here` in scripts; it is gone once everything is undone. */
+  readonly folder: string;
+  /** Whether scripts are only printed. */
+  readonly isDry: boolean;
+  /** Rejects when the host is lost; never resolves. */
+  readonly lost: Promise<never>;
+  /** Runs a script and gives what it printed; rejects where it fails. */
+  run(script: string): Promise<string>;
+  /** Undoes everything there. */
+  close(): Promise<void>;
+}
+
+/** Connects. Rejects with what the program said that was to connect. `run`: a name for the folder of the run there. */
+export async function openSession(remote: Remote, run: string): Promise<Session> {
+  const session = new ShellSession(remote, run);
+  await session.begin();
+  return session;
+}
+
+/** A session that prints its scripts in place of running them. */
+export function drySession(host: string, remote: Remote, run: string): Session {
+  const [program, ...args] = remote.shell('...');
+  console.log(`# ${host}: ${[program, ...args.slice(0, -1)].join(' ')} ...`);
+  return {
+    ...{ folder: `/run/momus-hosts/${run}`, isDry: true },
+    lost: new Promise(() => {}),
+    async run(script) {
+      for (const line of script.split('\n')) console.log(`${host}  ${line}`);
+      return '';
+    },
+    async close() {},
+  };
+}
+
+class ShellSession implements Session {
+  readonly isDry = false;
+  readonly lost: Promise<never>;
+  folder = '';
+  private readonly remote: Remote;
+  private readonly process: ReturnType<typeof launch>;
+  private readonly waiting: Answer[] = [];
+  private printed: string[] = [];
+  private isClosing = false;
+  /** Why nothing more can be run there. */
+  private end: Error | undefined;
+
+  constructor(remote: Remote, run: string) {
+    this.remote = remote;
+    this.process = launch(remote, run);
+    const stopSigns = every(ALIVE_EVERY, () => void this.process.stdin.write('\n'));
+    this.process.stdin.on('error', () => {});
+    createInterface(this.process.stdout).on('line', (line) => this.receive(line));
+    this.lost = this.process.then(({ stderr, exitCode }) => {
+      stopSigns();
+      const why = lastLines(stderr, LAST_LINES).join('\n') || `its shell ended with code ${exitCode}`;
+      const error = new StartError(`${remote.url} is lost: ${why}`);
+      this.end = error;
+      for (const { reject } of this.waiting.splice(0)) reject(error);
+      if (this.isClosing) return new Promise<never>(() => {});
+      throw error;
+    });
+    this.lost.catch(() => {});
+  }
+
+  /** Waits until the shell is there. */
+  async begin(): Promise<void> {
+    this.folder = await this.answer();
+  }
+
+  async run(script: string): Promise<string> {
+    if (this.end !== undefined) throw this.end;
+    const answer = this.answer();
+    this.process.stdin.write(`${asLine(script)}\n`);
+    return answer;
+  }
+
+  async close(): Promise<void> {
+    this.isClosing = true;
+    this.process.stdin.end();
+    // A machine goes on without its connection; a shell on this one would leave the rest as it is.
+    const isElsewhere = this.remote.isMachine === true;
+    const timer = isElsewhere ? setTimeout(() => this.process.kill('SIGKILL'), ENDS_WITHIN) : undefined;
+    const { stderr, signal } = await this.process;
+    clearTimeout(timer);
+    if (signal === 'SIGKILL') console.error(`${this.remote.url} still undoes what the run has changed there`);
+    const left = [...stderr.matchAll(/^not undone: (\w+)$/gm)].map(([, change]) => change);
+    if (left.length > 0)
+      console.error(
+        `${this.remote.url} could not undo all that the run has changed there: ${left.join(', ')}`,
+      );
+  }
+
+  private answer(): Promise<string> {
+    return new Promise((resolve, reject) => this.waiting.push({ resolve, reject }));
+  }
+
+  private receive(line: string): void {
+    if (!line.startsWith('=')) {
+      this.printed.push(line.slice(1));
+      return;
+    }
+    const text = this.printed.join('\n');
+    this.printed = [];
+    const answer = this.waiting.shift();
+    if (line === '=0') answer?.resolve(text);
+    else
+      answer?.reject(
+        new Error(`${this.remote.url}: ${text || `a command failed with code ${line.slice(1)}`}`),
+      );
+  }
+}
+
+interface Answer {
+  resolve(text: string): void;
+  reject(error: Error): void;
+}
+
+function launch(remote: Remote, run: string) {
+  const [program, ...args] = remote.shell(`run=${quoted(run)}\n${KEEPER}`);
+  // A session of its own: Ctrl-C at the terminal is for Momus, and so is a signal to its group.
+  return execa(program, args, { detached: true, cleanup: false, reject: false, buffer: { stdout: false } });
+}

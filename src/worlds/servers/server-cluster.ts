@@ -1,0 +1,235 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { StartError } from '../../core/errors/start-error.ts';
+import { thrownBy } from '../../core/errors/thrown.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import { formatDuration } from '../../core/world/nanos.ts';
+import type {
+  Cluster,
+  NodeSite,
+  ProcessDeployment,
+  StartOptions,
+} from '../../core/world/process-deployment.ts';
+import { CommandError, type ServerProcesses } from './server-processes.ts';
+import { howItEnded, type UnexpectedExit } from './unexpected-exit.ts';
+
+/** How often a node is asked whether it is ready, and how long it may take to answer (ms). */
+const ASK_EVERY = 50;
+const ANSWER_WITHIN = 2_000;
+
+/** The parts of a deployment that a cluster needs. */
+export type ClusterDeployment = Pick<
+  ProcessDeployment,
+  'processes' | 'ready' | 'startsWithin' | 'bootstrap' | 'recover' | 'leads'
+>;
+
+/** One node: where it lives, and its processes. */
+export interface ServerNode<Processes extends ServerProcesses = ServerProcesses> {
+  readonly site: NodeSite;
+  readonly processes: Processes;
+  /** How it last ended though nobody had asked for it, since it was last started. */
+  exit: UnexpectedExit | null;
+  /** Killed for ever: nobody starts it again. */
+  gone: boolean;
+}
+
+/** How long others may take. */
+export interface TimeLimit {
+  readonly isOver: boolean;
+}
+
+/**
+ * A limit by the clock of this process. Where servers run in virtual time, so does this code, and the limit is virtual
+ * too.
+ */
+function byThisClock(time: number): TimeLimit {
+  const end = Date.now() + time;
+  return {
+    get isOver() {
+      return Date.now() > end;
+    },
+  };
+}
+
+/** The servers of a run, started and asked as their deployment says. */
+export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> implements Cluster {
+  readonly nodes: readonly NodeSite[];
+  /** Nodes that are about to leave the cluster, or have left it and so are not started. */
+  readonly departures = new Map<NodeId, 'leaving' | 'left'>();
+  private readonly servers: ReadonlyMap<NodeId, ServerNode<Processes>>;
+  private readonly deployment: ClusterDeployment;
+  private readonly onStart: (node: ServerNode<Processes>) => void;
+  private readonly limit: (time: number) => TimeLimit;
+  private ended = false;
+
+  /** `onStart` is called at each start. `limit`: makes a time limit of so many ms. */
+  constructor(
+    servers: readonly ServerNode<Processes>[],
+    deployment: ClusterDeployment,
+    onStart: (node: ServerNode<Processes>) => void,
+    limit: (time: number) => TimeLimit = byThisClock,
+  ) {
+    this.nodes = servers.map(({ site }) => site);
+    this.servers = new Map(servers.map((server) => [server.site.id, server]));
+    this.deployment = deployment;
+    this.onStart = onStart;
+    this.limit = limit;
+  }
+
+  node(id: NodeId): ServerNode<Processes> {
+    const server = this.servers.get(id);
+    if (server === undefined) throw new Error(`no node "${id}"; there are ${[...this.servers.keys()]}`);
+    return server;
+  }
+
+  all(): ServerNode<Processes>[] {
+    return [...this.servers.values()];
+  }
+
+  /** Nodes that have not left. */
+  get members(): readonly NodeSite[] {
+    return this.nodes.filter(({ id }) => this.departures.get(id) !== 'left');
+  }
+
+  get hasEnded(): boolean {
+    return this.ended;
+  }
+
+  /** Nothing is started any more. */
+  end(): void {
+    this.ended = true;
+  }
+
+  running(id: NodeId): boolean {
+    return this.node(id).processes.alive;
+  }
+
+  async start(id: NodeId, options: StartOptions = { bootstrap: false }): Promise<void> {
+    const server = this.node(id);
+    if (server.processes.alive || this.departures.get(id) === 'left') return;
+    // What an ended process left behind would be in the way of the new one.
+    await server.processes.kill();
+    if (this.ended) throw new Error('the run has ended');
+    server.exit = null;
+    server.processes.start(this.deployment.processes(server.site, this.members, options));
+    this.onStart(server);
+  }
+
+  /** Ends the node's processes at once, and no supervisor starts them again; says whether there were any. */
+  kill(id: NodeId): Promise<boolean> {
+    const server = this.node(id);
+    server.exit = null;
+    return server.processes.kill();
+  }
+
+  async ready(id: NodeId): Promise<void> {
+    const server = this.node(id);
+    const limit = this.limit(this.deployment.startsWithin / 1e6);
+    for (;;) {
+      const answer = await this.asked(() => this.deployment.ready(server.site, this));
+      // What answers may be another process than the one that ended.
+      if (answer === true && server.exit === null) return;
+      if (server.gone) throw new StartError(`${id} is gone for ever`);
+      // A node that left is started again once it has joined.
+      if (server.exit !== null && !this.departures.has(id))
+        throw new StartError(`${id}: ${describeExit(server.exit, ' before it was ready')}`);
+      if (limit.isOver) throw new StartError(this.notReady(server, String(answer)));
+      await sleep(ASK_EVERY);
+    }
+  }
+
+  /** Nodes at whose addresses clients are served now. */
+  async serving(): Promise<readonly NodeId[]> {
+    const { nodes, deployment } = this;
+    const answers = await Promise.all(nodes.map((site) => this.asked(() => deployment.ready(site, this))));
+    return nodes.flatMap(({ id }, i) => (answers[i] === true ? [id] : []));
+  }
+
+  async stop(id: NodeId): Promise<void> {
+    await this.node(id).processes.stop();
+  }
+
+  run(id: NodeId, command: readonly [string, ...string[]], options = {}): Promise<string> {
+    return this.node(id).processes.run(command, options);
+  }
+
+  /** Brings the empty cluster up. Throws a `StartError` when the servers don't. */
+  async bootstrap(): Promise<void> {
+    try {
+      if (this.deployment.bootstrap !== undefined) return await this.deployment.bootstrap(this);
+      for (const { id } of this.nodes) await this.start(id, { bootstrap: true });
+      await Promise.all(this.nodes.map(({ id }) => this.ready(id)));
+    } catch (error) {
+      if (this.ended || error instanceof UsageError) throw error;
+      throw new StartError(`the servers did not come up: ${this.whyNot(error)}`, { cause: error });
+    }
+  }
+
+  /** Brings dead nodes back and waits for all; gives those that don't get ready, with the reason. */
+  async recover(): Promise<ReadonlyMap<NodeId, string>> {
+    const late = new Map<NodeId, string>();
+    const living = this.all().filter(({ gone }) => !gone);
+    if (this.deployment.recover !== undefined)
+      await this.deployment.recover(this).catch((error: unknown) => late.set('', messageOf(error)));
+    else for (const { site } of living) await this.start(site.id);
+    await Promise.all(
+      living.map(({ site }) =>
+        this.ready(site.id).catch((error: unknown) => late.set(site.id, messageOf(error))),
+      ),
+    );
+    return late;
+  }
+
+  /** The nodes that say now that they lead. */
+  async leaders(): Promise<NodeId[]> {
+    const { leads } = this.deployment;
+    if (leads === undefined) return [];
+    const running = this.all().filter(({ processes }) => processes.alive && !processes.paused);
+    const answers = await Promise.all(running.map(({ site }) => this.asked(() => leads(site))));
+    return running.filter((_, i) => answers[i] === true).map(({ site }) => site.id);
+  }
+
+  /** Whether a node says yes; if not, what came instead. */
+  private async asked(question: () => Promise<boolean>): Promise<true | string> {
+    try {
+      const answer = await Promise.race([question(), sleep(ANSWER_WITHIN, null, { ref: false })]);
+      if (answer === null) return `ready() last gave nothing within ${ANSWER_WITHIN / 1e3} s`;
+      return answer ? true : `ready() last gave ${answer}`;
+    } catch (error) {
+      return error instanceof StartError ? error.message : `ready() last gave ${messageOf(error)}`;
+    }
+  }
+
+  /** A step that fails because a server has ended says less than that server does. */
+  private whyNot(error: unknown): string {
+    if (error instanceof StartError) return error.message;
+    const ends = this.all().flatMap(({ site, exit }) =>
+      exit === null ? [] : [`${site.id}: ${describeExit(exit)}`],
+    );
+    return [messageOf(error), ...ends].join('; ');
+  }
+
+  private notReady({ site, processes }: ServerNode<Processes>, answer: string): string {
+    const names = this.deployment.processes(site, this.nodes, { bootstrap: false }).map(({ name }) => name);
+    const logs = names.flatMap((name) => processes.lastLines(name).map((line) => `\n  ${name}: ${line}`));
+    const within = formatDuration(this.deployment.startsWithin);
+    const printed = logs.length === 0 ? ', and its log is empty' : `, and its log ends${logs.join('')}`;
+    return `${site.id} was not ready within ${within}: ${answer}${printed}`;
+  }
+}
+
+/** `etcd ended with code 1: ...`, and below it the lines of its log that say why, without the frames of a stack. */
+export function describeExit({ process, error, log, ...end }: UnexpectedExit, when = ''): string {
+  const lines = log
+    .filter((line) => !error.includes(line) && !line.includes(error) && !/^\s+at /.test(line))
+    .map((line) => `\n  ${line}`);
+  const ran = end.code !== null || end.signal !== null;
+  return `${process} ${howItEnded(end)}${ran ? when : ''}: ${error}${lines.join('')}`;
+}
+
+/** The message of an error, with its causes and its place in the user's source. */
+function messageOf(error: unknown): string {
+  if (error instanceof StartError || error instanceof CommandError) return error.message;
+  const { error: what, at } = thrownBy(error);
+  return at === undefined ? what : `${what} at ${at}`;
+}

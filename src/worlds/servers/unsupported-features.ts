@@ -1,0 +1,124 @@
+import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
+import type { Observation } from '../../core/world/world.ts';
+
+/** A program that ends this soon after an error has not recovered from it. */
+const AT_ONCE: Nanos = 50 * MILLISECOND;
+
+/** System calls that it takes at most to report an error and exit. */
+const CALLS_TO_EXIT = 100;
+
+/** Time that a runtime may need for an orderly exit after its error message; a JVM takes 300 ms. */
+const SHUTDOWN: Nanos = SECOND;
+
+/** Characters of output that are searched for an error message. */
+const MAX_OUTPUT = 20_000;
+
+/** A point in the life of a process. */
+export interface Progress {
+  readonly time: Nanos;
+  /** System calls so far, without those that only print. Absent where they are not counted. */
+  readonly calls?: number;
+}
+
+/** An attempt to use a feature that Momus does not support. */
+export interface UnsupportedUse {
+  /** The feature: `semget`, `socket family 17`. */
+  readonly what: string;
+  /** False if programs usually probe for it and have a fallback. */
+  readonly isEssential: boolean;
+  /** Tests whether output reports the error that the program got. */
+  isReportedIn(output: string): boolean;
+  /** The thread that made the attempt. */
+  readonly thread?: number;
+}
+
+/** The last burst of a program's output. */
+export class FinalOutput {
+  private chunks: { readonly time: Nanos; readonly text: string }[] = [];
+  private length = 0;
+
+  add(text: string, time: Nanos): void {
+    const { chunks } = this;
+    chunks.push({ time, text });
+    this.length += text.length;
+    while (chunks.length > 1 && (this.length > MAX_OUTPUT || chunks[0]!.time < time - AT_ONCE))
+      this.length -= chunks.shift()!.text.length;
+  }
+
+  since(time: Nanos): string {
+    return this.chunks.map((chunk) => (chunk.time < time ? '' : chunk.text)).join('');
+  }
+}
+
+/**
+ * Decides whether a process died of a feature that Momus does not support. Many programs probe for features and do without, and their later crashes
+ * are real. So an attempt counts only if the process made no progress afterwards, and either ended at once or reported that error last.
+ */
+export class UnsupportedUses {
+  /** The latest attempt for each feature, oldest first. */
+  private readonly uses = new Map<string, UnsupportedUse & Progress>();
+  /** Features that the process has done without before. */
+  private readonly tolerated = new Set<string>();
+
+  get isEmpty(): boolean {
+    return this.uses.size === 0;
+  }
+
+  add(use: UnsupportedUse, at: Progress): void {
+    const before = this.uses.get(use.what);
+    if (before !== undefined && at.time - before.time > AT_ONCE) this.tolerated.add(use.what);
+    this.uses.delete(use.what);
+    this.uses.set(use.what, { ...use, ...at });
+  }
+
+  /** A thread went on with its work, for example by listening for clients. */
+  tolerate(thread?: number): void {
+    for (const use of this.uses.values()) {
+      if (use.thread !== thread) continue;
+      this.tolerated.add(use.what);
+      this.uses.delete(use.what);
+    }
+  }
+
+  /** The feature for lack of which the process failed, or null. `isOrderly`: it called `exit`, as opposed to crashing with a signal. */
+  causeOfDeath(end: Progress, output: FinalOutput, isOrderly: boolean): string | null {
+    const latestFirst = [...this.uses.values()].reverse();
+    const reported = latestFirst.filter(
+      (use) =>
+        end.time - use.time <= (isOrderly ? SHUTDOWN : AT_ONCE) && use.isReportedIn(output.since(use.time)),
+    );
+    const sudden = latestFirst.filter(({ what, isEssential, time, calls = 0 }) => {
+      // Without an essential feature a program may clean up first. Otherwise its very next call must be the exit.
+      const mostCalls = isEssential && !this.tolerated.has(what) ? CALLS_TO_EXIT : 1;
+      return end.time - time <= AT_ONCE && (end.calls ?? CALLS_TO_EXIT) - calls <= mostCalls;
+    });
+    const suspects = [...reported, ...sudden];
+    return (suspects.find(({ isEssential }) => isEssential) ?? suspects[0])?.what ?? null;
+  }
+}
+
+const PREFIX = 'momus: ';
+const DIAGNOSIS = 'it ended because .+ is not supported in (?:virtual time|the simulator)';
+const AT_END = new RegExp(`${PREFIX}(${DIAGNOSIS})\\n$`);
+
+/** The line that Momus appends to the output of a program that died of an unsupported feature. `checkers/any-run/unsupported.ts` recognizes it in histories. */
+export function diagnosisLine(what: string, where: 'virtual time' | 'the simulator'): string {
+  return `${PREFIX}it ended because ${what} is not supported in ${where}\n`;
+}
+
+/** The diagnosis with which this output ends, if any. */
+export function diagnosisIn(output: string): string | undefined {
+  return AT_END.exec(output.slice(-1_000))?.[1];
+}
+
+/** The event for a server or a setup command that died of an unsupported feature, if the message of a failed start reports one. */
+export function unsupportedStartIn(message: string): Observation | undefined {
+  const [line = '', diagnosis, exception] =
+    new RegExp(`^.*?(?:(${DIAGNOSIS})|(\\w*Error: .+ can't be used in a simulation;.*))`, 'm').exec(
+      message,
+    ) ?? [];
+  const [, node, process] = /([\w.-]+): (\S+) (?:ended with code|was ended by)/.exec(line) ?? [];
+  const source = { ...(node !== undefined && { node }), value: process === undefined ? {} : { process } };
+  if (diagnosis !== undefined) return { f: 'process/exit', ...source, error: diagnosis };
+  return exception === undefined ? undefined : { f: 'process/crash', ...source, error: exception };
+}

@@ -1,0 +1,152 @@
+import type { NodeId } from '../../core/faults/fault.ts';
+import { drawLatency } from '../../core/faults/latency.ts';
+import { HEALTHY_LINK } from '../../core/faults/link.ts';
+import { ConnectionError } from '../../core/world/client.ts';
+import { delayOf } from '../../core/world/delay.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import type { RandomStream } from '../../core/world/random.ts';
+import type { ClientContext } from '../../core/world/system.ts';
+import type { Chance } from './chance.ts';
+import { ANSWER, type EventQueue, REQUEST, WAKE } from './event-queue.ts';
+import type { ClientCuts } from './faults/client-cuts.ts';
+import { freezeMessage } from './freeze.ts';
+import { type Answer, contentOf, type Request } from './requests.ts';
+import type { Tracer } from './trace/tracer.ts';
+
+/** The part of a simulation that clients use. */
+export interface ClientSurroundings {
+  readonly now: Nanos;
+  readonly queue: EventQueue;
+  readonly nodeIds: readonly NodeId[];
+  readonly indexOf: ReadonlyMap<NodeId, number>;
+  readonly random: RandomStream;
+  readonly clientLinks: Chance;
+  readonly clientCuts: ClientCuts;
+  readonly tracer: Tracer | null;
+}
+
+/** A request without an answer yet. */
+interface Waiting {
+  readonly node: number;
+  /** Its connection was reset: an answer of the node no longer arrives. */
+  reset: boolean;
+  resolve(answer: unknown): void;
+  reject(error: ConnectionError): void;
+}
+
+/**
+ * One client with its simulated machine. Its links to the nodes are healthy, as those of Jepsen's control node, unless a
+ * fault names the clients.
+ */
+export class SimClient implements ClientContext {
+  readonly id: NodeId;
+  readonly index: number;
+  readonly process: number;
+  readonly nodes: readonly NodeId[];
+  private readonly sim: ClientSurroundings;
+  private readonly waiting = new Map<number, Waiting>();
+  private asked = 0;
+  private stream: RandomStream | null = null;
+
+  constructor(sim: ClientSurroundings, index: number, process: number) {
+    this.sim = sim;
+    this.index = index;
+    this.id = `c${index + 1}`;
+    this.process = process;
+    this.nodes = sim.nodeIds;
+  }
+
+  get random(): RandomStream {
+    this.stream ??= this.sim.random.fork(`client/${this.id}`);
+    return this.stream;
+  }
+
+  // Fields, not methods: a client may destructure its context.
+  request = (node: NodeId, query: unknown): Promise<unknown> => {
+    const to = this.sim.indexOf.get(node);
+    if (to === undefined) return Promise.reject(new Error(`no node "${node}" in this simulation`));
+    freezeMessage(query);
+    const id = ++this.asked;
+    this.send(to, { id: { client: this.id, id }, query });
+    return new Promise((resolve, reject) =>
+      this.waiting.set(id, { node: to, reset: false, resolve, reject }),
+    );
+  };
+
+  sleep = (delay: Nanos): Promise<void> =>
+    new Promise((resolve) => {
+      const wait = delayOf(delay, 'sleep()');
+      this.sim.queue.push(this.sim.now + wait, WAKE, 0, 0, resolve);
+    });
+
+  private send(to: number, request: Request): void {
+    const { now, queue, clientCuts, tracer } = this.sim;
+    const cut = clientCuts.mode(to);
+    const at = cut === 'none' ? now + this.latency(to) : null;
+    if (at !== null) queue.push(at, REQUEST, to, this.index, request);
+    tracer?.sent(this.process, this.nodes[to]!, at, request.query);
+    if (cut === 'drop') clientCuts.hold(to, () => this.send(to, request));
+    if (cut === 'reset') this.sendBack({ id: request.id.id, answer: undefined, broken: 'refused' }, to);
+  }
+
+  /** Sends the answer of a node on its way back. */
+  answer(answer: Answer, from: NodeId): void {
+    const { clientCuts, tracer } = this.sim;
+    const node = this.sim.indexOf.get(from)!;
+    const line = this.nodes.length + node;
+    const cut = clientCuts.mode(line);
+    if (cut === 'none') {
+      this.sendBack(answer, node);
+      return;
+    }
+    tracer?.sent(from, this.process, null, contentOf(answer));
+    if (cut === 'drop') clientCuts.hold(line, () => this.answer(answer, from));
+    else this.sendBack({ id: answer.id, answer: undefined, broken: 'reset' }, node);
+  }
+
+  /** Queues the arrival of an answer, or of the notice that the connection broke. */
+  private sendBack(answer: Answer, node: number): void {
+    const at = this.sim.now + this.latency(this.nodes.length + node);
+    this.sim.queue.push(at, ANSWER, this.index, node, answer);
+    this.sim.tracer?.sent(this.nodes[node]!, this.process, at, contentOf(answer));
+  }
+
+  /** Settles the request of an answer that has arrived. A second answer to one request is ignored. */
+  receive({ id, answer, broken }: Answer): void {
+    const waiting = this.waiting.get(id);
+    if (waiting === undefined || (waiting.reset && broken === undefined)) return;
+    this.waiting.delete(id);
+    if (broken === undefined) waiting.resolve(answer);
+    else waiting.reject(brokenConnection(broken, this.nodes[waiting.node]!));
+  }
+
+  /** Breaks the connections to a node whose process died: its machine resets them. */
+  connectionLost(node: number): void {
+    for (const [id, waiting] of this.waiting) {
+      if (waiting.node === node) this.answer({ id, answer: undefined, broken: 'reset' }, this.nodes[node]!);
+    }
+  }
+
+  /** Breaks every connection to a node whose process lives on. */
+  reset(node: number): void {
+    for (const [id, waiting] of this.waiting) {
+      if (waiting.node !== node || waiting.reset) continue;
+      waiting.reset = true;
+      this.sendBack({ id, answer: undefined, broken: 'reset' }, node);
+    }
+  }
+
+  /** Latency of a line, numbered as in `ClientCuts`. */
+  private latency(line: number): Nanos {
+    return drawLatency(HEALTHY_LINK.latency, this.sim.clientLinks.at(line, this.sim.now));
+  }
+}
+
+/** The error has no stack: that would show only the simulator, and cost more than the whole request. */
+function brokenConnection(code: ConnectionError['code'], node: NodeId): ConnectionError {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = new ConnectionError(code, node);
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
+}

@@ -1,0 +1,59 @@
+import { CLIENTS, type Grudge, type NodeId } from '../../../core/faults/fault.ts';
+import type { CutMode } from '../../../core/faults/link.ts';
+
+interface Held {
+  readonly line: number;
+  send(): void;
+}
+
+/**
+ * Cuts of the connections between clients and nodes. Each direction is a line with a number: of n nodes, the lines to them
+ * are 0 to n - 1, and those from them n to 2n - 1.
+ */
+export class ClientCuts {
+  private readonly nodes: ReadonlyMap<NodeId, number>;
+  private readonly modes: (CutMode | 'none')[];
+  /** Requests and answers that a cut delays, in their order: connections send again what was lost. */
+  private held: readonly Held[] = [];
+
+  constructor(nodes: ReadonlyMap<NodeId, number>) {
+    this.nodes = nodes;
+    this.modes = new Array(2 * nodes.size).fill('none');
+  }
+
+  mode(line: number): CutMode | 'none' {
+    return this.modes[line]!;
+  }
+
+  /** Calls `send` once the line is healed, unless the connections to its node are reset before. */
+  hold(line: number, send: () => void): void {
+    this.held = [...this.held, { line, send }];
+  }
+
+  cut(grudge: Grudge, mode: CutMode): void {
+    for (const line of this.lines(grudge)) this.modes[line] = mode;
+  }
+
+  /** Heals the cuts of `grudge`, or all. */
+  heal(grudge?: Grudge): void {
+    for (const line of grudge === undefined ? this.modes.keys() : this.lines(grudge))
+      this.modes[line] = 'none';
+    const free = this.held.filter(({ line }) => this.mode(line) === 'none');
+    this.held = this.held.filter(({ line }) => this.mode(line) !== 'none');
+    for (const { send } of free) send();
+  }
+
+  /** Drops what is delayed between clients and the node. */
+  forget(node: number): void {
+    this.held = this.held.filter(({ line }) => line % this.nodes.size !== node);
+  }
+
+  private lines(grudge: Grudge): number[] {
+    const out: number[] = [];
+    for (const [node, i] of this.nodes) {
+      if (grudge[node]?.includes(CLIENTS)) out.push(i);
+      if (grudge[CLIENTS]?.includes(node)) out.push(this.nodes.size + i);
+    }
+    return out;
+  }
+}

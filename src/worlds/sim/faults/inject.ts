@@ -1,0 +1,153 @@
+import { resetClock, stepClock, strobeClock } from '../../../core/faults/clock.ts';
+import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
+import type { Fault, NodeId, RepairKind } from '../../../core/faults/fault.ts';
+import { REPAIRS } from '../../../core/faults/repair.ts';
+import { rollsBack } from '../../../core/faults/sabotage/disk-sabotage.ts';
+import { notCarriedOut } from '../../../core/faults/worlds.ts';
+import type { Machine } from '../machine.ts';
+import { resetConnections } from '../reset.ts';
+import type { Simulation } from '../simulation.ts';
+import { isTaken, methodFor } from './special-faults.ts';
+
+/** Injects a fault and records it. Returns its outcome, which the history keeps. */
+export function perform(sim: Simulation, fault: Fault): unknown {
+  if (sim.isSpared && REPAIRS[fault.kind] === undefined) return 'left out';
+  const answer = effectOf(sim, fault);
+  sim.tracer?.injected(fault, answer);
+  return answer;
+}
+
+/** Carries out a fault of any kind. */
+function effectOf(sim: Simulation, fault: Fault): unknown {
+  switch (fault.kind) {
+    case 'network/cut':
+      sim.clientCuts.cut(fault.grudge, fault.mode);
+      return sim.network.cut(fault.grudge, fault.mode);
+    case 'network/heal':
+      sim.network.heal(fault.grudge);
+      return sim.clientCuts.heal(fault.grudge);
+    case 'network/shape':
+      return sim.network.shape(fault.links, fault.policy);
+    case 'network/unshape':
+      return sim.unshape(fault.links);
+    case 'network/reset':
+      return resetConnections(sim, fault.links);
+    case 'members/leave':
+    case 'members/join':
+      return wantMember(sim, fault.node, fault.kind === 'members/join');
+    default:
+      return performOn(machineOf(sim, fault.node), sim, fault);
+  }
+}
+
+type MachineFault = Exclude<
+  Extract<Fault, { readonly node: NodeId }>,
+  { readonly kind: `members/${string}` }
+>;
+
+/** Every repair of machines, in the order in which healing makes them. */
+const HEALING: Readonly<Record<Extract<RepairKind, MachineFault['kind']>, true>> = {
+  'clock/reset': true,
+  'disk/heal': true,
+  'process/honest': true,
+  'process/resume': true,
+  'process/start': true,
+};
+
+/** Undoes every fault. `starts`: processes that ended are started again, too. */
+export function healAll(sim: Simulation, { starts } = { starts: true }): void {
+  sim.tracer?.record({ what: 'healed' });
+  sim.network.heal();
+  sim.clientCuts.heal();
+  sim.unshape();
+  for (const member of [...sim.left]) wantMember(sim, member, true);
+  for (const machine of sim.machines.values()) {
+    for (const kind of Object.keys(HEALING) as (keyof typeof HEALING)[])
+      if ((starts || kind !== 'process/start') && isTaken(kind, [machine]) === true)
+        performOn(machine, sim, { kind, node: machine.id });
+  }
+}
+
+/** Asks all nodes to add a member to the cluster or to remove it. How they agree on that is up to the system. */
+function wantMember({ machines, left }: Simulation, member: NodeId, isWanted: boolean): void {
+  if (isWanted) left.delete(member);
+  else left.add(member);
+  for (const machine of machines.values()) machine.wantMember?.(member, isWanted);
+}
+
+function machineOf({ machines }: Simulation, id: NodeId): Machine {
+  const machine = machines.get(id);
+  if (machine === undefined)
+    throw new Error(`no node "${id}" in this simulation; it has ${[...machines.keys()].join(', ')}`);
+  return machine;
+}
+
+function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unknown {
+  switch (fault.kind) {
+    case 'clock/step':
+      machine.clock = stepClock(machine.clock, sim.now, fault.by);
+      return;
+    case 'clock/drift':
+      return machine.drift(fault.ppm);
+    case 'clock/strobe':
+      machine.clock = strobeClock(machine.clock, sim.now, fault.by, fault.period, fault.lasts);
+      return;
+    case 'clock/reset':
+      return setTrueClock(sim, machine);
+    case 'process/kill':
+      machine.gone ||= fault.forever === true;
+      return strike(machine, fault, () => kill(machine)) ? 'killed' : 'was dead';
+    case 'process/start':
+      return machine.start() ? 'started' : 'was alive';
+    case 'process/pause':
+      return machine.pause() ? 'paused' : 'was dead';
+    case 'process/resume':
+      return machine.resume() ? 'resumed' : 'was not paused';
+    case 'process/lie':
+      return methodFor(fault.kind, machine)({ lies: fault.lies, share: fault.share });
+    case 'process/honest':
+      return methodFor(fault.kind, machine)(null);
+    case 'disk/lose-unsynced':
+      return strike(machine, fault, () => {
+        machine.kill(false);
+        return machine.disk.losePower(fault.fate);
+      });
+    case 'disk/bit-flip':
+      return machine.disk.flipBit(fault.file) ?? 'no such file';
+    case 'disk/eio':
+      return changeDisk(machine, { eio: fault.probability });
+    case 'disk/enospc':
+      return changeDisk(machine, { full: true });
+    case 'disk/slow':
+      return changeDisk(machine, { slow: fault.fsync });
+    case 'disk/heal':
+      return changeDisk(machine, HEALTHY_DISK);
+    default:
+      return notCarriedOut(fault);
+  }
+}
+
+/** Injects a fault at once, or in the midst of a program's next calls for files (`afterCalls`). */
+function strike<T>(
+  machine: Machine,
+  { afterCalls }: { readonly afterCalls?: number },
+  inject: () => T,
+): T | 'soon' {
+  return afterCalls !== undefined && machine.strikeAfter?.(afterCalls, inject) ? 'soon' : inject();
+}
+
+/** Ends the programs of a machine; false if none ran. A sabotaged disk goes back to an earlier state now. */
+function kill(machine: Machine): boolean {
+  const wasUp = machine.kill(true);
+  if (!machine.gone && rollsBack(machine.disk.policy.sabotage)) machine.disk.losePower('lost');
+  return wasUp;
+}
+
+function changeDisk({ disk }: Machine, change: Partial<DiskPolicy>): void {
+  disk.policy = { ...disk.policy, ...change };
+}
+
+function setTrueClock(sim: Simulation, machine: Machine): void {
+  machine.drift(0);
+  machine.clock = resetClock(machine.clock, sim.now, sim.epoch);
+}

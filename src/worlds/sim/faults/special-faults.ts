@@ -1,0 +1,25 @@
+import type { FaultKind } from '../../../core/faults/fault.ts';
+import { HONEST_PROGRAMS } from '../../../core/faults/worlds.ts';
+import type { Machine } from '../machine.ts';
+
+/** Faults that need a method of `Machine` that not every machine has, and why it is absent. */
+const NEEDS = {
+  'process/lie': ['lie', HONEST_PROGRAMS],
+  'process/honest': ['lie', HONEST_PROGRAMS],
+} as const satisfies Partial<Record<FaultKind, readonly [method: keyof Machine, why: string]>>;
+
+type SpecialFault = keyof typeof NEEDS;
+
+/** Whether some of these machines take a fault, or why none does. */
+export function isTaken(kind: FaultKind, machines: readonly Machine[]): true | string {
+  if (!(kind in NEEDS)) return true;
+  const [method, why] = NEEDS[kind as SpecialFault];
+  return machines.some((machine) => machine[method] !== undefined) || why;
+}
+
+/** Method of a machine that a fault needs. Throws where it is absent. */
+export function methodFor<K extends SpecialFault>(kind: K, machine: Machine) {
+  const [method, why] = NEEDS[kind];
+  if (machine[method] === undefined) throw new Error(`${machine.id}: ${why}`);
+  return machine[method].bind(machine) as NonNullable<Machine[(typeof NEEDS)[K][0]]>;
+}

@@ -1,0 +1,50 @@
+import { THREAD } from '../../../core/determinism/thread-state.ts';
+import { type Advice, refuse, refusing } from './refuse.ts';
+import { replaceClass, replaceFunction, replaceGetter } from './replace.ts';
+
+const CLOCK: Advice = { instead: 'context.wallClock() or context.monotonic()' };
+
+const CLOCKS: readonly (readonly [name: string, owner: object, functions: readonly string[]])[] = [
+  ['Date', Date, ['now']],
+  ['performance', performance, ['now', 'mark', 'measure', 'toJSON', 'eventLoopUtilization']],
+  ['process', process, ['hrtime', 'uptime']],
+];
+
+/** Refuses everything that reads a real clock. */
+export function guardClocks(): void {
+  for (const [name, owner, functions] of CLOCKS)
+    for (const f of functions) replaceFunction(owner, f, `${name}.${f}`, refusing(CLOCK));
+  replaceGetter(performance, 'timeOrigin', 'performance.timeOrigin', refusing(CLOCK));
+  guardDate();
+  guardFormats();
+  guardTemporal();
+}
+
+function guardDate(): void {
+  const { prototype } = Date;
+  const construct = (target: object, args: unknown[], newTarget: unknown): object => {
+    if (args.length === 0 && THREAD.watch !== null) refuse('new Date()', CLOCK, construct);
+    return Reflect.construct(target as DateConstructor, args, newTarget as DateConstructor);
+  };
+  const apply = (target: object): string => {
+    if (THREAD.watch !== null) refuse('Date()', CLOCK, apply);
+    return (target as DateConstructor)();
+  };
+  replaceClass(globalThis, 'Date', { construct, apply });
+  Object.defineProperty(prototype, 'constructor', { value: Date, writable: true, configurable: true });
+}
+
+/** Refuses formatters without a date: they show the present one. */
+function guardFormats(): void {
+  const present = refusing({ ...CLOCK, when: ([date]) => date === undefined });
+  for (const f of ['format', 'formatToParts'])
+    replaceFunction(Intl.DateTimeFormat.prototype, f, `Intl.DateTimeFormat.${f}`, present);
+}
+
+/** Refuses the present time of `Temporal`, which newer engines have. */
+function guardTemporal(): void {
+  const { Temporal } = globalThis as { readonly Temporal?: { readonly Now: object } };
+  if (Temporal === undefined) return;
+  for (const f of Object.getOwnPropertyNames(Temporal.Now))
+    if (f !== 'timeZoneId') replaceFunction(Temporal.Now, f, `Temporal.Now.${f}`, refusing(CLOCK));
+}

@@ -1,0 +1,19 @@
+import { as } from '../../../core/determinism/thread-state.ts';
+import { Watch } from '../../../core/determinism/watch.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import { guardThread } from './guard-thread.ts';
+
+/**
+ * Calls `act` with the rules of a simulated program, before the simulation begins. `random` feeds `node:crypto`. Throws a
+ * `NondeterminismError` if it made a forbidden call, even if it caught the exception.
+ */
+export function guardedCall<T>(random: RandomStream, act: () => T): T {
+  guardThread();
+  const watch = new Watch({ random: () => random });
+  try {
+    return as(watch, act);
+  } finally {
+    watch.close();
+    watch.check();
+  }
+}

@@ -1,0 +1,88 @@
+import crypto from 'node:crypto';
+import { THREAD } from '../../../core/determinism/thread-state.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import { uuidOf } from '../../../core/world/uuid.ts';
+import { type AnyFunction, replaceFunction, type Stand } from './replace.ts';
+
+/** Makes an answer from the seed. The original has checked the arguments, and its answer shows the kind that is wanted. */
+// biome-ignore lint/suspicious/noExplicitAny: each function has arguments and an answer of its own
+type Draw = (random: RandomStream, answer: any, args: any) => unknown;
+
+type Callback = (error: null, answer: unknown) => void;
+
+/** Range of the numbers that `randomInt` draws: a double holds each exactly. */
+const RANGE = 2 ** 48;
+
+/** Replaces the random functions of `node:crypto` and the global `crypto`: simulated programs get numbers from the seed. */
+export function seedCrypto(): void {
+  const { webcrypto } = crypto;
+  const sync = crypto.randomFillSync;
+  const seed = (owner: object, name: string, stand: Stand) => replaceFunction(owner, name, name, stand);
+  for (const name of ['randomBytes', 'pseudoRandomBytes', 'prng', 'rng'])
+    seed(crypto, name, seeded(fillWhole));
+  seed(crypto, 'randomInt', seeded(integer));
+  seed(crypto, 'randomFillSync', seeded(fillPart));
+  seed(crypto, 'randomFill', seeded(fillPart, sync));
+  for (const owner of [crypto, webcrypto]) seed(owner, 'randomUUID', seeded(uuid));
+  seed(webcrypto, 'getRandomValues', seeded(fillWhole));
+}
+
+/** Makes a replacement that draws from the seed. `direct`: the synchronous form, where the original only calls back. */
+function seeded(draw: Draw, direct?: AnyFunction): Stand {
+  return (original) => {
+    const { stand } = {
+      stand(this: unknown, ...args: unknown[]): unknown {
+        const { watch } = THREAD;
+        const callback = args.at(-1);
+        const callsBack = typeof callback === 'function';
+        if (watch === null || (direct !== undefined && !callsBack))
+          return Reflect.apply(original, this, args);
+        const rest = callsBack ? args.slice(0, -1) : args;
+        const answer = draw(watch.random, Reflect.apply(direct ?? original, this, rest), rest);
+        if (!callsBack) return answer;
+        return watch.defer(() => (callback as Callback)(null, answer));
+      },
+    };
+    return stand;
+  };
+}
+
+function fillWhole<T extends ArrayBufferView>(random: RandomStream, view: T): T {
+  fill(random, new Uint8Array(view.buffer, view.byteOffset, view.byteLength));
+  return view;
+}
+
+/** Fills part of an array; offset and size count its elements. */
+function fillPart<T extends ArrayBuffer | Uint16Array>(
+  random: RandomStream,
+  target: T,
+  [, offset = 0, size]: readonly [T, number?, number?],
+): T {
+  const element = ArrayBuffer.isView(target) ? (target.BYTES_PER_ELEMENT ?? 1) : 1;
+  const whole = ArrayBuffer.isView(target)
+    ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
+    : new Uint8Array(target);
+  fill(random, whole.subarray(offset * element, size === undefined ? undefined : (offset + size) * element));
+  return target;
+}
+
+/** Draws a whole number, without the bias that a remainder alone would have. */
+function integer(random: RandomStream, _: number, args: readonly [number, number?]): number {
+  const [min, max] = args[1] === undefined ? [0, args[0]] : [args[0], args[1]];
+  const range = max - min;
+  for (;;) {
+    const drawn = random.uint32() * 2 ** 16 + (random.uint32() >>> 16);
+    if (drawn < RANGE - (RANGE % range)) return min + (drawn % range);
+  }
+}
+
+function uuid(random: RandomStream): string {
+  return uuidOf(fillWhole(random, Buffer.alloc(16)));
+}
+
+function fill(random: RandomStream, bytes: Uint8Array): void {
+  for (let i = 0, word = 0; i < bytes.length; i++, word >>>= 8) {
+    if (i % 4 === 0) word = random.uint32();
+    bytes[i] = word;
+  }
+}

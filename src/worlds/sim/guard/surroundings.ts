@@ -1,0 +1,82 @@
+import childProcess from 'node:child_process';
+import crypto from 'node:crypto';
+import dgram from 'node:dgram';
+import dns from 'node:dns';
+import fs from 'node:fs';
+import net from 'node:net';
+import os from 'node:os';
+import threads from 'node:worker_threads';
+import zlib from 'node:zlib';
+import { THREAD } from '../../../core/determinism/thread-state.ts';
+import { type Advice, refuse, refusing } from './refuse.ts';
+import { replaceClass, replaceFunction } from './replace.ts';
+
+const DISK: Advice = { instead: 'context.disk' };
+const MESSAGE: Advice = { instead: 'context.send(), or context.request() in a client' };
+const SOCKET: Advice = { ...MESSAGE, deep: true };
+const NOTHING: Advice = {};
+/** For functions that run on Node's thread pool: real time decides when their answers come. */
+const SYNCHRONOUS: Advice = { instead: 'the synchronous form' };
+const HASH: Advice = { instead: 'the synchronous functions of node:crypto' };
+const KEY: Advice = { instead: 'a key that the program has from the start' };
+
+/** Functions by their names, or those of a module that pass a test. */
+type Functions = readonly string[] | ((name: string) => boolean);
+
+const isFunctionName = (name: string) => /^[a-z]/.test(name);
+const hasSyncForm = (owner: object) => (name: string) => `${name}Sync` in owner;
+
+const REFUSED: readonly (readonly [name: string, owner: object, functions: Functions, advice: Advice])[] = [
+  ['fs', fs, isFunctionName, DISK],
+  ['fs.promises', fs.promises, isFunctionName, DISK],
+  ['net.Socket', net.Socket.prototype, ['connect'], SOCKET],
+  ['net.Server', net.Server.prototype, ['listen'], SOCKET],
+  ['dgram.Socket', dgram.Socket.prototype, ['bind', 'connect', 'send'], SOCKET],
+  ['dns', dns, (name) => /^(lookup|resolve|reverse)/.test(name), MESSAGE],
+  ['dns.promises', dns.promises, (name) => /^(lookup|resolve|reverse)/.test(name), MESSAGE],
+  ['child_process', childProcess, isFunctionName, NOTHING],
+  ['process', process, ['abort', 'exit', 'kill', 'reallyExit'], { instead: 'context.stop(reason)' }],
+  ['process', process, ['availableMemory', 'cpuUsage', 'memoryUsage', 'resourceUsage'], NOTHING],
+  ['os', os, ['cpus', 'freemem', 'hostname', 'loadavg', 'networkInterfaces', 'uptime'], NOTHING],
+  ['zlib', zlib, hasSyncForm(zlib), SYNCHRONOUS],
+  ['crypto', crypto, ['checkPrime', 'hkdf', 'pbkdf2', 'scrypt'], SYNCHRONOUS],
+  ['crypto', crypto, (name) => /^generate(Key|Prime)/.test(name), KEY],
+  ['crypto.subtle', crypto.webcrypto.subtle, isFunctionName, HASH],
+  [
+    'WebAssembly',
+    Reflect.get(globalThis, 'WebAssembly'),
+    (name) => /^(compile|instantiate)/.test(name),
+    { instead: 'new WebAssembly.Module()' },
+  ],
+];
+
+const CLASSES: readonly (readonly [name: string, owners: readonly object[], advice: Advice])[] = [
+  ['Worker', [threads], NOTHING],
+  ['MessageChannel', [threads, globalThis], MESSAGE],
+  ['BroadcastChannel', [threads, globalThis], MESSAGE],
+  ['WebSocket', [globalThis], MESSAGE],
+  ['EventSource', [globalThis], MESSAGE],
+];
+
+/** Refuses files, the network, other processes and threads, and properties of this machine. */
+export function guardSurroundings(): void {
+  for (const [name, owner, functions, advice] of REFUSED)
+    for (const f of typeof functions === 'function' ? functionsOf(owner).filter(functions) : functions)
+      replaceFunction(owner, f, `${name}.${f}`, refusing(advice));
+  replaceFunction(globalThis, 'fetch', 'fetch', refusing(MESSAGE));
+  for (const [name, owners, advice] of CLASSES) {
+    const construct = (target: object, args: unknown[], newTarget: unknown): object => {
+      if (THREAD.watch !== null) refuse(`new ${name}()`, advice, construct);
+      return Reflect.construct(target as new () => object, args, newTarget as new () => object);
+    };
+    for (const owner of owners) replaceClass(owner, name, { construct });
+  }
+}
+
+/** Names of the functions of an object and its prototypes. */
+function functionsOf(owner: object): string[] {
+  const own = Object.entries(Object.getOwnPropertyDescriptors(owner));
+  const functions = own.flatMap(([name, { value }]) => (typeof value === 'function' ? [name] : []));
+  const parent: object | null = Object.getPrototypeOf(owner);
+  return parent === null || parent === Object.prototype ? functions : [...functions, ...functionsOf(parent)];
+}

@@ -1,0 +1,48 @@
+import type { ClockState } from '../../core/faults/clock.ts';
+import type { DiskPolicy } from '../../core/faults/disk.ts';
+import type { NodeId, UnsyncedFate } from '../../core/faults/fault.ts';
+import type { LiePolicy } from '../../core/faults/lie.ts';
+
+/** A machine's disk as faults know it. */
+export interface MachineDisk {
+  policy: DiskPolicy;
+  /** Syncs begun so far. */
+  readonly syncs: number;
+  /** Loses unsynced changes as `fate` says. Returns the outcome, which the history keeps. */
+  losePower(fate: UnsyncedFate): unknown;
+  /** Flips a bit of safe data in some file whose name contains `name`; null when there is none. */
+  flipBit(name: string): unknown;
+}
+
+/**
+ * A simulated machine as faults see it, whatever runs on it: programs written for the simulator, unmodified Node programs, or
+ * any Linux program in virtual time.
+ */
+export interface Machine {
+  readonly id: NodeId;
+  readonly disk: MachineDisk;
+  clock: ClockState;
+  /** Crash-stop: nothing is started on it again. */
+  gone: boolean;
+  /** Starts its programs; false if they run, or may not. */
+  start(): boolean;
+  /** Ends its programs; false if none ran. `resets`: the machine lives on and resets its connections. */
+  kill(resets: boolean): boolean;
+  /**
+   * Injects a fault once unmodified programs there have made so many more system calls for files, or a little later if they
+   * make none. False if no such program runs.
+   */
+  strikeAfter?(calls: number, inject: () => void): boolean;
+  /** Stops its programs until `resume`; false if none runs. */
+  pause(): boolean;
+  /** False if nothing was paused. */
+  resume(): boolean;
+  /** Makes its oscillator, and with it its running timers, `ppm` parts in a million too fast from now on. */
+  drift(ppm: number): void;
+  /** Makes it Byzantine: it lies to other machines from now on. Null ends that. Absent where its programs can't be made to lie. */
+  lie?(policy: LiePolicy | null): void;
+  /** Asks its program to add a node to the cluster, or to remove it. Absent where programs know no members. */
+  wantMember?(member: NodeId, isWanted: boolean): void;
+  /** Whether it believes itself leader. */
+  leads(): boolean;
+}

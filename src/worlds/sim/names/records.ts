@@ -1,0 +1,65 @@
+import type { NodeId } from '../../../core/faults/fault.ts';
+import { own } from '../../../core/world/own.ts';
+import { isVersion6, plainAddress } from '../sockets/address.ts';
+import type { HostNames } from './host-names.ts';
+import { SERVICES } from './services.ts';
+
+/** Seconds for which clients may keep a record. */
+export const LIFETIME = 60;
+
+/** A record of the name server. */
+export type NameRecord =
+  | { readonly type: 'A' | 'AAAA' | 'PTR'; readonly data: string }
+  | { readonly type: 'SRV'; readonly data: ServiceRecord };
+
+/** Where a service is. */
+export interface ServiceRecord {
+  readonly priority: number;
+  readonly weight: number;
+  readonly port: number;
+  readonly target: string;
+}
+
+/** All records of a name, for the machine that asks; null: it knows no such name. */
+export function recordsOf(names: HostNames, name: string, asker: NodeId): readonly NameRecord[] | null {
+  const address = reversed(name);
+  if (address !== null) {
+    const data = names.nameOf(address, asker);
+    return data === undefined ? null : [{ type: 'PTR', data }];
+  }
+  const records = name.startsWith('_')
+    ? servicesOf(names, name, asker)
+    : names.lookup(name, asker).map((data): NameRecord => ({ type: isVersion6(data) ? 'AAAA' : 'A', data }));
+  return records.length > 0 ? records : null;
+}
+
+/** Records of `_service._proto.name`: each machine of that name is expected to have the service at its assigned port. */
+function servicesOf(names: HostNames, name: string, asker: NodeId): readonly NameRecord[] {
+  const [, service = '', machine = ''] = /^_([^.]+)\._(?:tcp|udp)\.(.+)$/i.exec(name) ?? [];
+  const port = own(SERVICES, service.toLowerCase());
+  if (port === undefined) return [];
+  return names
+    .targets(machine, asker)
+    .map((target) => ({ type: 'SRV', data: { priority: 0, weight: 0, port, target } }));
+}
+
+/** The address that a name such as `2.0.0.10.in-addr.arpa` stands for; null for other names. */
+function reversed(name: string): string | null {
+  const [, labels = '', family] = /^(.*)\.(in-addr|ip6)\.arpa\.?$/i.exec(name) ?? [];
+  if (family === undefined) return null;
+  const parts = labels.split('.').reverse();
+  const text = family.toLowerCase() === 'ip6' ? parts.join('').replace(/.{4}(?=.)/g, '$&:') : parts.join('.');
+  return plainAddress(text) ?? '';
+}
+
+/** The name under which the name of an address is found. */
+export function reverseName(address: string): string {
+  if (!isVersion6(address)) return `${address.split('.').reverse().join('.')}.in-addr.arpa`;
+  const [before = [], after = []] = address
+    .split('::')
+    .map((part) => part.split(':').filter((group) => group !== ''));
+  const missing = 8 - before.length - after.length;
+  const groups = [...before, ...Array.from({ length: missing }, () => '0'), ...after];
+  const digits = groups.map((group) => group.padStart(4, '0')).join('');
+  return `${[...digits].reverse().join('.')}.ip6.arpa`;
+}

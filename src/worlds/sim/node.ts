@@ -1,0 +1,231 @@
+import { type ClockState, monotonicAt, trueDuration, wallAt } from '../../core/faults/clock.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import { type LiarState, type LiePolicy, lie } from '../../core/faults/lie.ts';
+import { LOST } from '../../core/faults/link.ts';
+import { signedAnew } from '../../core/text/signature.ts';
+import { delayOf } from '../../core/world/delay.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import {
+  type Disk,
+  type NodeContext,
+  type NodeProgram,
+  type RequestId,
+  StoppedError,
+} from '../../core/world/node-program.ts';
+import type { RandomStream } from '../../core/world/random.ts';
+import { programDisk, type SimDisk, type Sync } from './disk.ts';
+import { type Alarm, DELIVER, type EventQueue, SYNCED, TIMER } from './event-queue.ts';
+import { freezeMessage } from './freeze.ts';
+import type { Network } from './network.ts';
+import type { Answer } from './requests.ts';
+import type { Tracer } from './trace/tracer.ts';
+
+/** A node of a program that is written for the simulator. Its clock and disk outlive its processes, which run one after another. */
+export class SimNode {
+  readonly id: NodeId;
+  readonly index: number;
+  readonly disk: SimDisk;
+  clock: ClockState;
+  /** Null while none runs. */
+  process: NodeProcess | null = null;
+  paused = false;
+  /** Its lies, while it is Byzantine. */
+  liar: { readonly policy: LiePolicy; readonly state: LiarState } | null = null;
+  /** Crash-stop: never started again. */
+  gone = false;
+  /** Processes started so far. */
+  starts = 0;
+  /** The supervisor's next start, after a process crashed by itself. A fault that ends the process cancels it. */
+  restart: Alarm | null = null;
+  /** Events that came while the process was paused, to be performed as soon as it resumes. */
+  backlog: { kind: number; b: number; payload: unknown; order: number }[] = [];
+
+  constructor(id: NodeId, index: number, clock: ClockState, disk: SimDisk) {
+    this.id = id;
+    this.index = index;
+    this.clock = clock;
+    this.disk = disk;
+  }
+}
+
+/** A named timer. Setting it to a later time costs nothing: the queued event finds the new deadline and is queued again. */
+export interface Timer {
+  readonly name: string;
+  readonly process: NodeProcess;
+  armed: boolean;
+  /** True time. */
+  deadline: number;
+  /** Time of its queued event; -1 when none is queued. */
+  queuedAt: number;
+  /** Events of older versions are stale. */
+  version: number;
+}
+
+/** End of a sync. The data are safe at once; a paused process is notified when it resumes. */
+export interface SyncEnd {
+  readonly sync: Sync;
+  readonly process: NodeProcess;
+  diskDone: boolean;
+}
+
+/** The part of a simulation that processes use. */
+export interface ProcessSurroundings {
+  readonly now: Nanos;
+  readonly queue: EventQueue;
+  readonly network: Network;
+  readonly nodeIds: readonly NodeId[];
+  readonly indexOf: ReadonlyMap<NodeId, number>;
+  readonly random: RandomStream;
+  /** Random numbers for the lies of Byzantine nodes. */
+  readonly liars: RandomStream;
+  readonly tracer: Tracer | null;
+  clientById(id: NodeId): { answer(answer: Answer, from: NodeId): void };
+  /** Ends the process by an exception. */
+  crash(process: NodeProcess, error: unknown): void;
+}
+
+/**
+ * One process of a node program, from its start to its end, and the context through which the program acts. Calls of a
+ * process that has ended, in a late microtask for example, have no effect.
+ */
+export class NodeProcess implements NodeContext<unknown> {
+  readonly id: NodeId;
+  readonly peers: readonly NodeId[];
+  readonly random: RandomStream;
+  readonly disk: Disk;
+  program!: NodeProgram<unknown, unknown>;
+  readonly node: SimNode;
+  private readonly sim: ProcessSurroundings;
+  private readonly startedAt: Nanos;
+  private readonly timers = new Map<string, Timer>();
+
+  constructor(sim: ProcessSurroundings, node: SimNode) {
+    this.sim = sim;
+    this.node = node;
+    this.id = node.id;
+    this.peers = sim.nodeIds.filter((id) => id !== node.id);
+    this.random = sim.random.fork(`node/${node.id}/${node.starts}`);
+    this.startedAt = monotonicAt(node.clock, sim.now);
+    const disk = programDisk(node.disk, (tag) => this.sync(tag));
+    this.disk = sim.tracer?.watchedDisk(node.id, disk) ?? disk;
+  }
+
+  get alive(): boolean {
+    return this.node.process === this;
+  }
+
+  // Fields, not methods: a program may destructure its context.
+  wallClock = (): Nanos => {
+    return wallAt(this.node.clock, this.sim.now);
+  };
+
+  monotonic = (): Nanos => {
+    return monotonicAt(this.node.clock, this.sim.now) - this.startedAt;
+  };
+
+  send = (to: NodeId, message: unknown): void => {
+    if (!this.alive) return;
+    const { sim } = this;
+    const receiver = sim.indexOf.get(to);
+    if (receiver === undefined) throw new Error(`${this.id} sent a message to "${to}", which is no node`);
+    freezeMessage(message);
+    const { liar } = this.node;
+    if (liar === null) {
+      this.transmit(receiver, message);
+      return;
+    }
+    for (const said of lie(liar.policy, liar.state, message, sim.liars)) {
+      const sealed = said === message ? said : signedAnew(this.id, said);
+      freezeMessage(sealed);
+      this.transmit(receiver, sealed);
+    }
+  };
+
+  private transmit(receiver: number, message: unknown): void {
+    const { network, now } = this.sim;
+    const sender = this.node.index;
+    this.carry(receiver, message, network.arrival(sender, receiver, now, message));
+    const again = network.secondArrival(sender, receiver, now);
+    if (again !== LOST) this.carry(receiver, message, again);
+  }
+
+  private carry(receiver: number, message: unknown, at: number): void {
+    const { network, queue, now, nodeIds, tracer } = this.sim;
+    const sender = this.node.index;
+    if (at !== LOST)
+      queue.push(at, DELIVER, receiver, sender, network.carried(sender, receiver, message, now));
+    tracer?.sent(this.id, nodeIds[receiver]!, at === LOST ? null : at, message);
+  }
+
+  reply = (to: RequestId, answer: unknown): void => {
+    if (!this.alive) return;
+    freezeMessage(answer);
+    this.sim.clientById(to.client).answer({ id: to.id, answer }, this.id);
+  };
+
+  setTimer = (name: string, delay: Nanos): void => {
+    const wait = delayOf(delay, `setTimer("${name}")`);
+    if (!this.alive) return;
+    let timer = this.timers.get(name);
+    if (timer === undefined) {
+      timer = { name, process: this, armed: false, deadline: 0, queuedAt: -1, version: 0 };
+      this.timers.set(name, timer);
+    }
+    timer.armed = true;
+    timer.deadline = this.sim.now + trueDuration(this.node.clock, wait);
+    this.enqueue(timer);
+  };
+
+  cancelTimer = (name: string): void => {
+    const timer = this.timers.get(name);
+    if (timer !== undefined) timer.armed = false;
+  };
+
+  trace = (event: unknown): void => {
+    if (this.alive) this.sim.tracer?.record({ what: 'trace', node: this.id, event });
+  };
+
+  stop = (reason: string): never => {
+    const stopped = new StoppedError(reason);
+    this.sim.crash(this, stopped);
+    throw stopped;
+  };
+
+  /** Whether a timer goes off with this event. An event before the deadline is queued again. */
+  expires(timer: Timer, version: number): boolean {
+    if (timer.version !== version) return false;
+    timer.queuedAt = -1;
+    if (timer.armed && timer.deadline > this.sim.now && this.alive) {
+      this.enqueue(timer);
+      return false;
+    }
+    // Programs may use a new name for each operation, so names must not pile up.
+    this.timers.delete(timer.name);
+    return timer.armed && this.alive;
+  }
+
+  /** Moves the deadlines of timers after a change of the clock's rate, which was `before` ppm too fast. */
+  retime(before: number): void {
+    const { now } = this.sim;
+    for (const timer of this.timers.values()) {
+      if (!timer.armed) continue;
+      const left = Math.round((timer.deadline - now) * (1 + before / 1e6));
+      timer.deadline = now + trueDuration(this.node.clock, left);
+      this.enqueue(timer);
+    }
+  }
+
+  private enqueue(timer: Timer): void {
+    if (timer.queuedAt >= 0 && timer.queuedAt <= timer.deadline) return;
+    timer.version++;
+    timer.queuedAt = timer.deadline;
+    this.sim.queue.push(timer.deadline, TIMER, this.node.index, timer.version, timer);
+  }
+
+  private sync(tag: string): void {
+    if (!this.alive) return;
+    const sync = this.node.disk.beginSync(tag, this.sim.now);
+    const end: SyncEnd = { sync, process: this, diskDone: false };
+    this.sim.queue.push(sync.done, SYNCED, this.node.index, 0, end);
+  }
+}

@@ -1,0 +1,399 @@
+import { endOfProcess } from '../../core/errors/process-end.ts';
+import { type ClockCorrection, correctClock, driftClock, trueClock } from '../../core/faults/clock.ts';
+import type { Link, NodeId } from '../../core/faults/fault.ts';
+import { noteValues } from '../../core/faults/lie.ts';
+import { release } from '../../core/faults/link.ts';
+import { ConnectionError } from '../../core/world/client.ts';
+import { EPOCH, type Nanos, SECOND } from '../../core/world/nanos.ts';
+import { DiskError, type Effect, StoppedError } from '../../core/world/node-program.ts';
+import type { RandomStream } from '../../core/world/random.ts';
+import type { Observation } from '../../core/world/world.ts';
+import { type Chance, SteadyChance, streamOfChance } from './chance.ts';
+import { SimClient } from './client.ts';
+import { SimCoverage } from './coverage/sim-coverage.ts';
+import { SimDisk } from './disk.ts';
+import {
+  type Alarm,
+  ANSWER,
+  CALL,
+  DELIVER,
+  EventQueue,
+  REQUEST,
+  SYNCED,
+  TIMER,
+  WAKE,
+} from './event-queue.ts';
+import { ClientCuts } from './faults/client-cuts.ts';
+import type { Machine } from './machine.ts';
+import { Stops } from './moments/stops.ts';
+import { Network } from './network.ts';
+import { NodeProcess, SimNode, type SyncEnd, type Timer } from './node.ts';
+import { NodeProgramMachine } from './node-program-machine.ts';
+import type { Answer, Request } from './requests.ts';
+import type { SimulationOptions } from './simulation-options.ts';
+import { Tracer } from './trace/tracer.ts';
+
+/** Time after which a process that crashed by itself is started again, as by a supervisor. */
+const SUPERVISOR_DELAY: Nanos = SECOND;
+
+/** Discrete-event simulation of machines, their network and their clients. All state changes in events, one after another. */
+export class Simulation {
+  now: Nanos = 0;
+  /** Events performed so far. */
+  events = 0;
+  crashes = 0;
+  /** Called when a program ends by itself. */
+  observer: (observation: Observation) => void = () => {};
+  /** Whether an event may have settled a promise: microtasks must run before the next event. */
+  unsettled = false;
+  /** Nodes that an operator has taken out of the cluster. */
+  readonly left = new Set<NodeId>();
+  /** Whether native code has left work to the event loop of the real Node process, which must turn before the next event. */
+  needsHost = false;
+  /** Work of the host that takes real time, such as to fetch an image. Once `needsHost` is set, no event happens until it is done. */
+  readonly hostWork: (() => Promise<void>)[] = [];
+  /** Whether nothing waits any more for what is still to happen. */
+  isOver: () => boolean = () => false;
+  /** Whether only repairs are still made: the run is no longer repeated, but looked at (`HaltedRun`). */
+  isSpared = false;
+  readonly epoch: Nanos = EPOCH;
+  readonly queue = new EventQueue();
+  readonly nodeIds: readonly NodeId[];
+  readonly nodes: readonly SimNode[];
+  /** Everything that faults can hit, by name: the nodes, and the machines that joined them. */
+  readonly machines: Map<NodeId, Machine>;
+  readonly indexOf: ReadonlyMap<NodeId, number>;
+  readonly random: RandomStream;
+  readonly looksTakeTime: boolean;
+  readonly network: Network;
+  readonly clientLinks: Chance;
+  /** Random numbers for the lies of Byzantine nodes. */
+  readonly liars: RandomStream;
+  /** Null without a listener, so that runs without one pay nothing. */
+  readonly tracer: Tracer | null;
+  readonly coverage: SimCoverage | null;
+  readonly clientCuts: ClientCuts;
+  readonly clients: SimClient[] = [];
+  private readonly options: SimulationOptions;
+  /** Moments at which the run branches off, and those at which it halts: never within a call in which a program is blocked. */
+  readonly branches = new Stops();
+  readonly halts = new Stops();
+
+  constructor(options: SimulationOptions) {
+    const { nodes = [], onHappening, states = false } = options;
+    this.options = options;
+    this.random = options.random;
+    this.looksTakeTime = options.looksTakeTime ?? false;
+    const { branch } = options.random;
+    for (const { at } of branch?.moments ?? []) this.branches.add(at, () => branch!.reach());
+    this.nodeIds = nodes;
+    this.indexOf = new Map(nodes.map((id, i) => [id, i]));
+    const chance = (random: RandomStream, lines: number): Chance =>
+      options.steady ? new SteadyChance(random, lines) : streamOfChance(random);
+    this.network = new Network(nodes, chance(this.random.fork('network'), nodes.length ** 2));
+    this.clientLinks = chance(this.random.fork('client-links'), 2 * nodes.length);
+    this.clientCuts = new ClientCuts(this.indexOf);
+    this.liars = this.random.fork('liars');
+    this.nodes = nodes.map((id, i) => {
+      const random = this.random.fork(`disk/${id}`);
+      return new SimNode(id, i, trueClock(EPOCH), new SimDisk(random, chance(random, 1)));
+    });
+    this.machines = new Map(this.nodes.map((node) => [node.id, new NodeProgramMachine(this, node)]));
+    this.coverage = options.coverage ? new SimCoverage(options.coverage, this.nodes) : null;
+    this.tracer = onHappening === undefined ? null : new Tracer(this, onHappening, states);
+    if (options.ntp !== undefined) for (const node of this.nodes) this.keepCorrect(node, options.ntp);
+  }
+
+  /** Performs the next event; false when there is none. */
+  step(): boolean {
+    const { queue, branches } = this;
+    if (queue.firstTime >= branches.next) return branches.reach(this);
+    if (!queue.pop()) return false;
+    this.now = queue.time;
+    switch (queue.kind) {
+      case DELIVER:
+        this.deliver(this.nodes[queue.a]!, queue.b, queue.payload);
+        break;
+      case TIMER:
+        this.timer(this.nodes[queue.a]!, queue.b, queue.payload as Timer);
+        break;
+      case SYNCED:
+        this.synced(this.nodes[queue.a]!, queue.payload as SyncEnd);
+        break;
+      case REQUEST:
+        this.request(this.nodes[queue.a]!, queue.b, queue.payload as Request);
+        break;
+      case ANSWER:
+        this.report(ANSWER, queue.a, queue.b, queue.payload);
+        this.clients[queue.a]!.receive(queue.payload as Answer);
+        this.unsettled = true;
+        break;
+      case WAKE:
+        this.wake(queue.payload as Alarm | (() => void));
+        break;
+      case CALL:
+        this.call(queue.payload as Alarm);
+        break;
+    }
+    return true;
+  }
+
+  /** Time of the next event that may be performed within the present one; infinite if the host's microtasks must run first. */
+  get upcoming(): Nanos {
+    return this.unsettled || this.needsHost ? Number.POSITIVE_INFINITY : this.queue.firstTime;
+  }
+
+  /** Adds a machine to the network, with links to all others. Returns its number there. */
+  join(id: NodeId): number {
+    if (this.machines.has(id)) throw new Error(`there is a machine "${id}" already`);
+    return this.network.join(id);
+  }
+
+  /** Calls `wake` at that time, as an event outside the machines. It may settle promises, for which microtasks run. */
+  wakeAt(time: Nanos, wake: () => void): Alarm {
+    return this.queued(time, WAKE, wake);
+  }
+
+  /** Calls `act` at that time, as an event within a machine. It settles no promise of the host, so no microtasks run for it. */
+  at(time: Nanos, act: () => void): Alarm {
+    return this.queued(time, CALL, act);
+  }
+
+  private queued(time: Nanos, kind: number, wake: () => void): Alarm {
+    const alarm: Alarm = { wake };
+    this.queue.push(time, kind, 0, 0, alarm);
+    return alarm;
+  }
+
+  newClient(process: number): SimClient {
+    const client = new SimClient(this, this.clients.length, process);
+    this.clients.push(client);
+    return client;
+  }
+
+  clientById(id: NodeId): SimClient {
+    const client = this.clients[Number(id.slice(1)) - 1];
+    if (client === undefined) throw new Error(`a reply to "${id}", which is no client`);
+    return client;
+  }
+
+  /** Process (in the history) of a client, by the client's number. */
+  processOf(client: number): number {
+    return this.clients[client]!.process;
+  }
+
+  /** Starts a process on the node; false if one runs there, or the node has crashed for good. */
+  start(node: SimNode): boolean {
+    if (node.process !== null || node.gone) return false;
+    if (node.restart !== null) node.restart.wake = null;
+    node.restart = null;
+    node.starts++;
+    const process = new NodeProcess(this, node);
+    node.process = process;
+    this.tracer?.record({ what: 'started', node: node.id });
+    try {
+      const make = () => this.options.deployment!.program(process);
+      process.program = this.tracer?.watched(node.id, make) ?? make();
+      this.settle(process, process.program.onStart?.());
+    } catch (error) {
+      this.crash(process, error);
+    }
+    return true;
+  }
+
+  /** Ends the node's process until `start` is called. `resets`: its machine lives on and resets its connections. */
+  kill(node: SimNode, resets: boolean): boolean {
+    if (node.restart !== null) node.restart.wake = null;
+    node.restart = null;
+    if (node.process === null) return false;
+    this.end(node, resets);
+    this.tracer?.record({ what: 'killed', node: node.id });
+    return true;
+  }
+
+  private end(node: SimNode, resets: boolean): void {
+    node.process = null;
+    node.paused = false;
+    node.backlog = [];
+    if (resets) for (const client of this.clients) client.connectionLost(node.index);
+  }
+
+  resume(node: SimNode): boolean {
+    if (!node.paused) return false;
+    node.paused = false;
+    for (const { kind, b, payload, order } of node.backlog) {
+      this.queue.push(this.now, kind, node.index, b, payload);
+      this.tracer?.postponed(order);
+    }
+    node.backlog = [];
+    return true;
+  }
+
+  /** Makes links healthy again (default: all). Messages under way then arrive as on a healthy link, in their order. */
+  unshape(links?: readonly Link[]): void {
+    const { network, queue, now } = this;
+    const lifted = new Map(
+      network
+        .unshape(links)
+        .map((link) => [link, release(network.policies[link]!, network.states[link]!, now)]),
+    );
+    if (lifted.size === 0) return;
+    queue.hasten((kind, to, from) => (kind === DELIVER ? lifted.get(from * network.size + to) : undefined));
+    network.hasten(lifted);
+  }
+
+  /** Changes the rate of the node's oscillator, and with it the time that its timers still have to run. */
+  drift(node: SimNode, ppm: number): void {
+    const before = node.clock.ppm;
+    node.clock = driftClock(node.clock, this.now, ppm);
+    node.process?.retime(before);
+  }
+
+  private deliver(node: SimNode, from: number, message: unknown): void {
+    const { process } = node;
+    if (process === null || this.network.resets(from, node.index)) return;
+    if (node.paused) {
+      this.postpone(node, DELIVER, from, message);
+      return;
+    }
+    if (node.liar !== null) noteValues(node.liar.state, message);
+    this.report(DELIVER, node.index, from, message);
+    try {
+      this.settle(process, process.program.onMessage(this.nodeIds[from]!, message));
+    } catch (error) {
+      this.crash(process, error);
+    }
+  }
+
+  private request(node: SimNode, client: number, request: Request): void {
+    const { process } = node;
+    if (process === null) {
+      this.clients[client]!.answer({ id: request.id.id, answer: undefined, broken: 'refused' }, node.id);
+      return;
+    }
+    if (node.paused) {
+      this.postpone(node, REQUEST, client, request);
+      return;
+    }
+    this.report(REQUEST, node.index, client, request);
+    this.handle(process, () => process.program.onRequest?.(request.id, request.query));
+  }
+
+  private timer(node: SimNode, version: number, timer: Timer): void {
+    if (node.paused && timer.process.alive) {
+      this.postpone(node, TIMER, version, timer);
+      return;
+    }
+    const { process } = timer;
+    if (!process.expires(timer, version)) return;
+    this.report(TIMER, node.index, 0, timer.name);
+    try {
+      this.settle(process, process.program.onTimer?.(timer.name));
+    } catch (error) {
+      this.crash(process, error);
+    }
+  }
+
+  private synced(node: SimNode, end: SyncEnd): void {
+    if (!end.diskDone && !node.disk.finishSync(end.sync)) return;
+    end.diskDone = true;
+    const { process, sync } = end;
+    if (!process.alive) return;
+    if (node.paused) {
+      this.postpone(node, SYNCED, 0, end);
+      return;
+    }
+    this.report(SYNCED, node.index, 0, end);
+    const error = sync.fails ? new DiskError('EIO', `syncing ${node.id}'s disk failed`) : undefined;
+    this.handle(process, () => process.program.onSynced?.(sync.tag, error));
+  }
+
+  /** Asks the node's program to add `member` to the cluster, or to remove it, as an operator would. */
+  wantMember({ process, paused }: SimNode, member: NodeId, isWanted: boolean): void {
+    if (process !== null && !paused) this.handle(process, () => process.program.onMember?.(member, isWanted));
+  }
+
+  private handle(process: NodeProcess, handler: () => Effect): void {
+    try {
+      this.settle(process, handler());
+    } catch (error) {
+      this.crash(process, error);
+    }
+  }
+
+  /** Keeps an event of a paused process until it resumes. */
+  private postpone(node: SimNode, kind: number, b: number, payload: unknown): void {
+    node.backlog.push({ kind, b, payload, order: this.queue.order });
+  }
+
+  private wake(alarm: Alarm | (() => void)): void {
+    const wake = typeof alarm === 'function' ? alarm : alarm.wake;
+    if (wake === null) return;
+    this.report(WAKE, 0, 0, undefined);
+    wake();
+    this.unsettled = true;
+  }
+
+  private call({ wake }: Alarm): void {
+    if (wake === null) return;
+    this.events++;
+    wake();
+  }
+
+  /** Watches the promise of an async handler: if it rejects, the process crashes as by an exception. */
+  private settle(process: NodeProcess, effect: Effect): void {
+    if (!(effect instanceof Promise)) return;
+    this.unsettled = true;
+    effect.catch((error) => this.crash(process, error));
+  }
+
+  /** Ends a process by an exception of its program; a supervisor starts another one later. */
+  crash(process: NodeProcess, error: unknown): void {
+    if (!process.alive) return;
+    const { node } = process;
+    const end = endOfProcess(node.id, error);
+    if (end.f === 'process/crash') this.crashes++;
+    this.tracer?.ended(end);
+    this.end(node, true);
+    this.observer(end);
+    this.unsettled = true;
+    node.restart = this.wakeAt(this.now + SUPERVISOR_DELAY, () => this.start(node));
+  }
+
+  /** Whether the node believes itself leader. A program that throws here crashes. */
+  leads({ process }: SimNode): boolean {
+    try {
+      return process?.program.leads?.() ?? false;
+    } catch (error) {
+      this.crash(process!, error);
+      return false;
+    }
+  }
+
+  /**
+   * Records an uncaught exception or an unhandled rejection, whose node is not known. Requests whose connection broke may
+   * reject unhandled: a program need not wait for their answers.
+   */
+  uncaught(error: unknown): void {
+    if (error instanceof ConnectionError || error instanceof StoppedError) return;
+    const end = endOfProcess(undefined, error);
+    this.crashes++;
+    this.tracer?.ended(end);
+    this.observer(end);
+    this.unsettled = true;
+  }
+
+  private keepCorrect(node: SimNode, ntp: ClockCorrection): void {
+    const poll = () => {
+      node.clock = correctClock(node.clock, this.now, EPOCH, ntp);
+      this.queue.push(this.now + ntp.every, WAKE, 0, 0, poll);
+    };
+    this.queue.push(ntp.every, WAKE, 0, 0, poll);
+  }
+
+  private report(kind: number, a: number, b: number, payload: unknown): void {
+    this.events++;
+    this.coverage?.note(this.now, kind, a, b, payload);
+    this.tracer?.performs(kind, a, b, payload);
+  }
+}

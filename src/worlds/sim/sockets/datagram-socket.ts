@@ -1,0 +1,167 @@
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { ANY, type Endpoint, isBroadcast, isMulticast } from './address.ts';
+import type { NetworkError } from './errors.ts';
+import type { Claim } from './ports.ts';
+
+export interface Datagram {
+  readonly from: Endpoint;
+  readonly bytes: Uint8Array;
+  /** The address to which it was sent. */
+  readonly to: string;
+  /** When it arrived. */
+  readonly at: Nanos;
+  readonly marks: Readonly<Marks>;
+}
+
+/** Fields of IP's header that a sender chooses (IP_TOS and IP_TTL in ip(7)). */
+export interface Marks {
+  /** Type of service, or traffic class. */
+  service: number;
+  /** How many routers it may pass. */
+  hops: number;
+}
+
+/** Marks of a sender that chooses nothing. */
+export const UNMARKED: Readonly<Marks> = { service: 0, hops: 64 };
+
+/** Longest datagram: 65,535 bytes less the headers of IP and UDP. */
+const LONGEST = 65_507;
+
+/** Bytes that the kernel keeps until the process reads (`net.core.rmem_default`); later datagrams are lost. */
+const RECEIVE_BUFFER = 212_992;
+
+/** The part of a network stack that UDP sockets use. */
+export interface DatagramSender {
+  /** Sends a datagram to an address or a group, without any promise that it arrives. */
+  send(from: DatagramSocket, to: Endpoint, bytes: Uint8Array): NetworkError | null;
+  /** Frees the port of a socket. */
+  release(socket: DatagramSocket): void;
+}
+
+/** A UDP socket. */
+export class DatagramSocket {
+  readonly claim: Claim<DatagramSocket>;
+  readonly shared: boolean;
+  /** Called when a datagram or an error is there to be received, after there was none. */
+  onReady: () => void = () => {};
+  /** Whether that is called for each datagram, even if others still wait. */
+  notifiesAlways = false;
+  /** Whether it may send broadcasts (SO_BROADCAST). */
+  broadcasts = false;
+  /** Whether its multicasts reach its own machine, too (IP_MULTICAST_LOOP). */
+  loopsMulticast = true;
+  marks: Readonly<Marks> = UNMARKED;
+  peer: Endpoint | null = null;
+  readonly groups = new Set<string>();
+  private readonly network: DatagramSender;
+  private readonly waiting: Datagram[] = [];
+  private waitingBytes = 0;
+  private error: NetworkError | null = null;
+
+  /** `shared`: other sockets may have the port, too. */
+  constructor(network: DatagramSender, claim: Claim<DatagramSocket>, shared: boolean) {
+    this.network = network;
+    this.shared = shared;
+    this.claim = claim;
+    claim.owner = this;
+  }
+
+  /** Sends a datagram, by default to the connected peer. The bytes must not change from now on. */
+  send(bytes: Uint8Array, to: Endpoint | null = this.peer): NetworkError | null {
+    const { error } = this;
+    this.error = null;
+    if (error !== null) return error;
+    if (to === null) return 'EDESTADDRREQ';
+    if (bytes.length > LONGEST) return 'EMSGSIZE';
+    if (isBroadcast(to.address) && !this.broadcasts) return 'EACCES';
+    return this.network.send(this, to, bytes);
+  }
+
+  get isReady(): boolean {
+    return this.waiting.length > 0 || this.error !== null;
+  }
+
+  /** Whether it has an error that `takeError` will return. */
+  get hasFailed(): boolean {
+    return this.error !== null;
+  }
+
+  /** Returns the error of an earlier datagram, and clears it (SO_ERROR). */
+  takeError(): NetworkError | null {
+    const { error } = this;
+    this.error = null;
+    return error;
+  }
+
+  /** The next datagram, without receiving it. */
+  get next(): Datagram | null {
+    return this.waiting[0] ?? null;
+  }
+
+  /** Removes the peer, so that it receives from all addresses again. */
+  disconnect(): void {
+    this.peer = null;
+  }
+
+  /** Length of the next datagram; 0 if there is none. */
+  get nextLength(): number {
+    return this.waiting[0]?.bytes.length ?? 0;
+  }
+
+  /** Takes the next datagram; null if there is none. */
+  receive(): Datagram | NetworkError | null {
+    const { error } = this;
+    this.error = null;
+    if (error !== null) return error;
+    const next = this.waiting.shift() ?? null;
+    if (next !== null) this.waitingBytes -= next.bytes.length;
+    return next;
+  }
+
+  /** Sets the peer: it receives from there only, and sends there by default. */
+  connect(peer: Endpoint): NetworkError | null {
+    if (this.peer !== null) return 'EISCONN';
+    this.peer = peer;
+    return null;
+  }
+
+  close(): void {
+    this.network.release(this);
+  }
+
+  /** Whether it receives datagrams from this address: with a peer, from that only. */
+  accepts(from: Endpoint): boolean {
+    const { peer } = this;
+    return peer === null || (peer.port === from.port && peer.address === from.address);
+  }
+
+  take(datagram: Datagram): void {
+    if (this.waitingBytes + datagram.bytes.length > RECEIVE_BUFFER) return;
+    this.waiting.push(datagram);
+    this.waitingBytes += datagram.bytes.length;
+    if (this.notifiesAlways || this.waiting.length === 1) this.onReady();
+  }
+
+  /** Takes an ICMP "port unreachable", which only sockets with a peer report. */
+  unreachable(): void {
+    if (this.peer === null) return;
+    this.error = 'ECONNREFUSED';
+    this.onReady();
+  }
+
+  joinGroup(group: string): NetworkError | null {
+    if (!isMulticast(group)) return 'EINVAL';
+    if (this.groups.has(group)) return 'EADDRINUSE';
+    this.groups.add(group);
+    return null;
+  }
+
+  leaveGroup(group: string): NetworkError | null {
+    return this.groups.delete(group) ? null : 'EADDRNOTAVAIL';
+  }
+
+  /** Whether it receives broadcasts, or multicasts of this group. */
+  isAmong(group: string): boolean {
+    return isMulticast(group) ? this.groups.has(group) : this.claim.address === ANY;
+  }
+}

@@ -1,0 +1,51 @@
+import { LOST } from '../../../core/faults/link.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { type Endpoint, isBroadcast, isMulticast } from './address.ts';
+import type { Datagram, DatagramSocket } from './datagram-socket.ts';
+import type { Ports } from './ports.ts';
+import { shown } from './segment.ts';
+import { BARE, type Host, type Wires } from './wires.ts';
+
+/** A machine that receives datagrams. */
+export interface Receiver extends Host {
+  readonly datagramPorts: Ports<DatagramSocket>;
+}
+
+/** Sends a datagram to one machine, where it arrives once, twice or never. */
+export function sendDatagram(
+  wires: Wires,
+  { socket, host, source }: { socket: DatagramSocket; host: Host; source: Endpoint },
+  receiver: Receiver,
+  to: Endpoint,
+  bytes: Uint8Array,
+): void {
+  const { marks } = socket;
+  const content = { protocol: 'udp', ports: `${source.port} > ${to.port}`, ...shown(bytes) } as const;
+  const carry = (at: Nanos) => {
+    const message = wires.listener?.sent(host.name, receiver.name, at === LOST ? null : at, content) ?? 0;
+    if (at === LOST) return;
+    const arrived = wires.carried(host, receiver, bytes);
+    wires.at(at, () => {
+      if (!receiver.powered) return;
+      wires.listener?.received(message, host.name, receiver.name, content);
+      if (take(receiver, to, { from: source, bytes: arrived, to: to.address, at, marks })) return;
+      const back = wires.carry(receiver, host, BARE);
+      if (back !== LOST) wires.at(back, () => socket.unreachable());
+    });
+  };
+  carry(wires.carryDatagram(host, receiver, bytes));
+  const again = wires.again(host, receiver);
+  if (again !== LOST) carry(again);
+}
+
+/** Hands a datagram to the sockets that receive it; false if none has the port. */
+function take(receiver: Receiver, to: Endpoint, datagram: Datagram): boolean {
+  const sockets = receiver.datagramPorts.at(to.address, to.port).map(({ owner }) => owner!);
+  const listening = sockets.filter((socket) => socket.accepts(datagram.from));
+  if (!isMulticast(to.address) && !isBroadcast(to.address)) {
+    listening[0]?.take(datagram);
+    return listening.length > 0;
+  }
+  for (const socket of listening) if (socket.isAmong(to.address)) socket.take(datagram);
+  return true;
+}

@@ -1,0 +1,74 @@
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { Alarm } from '../event-queue.ts';
+import { DATA, type Segment } from './segment.ts';
+import type { Wires } from './wires.ts';
+
+/** Segments under way in one direction of a connection. They arrive in order, and those that arrive together need one event. */
+export class Flight {
+  /** Bytes of data under way. */
+  bytes = 0;
+  private readonly wires: Wires;
+  private readonly arrive: () => void;
+  private segments: Segment[] = [];
+  private lastArrival: Nanos = 0;
+  private alarm: Alarm | null = null;
+
+  /** `arrive` is called when a segment has arrived. It takes segments by `next` and then calls `wait`. */
+  constructor(wires: Wires, arrive: () => void) {
+    this.wires = wires;
+    this.arrive = arrive;
+  }
+
+  /** Arrival of a segment that alone would arrive at `at`: not before earlier ones. */
+  inOrder(at: Nanos): Nanos {
+    return Math.max(at, this.lastArrival);
+  }
+
+  add(segment: Segment): void {
+    this.segments.push(segment);
+    this.lastArrival = segment.at;
+    if (segment.kind === DATA) this.bytes += segment.bytes.length;
+    this.wait();
+  }
+
+  /** Takes the next segment that has arrived; null if there is none. */
+  next(): Segment | null {
+    const [first] = this.segments;
+    if (first === undefined || first.at > this.wires.now) return null;
+    this.segments.shift();
+    if (first.kind === DATA) this.bytes -= first.bytes.length;
+    return first;
+  }
+
+  wait(): void {
+    const [first] = this.segments;
+    if (first !== undefined) this.alarm ??= this.wires.at(first.at, this.land);
+  }
+
+  /** Makes all segments arrive at `by` at the latest. */
+  hasten(by: Nanos): void {
+    for (const segment of this.segments) segment.at = Math.min(segment.at, by);
+    this.lastArrival = Math.min(this.lastArrival, by);
+    this.cancel();
+    this.wait();
+  }
+
+  /** Removes and returns all segments. */
+  drop(): readonly Segment[] {
+    const { segments } = this;
+    this.segments = [];
+    this.bytes = 0;
+    this.cancel();
+    return segments;
+  }
+
+  private readonly land = (): void => {
+    this.alarm = null;
+    this.arrive();
+  };
+
+  private cancel(): void {
+    if (this.alarm !== null) this.alarm.wake = null;
+    this.alarm = null;
+  }
+}

@@ -1,0 +1,325 @@
+import { LOST } from '../../../core/faults/link.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { ByteQueue } from './byte-queue.ts';
+import type { End } from './end.ts';
+import { Flight } from './flight.ts';
+import { probe, type Sign } from './probe.ts';
+import { RetryTimer } from './retry-timer.ts';
+import { contentOf, DATA, FIN, OPEN, RESET, type Segment, type SegmentKind } from './segment.ts';
+import { BARE, type Wires } from './wires.ts';
+
+/** Send buffer (bytes): written, and not yet acknowledged. */
+const SEND_BUFFER = 256 * 1024;
+/** Receive buffer (bytes): arrived, and not yet read. */
+export const RECEIVE_BUFFER = 256 * 1024;
+
+/** Retransmissions: for some 15 minutes (`tcp_retries2`), or for some 100 s once the process has closed the connection. */
+const RETRIES = 15;
+const ORPHAN_RETRIES = 8;
+
+/**
+ * One direction of a TCP connection: bytes arrive in order, or the connection breaks. Both ends are in one memory, so
+ * acknowledgements are packets only where they could be lost, and timers run only while something is missing.
+ */
+export class Flow {
+  private readonly wires: Wires;
+  private readonly from: End;
+  private readonly to: End;
+  private readonly flight: Flight;
+  private readonly retry: RetryTimer;
+  /** Whether the last packet of the handshake is still to be sent. */
+  private opening = false;
+  private readonly unsent = new ByteQueue();
+  /** Whether a FIN is to be sent after the data. */
+  private finishing = false;
+  /** Bytes that have arrived, but whose acknowledgement was lost. */
+  private unacknowledged = 0;
+  /** Whether everything has arrived, up to the FIN. */
+  private over = false;
+  /** Whether a segment was lost: nothing new is sent before it has arrived. */
+  private stalled = false;
+  /** Whether the receiver's window is closed, and how often it was probed since. */
+  private full = false;
+  private asked = 0;
+  /** Whether the writer waits for room in the send buffer. */
+  private writerWaits = false;
+
+  constructor(wires: Wires, from: End, to: End) {
+    this.wires = wires;
+    this.from = from;
+    this.to = to;
+    this.flight = new Flight(wires, () => this.arrive());
+    this.retry = new RetryTimer(wires, () => this.tryAgain());
+  }
+
+  /** Sends the last packet of the handshake, with which the listener may accept the connection. */
+  open(): void {
+    this.opening = true;
+    this.push();
+  }
+
+  /** Takes as many bytes as there is room for, and returns their number. The writer is notified when there is more room. */
+  write(bytes: Uint8Array): number {
+    const taken = Math.max(0, Math.min(this.room, bytes.length));
+    if (taken < bytes.length) this.writerWaits = true;
+    this.unsent.push(taken === bytes.length ? bytes : bytes.subarray(0, taken));
+    this.push();
+    return taken;
+  }
+
+  /** Sends a FIN after all that was written. */
+  finish(): void {
+    this.finishing = true;
+    this.push();
+  }
+
+  /** Sends a reset, and drops all that was not sent. */
+  abort(): void {
+    this.stop();
+    this.launch(RESET, BARE);
+  }
+
+  /** Sends nothing more. Segments under way still arrive. */
+  stop(): void {
+    this.opening = false;
+    this.finishing = false;
+    this.unsent.clear();
+    this.retry.stop();
+  }
+
+  /** To be called when the receiver has read: opens the window again if the sender waits for that. */
+  drained(): void {
+    if (!this.full || this.to.window < RECEIVE_BUFFER / 2) return;
+    const at = this.wires.carry(this.to.host, this.from.host, BARE);
+    if (at !== LOST) this.wires.at(at, () => this.reopen());
+  }
+
+  /** Makes segments under way arrive at `by` at the latest. */
+  hasten(by: Nanos): void {
+    this.flight.hasten(by);
+  }
+
+  /** Probes the other end. If the link resets connections, this one is reset at both ends. */
+  probe(): Sign {
+    const { wires, from, to } = this;
+    if (!wires.resets(from.host, to.host) && !wires.resets(to.host, from.host)) return probe(wires, from, to);
+    this.cutOff();
+    return 'alive';
+  }
+
+  /** Bytes that the send buffer has room for. */
+  get room(): number {
+    return SEND_BUFFER - this.kept;
+  }
+
+  /** Whether the send buffer has room. If not, the writer is notified once it has. */
+  get hasRoom(): boolean {
+    if (this.room > 0) return true;
+    this.writerWaits = true;
+    return false;
+  }
+
+  private get kept(): number {
+    return this.unsent.size + this.flight.bytes + this.unacknowledged;
+  }
+
+  private push(): void {
+    while (!this.stalled && this.from.known) {
+      if (this.opening) {
+        this.opening = false;
+        this.launch(OPEN, BARE);
+      } else if (this.unsent.size > 0) {
+        const window = this.to.window - this.flight.bytes;
+        if (window <= 0) {
+          this.full = true;
+          this.retry.start(this.asked++, this.from.patience);
+          return;
+        }
+        const longest = this.wires.longest(this.from.host, this.to.host);
+        this.launch(DATA, this.unsent.take(Math.min(window, longest)));
+      } else if (this.finishing) {
+        this.finishing = false;
+        this.launch(FIN, BARE);
+      } else return;
+    }
+  }
+
+  private launch(kind: SegmentKind, bytes: Uint8Array): void {
+    const { wires, from, to, flight } = this;
+    const drawn = wires.carry(from.host, to.host, bytes);
+    if (drawn === LOST) {
+      this.numberOf(kind, bytes, LOST);
+      if (wires.resets(from.host, to.host)) this.cutOff();
+      else {
+        this.putBack(kind, bytes);
+        this.stall();
+      }
+      return;
+    }
+    const at = flight.inOrder(drawn);
+    const border = kind === DATA ? wires.border(from.host, to.host, bytes.length, at) : bytes.length;
+    const first = border < bytes.length ? bytes.subarray(0, border) : bytes;
+    flight.add({ kind, bytes: first, at, message: this.numberOf(kind, first, at) });
+    if (first === bytes) return;
+    const rest = bytes.subarray(border);
+    const later = at + wires.gap(to.host, at);
+    flight.add({ kind, bytes: rest, at: later, message: this.numberOf(kind, rest, later) });
+  }
+
+  /** Records a segment in the trace, if there is one. Returns its number there. */
+  private numberOf(kind: SegmentKind, bytes: Uint8Array, at: Nanos): number {
+    const { wires, from, to } = this;
+    if (wires.listener === null) return 0;
+    const content = contentOf(from.port, to.port, kind, bytes);
+    return wires.listener.sent(from.host.name, to.host.name, at === LOST ? null : at, content);
+  }
+
+  private arrive(): void {
+    const { wires, from, to, flight } = this;
+    if (wires.resets(from.host, to.host)) {
+      this.cutOff();
+      return;
+    }
+    let arrived = 0;
+    for (let segment = flight.next(); segment !== null; segment = flight.next()) {
+      const { kind, bytes } = segment;
+      if (to.host.powered && !to.known && kind !== RESET) {
+        this.refused(segment);
+        return;
+      }
+      if (!to.host.powered || !this.deliver(segment)) {
+        this.takeBack(segment);
+        return;
+      }
+      // SYN and FIN count as a byte (RFC 9293, 3.4).
+      arrived += kind === DATA ? bytes.length : 1;
+    }
+    if (to.known) to.look();
+    this.acknowledge(arrived);
+    flight.wait();
+  }
+
+  private deliver({ kind, bytes, message }: Segment): boolean {
+    const { wires, from, to } = this;
+    if (wires.listener !== null) {
+      const content = contentOf(from.port, to.port, kind, bytes);
+      wires.listener.received(message, from.host.name, to.host.name, content);
+    }
+    if (kind === RESET) {
+      breakOff(to);
+      return true;
+    }
+    if (kind === FIN) this.over = true;
+    return to.accept(kind, bytes);
+  }
+
+  private acknowledge(arrived: number): void {
+    const { wires, from, to } = this;
+    if (!from.known) return;
+    if (this.writerWaits || !wires.faultless(to.host, from.host)) {
+      const at = wires.carry(to.host, from.host, BARE);
+      if (at === LOST && wires.resets(to.host, from.host)) {
+        this.cutOff();
+        return;
+      }
+      if (at === LOST) {
+        this.unacknowledged += arrived;
+        this.retry.start(this.retry.tries, this.from.patience);
+        return;
+      }
+      if (this.writerWaits) wires.at(at, () => this.notifyWriter());
+    }
+    this.acknowledged();
+  }
+
+  private acknowledged(): void {
+    this.unacknowledged = 0;
+    this.retry.tries = 0;
+    if (!this.stalled && !this.full) this.retry.stop();
+    if (this.over) this.from.delivered();
+  }
+
+  private notifyWriter(): void {
+    if (!this.writerWaits || !this.from.known || this.kept > SEND_BUFFER / 2) return;
+    this.writerWaits = false;
+    this.from.roomy();
+  }
+
+  private reopen(): void {
+    if (!this.full) return;
+    this.full = false;
+    this.asked = 0;
+    if (!this.stalled && this.unacknowledged === 0) this.retry.stop();
+    this.push();
+  }
+
+  /** Queues this segment and all after it again, since the receiver took none of them. */
+  private takeBack(segment: Segment): void {
+    for (const { kind, bytes } of [segment, ...this.flight.drop()].reverse()) this.putBack(kind, bytes);
+    this.stall();
+  }
+
+  private putBack(kind: SegmentKind, bytes: Uint8Array): void {
+    if (kind === DATA) this.unsent.putBack(bytes);
+    else if (kind === OPEN) this.opening = true;
+    else if (kind === FIN) this.finishing = true;
+  }
+
+  private stall(): void {
+    if (!this.from.known) {
+      this.stop();
+      return;
+    }
+    this.stalled = true;
+    this.retry.start(this.retry.tries, this.from.patience);
+  }
+
+  /** Lets the receiver answer with a reset, since it doesn't know the connection. */
+  private refused(segment: Segment): void {
+    const { wires, from, to } = this;
+    const at = wires.carry(to.host, from.host, BARE);
+    if (at === LOST) {
+      this.takeBack(segment);
+      return;
+    }
+    this.flight.drop();
+    wires.at(at, () => breakOff(from));
+  }
+
+  /** Resets both ends, by a fault of the link. */
+  private cutOff(): void {
+    const { wires, from, to } = this;
+    this.flight.drop();
+    this.stop();
+    wires.soon(() => {
+      breakOff(from);
+      breakOff(to);
+    });
+  }
+
+  private tryAgain(): void {
+    const { from, retry } = this;
+    if (!from.known) return;
+    const isTooLong = from.patience > 0 && this.wires.now >= retry.since + from.patience;
+    if (isTooLong || retry.tries >= (from.orphan ? ORPHAN_RETRIES : RETRIES)) {
+      from.broken('ETIMEDOUT');
+      return;
+    }
+    retry.tries++;
+    if (this.unacknowledged > 0 || this.full) {
+      const sign = this.probe();
+      if (sign === 'unknown') breakOff(from);
+      if (sign === 'silent') this.stall();
+      if (sign !== 'alive') return;
+      this.acknowledged();
+      this.notifyWriter();
+    }
+    this.stalled = false;
+    this.full = false;
+    this.push();
+  }
+}
+
+function breakOff(end: End): void {
+  if (end.known) end.broken('ECONNRESET');
+}

@@ -1,0 +1,251 @@
+import { SECOND } from '../../../core/world/nanos.ts';
+import type { HostNames } from '../names/host-names.ts';
+import {
+  ANY,
+  ANY6,
+  type Endpoint,
+  isBroadcast,
+  isLoopback,
+  isMulticast,
+  isNearby,
+  isVersion6,
+  LOOPBACK,
+  LOOPBACK6,
+} from './address.ts';
+import { DatagramSocket } from './datagram-socket.ts';
+import { type Receiver, sendDatagram } from './datagrams.ts';
+import { type Callee, dial } from './dial.ts';
+import type { NetworkError } from './errors.ts';
+import { Listener } from './listener.ts';
+import { type Claim, Ports } from './ports.ts';
+import { StreamSocket } from './stream-socket.ts';
+import { UnixSockets } from './unix-sockets.ts';
+import type { Host, Wires } from './wires.ts';
+
+/** Time after which a connection to an address that no machine has fails (no answer to ARP). */
+const ARP_TIMEOUT = 3 * SECOND;
+
+/** Addresses and names of the machines in the network. */
+export interface Neighbours {
+  at(address: string): NetworkStack | undefined;
+  all(): Iterable<NetworkStack>;
+  readonly names: HostNames;
+}
+
+export interface BindOptions {
+  /** Whether a socket at `::` refuses IPv4 (IPV6_V6ONLY). */
+  readonly only6?: boolean;
+  /** Whether several sockets may have the port, if all ask for it (SO_REUSEPORT). */
+  readonly shared?: boolean;
+  /** Whether the port is taken even while no socket listens there, as without SO_REUSEADDR. Node always sets that. */
+  readonly exclusive?: boolean;
+}
+
+/**
+ * Network stack of one machine's kernel: TCP, UDP and Unix sockets. It outlives processes, and loses everything with the power.
+ */
+export class NetworkStack implements Callee, Receiver {
+  readonly name: string;
+  readonly number: number;
+  readonly address: string;
+  private readonly power = { isOn: true };
+  readonly ports = new Ports<Listener>();
+  readonly datagramPorts = new Ports<DatagramSocket>();
+  readonly unix: UnixSockets;
+  /** Addresses of machines with which it shares no network, in either direction. */
+  apart: ReadonlySet<string> = new Set();
+  /** TCP ports that lead to those of other machines, as an engine publishes ports of its containers. */
+  published: ReadonlyMap<number, Endpoint> = new Map();
+  private readonly wires: Wires;
+  readonly neighbours: Neighbours;
+  /** Its connections, with the ports that outgoing ones have. */
+  private readonly connections = new Map<StreamSocket, Claim<Listener> | null>();
+
+  constructor(
+    wires: Wires,
+    neighbours: Neighbours,
+    { name, number }: Pick<Host, 'name' | 'number'>,
+    address: string,
+  ) {
+    this.wires = wires;
+    this.neighbours = neighbours;
+    this.name = name;
+    this.number = number;
+    this.address = address;
+    this.unix = new UnixSockets();
+  }
+
+  /** This network for another container that shares it, and whose Unix sockets lie among files of its own. */
+  shared(): NetworkStack {
+    const unix = new UnixSockets(this.unix);
+    return Object.create(this, { unix: { value: unix } });
+  }
+
+  get powered(): boolean {
+    return this.power.isOn;
+  }
+
+  /** The names of its network. */
+  get names(): HostNames {
+    return this.neighbours.names;
+  }
+
+  /** Takes a TCP port, 0 for any, until `unbind` or the end of the connection that uses it. */
+  bind(address: string, port: number, options: BindOptions = {}): Claim<Listener> | NetworkError {
+    if (!this.has(address)) return 'EADDRNOTAVAIL';
+    const { only6 = false, shared = false, exclusive = false } = options;
+    const claim = this.ports.claim(
+      address,
+      port,
+      only6,
+      (other) => hinders(other, shared) || (!shared && (exclusive || other.exclusive === true)),
+    );
+    if (claim !== null && exclusive) claim.exclusive = true;
+    return claim ?? 'EADDRINUSE';
+  }
+
+  /** Frees a port and closes its listener. */
+  unbind(claim: Claim<Listener>): void {
+    claim.owner?.close();
+    claim.owner = null;
+    this.ports.release(claim);
+  }
+
+  /** Listens at a port. `shares`: other sockets may do so as well, if all ask for it. */
+  listen(claim: Claim<Listener>, backlog: number, shares = false): Listener | NetworkError {
+    if (this.ports.overlapping(claim).some((other) => hinders(other, shares))) return 'EADDRINUSE';
+    claim.owner ??= new Listener(backlog, shares);
+    return claim.owner;
+  }
+
+  /** Begins a connection; its `onReady` is called with `connected` or `broken`. `claim`: the port from which it comes. */
+  connect(to: Endpoint, claim: Claim<Listener> | null = null): StreamSocket | NetworkError {
+    const asked = { address: destinationOf(to.address), port: to.port };
+    const led = this.reach(asked.address)?.published.get(asked.port);
+    const remote = led ?? asked;
+    const callee = led === undefined ? this.reach(asked.address) : this.neighbours.at(led.address);
+    if (callee === undefined && !isNearby(remote.address)) return 'ENETUNREACH';
+    const source = claim !== null && !isAny(claim.address) ? claim.address : this.sourceFor(remote.address);
+    if (isLoopback(source) && callee !== this) return 'EINVAL';
+    const port = claim ?? this.ports.claim(source, 0, false, () => false);
+    if (port === null) return 'EADDRNOTAVAIL';
+    const socket = new StreamSocket(this.wires, this, { address: source, port: port.port }, remote);
+    this.connections.set(socket, port);
+    if (callee !== undefined) dial(this.wires, socket, callee);
+    else this.wires.at(this.wires.now + ARP_TIMEOUT, () => socket.known && socket.broken('EHOSTUNREACH'));
+    return socket;
+  }
+
+  /** Begins a connection to the Unix socket at a path. */
+  connectUnix(path: string): StreamSocket | NetworkError {
+    const listener = this.unix.listenerAt(path);
+    if (!(listener instanceof Listener)) return listener;
+    const socket = new StreamSocket(this.wires, this, { address: '', port: 0 }, { address: path, port: 0 });
+    this.connections.set(socket, null);
+    dial(this.wires, socket, this);
+    return socket;
+  }
+
+  /** Opens a UDP socket; port 0 stands for any free one. */
+  openDatagrams(address: string, port: number, options: BindOptions = {}): DatagramSocket | NetworkError {
+    if (!this.has(address) && !isMulticast(address)) return 'EADDRNOTAVAIL';
+    const { only6 = false, shared = false } = options;
+    const claim = this.datagramPorts.claim(address, port, only6, ({ owner }) => !(shared && owner?.shared));
+    if (claim === null) return 'EADDRINUSE';
+    return new DatagramSocket(this, claim, shared);
+  }
+
+  listenerAt({ address, port }: Endpoint, caller = 0): Listener | undefined {
+    if (port !== 0) {
+      const all = this.ports.at(address, port);
+      // Connections are spread over sockets that share the port, by the caller's port.
+      const alike = all.filter((claim) => claim.address === all[0]!.address);
+      return alike[caller % alike.length]?.owner ?? undefined;
+    }
+    const listener = this.unix.listenerAt(address);
+    return listener instanceof Listener ? listener : undefined;
+  }
+
+  answer(listener: Listener, local: Endpoint, remote: Endpoint): StreamSocket {
+    const socket = new StreamSocket(this.wires, this, local, remote, listener.take);
+    this.connections.set(socket, null);
+    return socket;
+  }
+
+  forget(socket: StreamSocket): void {
+    const claim = this.connections.get(socket);
+    this.connections.delete(socket);
+    if (claim) this.ports.release(claim);
+  }
+
+  send(socket: DatagramSocket, to: Endpoint, bytes: Uint8Array): NetworkError | null {
+    const remote = { address: destinationOf(to.address), port: to.port };
+    const { claim } = socket;
+    const address = isAny(claim.address) ? this.sourceFor(remote.address) : claim.address;
+    const from = { socket, host: this, source: { address, port: claim.port } };
+    if (isMulticast(remote.address) || isBroadcast(remote.address)) {
+      for (const receiver of this.neighbours.all())
+        if (receiver.address === this.address ? socket.loopsMulticast : !this.apart.has(receiver.address))
+          sendDatagram(this.wires, from, receiver, remote, bytes);
+      return null;
+    }
+    const receiver = this.reach(remote.address);
+    if (receiver !== undefined) sendDatagram(this.wires, from, receiver, remote, bytes);
+    return receiver !== undefined || isNearby(remote.address) ? null : 'ENETUNREACH';
+  }
+
+  release({ claim }: DatagramSocket): void {
+    claim.owner = null;
+    this.datagramPorts.release(claim);
+  }
+
+  /** Forgets all sockets without a packet to their other ends. */
+  losePower(): void {
+    this.power.isOn = false;
+    for (const socket of [...this.connections.keys()]) socket.forget();
+    for (const listener of this.ports.clear()) listener.close();
+    this.datagramPorts.clear();
+    this.unix.closeAll();
+  }
+
+  regainPower(): void {
+    this.power.isOn = true;
+  }
+
+  /** Its connections with another machine. */
+  *connectionsWith(other: Host): Iterable<StreamSocket> {
+    for (const socket of [...this.connections.keys()])
+      if (this.reach(socket.remote.address) === other) yield socket;
+  }
+
+  /** Whether the address is one of this machine, or stands for all of them. */
+  has(address: string): boolean {
+    return isAny(address) || isLoopback(address) || address === this.address;
+  }
+
+  private reach(address: string): NetworkStack | undefined {
+    if (this.has(address)) return this;
+    return this.apart.has(address) ? undefined : this.neighbours.at(address);
+  }
+
+  /** Own address from which it sends to `remote`. */
+  sourceFor(remote: string): string {
+    if (!isLoopback(remote)) return this.address;
+    return isVersion6(remote) ? LOOPBACK6 : LOOPBACK;
+  }
+}
+
+function isAny(address: string): boolean {
+  return address === ANY || address === ANY6;
+}
+
+/** Destination of a connection: on Linux the address for all interfaces leads to the machine itself. */
+export function destinationOf(address: string): string {
+  if (address === ANY) return LOOPBACK;
+  return address === ANY6 ? LOOPBACK6 : address;
+}
+
+/** Whether a port with this claim has a listener that keeps another from listening there. */
+function hinders({ owner }: Claim<Listener>, shares: boolean): boolean {
+  return owner !== null && !(shares && owner.shares);
+}

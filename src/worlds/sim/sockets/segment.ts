@@ -1,0 +1,35 @@
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { PacketContent } from './surroundings.ts';
+
+/** Kinds of TCP segments. `OPEN` is the last one of the handshake. */
+export const OPEN = 0;
+export const DATA = 1;
+export const FIN = 2;
+export const RESET = 3;
+
+export type SegmentKind = typeof OPEN | typeof DATA | typeof FIN | typeof RESET;
+
+export interface Segment {
+  readonly kind: SegmentKind;
+  readonly bytes: Uint8Array;
+  /** Time of its arrival. */
+  at: Nanos;
+  /** Its number in the trace of the run. */
+  readonly message: number;
+}
+
+const FLAGS = ['ACK', undefined, 'FIN', 'RST'] as const;
+
+/** Bytes of data that a trace shows. */
+const SHOWN = 200;
+
+export function contentOf(from: number, to: number, kind: SegmentKind, bytes: Uint8Array): PacketContent {
+  const flag = FLAGS[kind];
+  const content = { protocol: 'tcp', ports: `${from} > ${to}` } as const;
+  return flag === undefined ? { ...content, ...shown(bytes) } : { ...content, flag };
+}
+
+/** Data as a trace shows it. */
+export function shown(bytes: Uint8Array): { readonly bytes: number; readonly text: string } {
+  return { bytes: bytes.length, text: Buffer.from(bytes.subarray(0, SHOWN)).toString('latin1') };
+}

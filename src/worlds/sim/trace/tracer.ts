@@ -1,0 +1,208 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { format } from 'node:util';
+import { jsonOf } from '../../../../histories/plain-value.ts';
+import { thrownBy } from '../../../core/errors/thrown.ts';
+import type { Fault, NodeId } from '../../../core/faults/fault.ts';
+import {
+  CONSOLE_LEVELS,
+  type Endpoint,
+  type Happening,
+  type HappeningListener,
+} from '../../../core/world/happening.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { Disk, Effect, NodeProgram } from '../../../core/world/node-program.ts';
+import type { Observation } from '../../../core/world/world.ts';
+import type { Sync } from '../disk.ts';
+import { ANSWER, DELIVER, type EventQueue, REQUEST, SYNCED, TIMER } from '../event-queue.ts';
+import { type Answer, contentOf, type Request } from '../requests.ts';
+import { stateOf } from './state-of.ts';
+
+type Program = NodeProgram<unknown, unknown>;
+
+const HANDLERS = ['onStart', 'onMessage', 'onRequest', 'onTimer', 'onSynced', 'onMember'] as const;
+
+/** The part of a simulation that a tracer reads. */
+interface Traced {
+  readonly now: Nanos;
+  readonly queue: EventQueue;
+  readonly nodeIds: readonly NodeId[];
+  /** The process of a client, by its number among the clients. */
+  processOf(client: number): number;
+}
+
+/** Fields of a program, by name. */
+type ProgramState = Readonly<Record<string, unknown>>;
+
+/** State of a program that was reported last: the object, and its values as texts. */
+interface ReportedState {
+  readonly state: ProgramState | undefined;
+  readonly texts: Map<string, string>;
+}
+
+/** An event of the trace without its time. */
+type Untimed<H = Happening> = H extends Happening ? Omit<H, 'time'> : never;
+
+/**
+ * Trace of a simulation: passes each event to a listener as it happens. It draws no random numbers and queues no events, so
+ * a run is the same with and without it.
+ */
+export class Tracer {
+  private readonly sim: Traced;
+  private readonly listener: HappeningListener;
+  private readonly watchesStates: boolean;
+  private messages = 0;
+  /** Numbers of the messages under way, by their places in the event queue. */
+  private readonly underWay = new Map<number, number>();
+  /** Node whose handler runs, also after it has awaited something. */
+  private readonly atWork = new AsyncLocalStorage<NodeId>();
+  private readonly reported = new Map<NodeId, ReportedState>();
+
+  constructor(sim: Traced, listener: HappeningListener, watchesStates: boolean) {
+    this.sim = sim;
+    this.listener = listener;
+    this.watchesStates = watchesStates;
+  }
+
+  record(event: Untimed): void {
+    this.listener({ time: this.sim.now, ...event } as Happening);
+  }
+
+  /** Records a message; to be called at once when it has been queued, or lost. */
+  sent(from: Endpoint, to: Endpoint, arrives: number | null, content: unknown): void {
+    const message = ++this.messages;
+    if (arrives !== null) this.underWay.set(this.sim.queue.newest, message);
+    this.record({ what: 'sent', message, from, to, arrives, content });
+  }
+
+  /** Follows a message that was queued anew because its receiver was paused; `order` was its place in the queue before. */
+  postponed(order: number): void {
+    const message = this.underWay.get(order);
+    if (message === undefined) return;
+    this.underWay.delete(order);
+    this.underWay.set(this.sim.queue.newest, message);
+  }
+
+  /** Records an event of the queue that is about to take effect. */
+  performs(kind: number, a: number, b: number, payload: unknown): void {
+    const { sim } = this;
+    const node = sim.nodeIds[a]!;
+    if (kind === DELIVER) this.received(sim.nodeIds[b]!, node, payload);
+    else if (kind === REQUEST) this.received(sim.processOf(b), node, (payload as Request).query);
+    else if (kind === ANSWER) this.received(sim.nodeIds[b]!, sim.processOf(a), contentOf(payload as Answer));
+    else if (kind === TIMER) this.record({ what: 'timer', node, name: payload as string });
+    else if (kind === SYNCED) {
+      const { sync } = payload as { readonly sync: Sync };
+      this.record({ what: 'synced', node, tag: sync.tag, ...(sync.fails ? { error: 'EIO' } : {}) });
+    }
+  }
+
+  injected(fault: Fault, answer: unknown): void {
+    this.record({ what: 'fault', fault, answer: answer ?? null });
+  }
+
+  /** Records the end of a program that ended by itself. */
+  ended({ f, node, value, error }: Observation): void {
+    if (f === 'process/stop') this.record({ what: 'stopped', node, reason: String(value) });
+    else {
+      const { at, stack } = value as { readonly at: string | null; readonly stack: readonly string[] };
+      this.record({ what: 'crashed', node, error: error!, at, stack });
+    }
+  }
+
+  /** Makes a node's program, with its handlers watched. */
+  watched(node: NodeId, make: () => Program): Program {
+    const program = this.atWork.run(node, make);
+    const look = () => this.look(node, program);
+    this.reported.delete(node);
+    const handlers = HANDLERS.flatMap((name) => {
+      const handler = program[name] as ((...args: unknown[]) => Effect) | undefined;
+      if (handler === undefined) return [];
+      const watched = (...args: unknown[]): Effect => {
+        const effect = this.atWork.run(node, () => handler.apply(program, args));
+        if (effect instanceof Promise) effect.then(look, look);
+        look();
+        return effect;
+      };
+      return [[name, watched] as const];
+    });
+    return {
+      ...(Object.fromEntries(handlers) as unknown as Program),
+      leads: () => program.leads?.() ?? false,
+    };
+  }
+
+  /** Wraps a disk to record its changes. */
+  watchedDisk(node: NodeId, disk: Disk): Disk {
+    const watch =
+      (call: 'append' | 'write' | 'rename' | 'remove' | 'sync') =>
+      (file: string, data?: string): void => {
+        const what = { what: 'disk', node, call, file, ...(data === undefined ? {} : { data }) } as const;
+        try {
+          disk[call](file, data!);
+        } catch (error) {
+          this.record({ ...what, error: String(error) });
+          throw error;
+        }
+        this.record(what);
+      };
+    return {
+      read: (file) => disk.read(file),
+      list: () => disk.list(),
+      append: watch('append'),
+      write: watch('write'),
+      rename: watch('rename'),
+      remove: watch('remove'),
+      sync: watch('sync'),
+    };
+  }
+
+  /** Records the output of `console` instead of printing it, until the returned function is called. */
+  captureConsole(): () => void {
+    const before = CONSOLE_LEVELS.map((level) => [level, console[level]] as const);
+    for (const [level] of before)
+      console[level] = (...args: unknown[]) =>
+        this.record({ what: 'console', node: this.atWork.getStore(), level, text: format(...args) });
+    return () => {
+      for (const [level, original] of before) console[level] = original;
+    };
+  }
+
+  private received(from: Endpoint, to: Endpoint, content: unknown): void {
+    const { order } = this.sim.queue;
+    const message = this.underWay.get(order)!;
+    this.underWay.delete(order);
+    this.record({ what: 'received', message, from, to, content });
+  }
+
+  private look(node: NodeId, program: Program): void {
+    if (!this.watchesStates) return;
+    const all: Record<string, number> = {};
+    const state = stateOrError('state()', () => stateOf(program, all));
+    const leads = stateOrError('leads()', () =>
+      program.leads === undefined ? {} : { leads: program.leads() },
+    );
+    const { state: before, texts } = this.reported.get(node) ?? { state: undefined, texts: new Map() };
+    this.reported.set(node, { state, texts });
+    const changed: Record<string, unknown> = {};
+    const sizes: Record<string, number> = {};
+    for (const [name, value] of Object.entries(before === state ? leads : { ...state, ...leads })) {
+      // To write a word as JSON would take longer than all the rest.
+      const text = typeof value === 'object' ? jsonOf(value) : String(value);
+      if (texts.get(name) === text) continue;
+      texts.set(name, text);
+      changed[name] = value;
+      if (all[name] !== undefined) sizes[name] = all[name];
+    }
+    if (Object.keys(changed).length === 0) return;
+    this.record({ what: 'state', node, changed, ...(Object.keys(sizes).length > 0 && { sizes }) });
+  }
+}
+
+/** Calls a program for its state. An exception there must not change the run, so it is shown in place of the state. */
+function stateOrError(call: string, ask: () => ProgramState): ProgramState {
+  try {
+    return ask();
+  } catch (error) {
+    return { [call]: `threw ${thrownBy(error).error}` };
+  }
+}

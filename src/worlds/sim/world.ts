@@ -1,0 +1,120 @@
+import { Coverage } from '../../core/coverage/coverage.ts';
+import { outsider } from '../../core/determinism/thread-state.ts';
+import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
+import { FIXED_MEMBERS, isCarriedOut } from '../../core/faults/worlds.ts';
+import { type EarlierListeners, forEarlier, type TraceEvent } from '../../core/runtime/earlier-listeners.ts';
+import type { Halt } from '../../core/world/halt.ts';
+import { allOf } from '../../core/world/happening.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import type { SimDeployment } from '../../core/world/system.ts';
+import type { Artifacts, Observation, TracedArtifacts, World } from '../../core/world/world.ts';
+import { healAll, perform } from './faults/inject.ts';
+import { isTaken } from './faults/special-faults.ts';
+import { haltIn } from './moments/halt.ts';
+import { runSimulation } from './run.ts';
+import { Simulation } from './simulation.ts';
+import type { SimulationOptions } from './simulation-options.ts';
+
+export interface SimOptions extends Omit<SimulationOptions, 'coverage'>, EarlierListeners {
+  readonly deployment: SimDeployment;
+  readonly nodes: readonly NodeId[];
+  /** Keeps what node programs trace, for `Artifacts`. */
+  readonly trace?: boolean;
+  readonly halt?: Halt | undefined;
+  /** Whether to note features of the run, for `Artifacts`, or where to note them. */
+  readonly coverage?: boolean | Coverage | undefined;
+}
+
+/** World whose artifacts also hold the crashes of programs, and their traces where those were asked for. */
+export interface SimWorld extends World {
+  stop(): Promise<TracedArtifacts>;
+}
+
+/** World of programs that are written for the simulator: time is virtual, and everything follows from the seed. */
+export function simWorld(options: SimOptions): SimWorld {
+  const { deployment, nodes } = options;
+  const trace: TraceEvent[] = [];
+  const earlier = forEarlier({
+    ...options,
+    onTrace: options.trace ? (event) => trace.push(event) : undefined,
+  });
+  const onHappening = allOf([options.onHappening, earlier && outsider(earlier)]);
+  const coverage = options.coverage === true ? new Coverage() : options.coverage || undefined;
+  const sim = new Simulation({ ...options, coverage, ...(onHappening && { onHappening }) });
+  haltIn({ sim }, options.halt);
+  const noteCrash = ({ f, node, error }: Observation) => {
+    if (f === 'process/crash' && node !== undefined)
+      trace.push({ time: sim.now, node, event: { crashed: error } });
+  };
+  sim.observer = noteCrash;
+  const world = worldOf(sim, {
+    nodes,
+    client: (process) => deployment.client(sim.newClient(process)),
+    changesMembers: deployment.changesMembers,
+  });
+  return {
+    ...world,
+    stop: async () => ({
+      ...(await world.stop()),
+      trace,
+      features: coverage && new Set(coverage.moments.keys()),
+    }),
+    observe: (listener) =>
+      world.observe!((observation) => {
+        noteCrash(observation);
+        listener(observation);
+      }),
+  };
+}
+
+export interface SimulatedNodes extends Pick<World, 'nodes' | 'client'> {
+  /** Whether nodes can leave the cluster and join it again; default: no. */
+  readonly changesMembers?: boolean | undefined;
+}
+
+/** Adapts a simulation to the interface through which the controller of a test uses every world. */
+export function worldOf(sim: Simulation, { nodes, client, changesMembers = false }: SimulatedNodes): World {
+  const machines = () => nodes.map((id) => sim.machines.get(id)!);
+  const can = (fault: FaultKind) => {
+    if (fault.startsWith('members/')) return changesMembers || FIXED_MEMBERS;
+    const can = isCarriedOut('simulator', fault);
+    return can === true ? isTaken(fault, machines()) : can;
+  };
+  return {
+    kind: 'sim',
+    disks: sim.machines,
+    nodes,
+    client,
+    can,
+    now: () => sim.now,
+    after(delay: Nanos, wake: () => void) {
+      const alarm = sim.wakeAt(sim.now + delay, wake);
+      return () => {
+        alarm.wake = null;
+      };
+    },
+    primaries: () =>
+      machines()
+        .filter((machine) => machine.leads())
+        .map(({ id }) => id),
+    async inject(fault) {
+      const able = can(fault.kind);
+      if (able !== true) throw new Error(able);
+      return perform(sim, fault);
+    },
+    healAll: async () => healAll(sim),
+    async start() {
+      for (const machine of machines()) machine.start();
+    },
+    async stop(): Promise<Artifacts> {
+      const { sent, lost } = sim.network;
+      const syncs = machines().reduce((sum, { disk }) => sum + disk.syncs, 0);
+      const counts = { events: sim.events, sent, lost, syncs, crashes: sim.crashes, nanos: sim.now };
+      return { counts };
+    },
+    observe(listener) {
+      sim.observer = listener;
+    },
+    run: (body) => runSimulation(sim, body),
+  };
+}

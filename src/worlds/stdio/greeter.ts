@@ -1,0 +1,43 @@
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { MessageClientContext, MessageDeployment } from '../../core/world/message-deployment.ts';
+import type { NodeSite } from '../../core/world/process-deployment.ts';
+
+/** Sends `init` and `topology` to nodes that have started, and knows what they have not answered yet. */
+export class Greeter {
+  private readonly client: MessageClientContext;
+  private readonly deployment: Pick<MessageDeployment, 'greetings'>;
+  private readonly sites: readonly NodeSite[];
+  private readonly unanswered = new Map<NodeId, string>();
+
+  constructor(
+    client: MessageClientContext,
+    deployment: Pick<MessageDeployment, 'greetings'>,
+    sites: readonly NodeSite[],
+  ) {
+    this.client = client;
+    this.deployment = deployment;
+    this.sites = sites;
+  }
+
+  /** The first message that the node has not answered; undefined once it serves clients. */
+  waitsFor(node: NodeId): string | undefined {
+    return this.unanswered.get(node);
+  }
+
+  /** Greets a node that has just started. */
+  greet(site: NodeSite): void {
+    // A node that breaks a rule ends the run, and the end of a process is noticed elsewhere.
+    this.sayAll(site).catch(() => {});
+  }
+
+  private async sayAll(site: NodeSite): Promise<void> {
+    const { client, unanswered } = this;
+    for (const greeting of this.deployment.greetings(site, this.sites)) {
+      unanswered.set(site.id, greeting.type);
+      const answer = await client.request(site.id, greeting);
+      if (answer.type !== `${greeting.type}_ok`)
+        client.refuse(site.id, greeting, answer, `its type must be "${greeting.type}_ok"`);
+    }
+    unanswered.delete(site.id);
+  }
+}

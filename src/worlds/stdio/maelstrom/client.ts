@@ -1,0 +1,75 @@
+import type { NodeId } from '../../../core/faults/fault.ts';
+import {
+  type Client,
+  type Completion,
+  ConnectionError,
+  type Invocation,
+} from '../../../core/world/client.ts';
+import type { MessageBody, MessageClientContext } from '../../../core/world/message-deployment.ts';
+import { errorOf } from './errors.ts';
+import { BrokenRule, type Exchange } from './exchange.ts';
+import { committed } from './logs.ts';
+
+/** A client of one node, which asks it in the messages of a workload. */
+export class MaelstromClient implements Client {
+  private readonly context: MessageClientContext;
+  private readonly functions: Readonly<Record<string, Exchange>>;
+  private node!: NodeId;
+
+  constructor(context: MessageClientContext, functions: Readonly<Record<string, Exchange>>) {
+    this.context = context;
+    this.functions = functions;
+  }
+
+  async open(node: NodeId): Promise<void> {
+    this.node = node;
+  }
+
+  async invoke(operation: Invocation): Promise<Completion> {
+    const exchange = this.functions[operation.f]!;
+    const request = exchange.request(operation);
+    const answer = await this.ask(request);
+    if (answer instanceof ConnectionError)
+      return { type: answer.code === 'refused' || exchange.reads ? 'fail' : 'info', error: answer.code };
+    if (answer.type === 'error') return failed(answer, exchange);
+    const value = this.valueOf(request, answer, () => exchange.result(answer, operation));
+    if (operation.f === 'poll') await this.commit(value);
+    return { type: 'ok', value };
+  }
+
+  async close(): Promise<void> {}
+
+  private async ask(request: MessageBody): Promise<MessageBody | ConnectionError> {
+    try {
+      return await this.context.request(this.node, request);
+    } catch (error) {
+      if (error instanceof ConnectionError) return error;
+      throw error;
+    }
+  }
+
+  /** Commits the offsets of a poll; whatever becomes of that changes nothing of what was read. */
+  private async commit(polled: unknown): Promise<void> {
+    const request = committed(polled);
+    if (request !== null) await this.ask(request);
+  }
+
+  private valueOf(request: MessageBody, answer: MessageBody, read: () => unknown): unknown {
+    try {
+      if (answer.type !== `${request.type}_ok`)
+        throw new BrokenRule(`its type must be "${request.type}_ok" or "error"`);
+      return read();
+    } catch (error) {
+      if (!(error instanceof BrokenRule)) throw error;
+      return this.context.refuse(this.node, request, answer, error.message);
+    }
+  }
+}
+
+function failed({ code, text }: MessageBody, { means = {}, reads = false }: Exchange): Completion {
+  const number = Number(code);
+  if (Object.hasOwn(means, number)) return { type: 'ok', value: means[number] };
+  const { name, definite } = errorOf(number);
+  const error = name.startsWith('error') && typeof text === 'string' ? `${name}: ${text}` : name;
+  return { type: definite || reads ? 'fail' : 'info', error };
+}

@@ -1,0 +1,48 @@
+import { accessSync, closeSync, constants, openSync, readSync } from 'node:fs';
+import { extname, resolve } from 'node:path';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { shownFile } from '../../../core/text/place.ts';
+
+/** First lines for files that are no programs by themselves, by their ending. */
+const FIRST_LINES: Readonly<Record<string, string>> = {
+  '.js': '#!/usr/bin/env node',
+  '.mjs': '#!/usr/bin/env node',
+  '.cjs': '#!/usr/bin/env node',
+  '.py': '#!/usr/bin/env python3',
+  '.rb': '#!/usr/bin/env ruby',
+  '.sh': '#!/bin/sh',
+};
+
+/** The absolute path of the program in a file. Throws a `UsageError` for what can't be run, with what would help. */
+export function programAt(path: string): string {
+  if (path === '') throw new UsageError('maelstrom: name the program of a node: --param bin=./my-node');
+  const file = resolve(path);
+  const shown = shownFile(file);
+  const found = statsAt(file);
+  if (found === undefined) throw new UsageError(`maelstrom: bin: there is no file ${shown}`);
+  if (!found.isFile()) throw new UsageError(`maelstrom: bin: ${shown} is a folder; name the program in it`);
+  const firstLine = FIRST_LINES[extname(file)];
+  if (firstLine !== undefined && !hasInterpreter(file))
+    throw new UsageError(
+      `maelstrom: bin: ${shown} does not say what runs it; let it begin with ${firstLine}`,
+    );
+  try {
+    accessSync(file, constants.X_OK);
+  } catch {
+    throw new UsageError(`maelstrom: bin: ${shown} must not be run; chmod +x ${shown} permits it`);
+  }
+  return file;
+}
+
+/** Whether the file begins with `#!`. */
+function hasInterpreter(path: string): boolean {
+  const file = openSync(path, 'r');
+  try {
+    const bytes = Buffer.alloc(2);
+    readSync(file, bytes, 0, 2, 0);
+    return bytes.toString('latin1') === '#!';
+  } finally {
+    closeSync(file);
+  }
+}

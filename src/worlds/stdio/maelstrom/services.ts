@@ -1,0 +1,132 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import type { MessageBody, MessageService } from '../../../core/world/message-deployment.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import { KEY_DOES_NOT_EXIST, PRECONDITION_FAILED } from './errors.ts';
+
+/** Services that Maelstrom offers to nodes (doc/services.md), by name. */
+export function services(random: RandomStream): Readonly<Record<string, MessageService>> {
+  return {
+    'lin-kv': linearizable(),
+    'seq-kv': sequential(random.fork('seq-kv')),
+    'lww-kv': lastWriteWins(random.fork('lww-kv')),
+    'lin-tso': timestamps(),
+  };
+}
+
+/** The effect of a request on a key-value store: its answer, and the value that it writes, if it writes one. */
+interface Effect {
+  readonly answer: MessageBody;
+  readonly write?: { readonly value: unknown };
+}
+
+/** Performs a `read`, `write` or `cas` where the key has this value; undefined: there is no such key. */
+function effectOn(held: { readonly value: unknown } | undefined, request: MessageBody): Effect {
+  const { type, key, value, from, to } = request;
+  if (key === undefined) return { answer: error(12, `${type} needs a key`) };
+  switch (type) {
+    case 'read':
+      return { answer: held === undefined ? MISSING : { type: 'read_ok', value: held.value } };
+    case 'write':
+      return { answer: { type: 'write_ok' }, write: { value } };
+    case 'cas':
+      if (held === undefined && request.create_if_not_exists !== true) return { answer: MISSING };
+      if (held !== undefined && !isDeepStrictEqual(held.value, from)) {
+        const text = `current value ${JSON.stringify(held.value)} is not ${JSON.stringify(from)}`;
+        return { answer: error(PRECONDITION_FAILED, text) };
+      }
+      return { answer: { type: 'cas_ok' }, write: { value: to } };
+    default:
+      return { answer: error(10, `there is no ${type} here; there are read, write and cas`) };
+  }
+}
+
+function error(code: number, text: string): MessageBody {
+  return { type: 'error', code, text };
+}
+
+const MISSING = error(KEY_DOES_NOT_EXIST, 'key does not exist');
+
+/** Keys of any JSON as those of a map. */
+function nameOf({ key }: MessageBody): string {
+  return JSON.stringify(key) ?? '';
+}
+
+/** Each request takes effect at one instant. */
+function linearizable(): MessageService {
+  const values = new Map<string, { readonly value: unknown }>();
+  return (_, request) => {
+    const name = nameOf(request);
+    const { answer, write } = effectOn(values.get(name), request);
+    if (write !== undefined) values.set(name, write);
+    return answer;
+  };
+}
+
+/** How far back a sequentially consistent read may look, in writes. */
+const PAST = 32;
+
+/**
+ * All see the writes in one order, each node never goes back in it, but what it reads may be old. A node that writes has seen
+ * all that went before.
+ */
+function sequential(random: RandomStream): MessageService {
+  const versions = new Map<string, { readonly at: number; readonly value: unknown }[]>();
+  const seenBy = new Map<NodeId, number>();
+  let last = 0;
+  return (from, request) => {
+    const name = nameOf(request);
+    const known = versions.get(name) ?? [];
+    const at = random.between(Math.max(seenBy.get(from) ?? 0, last - PAST), last);
+    const old = effectOn(
+      known.findLast((version) => version.at <= at),
+      request,
+    );
+    if (old.write === undefined) {
+      seenBy.set(from, at);
+      return old.answer;
+    }
+    const { answer, write } = effectOn(known.at(-1), request);
+    if (write !== undefined) {
+      last++;
+      const older = known.findLastIndex((version) => version.at <= last - PAST);
+      versions.set(name, [...known.slice(Math.max(older, 0)), { at: last, value: write.value }]);
+    }
+    seenBy.set(from, last);
+    return answer;
+  };
+}
+
+/** How many replicas an eventually consistent store has. */
+const REPLICAS = 2;
+
+interface Replica {
+  clock: number;
+  readonly values: Map<string, { readonly time: number; readonly value: unknown }>;
+}
+
+/** Replicas that gossip now and then; of two writes of a key the one with the later Lamport time stays. */
+function lastWriteWins(random: RandomStream): MessageService {
+  const replicas = Array.from({ length: REPLICAS }, (): Replica => ({ clock: 0, values: new Map() }));
+  return (_, request) => {
+    merge(random.pick(replicas), random.pick(replicas));
+    const replica = random.pick(replicas);
+    const name = nameOf(request);
+    const { answer, write } = effectOn(replica.values.get(name), request);
+    if (write !== undefined) replica.values.set(name, { time: replica.clock++, value: write.value });
+    return answer;
+  };
+}
+
+function merge(from: Replica, into: Replica): void {
+  into.clock = Math.max(into.clock, from.clock);
+  for (const [name, theirs] of from.values)
+    if (theirs.time > (into.values.get(name)?.time ?? -1)) into.values.set(name, theirs);
+}
+
+/** Numbers that only grow, from 0 on. */
+function timestamps(): MessageService {
+  let next = 0;
+  return (_, { type }) =>
+    type === 'ts' ? { type: 'ts_ok', ts: next++ } : error(10, `there is no ${type} here; there is ts`);
+}

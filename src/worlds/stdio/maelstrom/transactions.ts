@@ -1,0 +1,33 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Key } from '../../../../histories/op.ts';
+import { BrokenRule, type Exchange, field, isList } from './exchange.ts';
+import { keyOf, numberOf } from './keys.ts';
+
+type MicroOperation = readonly [f: string, key: Key, value: unknown];
+
+/** A whole transaction in a request; its answer has the same parts, with what was read. */
+export const transaction: Exchange = {
+  request: ({ value }) => ({
+    type: 'txn',
+    txn: (value as readonly MicroOperation[]).map(([f, key, argument]) => [f, numberOf(key), argument]),
+  }),
+  result(answer, { value }) {
+    const asked = value as readonly MicroOperation[];
+    const parts = field(answer, 'txn', isList, 'the transaction with what it read');
+    if (parts.length !== asked.length)
+      throw new BrokenRule(`its "txn" has ${parts.length} operations, where ${asked.length} were asked for`);
+    return parts.map((part, i) => completed(part, asked[i]!, i));
+  },
+};
+
+function completed(part: unknown, [f, key, argument]: MicroOperation, i: number): MicroOperation {
+  if (!isList(part) || part.length !== 3)
+    throw new BrokenRule(`operation ${i + 1} of its "txn" must be [${JSON.stringify(f)}, key, value]`);
+  const [answered, number, value] = part;
+  if (answered !== f || keyOf(number) !== key)
+    throw new BrokenRule(`operation ${i + 1} of its "txn" is another than was asked for`);
+  if (f !== 'r' && !isDeepStrictEqual(value, argument))
+    throw new BrokenRule(`operation ${i + 1} of its "txn" must give back the value that was to be written`);
+  // Written values begin at 1: in languages whose numbers can't be null, 0 is a register that nobody has written.
+  return [f, key, f === 'r' && value === 0 ? null : value];
+}

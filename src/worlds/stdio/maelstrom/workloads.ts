@@ -1,0 +1,110 @@
+import type { Invocation } from '../../../core/world/client.ts';
+import type { Guarantee } from '../../../core/world/system.ts';
+import { KEY_DOES_NOT_EXIST } from './errors.ts';
+import { type Exchange, field, isAnything, isInteger, isList } from './exchange.ts';
+import { numberOf } from './keys.ts';
+import { assign, poll, send } from './logs.ts';
+import { transaction } from './transactions.ts';
+
+/** One of Maelstrom's workloads (doc/workloads.md) as one of ours: which it is, and how its functions are asked for. */
+export interface MaelstromWorkload {
+  readonly workload: string;
+  readonly functions: Readonly<Record<string, Exchange>>;
+  /** Promises that programs must keep; null: what `consistency` says. */
+  readonly promises: readonly Guarantee[] | null;
+}
+
+/** A request with the operation's value in one field, which is answered by a mere yes. */
+function update(type: string, name: string): Exchange {
+  return { request: ({ value }) => ({ type, [name]: value }), result: (_, { value }) => value };
+}
+
+/** A request for everything, which is answered in one field. */
+function read(name: string, is: (value: unknown) => value is unknown, what: string): Exchange {
+  return {
+    reads: true,
+    request: () => ({ type: 'read' }),
+    result: (answer) => field(answer, name, is, what),
+  };
+}
+
+function keyed(
+  request: (operation: Invocation) => Record<string, unknown>,
+  type: string,
+): Exchange['request'] {
+  return (operation) => ({ type, key: numberOf(operation.key!), ...request(operation) });
+}
+
+const counter = {
+  add: update('add', 'delta'),
+  read: read('value', isInteger, 'a whole number'),
+};
+
+const transactions = { txn: transaction };
+
+/** By the names that Maelstrom gives them. */
+export const MAELSTROM_WORKLOADS = {
+  echo: {
+    workload: 'echo',
+    promises: [],
+    functions: {
+      echo: {
+        request: ({ value }) => ({ type: 'echo', echo: value }),
+        result: (answer) => field(answer, 'echo', isAnything, 'what was sent'),
+      },
+    },
+  },
+  'unique-ids': {
+    workload: 'unique-ids',
+    promises: [],
+    functions: {
+      generate: {
+        request: () => ({ type: 'generate' }),
+        result: (answer) => field(answer, 'id', isAnything, 'the new id'),
+      },
+    },
+  },
+  broadcast: {
+    workload: 'set',
+    promises: ['eventual'],
+    functions: {
+      add: update('broadcast', 'message'),
+      read: read('messages', isList, 'a list of all messages'),
+    },
+  },
+  'g-set': {
+    workload: 'set',
+    promises: ['eventual'],
+    functions: { add: update('add', 'element'), read: read('value', isList, 'a list of all elements') },
+  },
+  'g-counter': { workload: 'counter', promises: ['eventual'], functions: counter },
+  'pn-counter': { workload: 'counter', promises: ['eventual'], functions: counter },
+  'lin-kv': {
+    workload: 'register',
+    promises: ['linearizable'],
+    functions: {
+      read: {
+        reads: true,
+        request: keyed(() => ({}), 'read'),
+        result: (answer) => field(answer, 'value', isAnything, 'the value of the key'),
+        means: { [KEY_DOES_NOT_EXIST]: null },
+      },
+      write: {
+        request: keyed(({ value }) => ({ value }), 'write'),
+        result: (_, { value }) => value,
+      },
+      cas: {
+        request: keyed(({ value }) => {
+          const [from, to] = value as readonly [unknown, unknown];
+          return { from, to };
+        }, 'cas'),
+        result: (_, { value }) => value,
+      },
+    },
+  },
+  'txn-list-append': { workload: 'append', promises: null, functions: transactions },
+  'txn-rw-register': { workload: 'rw-register', promises: null, functions: transactions },
+  kafka: { workload: 'kafka', promises: [], functions: { send, poll, assign } },
+} as const satisfies Readonly<Record<string, MaelstromWorkload>>;
+
+export type MaelstromName = keyof typeof MAELSTROM_WORKLOADS;

@@ -1,0 +1,24 @@
+import type { MessageBody } from '../../core/world/message-deployment.ts';
+
+/** A message in the network: a line of JSON. */
+export interface Message {
+  readonly src: string;
+  readonly dest: string;
+  readonly body: MessageBody;
+}
+
+/** Reads a line that a node has written; a text says which rule of the protocol it breaks. */
+export function readMessage(line: string): Message | string {
+  let message: Partial<Message> | null;
+  try {
+    message = JSON.parse(line);
+  } catch {
+    return 'it is no JSON; what is meant for people belongs to stderr';
+  }
+  if (typeof message !== 'object' || message === null)
+    return 'a message is an object with src, dest and body';
+  for (const name of ['src', 'dest'] as const)
+    if (typeof message[name] !== 'string') return `"${name}" must name a node, as a text`;
+  if (typeof message.body !== 'object' || message.body === null) return '"body" must be an object';
+  return message as Message;
+}

@@ -1,0 +1,189 @@
+import type { NodeId } from '../../core/faults/fault.ts';
+import { ConnectionError } from '../../core/world/client.ts';
+import {
+  type MessageBody,
+  type MessageClientContext,
+  type MessageDeployment,
+  type MessageService,
+  ProtocolError,
+} from '../../core/world/message-deployment.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import type { RandomStream } from '../../core/world/random.ts';
+import { type Message, readMessage } from './message.ts';
+import type { MessageNetwork } from './message-network.ts';
+import { fallSilent } from './silence.ts';
+import { type Backlog, Traffic } from './traffic.ts';
+
+/** The processes of nodes, as the post needs them. */
+export interface Receivers {
+  /** Gives a node a line, if its process lives. */
+  write(node: NodeId, line: string): void;
+  alive(node: NodeId): boolean;
+  backlog(): Backlog;
+  /** The last lines of a node's log. */
+  lastLines(node: NodeId): readonly string[];
+}
+
+export interface PostOptions {
+  readonly nodes: readonly NodeId[];
+  /** Services besides the nodes. Each stands beside one of them: a cut around that node cuts it off too. */
+  readonly services: MessageDeployment['services'];
+  readonly random: RandomStream;
+  readonly network: MessageNetwork;
+  readonly receivers: Receivers;
+  now(): Nanos;
+  /** Delivers an answer to a client; default: at once. */
+  readonly deliver?: (act: () => void) => void;
+  /** Called with every message as it is sent. */
+  readonly journal?: ((line: string) => void) | undefined;
+  /** Ends the run. */
+  fail(error: Error): void;
+}
+
+/** A request of a client that waits for its answer. */
+interface Waiting {
+  readonly node: NodeId;
+  readonly answer: (body: MessageBody) => void;
+  readonly lost: (error: ConnectionError) => void;
+}
+
+/** Characters of a message that are shown. */
+const SHOWN = 400;
+
+function stormOf(messages: string): ProtocolError {
+  return new ProtocolError(`a storm of messages: ${messages}`);
+}
+
+/** Router of all messages between nodes, clients and services. */
+export class Post {
+  private readonly options: PostOptions;
+  private readonly traffic: Traffic;
+  private readonly deliver: (act: () => void) => void;
+  private readonly numbers: ReadonlyMap<string, number>;
+  private readonly servants: ReadonlyMap<string, { readonly service: MessageService; readonly home: number }>;
+  private readonly waiting = new Map<string, Waiting>();
+  private clients = 0;
+
+  constructor(options: PostOptions) {
+    this.options = options;
+    this.traffic = new Traffic(options.now);
+    this.deliver = options.deliver ?? ((act) => act());
+    this.numbers = new Map(options.nodes.map((node, i) => [node, i]));
+    const { nodes, services, random } = options;
+    const places = random.fork('homes');
+    this.servants = new Map(
+      Object.entries(services(random.fork('services'))).map(([name, service]) => [
+        name,
+        { service, home: places.int(nodes.length) },
+      ]),
+    );
+  }
+
+  /** Takes a line that a node has written. */
+  take(sender: NodeId, line: string): void {
+    if (line.trim() === '') return;
+    const message = readMessage(line);
+    if (typeof message === 'string') this.refuse(sender, line, message);
+    else this.bring(sender, line, message);
+  }
+
+  private bring(sender: NodeId, line: string, { dest, body }: Message): void {
+    const { network, receivers, journal, fail } = this.options;
+    journal?.(line);
+    const from = this.numbers.get(sender)!;
+    const to = this.numbers.get(dest);
+    const servant = this.servants.get(dest);
+    if (to !== undefined) {
+      network.carry(from, to, line.length, () => receivers.write(dest, line));
+      const storm = this.traffic.note(body.type, sender, receivers.backlog);
+      if (storm !== undefined) fail(stormOf(storm));
+    } else if (servant !== undefined) {
+      this.serve(sender, dest, servant, body);
+    } else if (/^c\d+$/.test(dest)) {
+      network.carryForClient(from, 'client', () => this.answer(dest, body));
+    } else {
+      const known = [...this.numbers.keys(), ...this.servants.keys()].join(', ');
+      this.refuse(sender, line, `there is nobody called "${dest}"; there are ${known} and clients`);
+    }
+  }
+
+  /** Rejects when nodes only pass on what they have received, without end. Nothing that nodes send arrives afterwards. */
+  async refuseStorm(): Promise<void> {
+    const { traffic } = this;
+    if (traffic.isSuspicious && (await fallSilent(this.options.network))) throw stormOf(traffic.describe());
+  }
+
+  /** The node's process has ended: its clients notice. */
+  hangUp(node: NodeId): void {
+    for (const [id, { node: asked, lost }] of this.waiting) {
+      if (asked !== node) continue;
+      this.waiting.delete(id);
+      this.deliver(() => lost(new ConnectionError('reset', node)));
+    }
+  }
+
+  /** A new client, with an address of its own. */
+  client(): MessageClientContext {
+    const address = `c${this.clients++}`;
+    let asked = 0;
+    return {
+      request: (node, body) => this.request(address, ++asked, node, body),
+      refuse: (node, request, answer, rule) => {
+        const error = this.broken(
+          `${node} answered ${JSON.stringify(request.type)} with this: ${rule}`,
+          JSON.stringify(answer),
+          node,
+        );
+        this.options.fail(error);
+        throw error;
+      },
+    };
+  }
+
+  private request(client: string, id: number, node: NodeId, body: MessageBody): Promise<MessageBody> {
+    const { network, receivers, journal } = this.options;
+    if (!receivers.alive(node)) return Promise.reject(new ConnectionError('refused', node));
+    this.traffic.operations++;
+    const line = JSON.stringify({ src: client, dest: node, body: { ...body, msg_id: id } });
+    journal?.(line);
+    return new Promise((answer, lost) => {
+      this.waiting.set(`${client}/${id}`, { node, answer, lost });
+      network.carryForClient(this.numbers.get(node)!, 'node', () => receivers.write(node, line));
+    });
+  }
+
+  private answer(client: string, body: MessageBody): void {
+    const id = `${client}/${body.in_reply_to}`;
+    const asked = this.waiting.get(id);
+    // Nobody waits for an answer that comes twice, or too late.
+    if (asked === undefined) return;
+    this.waiting.delete(id);
+    this.deliver(() => asked.answer(body));
+  }
+
+  private serve(
+    node: NodeId,
+    name: string,
+    { service, home }: { readonly service: MessageService; readonly home: number },
+    request: MessageBody,
+  ): void {
+    const { network, receivers, journal } = this.options;
+    const from = this.numbers.get(node)!;
+    network.carry(from, home, 0, () => {
+      const body = { ...service(node, request), in_reply_to: request.msg_id };
+      const line = JSON.stringify({ src: name, dest: node, body });
+      journal?.(line);
+      network.carry(home, from, 0, () => receivers.write(node, line));
+    });
+  }
+
+  private refuse(node: NodeId, line: string, rule: string): void {
+    this.options.fail(this.broken(`${node} wrote a line to stdout that is no message: ${rule}`, line, node));
+  }
+
+  private broken(what: string, line: string, node: NodeId): ProtocolError {
+    const shown = line.length > SHOWN ? `${line.slice(0, SHOWN)}... (${line.length} characters)` : line;
+    const log = this.options.receivers.lastLines(node).map((one) => `\n  its log: ${one}`);
+    return new ProtocolError(`${what}\n  ${shown}${log.join('')}`);
+  }
+}

@@ -1,0 +1,20 @@
+import { mix } from '../../../core/coverage/feature-hash.ts';
+import type { SimCoverage } from '../../sim/coverage/sim-coverage.ts';
+import { type Outcome, type Thread, WAITS } from '../kernel/kernel.ts';
+import { CALL } from '../trace/calls.ts';
+
+/** Calls by which programs commit. Each is a cue when it begins to wait, and again when it is over. */
+const COMMITS: ReadonlySet<number> = new Set([
+  CALL.fsync,
+  CALL.fdatasync,
+  CALL.rename,
+  CALL.renameat,
+  CALL.renameat2,
+]);
+
+/** Notes a system call with its error, or with whether it waits, for the search. */
+export function coverCall(coverage: SimCoverage, { call, process }: Thread, outcome: Outcome): void {
+  const result = outcome === WAITS ? 1 : typeof outcome === 'number' ? Math.min(outcome, 0) : 0;
+  const { id, now } = process.machine;
+  coverage.noteCall(now, id, mix(call, result), COMMITS.has(call));
+}

@@ -1,0 +1,267 @@
+import { MILLISECOND } from '../../../core/world/nanos.ts';
+import { ChannelEnd, newPipe } from '../descriptors/byte-channel.ts';
+import type { Description } from '../descriptors/description.ts';
+import { Epoll } from '../descriptors/epoll.ts';
+import { newPair } from '../descriptors/paired-socket.ts';
+import { EventCounter, TimerDescription } from '../descriptors/small.ts';
+import { isSocket } from '../descriptors/socket.ts';
+import { ERRNO } from '../kernel/errno.ts';
+import { ACCESS, CLOSE_ON_EXEC, NONBLOCKING } from '../kernel/files/open-flags.ts';
+import { type Outcome, PASS_THROUGH, type Process, type Thread } from '../kernel/kernel.ts';
+import { durationOf, isTime, timespecOf } from '../kernel/time/clock.ts';
+import { ownershipBy } from '../kernel/users/permissions.ts';
+import type { Answers, Handler } from './handler.ts';
+import { ioSignalCommand, setAsync, stopIoSignals } from './io-signals.ts';
+import { isOpen } from './open-descriptor.ts';
+import { askCards } from './sockets/interfaces.ts';
+import { makerOf } from './sockets/of-socket.ts';
+
+/**
+ * Puts a simulated description behind a descriptor that the real kernel has made. That keeps its number and its options there, and is never read or written.
+ */
+export function standIn(thread: Thread, fd: number, description: Description, flags: number): number {
+  if (fd < 0) return fd;
+  description.blocks = (flags & NONBLOCKING) === 0;
+  if (thread.process.machine.files.owners !== null) description.ownership ??= ownershipBy(thread.credentials);
+  thread.process.table.set(fd, description, (flags & CLOSE_ON_EXEC) !== 0);
+  return fd;
+}
+
+const made =
+  (make: (thread: Thread) => Description, flags: number | null): Handler =>
+  (thread) =>
+    standIn(thread, thread.native(), make(thread), flags === null ? 0 : thread.int(flags));
+
+const pipe =
+  (flags: number | null): Handler =>
+  (thread) => {
+    const result = thread.native();
+    if (result === 0) bothEnds(thread, thread.argument(0), newPipe(), flags === null ? 0 : thread.int(flags));
+    return result;
+  };
+
+function bothEnds(thread: Thread, address: number, ends: readonly Description[], flags: number): void {
+  const fds = thread.copy(address, 8);
+  for (const [i, end] of ends.entries()) standIn(thread, fds.readInt32LE(4 * i), end, flags);
+}
+
+const SEMAPHORE = 1;
+const counter = (flags: number | null): Handler =>
+  made(
+    (thread) => new EventCounter(thread.int(0), flags !== null && (thread.int(flags) & SEMAPHORE) !== 0),
+    flags,
+  );
+
+/** A copy of a descriptor that the real kernel has made. */
+function copied(thread: Thread, result: number, closesOnExec: boolean): number {
+  if (result < 0) return result;
+  const { table } = thread.process;
+  const description = table.get(thread.int(0));
+  if (description === undefined) table.close(result);
+  else if (result !== thread.int(0)) table.set(result, description, closesOnExec);
+  return result;
+}
+
+export const DESCRIPTOR_CALLS: Answers = {
+  pipe: pipe(null),
+  pipe2: pipe(1),
+  socketpair(thread) {
+    const result = thread.native();
+    const KIND = 0xf;
+    const ends = newPair(thread.int(1) & KIND, makerOf(thread));
+    if (result === 0) bothEnds(thread, thread.argument(3), ends, thread.int(1));
+    return result;
+  },
+  eventfd: counter(null),
+  eventfd2: counter(1),
+  epoll_create: made(() => new Epoll(), null),
+  epoll_create1: made(() => new Epoll(), 0),
+  timerfd_create(thread) {
+    const result = thread.native();
+    const { machine } = thread.process;
+    return standIn(thread, result, new TimerDescription(thread.int(0), () => machine.now), thread.int(1));
+  },
+  timerfd_settime(thread) {
+    const timer = timerOf(thread);
+    if (typeof timer === 'number') return timer;
+    const { machine } = thread.process;
+    const times = thread.copy(thread.argument(2), 32);
+    const first = times.subarray(16);
+    const KNOWN_FLAGS = 3;
+    if (!isTime(times) || !isTime(first) || (thread.int(1) & ~KNOWN_FLAGS) !== 0) return ERRNO.EINVAL;
+    const interval = durationOf(times);
+    if (thread.argument(3) !== 0) giveTimer(thread, thread.argument(3), timer);
+    if (durationOf(first) === 0) {
+      timer.set(null, interval);
+      return 0;
+    }
+    const ABSOLUTE = 1;
+    const isAbsolute = (thread.int(1) & ABSOLUTE) !== 0;
+    let deadline = isAbsolute ? machine.when(timer.clock, first) : machine.after(durationOf(first));
+    timer.set((ring) => {
+      const at = machine.now + machine.trueTimeUntil(deadline);
+      deadline = { ...deadline, at: deadline.at + interval };
+      return { alarm: machine.at(at, ring), at };
+    }, interval);
+    return 0;
+  },
+  timerfd_gettime(thread) {
+    const timer = timerOf(thread);
+    return typeof timer === 'number' ? timer : giveTimer(thread, thread.argument(1), timer);
+  },
+  close(thread) {
+    stopIoSignals(thread.process, thread.int(0));
+    thread.process.table.close(thread.int(0));
+    return PASS_THROUGH;
+  },
+  close_range(thread) {
+    const CLOSE_LATER = 4;
+    if ((thread.int(2) & CLOSE_LATER) === 0)
+      thread.process.table.closeRange(thread.argument(0) % 2 ** 32, thread.argument(1) % 2 ** 32);
+    return PASS_THROUGH;
+  },
+  dup: (thread) => copied(thread, thread.native(), false),
+  dup2: (thread) => copied(thread, thread.native(), false),
+  dup3: (thread) => copied(thread, thread.native(), (thread.int(2) & CLOSE_ON_EXEC) !== 0),
+  fcntl,
+  ioctl,
+  flock(thread) {
+    const AT_ONCE = 4;
+    const result = thread.native({ 1: thread.int(1) | AT_ONCE });
+    return result === ERRNO.EAGAIN && (thread.int(1) & AT_ONCE) === 0 ? waitForLock(thread) : result;
+  },
+};
+
+function timerOf(thread: Thread): TimerDescription | number {
+  const timer = thread.process.table.get(thread.int(0));
+  if (timer instanceof TimerDescription) return timer;
+  return timer === undefined && !isOpen(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EINVAL;
+}
+
+/** Writes after which time a timer rings again, and how long it still runs (`struct itimerspec`, or with microseconds `struct itimerval`). */
+export function giveTimer(
+  thread: Thread,
+  address: number,
+  { interval, left }: Pick<TimerDescription, 'interval' | 'left'>,
+  unit: 1 | 1_000 = 1,
+): number {
+  thread.put(address, Buffer.concat([interval, left].map((time) => timespecOf(time, unit))));
+  return 0;
+}
+
+/** A lock of a file that another process has is asked for again after so long. */
+const LOCK_RETRY = MILLISECOND;
+
+/** Of a `struct flock`. */
+const LOCK_BYTES = 32;
+
+function waitForLock(thread: Thread): Outcome {
+  return thread.waitFor([], thread.process.machine.after(LOCK_RETRY));
+}
+
+function fcntl(thread: Thread): Outcome {
+  const [fd, command, argument] = [thread.int(0), thread.int(1), thread.int(2)];
+  const { table } = thread.process;
+  const description = table.get(fd);
+  switch (command) {
+    case 0: // F_DUPFD
+      return copied(thread, thread.native(), false);
+    case 1030: // F_DUPFD_CLOEXEC
+      return copied(thread, thread.native(), true);
+    case 2: // F_SETFD
+      table.closeOnExec(fd, (argument & 1) !== 0);
+      return PASS_THROUGH;
+    case 3: {
+      // F_GETFL
+      if (description === undefined || description.access === null) return PASS_THROUGH;
+      const blocks = description.blocks ? 0 : NONBLOCKING;
+      return (thread.native() & ~(ACCESS | NONBLOCKING)) | description.access | blocks;
+    }
+    case 4: // F_SETFL
+      if (description !== undefined) description.blocks = (argument & NONBLOCKING) === 0;
+      setAsync(thread, fd, argument);
+      return PASS_THROUGH;
+    case 5: // F_GETLK
+      return whoLocks(thread);
+    case 1031: // F_SETPIPE_SZ
+      return description instanceof ChannelEnd ? resizePipe(thread, description) : PASS_THROUGH;
+    case 7: // F_SETLKW
+    case 38: {
+      // F_OFD_SETLKW: the same without waiting
+      const { process } = thread;
+      const result = thread.native({ 1: command - 1 });
+      const isTaken = result === ERRNO.EAGAIN || result === ERRNO.EACCES;
+      process.waitsFor = isTaken && command === 7 ? holderOf(thread) : null;
+      for (let other = process.waitsFor; other !== null; other = other.waitsFor)
+        if (other === process) {
+          process.waitsFor = null;
+          return ERRNO.EDEADLK;
+        }
+      thread.onInterrupt = () => {
+        process.waitsFor = null;
+        return null;
+      };
+      return isTaken ? waitForLock(thread) : result;
+    }
+    default:
+      return ioSignalCommand(thread) ?? PASS_THROUGH;
+  }
+}
+
+/** The process that has a lock for which a thread waits. */
+function holderOf(thread: Thread): Process | null {
+  const GET = 5;
+  const lock = thread.copy(thread.argument(2), LOCK_BYTES);
+  const { machine } = thread.process;
+  thread.native({ 1: GET, 2: machine.page.put(lock) });
+  return machine.processes.get(machine.idOf(machine.page.get(LOCK_BYTES).readInt32LE(24))) ?? null;
+}
+
+const PAGE = 4096;
+
+/** A pipe never gets smaller than what is in it. */
+function resizePipe(thread: Thread, { incoming, outgoing }: ChannelEnd): number {
+  const channel = (incoming ?? outgoing)!;
+  // It has a power of two of pages.
+  const pages = Math.max(1, thread.argument(2) / PAGE);
+  if (PAGE * 2 ** (32 - Math.clz32(Math.ceil(pages) - 1)) < channel.bytes.size) return ERRNO.EBUSY;
+  const size = thread.native();
+  if (size > 0) channel.size = size;
+  return size;
+}
+
+/** Which process is in the way of a lock, in a `struct flock`. */
+function whoLocks(thread: Thread): number {
+  const PROCESS = 24;
+  const UNLOCKED = 2;
+  const result = thread.native();
+  if (result !== 0) return result;
+  const lock = thread.copy(thread.argument(2), LOCK_BYTES);
+  const id = lock.readInt32LE(PROCESS);
+  if (lock.readInt16LE(0) !== UNLOCKED && id > 0)
+    thread.putInt(thread.argument(2) + PROCESS, thread.process.machine.idOf(id));
+  return result;
+}
+
+function ioctl(thread: Thread): Outcome {
+  const fd = thread.int(0);
+  const { table } = thread.process;
+  const description = table.get(fd);
+  switch (thread.argument(1)) {
+    case 0x5421: // FIONBIO
+      if (description !== undefined) description.blocks = thread.readInt(thread.argument(2)) === 0;
+      return PASS_THROUGH;
+    case 0x5451: // FIOCLEX
+      table.closeOnExec(fd, true);
+      return PASS_THROUGH;
+    case 0x5450: // FIONCLEX
+      table.closeOnExec(fd, false);
+      return PASS_THROUGH;
+    case 0x541b: // FIONREAD
+      if (description === undefined) return PASS_THROUGH;
+      thread.putInt(thread.argument(2), description.readable);
+      return 0;
+    default:
+      return description !== undefined && isSocket(description) ? askCards(thread) : PASS_THROUGH;
+  }
+}

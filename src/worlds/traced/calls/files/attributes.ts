@@ -1,0 +1,226 @@
+import { readlinkSync } from 'node:fs';
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { CHARACTER_DEVICE, DIRECTORY, SOCKET, TYPE_MASK } from '../../../node/files/inode.ts';
+import type { ChangeOfFile } from '../../disk/copies.ts';
+import { lookAt, lookBehind } from '../../disk/look-at.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
+import { USER } from '../../kernel/user.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
+import { CALL } from '../../trace/calls.ts';
+import type { TracedCall } from '../../trace/filter.ts';
+import { attributesOf } from '../../trace/libc.ts';
+import type { Answers, Handler } from '../handler.ts';
+import { isUsable } from '../open-descriptor.ts';
+import { refusing, unknown } from '../refusals.ts';
+import { pathOf } from './file-names.ts';
+import { askAccess, changeMode, changeOwner, noteMaker } from './owners.ts';
+import { ownershipOf } from './permissions.ts';
+import { change, meantFile, noteAnswer, realPaths, seenPath } from './real-paths.ts';
+
+/** A call that the real kernel makes, with real paths. `places`: the arguments that are paths. */
+const withPaths =
+  (...places: readonly number[]): Handler =>
+  (thread) => {
+    const changed = realPaths(thread, ...places);
+    return Object.keys(changed).length === 0 ? PASS_THROUGH : thread.native(changed);
+  };
+
+/** A call that makes or changes a file at a path. */
+const changing =
+  (place: number, how?: ChangeOfFile): Handler =>
+  (thread) => {
+    outside(() => change(thread, place, how));
+    const result = thread.native(realPaths(thread, place));
+    if (result === 0) noteChange(thread, pathOf(thread, place));
+    if (result === 0 && how === 'made') noteMaker(thread, pathOf(thread, place));
+    return result;
+  };
+
+/** Notes when something about a file has changed that is not its content. */
+function noteChange(thread: Thread, path: string): void {
+  const about = outside(() => lookBehind(path));
+  if (about !== null) thread.process.machine.files.times.changed(about);
+}
+
+/** Whether an open file is one of the real machine, which the programs of a simulated one only read. */
+export function isForeign(thread: Thread, fd: number): boolean {
+  const { folder } = thread.process.machine.files;
+  try {
+    const path = outside(() => readlinkSync(`/proc/${thread.tracee.tid}/fd/${fd}`));
+    return path.startsWith('/') && !path.startsWith(`${folder}/`) && !path.startsWith('/memfd:');
+  } catch {
+    return false;
+  }
+}
+
+/** Where there is one user, all files are its own, whatever programs say. */
+const owning =
+  (place: number): Handler =>
+  (thread) =>
+    outside(() => lookAt(pathOf(thread, place))) === null ? ERRNO.ENOENT : 0;
+
+/** Chooses between two handlers: for machines with one user, and with many. */
+const byUsers =
+  (one: Handler, many: Handler): Handler =>
+  (thread) =>
+    (thread.process.machine.files.owners === null ? one : many)(thread);
+
+const STAT = PROCESSOR.layout.stat;
+
+/** Flags of newfstatat(2): the file is that of the descriptor; besides, others that are known. */
+const EMPTY_PATH = 0x1000;
+const KNOWN_FLAGS = 0x1900;
+
+/** A call that fills a `struct stat`, with values that are the same in each run. */
+const attributes =
+  (into: number, place?: number): Handler =>
+  (thread) => {
+    const address = thread.argument(into);
+    const stat = Buffer.allocUnsafe(STAT.bytes);
+    const found = lookFor(thread, place, stat);
+    const isAsked = found !== null && thread.call === CALL.newfstatat;
+    if (found !== null && found < 0) {
+      if (isAsked) noteAnswer(thread, { call: CALL.newfstatat, result: found }, 3);
+      return found;
+    }
+    if (found === null) {
+      const result = thread.native(realPaths(thread, ...(place === undefined ? [] : [place])));
+      if (result !== 0) return result;
+      thread.copy(address, STAT.bytes).copy(stat);
+    }
+    maskAttributes(thread, stat, pathAt(thread, place));
+    thread.put(address, stat);
+    if (isAsked) noteAnswer(thread, { call: CALL.newfstatat, result: 0, attributes: stat }, 3);
+    return 0;
+  };
+
+/** Reads the attributes of a file in place of the program, which takes a fraction of the time. Null where the real kernel must answer the program itself. */
+function lookFor(thread: Thread, place: number | undefined, into: Buffer): number | null {
+  const flags = thread.call === CALL.newfstatat ? thread.int(3) : 0;
+  if ((flags & ~KNOWN_FLAGS) !== 0) return null;
+  const file = place === undefined ? null : meantFile(thread, place);
+  if (file !== null) return attributesOf(file.real, !file.isLink, into);
+  if (place !== undefined && (flags & EMPTY_PATH) === 0) return null;
+  const found = attributesOf(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`, true, into);
+  return found === 0 ? 0 : null;
+}
+
+/** The path of a file of which an argument has the path; absent: the first is its descriptor. */
+function pathAt(thread: Thread, place: number | undefined): string {
+  const { id, machine, table } = thread.process;
+  if (place !== undefined) return outside(() => seenPath(thread, place));
+  const fd = thread.int(0);
+  if (machine.files.owners !== null && table.get(fd) !== undefined) return `/proc/${id}/fd/${fd}`;
+  return outside(() => machine.files.seen(readlinkSync(`/proc/${thread.tracee.tid}/fd/${fd}`)));
+}
+
+/** Calls about extended attributes, which simulated disks don't have. */
+const EXTENDED_ATTRIBUTES = [
+  ...(['setxattr', 'lsetxattr', 'fsetxattr', 'getxattr', 'lgetxattr', 'fgetxattr'] as const),
+  ...(['listxattr', 'llistxattr', 'flistxattr', 'removexattr', 'lremovexattr', 'fremovexattr'] as const),
+] as const satisfies readonly TracedCall[];
+
+export const ATTRIBUTE_CALLS: Answers = {
+  access: byUsers(withPaths(0), askAccess(0, 1)),
+  faccessat: byUsers(withPaths(1), askAccess(1, 2)),
+  faccessat2: refusing('unknown', byUsers(unknown, askAccess(1, 2, 3))),
+  chdir: withPaths(0),
+  chmod: byUsers(changing(0), changeMode(0, 1)),
+  fchmodat: byUsers(changing(1), changeMode(1, 2)),
+  fchmod: byUsers(
+    (thread) => {
+      if (isForeign(thread, thread.int(0))) return 0;
+      const result = thread.native();
+      if (result === 0) noteChange(thread, `/proc/${thread.tracee.tid}/fd/${thread.int(0)}`);
+      return result;
+    },
+    changeMode(null, 1),
+  ),
+  chown: byUsers(owning(0), changeOwner(0, 1)),
+  lchown: byUsers(owning(0), changeOwner(0, 1)),
+  fchown: byUsers((thread) => (isUsable(thread, thread.int(0)) ? 0 : ERRNO.EBADF), changeOwner(null, 1)),
+  fchownat: byUsers(owning(1), changeOwner(1, 2)),
+  mknod: changing(0, 'made'),
+  mknodat: changing(1, 'made'),
+  ...Object.fromEntries(
+    EXTENDED_ATTRIBUTES.map((name) => [
+      name,
+      refusing('unsupported', (thread) =>
+        name.startsWith('f') && !isUsable(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EOPNOTSUPP,
+      ),
+    ]),
+  ),
+  stat: attributes(1, 0),
+  lstat: attributes(1, 0),
+  fstat: attributes(1),
+  newfstatat: attributes(2, 1),
+  statfs: (thread) => fileSystem(thread, realPaths(thread, 0)),
+  fstatfs: (thread) => fileSystem(thread, {}),
+};
+
+/** How much room there is on the disk. */
+function fileSystem(thread: Thread, changed: Record<number, number>): number {
+  const result = thread.native(changed);
+  if (result !== 0) return result;
+  const info = thread.copy(thread.argument(1), 120);
+  for (const [word, value] of [
+    [2, 1n << 22n],
+    [3, 1n << 21n],
+    [4, 1n << 21n],
+    [5, 1n << 20n],
+    [6, 1n << 19n],
+    [7, 1n],
+  ] as const)
+    info.writeBigUInt64LE(value, 8 * word);
+  thread.put(thread.argument(1), info);
+  return 0;
+}
+
+/** The size of a folder: on a real disk it depends on how many names it ever had. */
+const FOLDER_SIZE = 4096n;
+/** A time after the beginning of any run, s since 1970. */
+const LATE = 1n << 40n;
+/** Devices below are the kernel's own (major number 0). */
+const OF_NO_DISK = 1n << 8n;
+
+/** Replaces the values of a `struct stat` that would differ from run to run. */
+function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
+  const { machine } = thread.process;
+  const on = stat.readBigUInt64LE(0);
+  const type = stat.readUInt32LE(STAT.mode) & TYPE_MASK;
+  const isSocket = type === SOCKET && on < OF_NO_DISK;
+  if (type === DIRECTORY) stat.writeBigInt64LE(FOLDER_SIZE, 48);
+  // Links in /proc show a socket with the same number, as socket:[92].
+  const inode = stat.readBigUInt64LE(8);
+  const id = machine.files.inode(isSocket ? 0n : on, inode);
+  stat.writeBigUInt64LE(BigInt(machine.files.deviceOf(path)), 0);
+  stat.writeBigUInt64LE(BigInt(id), 8);
+  const [mode, uid, gid] = [STAT.mode, STAT.user, STAT.group].map((at) => stat.readUInt32LE(at)) as [
+    number,
+    number,
+    number,
+  ];
+  if (machine.files.owners !== null) {
+    const owner = ownershipOf(machine, path, { dev: on, ino: inode, mode, uid, gid });
+    stat.writeUInt32LE((mode & TYPE_MASK) | owner.mode, STAT.mode);
+    stat.writeUInt32LE(owner.user, STAT.user);
+    stat.writeUInt32LE(owner.group, STAT.group);
+  } else if (uid === process.getuid!()) {
+    stat.writeUInt32LE(USER, STAT.user);
+    stat.writeUInt32LE(USER, STAT.group);
+  }
+  stat.writeBigInt64LE((stat.readBigInt64LE(48) + 511n) / 512n, 64);
+  stat.writeUInt32LE(stat.readUInt32LE(STAT.links) - machine.disk.removedNames(on, inode), STAT.links);
+  // Devices are those of the real machine, which has made them when it began.
+  const isDevice = machine.files.hasRoot && type === CHARACTER_DEVICE;
+  const times = machine.files.timesOf(on, inode, isDevice ? LATE : stat.readBigInt64LE(88));
+  for (const [at, { seconds, nanos }] of [
+    [72, times.accessed],
+    [88, times.modified],
+    [104, times.changed],
+  ] as const) {
+    stat.writeBigInt64LE(seconds, at);
+    stat.writeBigInt64LE(nanos, at + 8);
+  }
+}

@@ -1,0 +1,62 @@
+import type { Nanos } from '../../../../core/world/nanos.ts';
+import type { Description } from '../../descriptors/description.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import type { Outcome, Thread } from '../../kernel/kernel.ts';
+import { SIGPIPE, signalFrom } from '../../kernel/signals.ts';
+import { identityOf } from '../../kernel/users/credentials.ts';
+import { gather, type Piece, roomOf, scatter } from './pieces.ts';
+
+/** Waits until there is something to read, as long as the program is willing to (SO_RCVTIMEO). */
+export function waitToRead(thread: Thread, description: Description): Outcome {
+  return waitAtMost(thread, description, description.readTimeout);
+}
+
+/** Waits until there is room for more, as long as the program is willing to (SO_SNDTIMEO). */
+export function waitToWrite(thread: Thread, description: Description): Outcome {
+  return waitAtMost(thread, description, description.writeTimeout);
+}
+
+function waitAtMost(thread: Thread, description: Description, timeout: Nanos): Outcome {
+  if (timeout === 0) return thread.waitFor([description]);
+  if (thread.isLate) return thread.done || ERRNO.EAGAIN;
+  return thread.waitFor(
+    [description],
+    thread.within(() => thread.process.machine.after(timeout)),
+  );
+}
+
+/** Takes what there is, or waits for it. */
+export function readFrom(thread: Thread, description: Description, into: readonly Piece[]): Outcome {
+  const bytes = description.read(roomOf(into));
+  if (typeof bytes === 'number')
+    return bytes === ERRNO.EAGAIN && description.blocks ? waitToRead(thread, description) : bytes;
+  scatter(thread, into, bytes);
+  thread.process.stretch.wasRead(thread.int(0));
+  return bytes.length;
+}
+
+/** Writes as much as there is room for; where the program waits, all of it. */
+export function writeTo(
+  thread: Thread,
+  description: Description,
+  from: readonly Piece[],
+  { quiet = false, write = (bytes: Uint8Array) => description.write(bytes) } = {},
+): Outcome {
+  const total = roomOf(from);
+  for (;;) {
+    const bytes = gather(thread, from, thread.done);
+    if (bytes.length === 0 && thread.done < total) return thread.done || ERRNO.EFAULT;
+    const written = write(bytes);
+    if (written === ERRNO.EAGAIN) {
+      if (description.blocks) return waitToWrite(thread, description);
+      return thread.done > 0 ? thread.done : written;
+    }
+    if (written < 0) {
+      if (written === ERRNO.EPIPE && !quiet)
+        thread.process.signals.receive(signalFrom(identityOf(thread.process), SIGPIPE), thread);
+      return thread.done > 0 ? thread.done : written;
+    }
+    thread.done += written;
+    if (thread.done >= total || written === 0) return thread.done;
+  }
+}

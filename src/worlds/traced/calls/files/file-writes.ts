@@ -1,0 +1,190 @@
+import { closeSync, readlinkSync, type Stats, statSync, writeSync } from 'node:fs';
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { syncDuration } from '../../../../core/faults/disk.ts';
+import { openAnyway } from '../../../local/disk/open-anyway.ts';
+import { openState } from '../../disk/open-state.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import { ACCESS, APPEND, DATA_SYNC, READS_AND_WRITES, SYNC, WRITES } from '../../kernel/files/open-flags.ts';
+import { type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
+import { FILE_SIZE, UNLIMITED } from '../../kernel/resource-limits.ts';
+import { SIGXFSZ, signalFrom } from '../../kernel/signals.ts';
+import { identityOf } from '../../kernel/users/credentials.ts';
+import { CALL } from '../../trace/calls.ts';
+import type { Answers } from '../handler.ts';
+import { writeTo } from './bytes.ts';
+import { gather, inOnePiece, type Piece, pieces, roomOf } from './pieces.ts';
+
+/** A file of the machine's disk that a program has open, by a path that leads to it whatever its name is now. */
+interface OpenFile {
+  readonly path: string;
+  readonly size: number;
+  readonly position: number;
+  readonly appends: boolean;
+  /** Which part of a write is safe when the call is over: its bytes, or all about it (O_DSYNC and O_SYNC in open(2)). */
+  readonly syncs: 'data' | 'all' | null;
+  readonly about: Stats;
+}
+
+/** Null where the descriptor is no such file, or may not be written. */
+function openFile(thread: Thread, fd: number): OpenFile | null {
+  const { tid } = thread.tracee;
+  const path = `/proc/${tid}/fd/${fd}`;
+  try {
+    if (!thread.process.machine.disk.holds(readlinkSync(path))) return null;
+    const about = statSync(path);
+    const { position, flags } = openState(thread, fd);
+    const isWritten = [WRITES, READS_AND_WRITES].includes(flags & ACCESS);
+    if (!about.isFile() || !isWritten) return null;
+    const syncs = (flags & SYNC) === SYNC ? 'all' : (flags & DATA_SYNC) !== 0 ? 'data' : null;
+    return { path, size: about.size, position, appends: (flags & APPEND) !== 0, syncs, about };
+  } catch {
+    return null;
+  }
+}
+
+/** How a file is to be written. */
+interface Write {
+  /** Null for where the program is in the file, which moves on. */
+  readonly at: number | null;
+  /** Behind all that is there. */
+  readonly appends?: boolean;
+  readonly syncs?: 'data' | 'all' | null;
+}
+
+/** The longest file of ext4, with its usual blocks. */
+const LONGEST_FILE = 2 ** 44;
+
+/** How much a process may write from a place in a file on (RLIMIT_FSIZE); where that is nothing it gets SIGXFSZ. */
+export function roomBelowLimit({ process }: Thread, begin: number): number {
+  const { soft } = process.limits.get(FILE_SIZE)!;
+  const limit = soft === UNLIMITED ? LONGEST_FILE : Number(soft);
+  if (begin >= limit && soft !== UNLIMITED) process.signals.receive(signalFrom(identityOf(process), SIGXFSZ));
+  return Math.max(0, Math.min(limit, LONGEST_FILE) - begin);
+}
+
+/** A file is written here and not by the real kernel, so that a power loss can undo it. */
+export function writeFile(thread: Thread, from: readonly Piece[], how: Write): Outcome {
+  const fd = thread.int(0);
+  const { machine } = thread.process;
+  const { disk, files, schedule } = machine;
+  const { policy } = disk;
+  const file = outside(() => openFile(thread, fd));
+  if (file === null) return PASS_THROUGH;
+  const syncs = how.syncs ?? file.syncs;
+  if (thread.isLate) {
+    outside(() => disk.sync(file.path, thread.mark, syncs === 'data', file.about));
+    return thread.done;
+  }
+  // The bytes are written already.
+  if (thread.isSyncing) return WAITS;
+  if (policy.full) return ERRNO.ENOSPC;
+  if (policy.eio > 0 && schedule.chance(policy.eio)) return ERRNO.EIO;
+  if (how.at !== null && how.at < 0) return ERRNO.EINVAL;
+  const begin = file.appends || how.appends ? file.size : (how.at ?? file.position);
+  const wanted = roomOf(from);
+  const total = wanted === 0 ? 0 : Math.min(wanted, roomBelowLimit(thread, begin));
+  if (total === 0 && wanted > 0) return ERRNO.EFBIG;
+  let done = 0;
+  while (done < total) {
+    const bytes = gather(thread, from, done).subarray(0, total - done);
+    if (bytes.length === 0) break;
+    outside(() => disk.write(file.path, bytes, begin + done, file.about));
+    done += bytes.length;
+  }
+  if (done === 0 && total > 0) return ERRNO.EFAULT;
+  if (done > 0) files.times.modified(file.about);
+  const FROM_BEGINNING = 0;
+  if (how.at === null) thread.native({ 1: begin + done, 2: FROM_BEGINNING }, CALL.lseek);
+  if (syncs === null || done === 0) return done;
+  thread.done = done;
+  thread.mark = disk.now;
+  thread.isSyncing = true;
+  return thread.waitFor(
+    [],
+    thread.within(() => machine.after(syncDuration(policy, schedule))),
+  );
+}
+
+/** Puts bytes into a file that a program has open, where it says; gives how many, or the error. */
+export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number): number {
+  const { disk, files } = thread.process.machine;
+  const file = outside(() => openFile(thread, fd));
+  if (file === null) return outside(() => putElsewhere(thread, fd, bytes, at));
+  if (disk.policy.full) return ERRNO.ENOSPC;
+  const begin = file.appends ? file.size : at;
+  const room = Math.min(bytes.length, roomBelowLimit(thread, begin));
+  if (room === 0 && bytes.length > 0) return ERRNO.EFBIG;
+  outside(() => disk.write(file.path, bytes.subarray(0, room), begin, file.about));
+  files.times.modified(file.about);
+  return room;
+}
+
+/** Writes to files in memory, as in /tmp, and to devices: a power loss undoes nothing there. */
+function putElsewhere(thread: Thread, fd: number, bytes: Buffer, at: number): number {
+  try {
+    const { flags } = openState(thread, fd);
+    if ((flags & ACCESS) === 0) return ERRNO.EBADF;
+    const file = openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, WRITES | (flags & APPEND));
+    try {
+      return writeSync(file, bytes, 0, bytes.length, at);
+    } finally {
+      closeSync(file);
+    }
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).errno ?? ERRNO.EBADF;
+  }
+}
+
+// Flags of pwritev2(2).
+const SYNCS_DATA = 2;
+const SYNCS = 4;
+const APPENDS = 16;
+const KNOWN_FLAGS = 0xff;
+
+export const FILE_WRITE_CALLS: Answers = {
+  pwrite64: (thread) => writeFile(thread, inOnePiece(thread), { at: thread.long(3) }),
+  pwritev: (thread) =>
+    writeFile(thread, pieces(thread, thread.argument(1), thread.int(2)), { at: thread.long(3) }),
+  pwritev2(thread) {
+    const flags = thread.int(5);
+    if ((flags & ~KNOWN_FLAGS) !== 0) return ERRNO.EOPNOTSUPP;
+    const from = pieces(thread, thread.argument(1), thread.int(2));
+    const at = thread.long(3) === -1 ? null : thread.long(3);
+    const syncs = (flags & SYNCS) !== 0 ? 'all' : (flags & SYNCS_DATA) !== 0 ? 'data' : null;
+    const { description } = thread;
+    if (description !== undefined) return at === null ? writeTo(thread, description, from) : ERRNO.ESPIPE;
+    return writeFile(thread, from, { at, appends: (flags & APPENDS) !== 0, syncs });
+  },
+  ftruncate: (thread) => (thread.long(1) < 0 ? ERRNO.EINVAL : resize(thread, thread.argument(1))),
+  fallocate(thread) {
+    const KEEPS_SIZE = 1;
+    const PUNCHES = 2;
+    const mode = thread.int(1);
+    const [begin, length] = [thread.long(2), thread.long(3)];
+    if (begin < 0 || length <= 0) return ERRNO.EINVAL;
+    if ((mode & ~(KEEPS_SIZE | PUNCHES)) !== 0)
+      return thread.process.unsupported.add(thread, `fallocate mode ${mode}`, ERRNO.EOPNOTSUPP, false);
+    if (begin + length > LONGEST_FILE) return ERRNO.EFBIG;
+    const file = outside(() => openFile(thread, thread.int(0)));
+    if (file === null) return PASS_THROUGH;
+    const { disk } = thread.process.machine;
+    if ((mode & PUNCHES) !== 0) {
+      const end = Math.min(begin + length, file.size);
+      if (begin < end) outside(() => disk.write(file.path, Buffer.alloc(end - begin), begin));
+      return 0;
+    }
+    if (disk.policy.full) return ERRNO.ENOSPC;
+    const end = begin + length;
+    return (mode & KEEPS_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end);
+  },
+};
+
+function resize(thread: Thread, size: number): Outcome {
+  const file = outside(() => openFile(thread, thread.int(0)));
+  if (file === null) return PASS_THROUGH;
+  const { disk, files } = thread.process.machine;
+  if (size > file.size && roomBelowLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
+  outside(() => disk.resize(file.path, size));
+  files.times.modified(file.about);
+  return 0;
+}

@@ -1,0 +1,60 @@
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { lookBehind } from '../../disk/look-at.ts';
+import type { FileTime } from '../../kernel/files/file-times.ts';
+import type { Thread } from '../../kernel/kernel.ts';
+import type { Answers, Handler } from '../handler.ts';
+import { isForeign } from './attributes.ts';
+import { pathOf } from './file-names.ts';
+import { change, realPaths } from './real-paths.ts';
+
+/**
+ * A call that sets when a file was read and written. The real kernel sets them too, but programs see those kept here, which go by the
+ * virtual clock. `path`: the argument with its path; `place`: that with the two times, 0 for now; `unit`: as for `timesAt`.
+ */
+const settingTimes =
+  (path: number | null, place: number, unit: 1 | 1_000 | null): Handler =>
+  (thread) => {
+    const { files } = thread.process.machine;
+    const at = thread.argument(place);
+    const isByDescriptor = path === null || thread.argument(path) === 0;
+    if (!isByDescriptor) outside(() => change(thread, path));
+    const file = outside(() =>
+      isByDescriptor ? `/proc/${thread.tracee.tid}/fd/${thread.int(0)}` : pathOf(thread, path),
+    );
+    const [accessed, modified] = at === 0 ? (['now', 'now'] as const) : timesAt(thread, at, unit);
+    if (isByDescriptor && isForeign(thread, thread.int(0))) return 0;
+    const result = thread.native(isByDescriptor ? {} : realPaths(thread, path));
+    const about = result === 0 ? outside(() => lookBehind(file)) : null;
+    if (about !== null) files.times.set(about, accessed, modified);
+    return result;
+  };
+
+/** In the place of a time's nanoseconds: the time of the clock (UTIME_NOW). */
+export const NOW = 0x3fff_ffffn;
+/** In the place of a time's nanoseconds: that time stays as it is (UTIME_OMIT). */
+export const LEFT = 0x3fff_fffen;
+
+/** Two times (utime(2), utimes(2), utimensat(2)). `unit`: in ns, that of the second word; null: there is only one word. */
+function timesAt(
+  thread: Thread,
+  at: number,
+  unit: 1 | 1_000 | null,
+): [FileTime | 'now' | null, FileTime | 'now' | null] {
+  const bytes = thread.copy(at, unit === null ? 16 : 32);
+  const time = (i: number): FileTime | 'now' | null => {
+    if (unit === null) return { seconds: bytes.readBigInt64LE(8 * i), nanos: 0n };
+    const rest = bytes.readBigInt64LE(16 * i + 8);
+    if (unit === 1 && rest === NOW) return 'now';
+    return unit === 1 && rest === LEFT
+      ? null
+      : { seconds: bytes.readBigInt64LE(16 * i), nanos: rest * BigInt(unit) };
+  };
+  return [time(0), time(1)];
+}
+
+export const FILE_TIME_CALLS: Answers = {
+  utime: settingTimes(0, 1, null),
+  utimes: settingTimes(0, 1, 1_000),
+  futimesat: settingTimes(1, 2, 1_000),
+  utimensat: settingTimes(1, 2, 1),
+};

@@ -1,0 +1,92 @@
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { LINES_FILE } from '../../../../core/world/program-lines.ts';
+import type { Description } from '../../descriptors/description.ts';
+import { LineSink } from '../../descriptors/line-sink.ts';
+import { NamedEnd, NamedPipe } from '../../descriptors/named-pipe.ts';
+import { Chance } from '../../descriptors/small.ts';
+import { isSocket } from '../../descriptors/socket.ts';
+import { lookAt } from '../../disk/look-at.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import {
+  ACCESS,
+  CLOSE_ON_EXEC,
+  FOLDER_ONLY,
+  NONBLOCKING,
+  PATH_ONLY,
+  READS_AND_WRITES,
+  WRITES,
+} from '../../kernel/files/open-flags.ts';
+import type { Outcome, Thread } from '../../kernel/kernel.ts';
+import { CALL } from '../../trace/calls.ts';
+import { openReal } from '../open-descriptor.ts';
+import { unsupported } from '../refusals.ts';
+import { Permissions } from './permissions.ts';
+import { seenPath } from './real-paths.ts';
+
+const CHANCE = ['/dev/random', '/dev/urandom'];
+/** Devices that the real kernel may serve, since no program waits for them. All others belong to the real machine: terminals, for instance. */
+const DEVICES = ['/dev/null', '/dev/zero', '/dev/full'];
+
+/** Opens what has a name and is no file: a descriptor (`/dev/stdout`), a named pipe, a device. Null where the path leads to a file, or nowhere. */
+export function openSpecial(thread: Thread, place: number, how: number): Outcome | null {
+  if (thread.done > 0) return meetOther(thread, thread.done - 1);
+  if ((how & (PATH_ONLY | FOLDER_ONLY)) !== 0) return null;
+  const path = seenPath(thread, place);
+  const { machine } = thread.process;
+  if (machine.files.owners !== null) new Permissions(thread).inspect(path);
+  const [, process, descriptor] = /^\/proc\/(\d+)\/fd\/(\d+)$/.exec(path) ?? [];
+  if (descriptor !== undefined) {
+    const description = machine.processes.get(Number(process))?.table.get(Number(descriptor));
+    if (description === undefined) return null;
+    return isSocket(description) ? ERRNO.ENXIO : standFor(thread, description, how);
+  }
+  if (path === LINES_FILE) {
+    const { process } = thread;
+    return standFor(thread, new LineSink((line) => process.says(line)), how, machine.files.real(path));
+  }
+  if (CHANCE.includes(path)) return standFor(thread, new Chance(machine.random), how);
+  const about = path.startsWith('/proc/') ? null : outside(() => lookAt(machine.files.real(path)));
+  if (about?.isFIFO()) return openPipe(thread, machine.files.real(path), `${about.dev}/${about.ino}`, how);
+  // Where root runs Momus, the real disks would open.
+  const isDevice = about?.isCharacterDevice() || about?.isBlockDevice();
+  if (!isDevice || DEVICES.includes(path)) return null;
+  // Linux answers the same to a process without a controlling terminal.
+  return path === '/dev/tty' ? ERRNO.ENXIO : unsupported(thread, `the device ${path}`, ERRNO.ENXIO);
+}
+
+/** A descriptor more for it; the real kernel has a stand-in, of which programs may ask what it is. */
+function standFor(thread: Thread, description: Description, how: number, path = '/dev/null'): number {
+  const { process } = thread;
+  const flags = READS_AND_WRITES | NONBLOCKING | (how & CLOSE_ON_EXEC);
+  const fd = openReal(thread, path, flags);
+  if (fd < 0) return fd;
+  description.access ??= how & ACCESS;
+  process.table.set(fd, description, (how & CLOSE_ON_EXEC) !== 0);
+  return fd;
+}
+
+function openPipe(thread: Thread, path: string, inode: string, how: number): Outcome {
+  const { pipes } = thread.process.machine;
+  const pipe = pipes.get(inode) ?? new NamedPipe();
+  pipes.set(inode, pipe);
+  const access = how & ACCESS;
+  const isPatient = (how & NONBLOCKING) === 0;
+  if (access === WRITES && !isPatient && !pipe.isRead) return ERRNO.ENXIO;
+  const end = pipe.open(access !== WRITES, access !== 0);
+  end.blocks = isPatient;
+  const fd = standFor(thread, end, how, path);
+  if (fd < 0 || !isPatient) return fd;
+  thread.done = fd + 1;
+  thread.onInterrupt = () => {
+    thread.process.table.close(fd);
+    thread.native({ 0: fd }, CALL.close);
+    return null;
+  };
+  return meetOther(thread, fd);
+}
+
+/** A program that opens one side of a named pipe waits until the other side is open, too. */
+function meetOther(thread: Thread, fd: number): Outcome {
+  const end = thread.process.table.get(fd);
+  return end instanceof NamedEnd && !end.isMet ? thread.waitFor([end]) : fd;
+}

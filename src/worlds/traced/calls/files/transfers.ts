@@ -1,0 +1,175 @@
+import { closeSync, readSync, statSync } from 'node:fs';
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { openAnyway } from '../../../local/disk/open-anyway.ts';
+import { ChannelEnd } from '../../descriptors/byte-channel.ts';
+import type { Description } from '../../descriptors/description.ts';
+import { isSocket } from '../../descriptors/socket.ts';
+import { openState } from '../../disk/open-state.ts';
+import { CallError } from '../../kernel/call-error.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import { APPEND, WRITES } from '../../kernel/files/open-flags.ts';
+import type { Outcome, Thread } from '../../kernel/kernel.ts';
+import { CALL } from '../../trace/calls.ts';
+import type { Answers } from '../handler.ts';
+import { accessOf } from '../open-descriptor.ts';
+import { readFrom, waitToRead, waitToWrite } from './bytes.ts';
+import { putInFile } from './file-writes.ts';
+import { gather, pieces } from './pieces.ts';
+
+/** Bytes that go from one descriptor to another at once. */
+const MOST = 1 << 18;
+
+/** Up to where files can be read and written. */
+const LAST_PLACE = 2 ** 63 - 1_024;
+
+/** The descriptor from which a call moves bytes, or to which it does. */
+interface End {
+  readonly fd: number;
+  /** Undefined for a file. */
+  readonly description: Description | undefined;
+  /** Address of the offset in the file that the call gives; 0: it uses the file's own, which moves on. */
+  readonly offsetAt: number;
+}
+
+/** Fails the call where the program has no such descriptor, or may not use it so. */
+function endOf(thread: Thread, fd: number, offsetAt: number, use: 'reads' | 'writes'): End {
+  const description = thread.process.table.get(fd);
+  const end = { fd, description, offsetAt };
+  if (description instanceof ChannelEnd) {
+    if ((use === 'reads' ? description.incoming : description.outgoing) === null)
+      throw new CallError(ERRNO.EBADF);
+  } else if (description === undefined) {
+    const access = accessOf(thread, fd);
+    if (access === null || access === (use === 'reads' ? WRITES : 0)) throw new CallError(ERRNO.EBADF);
+    if (offsetAt !== 0 && placeIn(thread, end) < 0) throw new CallError(ERRNO.EINVAL);
+  }
+  return end;
+}
+
+function placeIn(thread: Thread, { fd, offsetAt }: End): number {
+  if (offsetAt !== 0) return Number(thread.copy(offsetAt, 8).readBigInt64LE(0));
+  return outside(() => openState(thread, fd)).position;
+}
+
+/** The call has dealt with so many bytes of a file. */
+function moveOn(thread: Thread, { fd, description, offsetAt }: End, place: number): void {
+  const FROM_BEGINNING = 0;
+  if (description !== undefined) return;
+  if (offsetAt === 0) thread.native({ 0: fd, 1: place, 2: FROM_BEGINNING }, CALL.lseek);
+  else {
+    const bytes = Buffer.alloc(8);
+    bytes.writeBigInt64LE(BigInt(place));
+    thread.put(offsetAt, bytes);
+  }
+}
+
+/** Reads what is there now, and leaves it there; a number: why there is nothing. */
+function lookInto(thread: Thread, from: End, length: number): Uint8Array | number {
+  const { description, fd } = from;
+  if (description instanceof ChannelEnd) return peekAt(description, length);
+  if (description !== undefined) return isSocket(description) ? description.peek(length) : ERRNO.EINVAL;
+  return outside(() => {
+    const bytes = Buffer.alloc(Math.min(length, MOST));
+    const file = openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, 'r');
+    try {
+      return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, placeIn(thread, from)));
+    } finally {
+      closeSync(file);
+    }
+  });
+}
+
+function peekAt(end: ChannelEnd, length: number): Uint8Array | number {
+  const { incoming } = end;
+  if (incoming === null) return ERRNO.EBADF;
+  return incoming.isEmpty ? end.read(length) : incoming.peek(length);
+}
+
+/** Bytes go from one descriptor to another without passing through the program. `keeps`: they also stay where they were. */
+function transfer(
+  thread: Thread,
+  from: End,
+  to: End,
+  length: number,
+  { waits = true, keeps = false } = {},
+): Outcome {
+  const [begin, end] = [from, to].map((one) => (one.description === undefined ? placeIn(thread, one) : 0));
+  if (begin! + length > LAST_PLACE || end! + length > LAST_PLACE) return ERRNO.EINVAL;
+  if (length === 0) return 0;
+  const bytes = lookInto(thread, from, Math.min(length, MOST));
+  if (bytes === ERRNO.EAGAIN && waits && from.description?.blocks)
+    return waitToRead(thread, from.description);
+  if (typeof bytes === 'number') return bytes;
+  if (bytes.length === 0) {
+    if (from.offsetAt !== 0) moveOn(thread, from, placeIn(thread, from));
+    return 0;
+  }
+  const written =
+    to.description === undefined
+      ? putInFile(thread, to.fd, Buffer.from(bytes), end!)
+      : to.description.write(Uint8Array.from(bytes));
+  if (written === ERRNO.EAGAIN && waits && to.description?.blocks) return waitToWrite(thread, to.description);
+  if (written <= 0) return written;
+  if (!keeps) from.description?.read(written);
+  moveOn(thread, from, begin! + written);
+  moveOn(thread, to, end! + written);
+  return written;
+}
+
+const isPipe = ({ description }: End): boolean => description instanceof ChannelEnd && !isSocket(description);
+
+const channelOf = ({ description }: End) =>
+  description instanceof ChannelEnd ? (description.incoming ?? description.outgoing) : null;
+
+const appends = (thread: Thread, { description, fd }: End): boolean =>
+  description === undefined && (outside(() => openState(thread, fd)).flags & APPEND) !== 0;
+
+const isFolder = (thread: Thread, { fd }: End): boolean =>
+  outside(() => statSync(`/proc/${thread.tracee.tid}/fd/${fd}`)).isDirectory();
+
+/** A flag of splice(2): doesn't wait. */
+const AT_ONCE = 2;
+
+export const TRANSFER_CALLS: Answers = {
+  sendfile(thread) {
+    const from = endOf(thread, thread.int(1), thread.argument(2), 'reads');
+    const to = endOf(thread, thread.int(0), 0, 'writes');
+    if (from.description !== undefined || isFolder(thread, from) || appends(thread, to)) return ERRNO.EINVAL;
+    return transfer(thread, from, to, thread.argument(3));
+  },
+  splice(thread) {
+    const from = endOf(thread, thread.int(0), thread.argument(1), 'reads');
+    const to = endOf(thread, thread.int(2), thread.argument(3), 'writes');
+    if (!isPipe(from) && !isPipe(to)) return ERRNO.EINVAL;
+    if (appends(thread, to) || (isPipe(from) && channelOf(from) === channelOf(to))) return ERRNO.EINVAL;
+    if ((isPipe(from) && from.offsetAt !== 0) || (isPipe(to) && to.offsetAt !== 0)) return ERRNO.ESPIPE;
+    return transfer(thread, from, to, thread.argument(4), { waits: (thread.int(5) & AT_ONCE) === 0 });
+  },
+  tee(thread) {
+    const from = endOf(thread, thread.int(0), 0, 'reads');
+    const to = endOf(thread, thread.int(1), 0, 'writes');
+    const isSame = channelOf(from) === channelOf(to);
+    if (!isPipe(from) || !isPipe(to) || isSame) return ERRNO.EINVAL;
+    return transfer(thread, from, to, thread.argument(2), {
+      waits: (thread.int(3) & AT_ONCE) === 0,
+      keeps: true,
+    });
+  },
+  vmsplice(thread) {
+    const { description: end } = thread;
+    if (!(end instanceof ChannelEnd) || isSocket(end)) return ERRNO.EBADF;
+    const memory = pieces(thread, thread.argument(1), thread.int(2));
+    if (end.outgoing === null) return readFrom(thread, end, memory);
+    const written = end.write(gather(thread, memory));
+    const waits = end.blocks && (thread.int(3) & AT_ONCE) === 0;
+    return written === ERRNO.EAGAIN && waits ? waitToWrite(thread, end) : written;
+  },
+  copy_file_range(thread) {
+    const from = endOf(thread, thread.int(0), thread.argument(1), 'reads');
+    const to = endOf(thread, thread.int(2), thread.argument(3), 'writes');
+    if (from.description !== undefined || to.description !== undefined || thread.int(5) !== 0)
+      return ERRNO.EINVAL;
+    if (isFolder(thread, from)) return ERRNO.EISDIR;
+    return transfer(thread, from, to, thread.argument(4));
+  },
+};

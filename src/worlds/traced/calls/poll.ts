@@ -1,0 +1,164 @@
+import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
+import { type Description, eventsFor, INVALID, READABLE, WRITABLE } from '../descriptors/description.ts';
+import { Epoll, EVENT_BYTES, EVENT_DATA } from '../descriptors/epoll.ts';
+import { CallError } from '../kernel/call-error.ts';
+import { ERRNO } from '../kernel/errno.ts';
+import type { Outcome, Thread } from '../kernel/kernel.ts';
+import { timespecOf } from '../kernel/time/clock.ts';
+import { MASK_BYTES } from '../kernel/waiting-thread.ts';
+import type { Answers, Handler } from './handler.ts';
+import { isOpen, isUsable } from './open-descriptor.ts';
+import { timeoutAt, within } from './time-outs.ts';
+
+/** A file is always ready. */
+const FILE = READABLE | WRITABLE;
+
+/** Descriptors that a program may ask for at once (`RLIMIT_NOFILE` is no more on most machines). */
+const MAX_DESCRIPTORS = 1 << 20;
+
+/** Events for which a descriptor is ready; null: there is none of this number. */
+function readyAt(thread: Thread, fd: number): number | null {
+  const description = thread.process.table.get(fd);
+  if (description !== undefined) return description.ready;
+  return isOpen(thread, fd) ? FILE : null;
+}
+
+/** The time-out of poll(2) and epoll_wait(2), in ms; null: it waits for ever. */
+function millis(timeout: number): Nanos | null {
+  return timeout < 0 ? null : timeout * MILLISECOND;
+}
+
+/** Writes how much of its time-out a call has left, as Linux does where it waits for descriptors (select(2)). */
+function giveRest(thread: Thread, address: number, unit: 1 | 1_000): void {
+  const timeout = timeoutAt(thread, address, unit);
+  if (timeout === null || timeout === 0) return;
+  const rest = thread.isLate ? 0 : thread.process.machine.trueTimeUntil(within(thread, timeout)!);
+  thread.write(address, timespecOf(rest, unit));
+}
+
+/** Blocks signals while the call waits; `size`: the length of the mask, which must be that of the kernel's. */
+function blockMeanwhile(thread: Thread, mask: number, size: number): void {
+  if (mask !== 0 && size !== MASK_BYTES) throw new CallError(ERRNO.EINVAL);
+  thread.blockMeanwhile(mask);
+}
+
+/** `mask`: the argument by which it says which signals it blocks meanwhile; null: none. */
+const epollWait =
+  (mask: number | null, timeoutOf = (thread: Thread): Nanos | null => millis(thread.int(3))): Handler =>
+  (thread) => {
+    const epoll = thread.description;
+    if (!(epoll instanceof Epoll))
+      return epoll === undefined && !isOpen(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EINVAL;
+    if (thread.int(2) <= 0) return ERRNO.EINVAL;
+    if (mask !== null) blockMeanwhile(thread, thread.argument(mask), thread.argument(mask + 1));
+    const timeout = timeoutOf(thread);
+    thread.process.stretch.poll = thread.int(0);
+    const events = epoll.take(thread.int(2));
+    if (events.length > 0) {
+      thread.put(thread.argument(1), events);
+      return events.length / EVENT_BYTES;
+    }
+    if (thread.isLate || (timeout === 0 && !thread.isInterrupted)) return 0;
+    return thread.waitFor([epoll], within(thread, timeout));
+  };
+
+/** `timeout`: null where it waits for ever. */
+function poll(thread: Thread, timeout: Nanos | null): Outcome {
+  const [address, count] = [thread.argument(0), thread.argument(1)];
+  if (count > MAX_DESCRIPTORS) return ERRNO.EINVAL;
+  const asked = thread.copy(address, 8 * count);
+  const descriptions: Description[] = [];
+  let ready = 0;
+  for (let at = 0; at < asked.length; at += 8) {
+    const fd = asked.readInt32LE(at);
+    const description = thread.process.table.get(fd);
+    if (description !== undefined) descriptions.push(description);
+    const events = fd < 0 ? 0 : eventsFor(readyAt(thread, fd) ?? INVALID, asked.readUInt16LE(at + 4));
+    asked.writeUInt16LE(events, at + 6);
+    if (events !== 0) ready++;
+  }
+  if (ready === 0 && !thread.isLate && (timeout !== 0 || thread.isInterrupted))
+    return thread.waitFor(descriptions, within(thread, timeout));
+  thread.put(address, asked);
+  return ready;
+}
+
+/** select(2): three sets of descriptors, as bits. */
+function select(thread: Thread, unit: 1 | 1_000): Outcome {
+  const count = thread.int(0);
+  if (count < 0) return ERRNO.EINVAL;
+  const timeout = timeoutAt(thread, thread.argument(4), unit);
+  let isWrong = false;
+  const bytes = Math.ceil(count / 64) * 8;
+  const descriptions = new Set<Description>();
+  let ready = 0;
+  const answers = [READABLE | 0x18, WRITABLE | 0x8, 0x2].map((events, i) => {
+    const address = thread.argument(1 + i);
+    const asked = address === 0 ? Buffer.alloc(0) : thread.copy(address, bytes);
+    const answer = Buffer.alloc(asked.length);
+    for (let fd = 0; fd < count && asked.length > 0; fd++) {
+      if ((asked[fd >> 3]! & (1 << (fd & 7))) === 0) continue;
+      const description = thread.process.table.get(fd);
+      if (description !== undefined) descriptions.add(description);
+      const now = readyAt(thread, fd);
+      isWrong ||= now === null;
+      if (((now ?? 0) & events) === 0) continue;
+      answer[fd >> 3]! |= 1 << (fd & 7);
+      ready++;
+    }
+    return { address, answer };
+  });
+  if (isWrong) return ERRNO.EBADF;
+  if (ready === 0 && !thread.isLate && (timeout !== 0 || thread.isInterrupted))
+    return thread.waitFor([...descriptions], within(thread, timeout));
+  for (const { address, answer } of answers) if (address !== 0) thread.put(address, answer);
+  return ready;
+}
+
+export const POLL_CALLS: Answers = {
+  epoll_wait: epollWait(null),
+  epoll_pwait: epollWait(4),
+  epoll_pwait2: epollWait(4, (thread) => timeoutAt(thread, thread.argument(3), 1)),
+  epoll_ctl(thread) {
+    const { table } = thread.process;
+    const epoll = table.get(thread.int(0));
+    const fd = thread.int(2);
+    const description = table.get(fd);
+    // A file: it is always ready, and may not be waited for.
+    if (description === undefined) return isUsable(thread, fd) ? ERRNO.EPERM : ERRNO.EBADF;
+    if (!(epoll instanceof Epoll) || epoll === description)
+      return epoll === undefined && !isOpen(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EINVAL;
+    const [ADD, REMOVE, MODIFY] = [1, 2, 3];
+    if (![ADD, REMOVE, MODIFY].includes(thread.int(1))) return ERRNO.EINVAL;
+    if (thread.int(1) === REMOVE) return epoll.remove(fd, description);
+    const event = thread.copy(thread.argument(3), EVENT_BYTES);
+    const act = thread.int(1) === ADD ? 'add' : 'modify';
+    return epoll[act](fd, description, event.readUInt32LE(0), event.subarray(EVENT_DATA));
+  },
+  poll: (thread) => poll(thread, millis(thread.int(2))),
+  ppoll(thread) {
+    const timeout = timeoutAt(thread, thread.argument(2), 1);
+    blockMeanwhile(thread, thread.argument(3), thread.argument(4));
+    thread.restAt = thread.argument(2);
+    const result = poll(thread, timeout);
+    if (typeof result === 'number') giveRest(thread, thread.argument(2), 1);
+    return result;
+  },
+  select(thread) {
+    thread.restAt = thread.argument(4);
+    thread.restUnit = 1_000;
+    const result = select(thread, 1_000);
+    if (typeof result === 'number') giveRest(thread, thread.argument(4), 1_000);
+    return result;
+  },
+  pselect6(thread) {
+    // Where the mask stands, and how long it is.
+    const about = thread.argument(5) === 0 ? null : thread.copy(thread.argument(5), 16);
+    const [mask, size] = about === null ? [0, 0] : [0, 8].map((at) => Number(about.readBigUInt64LE(at)));
+    blockMeanwhile(thread, mask!, size!);
+    thread.restAt = thread.argument(4);
+    const result = select(thread, 1);
+    if (typeof result === 'number') giveRest(thread, thread.argument(4), 1);
+    return result;
+  },
+};

@@ -1,0 +1,210 @@
+import { CallError } from '../../kernel/call-error.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
+import { durationOf, isTime } from '../../kernel/time/clock.ts';
+import type { Answers } from '../handler.ts';
+import { unsupported } from '../refusals.ts';
+
+const PRIVATE = 128;
+const BY_WALL_CLOCK = 256;
+const WAIT = 0;
+const WAKE = 1;
+const REQUEUE = 3;
+const CMP_REQUEUE = 4;
+const WAKE_OP = 5;
+const LOCK = 6;
+const UNLOCK = 7;
+const TRY_LOCK = 8;
+const WAIT_BITSET = 9;
+const WAKE_BITSET = 10;
+const LOCK_BY_CLOCK = 13;
+const ALL_BITS = -1;
+
+// What stands in the word of a lock that lends its priority (futex(2)).
+const OWNER = 0x3fff_ffff;
+const OWNER_DIED = 0x4000_0000;
+const WAITERS = 0x8000_0000;
+
+/** futex(2): uaddr, operation, value, time-out or second value, uaddr2, third value. */
+export const FUTEX_CALLS: Answers = {
+  futex(thread) {
+    const { futexes } = thread.process.machine;
+    const [address, other] = [thread.argument(0), thread.argument(4)];
+    const value = thread.int(2);
+    const isPrivate = (thread.int(1) & PRIVATE) !== 0;
+    if (address % 4 !== 0) return ERRNO.EINVAL;
+    const operation = thread.int(1) & ~(PRIVATE | BY_WALL_CLOCK);
+    // To find out who else has this memory, the kernel looks at it.
+    if (!isPrivate) thread.readInt(address);
+    if (!isPrivate && (operation === REQUEUE || operation === CMP_REQUEUE)) thread.readInt(other);
+    switch (operation) {
+      case WAIT:
+      case WAIT_BITSET:
+        return wait(thread, isPrivate);
+      case WAKE:
+        return futexes.wake(thread, address, value, { isPrivate });
+      case WAKE_BITSET:
+        return thread.int(5) === 0
+          ? ERRNO.EINVAL
+          : futexes.wake(thread, address, value, { isPrivate, bits: thread.int(5) });
+      case CMP_REQUEUE:
+        if (thread.readInt(address) !== thread.int(5)) return ERRNO.EAGAIN;
+        return requeue(thread, isPrivate);
+      case REQUEUE:
+        return requeue(thread, isPrivate);
+      case WAKE_OP: {
+        const isTrue = operate(thread, other, thread.int(5));
+        const woken = futexes.wake(thread, address, value, { isPrivate });
+        return isTrue ? woken + futexes.wake(thread, other, thread.int(3), { isPrivate }) : woken;
+      }
+      case LOCK:
+      case LOCK_BY_CLOCK:
+      case TRY_LOCK:
+        return lock(thread, isPrivate);
+      case UNLOCK:
+        return unlock(thread, isPrivate);
+      default:
+        return unsupported(thread, `futex operation ${operation}`, ERRNO.ENOSYS);
+    }
+  },
+  futex_waitv: waitForAny,
+};
+
+/** Words for which a thread waits at once, at most (FUTEX_WAITV_MAX). */
+const MAX_WORDS = 128;
+const WORD_BYTES = 24;
+
+/** futex_waitv(2): array of `struct futex_waitv`, its length, flags, time-out, clock. Gives which word has woken the thread. */
+function waitForAny(thread: Thread): Outcome {
+  const { machine } = thread.process;
+  const { futexes } = machine;
+  if (thread.isLate) {
+    futexes.remove(thread);
+    return ERRNO.ETIMEDOUT;
+  }
+  if (futexes.isWaiting(thread)) return WAITS;
+  const [count, until, clock] = [thread.argument(1), thread.argument(3), thread.int(4)];
+  if (thread.int(2) !== 0 || count < 1 || count > MAX_WORDS || thread.argument(0) === 0) return ERRNO.EINVAL;
+  const time = until === 0 ? null : thread.copy(until, 16);
+  if (time !== null && (!isTime(time) || (clock !== 0 && clock !== 1))) return ERRNO.EINVAL;
+  const all = thread.copy(thread.argument(0), WORD_BYTES * count);
+  const words = Array.from({ length: count }, (_, i) => wordAt(all.subarray(WORD_BYTES * i)));
+  for (const { address, expected } of words) if (thread.readInt(address) !== expected) return ERRNO.EAGAIN;
+  for (const [i, word] of words.entries()) queue(thread, word, { result: i });
+  return thread.waitFor([], time && thread.within(() => machine.when(clock, time)));
+}
+
+/** A word for which a thread waits, and the value that it has then. */
+interface Word {
+  readonly address: number;
+  readonly expected: number;
+  readonly isPrivate: boolean;
+}
+
+function wordAt(entry: Buffer): Word {
+  const [SIZE, FOUR_BYTES] = [3, 2];
+  const [address, flags] = [Number(entry.readBigUInt64LE(8)), entry.readUInt32LE(16)];
+  const isKnown = (flags & ~PRIVATE) === FOUR_BYTES && (flags & SIZE) === FOUR_BYTES;
+  if (!isKnown || entry.readUInt32LE(20) !== 0 || address % 4 !== 0) throw new CallError(ERRNO.EINVAL);
+  return { address, expected: Number(entry.readBigUInt64LE(0)) | 0, isPrivate: (flags & PRIVATE) !== 0 };
+}
+
+function wait(thread: Thread, isPrivate: boolean): Outcome {
+  const { machine } = thread.process;
+  if (thread.isLate) {
+    machine.futexes.remove(thread);
+    return ERRNO.ETIMEDOUT;
+  }
+  if (machine.futexes.isWaiting(thread)) return WAITS;
+  const operation = thread.int(1);
+  const [address, expected] = [thread.argument(0), thread.int(2)];
+  if (thread.readInt(address) !== expected) return ERRNO.EAGAIN;
+  const isBitset = (operation & ~(PRIVATE | BY_WALL_CLOCK)) === WAIT_BITSET;
+  if (isBitset && thread.int(5) === 0) return ERRNO.EINVAL;
+  const until = thread.argument(3);
+  const time = until === 0 ? null : thread.copy(until, 16);
+  if (time !== null && !isTime(time)) return ERRNO.EINVAL;
+  const deadline =
+    time === null
+      ? null
+      : thread.within(() => {
+          if (!isBitset) return machine.after(durationOf(time));
+          return machine.when((operation & BY_WALL_CLOCK) === 0 ? 1 : 0, time);
+        });
+  queue(thread, { address, isPrivate }, { bits: isBitset ? thread.int(5) : ALL_BITS });
+  return thread.waitFor([], deadline);
+}
+
+function queue(
+  thread: Thread,
+  { address, isPrivate }: Pick<Word, 'address' | 'isPrivate'>,
+  { bits = ALL_BITS, result = 0 } = {},
+): void {
+  const { process } = thread;
+  const { futexes } = process.machine;
+  const place = isPrivate ? { memory: process, at: address } : futexes.placeOf(thread, address);
+  futexes.add({ thread, place, bits, result });
+}
+
+/** FUTEX_LOCK_PI: the word holds the number of the thread that has the lock. Priorities are all the same here. */
+function lock(thread: Thread, isPrivate: boolean): Outcome {
+  const { futexes } = thread.process.machine;
+  const operation = thread.int(1) & ~(PRIVATE | BY_WALL_CLOCK);
+  if (thread.isLate) {
+    futexes.remove(thread);
+    return ERRNO.ETIMEDOUT;
+  }
+  if (futexes.isWaiting(thread)) return WAITS;
+  const address = thread.argument(0);
+  const word = thread.readInt(address);
+  const owner = word & OWNER;
+  if (owner === thread.id) return ERRNO.EDEADLK;
+  if (owner === 0) {
+    thread.putInt(address, thread.id | (word & (OWNER_DIED | WAITERS)));
+    return 0;
+  }
+  if (operation === TRY_LOCK) return ERRNO.EAGAIN;
+  thread.putInt(address, word | WAITERS);
+  const until = thread.argument(3);
+  const clock = operation === LOCK_BY_CLOCK && (thread.int(1) & BY_WALL_CLOCK) === 0 ? 1 : 0;
+  const deadline =
+    until === 0 ? null : thread.within(() => thread.process.machine.when(clock, thread.copy(until, 16)));
+  queue(thread, { address, isPrivate });
+  return thread.waitFor([], deadline);
+}
+
+/** FUTEX_UNLOCK_PI: the thread that has waited longest gets the lock. */
+function unlock(thread: Thread, isPrivate: boolean): Outcome {
+  const { futexes } = thread.process.machine;
+  const address = thread.argument(0);
+  if ((thread.readInt(address) & OWNER) !== thread.id) return ERRNO.EPERM;
+  const [next, ...others] = futexes.waitingAt(thread, address, isPrivate);
+  thread.putInt(address, next === undefined ? 0 : next.id | (others.length > 0 ? WAITERS : 0));
+  futexes.wake(thread, address, 1, { isPrivate });
+  return 0;
+}
+
+function requeue(thread: Thread, isPrivate: boolean): number {
+  const { futexes } = thread.process.machine;
+  const [from, to] = [thread.argument(0), thread.argument(4)];
+  if (thread.int(2) < 0 || thread.int(3) < 0) return ERRNO.EINVAL;
+  const woken = futexes.wake(thread, from, thread.int(2), { isPrivate });
+  return woken + futexes.move(thread, from, to, thread.int(3), isPrivate);
+}
+
+/** FUTEX_WAKE_OP: changes the word at `address`, and gives the result of comparing its old value. `encoded`: both operations, with their operands. */
+function operate(thread: Thread, address: number, encoded: number): boolean {
+  const before = thread.readInt(address);
+  const [operation, comparison] = [(encoded >>> 28) & 15, (encoded >>> 24) & 15];
+  const signed = (bits: number) => (bits << 20) >> 20;
+  const given = signed(encoded >>> 12);
+  const operand = (operation & 8) === 0 ? given : 1 << given;
+  const than = signed(encoded);
+  const after = [operand, before + operand, before | operand, before & ~operand, before ^ operand][
+    operation & 7
+  ]!;
+  thread.putInt(address, after | 0);
+  return [before === than, before !== than, before < than, before <= than, before > than, before >= than][
+    comparison
+  ]!;
+}

@@ -1,0 +1,226 @@
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { lookBehind } from '../../disk/look-at.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import { INIT } from '../../kernel/files/process-files.ts';
+import { type Outcome, PASS_THROUGH, type Process, TAKEN, type Thread } from '../../kernel/kernel.ts';
+import { LAST_SIGNAL } from '../../kernel/signals.ts';
+import { type Credentials, forProgram } from '../../kernel/users/credentials.ts';
+import { SET_GROUP, SET_USER } from '../../kernel/users/permissions.ts';
+import { Registers } from '../../processors/registers.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
+import { CALL } from '../../trace/calls.ts';
+import { NO_RANDOM_ADDRESSES } from '../../trace/launch.ts';
+import { Tracee } from '../../trace/tracee.ts';
+import { controlCapabilities } from '../capabilities.ts';
+import { pathOf } from '../files/file-names.ts';
+import { realPaths, seenPath } from '../files/real-paths.ts';
+import type { Answers, Handler } from '../handler.ts';
+import { inRoot, interpreted } from './scripts.ts';
+
+// Flags of clone(2).
+const VFORK = 0x4000;
+/** The child gets the parent of the caller. */
+const PARENT = 0x8000;
+const THREAD = 0x10000;
+const SET_TID_IN_PARENT = 0x100000;
+const CLEAR_TID = 0x200000;
+const SET_TID_IN_CHILD = 0x1000000;
+/** The child would not be traced. */
+const UNTRACED = 0x800000;
+
+const clone: Handler = (thread) => {
+  const { process, tracee } = thread;
+  const flags = thread.call === CALL.clone ? thread.argument(0) : thread.call === CALL.vfork ? VFORK : 0;
+  const { registers, layout } = PROCESSOR;
+  const [inParent, inChild] = [thread.argument(2), thread.argument(layout.childId)];
+  const before = new Registers().copy(tracee.registers);
+  if ((flags & UNTRACED) !== 0) tracee.change().set(registers.arguments[0]!, flags - UNTRACED);
+  process.machine.showClock();
+  const stop = tracee.resume('syscall');
+  const finish = (result: number): void => {
+    tracee.look();
+    tracee.registers.copy(before);
+    thread.finish(result);
+  };
+  if (stop !== 'clone' && stop !== 'fork' && stop !== 'vfork') {
+    finish(tracee.look().long(registers.result));
+    return TAKEN;
+  }
+  const child = new Tracee(tracee.message);
+  child.alsoBlocked = tracee.alsoBlocked;
+  child.wait();
+  const isThread = (flags & THREAD) !== 0;
+  const began = isThread ? process.newThread(child) : process.fork(child, (flags & PARENT) !== 0);
+  began.credentials = thread.credentials;
+  const id = Buffer.alloc(4);
+  id.writeInt32LE(began.id);
+  // Where an address is bad, the kernel leaves that out.
+  if ((flags & SET_TID_IN_PARENT) !== 0) thread.write(inParent, id);
+  if ((flags & SET_TID_IN_CHILD) !== 0) began.write(inChild, id);
+  if ((flags & CLEAR_TID) !== 0) began.clearAddress = inChild;
+  const goOn = () => {
+    if (thread.hasEnded) return;
+    tracee.resume('syscall');
+    finish(began.id);
+  };
+  // Where a thread of the same process runs another program, nobody is left who waits for that.
+  if ((flags & VFORK) !== 0) began.process.released = isThread ? () => {} : goOn;
+  else goOn();
+  return TAKEN;
+};
+
+// Whether programs may read the processor's ticks (PR_SET_TSC in prctl(2)).
+const TICKS = 1;
+const TICKS_FAIL = 2;
+
+/** With this permission a file gives its group to those who run it; without, its bit for that means something else. */
+const GROUP_EXECUTES = 0o010;
+
+/** Runs another program. `place`: the argument with its path. */
+function execute(thread: Thread, place: number): Outcome {
+  const { disk, files } = thread.process.machine;
+  if (files.hasRoot) {
+    if (thread.process.isNew) return thread.execute({}, credentialsFrom(thread, null));
+    const path = outside(() => seenPath(thread, place));
+    const real = outside(() => files.place(path));
+    outside(() => disk.running(real));
+    const command = inRoot(thread, place, path);
+    const isScript = command[place + 1] !== undefined;
+    return thread.execute(command, credentialsFrom(thread, isScript ? null : real));
+  }
+  const real = outside(() => pathOf(thread, place));
+  outside(() => disk.running(real));
+  thread.process.machine.onExecute?.(real);
+  const script = interpreted(thread, place, real);
+  const credentials = credentialsFrom(thread, script === null ? real : null);
+  return thread.execute(script ?? realPaths(thread, place), credentials);
+}
+
+/** As whom a thread acts once it runs a program; null: a script, which gives nobody privileges. */
+function credentialsFrom({ process, credentials }: Thread, program: string | null): Credentials {
+  const { owners } = process.machine.files;
+  if (owners === null) return credentials;
+  const file = program === null ? null : outside(() => lookBehind(program));
+  const given = file === null ? null : owners.of(file);
+  const isGiven = (bits: number) => given !== null && (given.mode & bits) === bits;
+  return forProgram(
+    credentials,
+    {
+      user: isGiven(SET_USER) ? given!.user : null,
+      group: isGiven(SET_GROUP | GROUP_EXECUTES) ? given!.group : null,
+    },
+    process.hasNoNewPrivileges,
+  );
+}
+
+/** The process whose number is the first argument; 0: its own. */
+function asked(thread: Thread): Process | undefined {
+  const id = thread.int(0);
+  return id === 0 ? thread.process : thread.process.machine.processes.get(id);
+}
+
+/** Whether the first argument is the number of an init that is made up. */
+function isInit(thread: Thread): boolean {
+  return thread.int(0) === INIT && thread.process.machine.outerId === INIT;
+}
+
+/** The processes of a group. */
+function membersOf({ machine }: Process, group: number): Process[] {
+  return [...machine.processes.values()].filter((one) => one.group === group);
+}
+
+export const PROCESS_CALLS: Answers = {
+  clone,
+  fork: clone,
+  vfork: clone,
+  execve: (thread) => execute(thread, 0),
+  execveat: (thread) => execute(thread, 1),
+  exit(thread) {
+    thread.process.leave(thread);
+    return TAKEN;
+  },
+  exit_group(thread) {
+    const code = thread.int(0) & 0xff;
+    thread.process.releaseLocks();
+    thread.tracee.letGo();
+    thread.process.end(code);
+    return TAKEN;
+  },
+  set_tid_address(thread) {
+    thread.clearAddress = thread.argument(0);
+    thread.native();
+    return thread.id;
+  },
+  getpid: ({ process }) => process.id,
+  gettid: ({ id }) => id,
+  getppid: ({ process }) => process.parentId,
+  getpgrp: ({ process }) => process.group,
+  getpgid: (thread) => (isInit(thread) ? INIT : (asked(thread)?.group ?? ERRNO.ESRCH)),
+  getsid: (thread) => (isInit(thread) ? INIT : (asked(thread)?.session ?? ERRNO.ESRCH)),
+  setsid({ process }) {
+    if (membersOf(process, process.id).length > 0) return ERRNO.EPERM;
+    process.group = process.id;
+    process.session = process.id;
+    return process.id;
+  },
+  setpgid(thread) {
+    const { process: own } = thread;
+    const process = asked(thread);
+    if (thread.int(1) < 0) return ERRNO.EINVAL;
+    if (process === undefined || (process !== own && process.parent !== own)) return ERRNO.ESRCH;
+    if (process !== own && process.hasExecuted) return ERRNO.EACCES;
+    const group = thread.int(1) || process.id;
+    const [member] = membersOf(own, group);
+    if (process.session !== own.session || process.session === process.id) return ERRNO.EPERM;
+    if (group !== process.id && member?.session !== own.session) return ERRNO.EPERM;
+    process.group = group;
+    return 0;
+  },
+  prctl(thread) {
+    const [option, value] = [thread.int(0), thread.int(1)];
+    const { process } = thread;
+    switch (option) {
+      case 1: // PR_SET_PDEATHSIG
+        if (value < 0 || value > LAST_SIGNAL) return ERRNO.EINVAL;
+        process.orphanSignal = value;
+        return 0;
+      case 2: // PR_GET_PDEATHSIG
+        thread.putInt(thread.argument(1), process.orphanSignal);
+        return 0;
+      case 4: // PR_SET_DUMPABLE: nobody but root could read its memory any more.
+        return value === 0 || value === 1 ? 0 : ERRNO.EINVAL;
+      case 22: // PR_SET_SECCOMP, with a filter
+        return value === 2 && thread.copy(thread.argument(2), 16) && !process.hasNoNewPrivileges
+          ? ERRNO.EACCES
+          : PASS_THROUGH;
+      case 25: // PR_GET_TSC
+        thread.putInt(thread.argument(1), process.refusesTicks ? TICKS_FAIL : TICKS);
+        return 0;
+      case 26: // PR_SET_TSC
+        if (value !== TICKS && value !== TICKS_FAIL) return ERRNO.EINVAL;
+        process.refusesTicks = value === TICKS_FAIL;
+        return 0;
+      case 38: {
+        // PR_SET_NO_NEW_PRIVS, which is set for the real kernel
+        const result = thread.native();
+        if (result === 0) process.hasNoNewPrivileges = true;
+        return result;
+      }
+      case 39: {
+        // PR_GET_NO_NEW_PRIVS
+        const result = thread.native();
+        return result < 0 ? result : Number(process.hasNoNewPrivileges);
+      }
+      case 36: // PR_SET_CHILD_SUBREAPER
+        process.adopts = value !== 0;
+        return PASS_THROUGH;
+      default:
+        return (process.machine.files.owners === null ? null : controlCapabilities(thread)) ?? PASS_THROUGH;
+    }
+  },
+  personality(thread) {
+    const ASKS = 0xffffffff;
+    const wanted = thread.argument(0);
+    return wanted === ASKS ? PASS_THROUGH : thread.native({ 0: wanted | NO_RANDOM_ADDRESSES });
+  },
+};

@@ -1,0 +1,131 @@
+import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import { CallError } from '../../kernel/call-error.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import type { Outcome, Process, Thread } from '../../kernel/kernel.ts';
+import { durationOf, isTime, timespec, timespecOf } from '../../kernel/time/clock.ts';
+import { isProcessorClock } from '../../kernel/time/timers.ts';
+import { giveTimer } from '../descriptors.ts';
+import type { Answers } from '../handler.ts';
+import { forbidden } from '../refusals.ts';
+import { livingBy } from './signals.ts';
+
+const ABSOLUTE = 1;
+
+/** Clocks by which programs may sleep (clock_nanosleep(2)). */
+const SLEEPING_CLOCKS: ReadonlySet<number> = new Set([0, 1, 2, 7, 8, 9, 11]);
+
+const LAST_CLOCK = 11;
+/** The number of a clock that Linux no longer has. */
+const NO_CLOCK = 10;
+
+// Kinds of timers (setitimer(2)).
+const REAL = 0;
+const PROFILE = 2;
+
+/** A sleep takes so much longer than a program asks for (ns), as on a busy machine. */
+const OVERSLEEPING = 500_000;
+
+/** Sleeps below `SHORT` take longer by `LONG_OVERSLEEPING` (ns): Go's scheduler sleeps for 20 µs again and again, and each time costs real time. */
+const SHORT = 50_000;
+const LONG_OVERSLEEPING = 10_000_000;
+
+export const TIME_CALLS: Answers = {
+  clock_gettime(thread) {
+    const { machine } = thread.process;
+    const clock = thread.int(0);
+    if (clock > LAST_CLOCK) return ERRNO.EINVAL;
+    if (!isProcessorClock(clock)) thread.put(thread.argument(1), machine.readClock(clock));
+    else {
+      const process = processOf(thread, clock);
+      if (process === undefined) return ERRNO.EINVAL;
+      thread.put(thread.argument(1), timespecOf(process.processor.used));
+    }
+    return 0;
+  },
+  gettimeofday(thread) {
+    const time = thread.process.machine.readClock(0);
+    if (thread.argument(1) !== 0) thread.put(thread.argument(1), Buffer.alloc(8));
+    if (thread.argument(0) !== 0)
+      thread.put(
+        thread.argument(0),
+        timespec(Number(time.readBigInt64LE(0)), Math.floor(Number(time.readBigInt64LE(8)) / 1_000)),
+      );
+    return 0;
+  },
+  time(thread) {
+    const time = thread.process.machine.readClock(0).subarray(0, 8);
+    if (thread.argument(0) !== 0) thread.put(thread.argument(0), time);
+    return Number(time.readBigInt64LE(0));
+  },
+  nanosleep: (thread) => sleep(thread, { clock: null, time: thread.argument(0), rest: thread.argument(1) }),
+  clock_nanosleep(thread) {
+    const isAbsolute = (thread.int(1) & ABSOLUTE) !== 0;
+    checkClock(thread.int(0));
+    const clock = isAbsolute ? thread.int(0) : null;
+    return sleep(thread, { clock, time: thread.argument(2), rest: isAbsolute ? 0 : thread.argument(3) });
+  },
+  alarm(thread) {
+    const alarm = thread.process.intervalTimers[REAL]!;
+    const left = alarm.left === 0 ? 0 : Math.max(1, Math.round(alarm.left / SECOND));
+    alarm.set(thread.argument(0) * SECOND, 0);
+    return left;
+  },
+  setitimer(thread) {
+    const [kind, address] = [thread.int(0), thread.argument(1)];
+    if (kind < REAL || kind > PROFILE) return ERRNO.EINVAL;
+    const wanted = address === 0 ? Buffer.alloc(32) : thread.copy(address, 32);
+    const [interval, first] = [timespan(wanted), timespan(wanted.subarray(16))];
+    if (interval === null || first === null) return ERRNO.EINVAL;
+    const timer = thread.process.intervalTimers[kind]!;
+    if (thread.argument(2) !== 0) giveTimer(thread, thread.argument(2), timer, 1_000);
+    timer.set(first, interval);
+    return 0;
+  },
+  getitimer(thread) {
+    const kind = thread.int(0);
+    if (kind < REAL || kind > PROFILE) return ERRNO.EINVAL;
+    return giveTimer(thread, thread.argument(1), thread.process.intervalTimers[kind]!, 1_000);
+  },
+  clock_settime: forbidden,
+};
+
+/** Fails a call that would wait by a clock that only shows the time, or that there is not. */
+export function checkClock(clock: number): void {
+  if (clock > LAST_CLOCK || clock === NO_CLOCK) throw new CallError(ERRNO.EINVAL);
+  if (!SLEEPING_CLOCKS.has(clock)) throw new CallError(ERRNO.EOPNOTSUPP);
+}
+
+/** The process whose processor time a clock shows: negative ones hold the number of a process, or of a thread (clock_getcpuclockid(3)). */
+function processOf(thread: Thread, clock: number): Process | undefined {
+  const id = clock < 0 ? ~(clock >> 3) : 0;
+  return id === 0 ? thread.process : livingBy(thread, id);
+}
+
+interface Sleep {
+  /** By which the time is meant; null: from now on. */
+  readonly clock: number | null;
+  readonly time: number;
+  /** Where it is written how much was left when a signal came; 0: nowhere. */
+  readonly rest: number;
+}
+
+function sleep(thread: Thread, { clock, time, rest }: Sleep): Outcome {
+  if (thread.isLate) return 0;
+  const { machine } = thread.process;
+  const span = thread.copy(time, 16);
+  if (!isTime(span)) return ERRNO.EINVAL;
+  const deadline = thread.within(() =>
+    clock === null ? machine.after(overslept(durationOf(span))) : machine.when(clock, span),
+  );
+  thread.restAt = rest;
+  return thread.waitFor([], deadline);
+}
+
+function overslept(span: Nanos): Nanos {
+  return span + (span > 0 && span < SHORT ? LONG_OVERSLEEPING : OVERSLEEPING);
+}
+
+/** A `struct timeval` in ns; null: it is none. */
+function timespan(time: Buffer): Nanos | null {
+  return isTime(time, 1e6) ? durationOf(time, 1_000) : null;
+}

@@ -1,0 +1,80 @@
+import type { Nanos } from '../../../../core/world/nanos.ts';
+import { CallError } from '../../kernel/call-error.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import type { Machine, ProcessTimer, Thread } from '../../kernel/kernel.ts';
+import { SIGALRM } from '../../kernel/signals.ts';
+import { durationOf, isTime } from '../../kernel/time/clock.ts';
+import { isProcessorClock, type Notice, SignalTimer } from '../../kernel/time/timers.ts';
+import { giveTimer } from '../descriptors.ts';
+import type { Answers, Handler } from '../handler.ts';
+import { checkClock } from './time.ts';
+
+const ABSOLUTE = 1;
+
+/** Reads how a timer notifies its program (`struct sigevent`); undefined: there is no such thing. */
+function noticeAt(thread: Thread, address: number, id: number): Notice | null | undefined {
+  if (address === 0) {
+    const value = Buffer.alloc(8);
+    value.writeInt32LE(id);
+    return { signal: SIGALRM, to: null, value };
+  }
+  const [SIGNAL, NONE, THREAD] = [0, 1, 4];
+  const event = thread.copy(address, 20);
+  const [signal, kind] = [event.readInt32LE(8), event.readInt32LE(12)];
+  if (kind === NONE) return null;
+  const to = [...thread.process.threads].find(({ id: one }) => one === event.readInt32LE(16));
+  if (signal < 1 || signal > 64 || (kind !== SIGNAL && (kind !== THREAD || to === undefined)))
+    return undefined;
+  return { signal, to: kind === THREAD ? to! : null, value: event.subarray(0, 8) };
+}
+
+/** A call of a timer that there is. */
+const ofTimer =
+  (act: (thread: Thread, timer: ProcessTimer) => void): Handler =>
+  (thread) => {
+    const timer = thread.process.timers.get(thread.int(0));
+    if (timer === undefined) return ERRNO.EINVAL;
+    act(thread, timer);
+    return 0;
+  };
+
+/** How long until a clock shows a time; negative where it is over. */
+function timeUntil(machine: Machine, clock: number, time: Buffer): Nanos {
+  const deadline = machine.when(clock, time);
+  const late = machine.when(clock, machine.readClock(clock)).at - deadline.at;
+  return late > 0 ? -late : machine.trueTimeUntil(deadline);
+}
+
+export const TIMER_CALLS: Answers = {
+  timer_create(thread) {
+    const { timers } = thread.process;
+    const clock = thread.int(0);
+    if (!isProcessorClock(clock)) checkClock(clock);
+    const id = Math.max(-1, ...timers.keys()) + 1;
+    const notice = noticeAt(thread, thread.argument(1), id);
+    if (notice === undefined) return ERRNO.EINVAL;
+    thread.putInt(thread.argument(2), id);
+    timers.set(id, new SignalTimer(thread.process, id, clock, notice));
+    return 0;
+  },
+  timer_settime: ofTimer((thread, timer) => {
+    const { machine } = thread.process;
+    const wanted = thread.copy(thread.argument(2), 32);
+    if (!isTime(wanted) || !isTime(wanted.subarray(16))) throw new CallError(ERRNO.EINVAL);
+    if (thread.argument(3) !== 0) giveTimer(thread, thread.argument(3), timer);
+    timer.stop();
+    const [interval, first] = [durationOf(wanted), durationOf(wanted.subarray(16))];
+    if (first === 0) return;
+    const isAbsolute = (thread.int(1) & ABSOLUTE) !== 0;
+    if (isProcessorClock(timer.clock))
+      timer.start(isAbsolute ? first - thread.process.processor.used : first, interval);
+    else if (isAbsolute) timer.start(timeUntil(machine, timer.clock, wanted.subarray(16)), interval);
+    else timer.start(machine.trueTimeUntil(machine.after(first)), interval);
+  }),
+  timer_gettime: ofTimer((thread, timer) => giveTimer(thread, thread.argument(1), timer)),
+  timer_getoverrun: (thread) => thread.process.timers.get(thread.int(0))?.overruns ?? ERRNO.EINVAL,
+  timer_delete: ofTimer((thread, timer) => {
+    timer.stop();
+    thread.process.timers.delete(thread.int(0));
+  }),
+};

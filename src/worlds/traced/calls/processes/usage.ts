@@ -1,0 +1,35 @@
+import type { Nanos } from '../../../../core/world/nanos.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import { timespecOf } from '../../kernel/time/clock.ts';
+import type { Answers } from '../handler.ts';
+
+const RUSAGE_BYTES = 144;
+const TICK = 1e7;
+
+/** The processor's time that a program used itself, and that the kernel used for it: each is taken for half of it. */
+const halves = (used: Nanos): [Nanos, Nanos] => [Math.floor(used / 2), Math.floor(used / 2)];
+
+/** The resources that a process has used. Memory and faults would differ from run to run. */
+export const USAGE_CALLS: Answers = {
+  getrusage(thread) {
+    const { processor } = thread.process;
+    const [SELF, THREAD, CHILDREN] = [0, 1, -1];
+    const who = thread.int(0);
+    if (who !== SELF && who !== THREAD && who !== CHILDREN) return ERRNO.EINVAL;
+    const usage = Buffer.alloc(RUSAGE_BYTES);
+    for (const [i, time] of halves(who === CHILDREN ? processor.ofChildren : processor.used).entries())
+      timespecOf(time, 1_000).copy(usage, 16 * i);
+    thread.put(thread.argument(1), usage);
+    return 0;
+  },
+  times(thread) {
+    const { machine, processor } = thread.process;
+    if (thread.argument(0) !== 0) {
+      const ticks = [...halves(processor.used), ...halves(processor.ofChildren)];
+      const bytes = Buffer.alloc(32);
+      for (const [i, time] of ticks.entries()) bytes.writeBigInt64LE(BigInt(Math.floor(time / TICK)), 8 * i);
+      thread.put(thread.argument(0), bytes);
+    }
+    return Math.floor(machine.showClock() / TICK);
+  },
+};

@@ -1,0 +1,108 @@
+import { MILLISECOND, SECOND } from '../../../../core/world/nanos.ts';
+import { DatagramDescription } from '../../descriptors/datagrams.ts';
+import { UNIX } from '../../descriptors/socket-address.ts';
+import { StreamDescription } from '../../descriptors/stream.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
+import { durationOf } from '../../kernel/time/clock.ts';
+import type { Answers } from '../handler.ts';
+import { bytesOfIdentity, noteMark, noteWish } from './about-messages.ts';
+import { ofSocket } from './of-socket.ts';
+
+/** Which options say how long calls wait: as a `struct timeval`, by their old numbers and their new ones. */
+const TIMEOUTS: ReadonlyMap<number, 'readTimeout' | 'writeTimeout'> = new Map([
+  [20, 'readTimeout'],
+  [21, 'writeTimeout'],
+  [66, 'readTimeout'],
+  [67, 'writeTimeout'],
+]);
+
+/** Sizes of the buffers (SO_SNDBUF, SO_RCVBUF): by default, and the most that a program may ask for, which the kernel doubles (`net.core.wmem_max`). */
+const BUFFERS = [7, 8];
+const LEAST_BUFFER = 4_608;
+const BUFFER = 212_992;
+const TCP_BUFFER = 262_144;
+
+const TCP_INFO_BYTES = 104;
+
+export const SOCKET_OPTION_CALLS: Answers = {
+  getsockopt: ofSocket((thread, socket) => {
+    const SOL_SOCKET = 1;
+    const ERROR = 4;
+    const PEER = 17;
+    const LISTENS = 30;
+    const [TCP, INFO] = [6, 11];
+    const option = thread.int(2);
+    if (thread.int(1) === TCP && option === INFO && socket instanceof StreamDescription) {
+      // The rest is measured, and differs from run to run.
+      return give(thread, Buffer.alloc(TCP_INFO_BYTES).fill(socket.state, 0, 1));
+    }
+    if (thread.int(1) !== SOL_SOCKET) return PASS_THROUGH;
+    if (option === PEER && socket.family === UNIX) return give(thread, bytesOfIdentity(socket.peer));
+    if (BUFFERS.includes(option)) {
+      // The real kernel would answer by the settings of the real machine.
+      const usual = socket instanceof StreamDescription && socket.family !== UNIX ? TCP_BUFFER : BUFFER;
+      return give(thread, bytesOfInt(socket.buffers?.get(option) ?? usual));
+    }
+    if (option === ERROR) return give(thread, bytesOfInt(-socket.takeError()));
+    if (option !== LISTENS) return PASS_THROUGH;
+    return give(thread, bytesOfInt(Number(socket instanceof StreamDescription && socket.isListening)));
+  }),
+  setsockopt: ofSocket((thread, socket) => {
+    const result = thread.native();
+    if (result !== 0) return result;
+    const [level, option] = [thread.int(1), thread.int(2)];
+    const isOn = () => thread.readInt(thread.argument(3)) !== 0;
+    const [SOL_SOCKET, REUSE_ADDRESS, LINGER, REUSE_PORT] = [1, 2, 13, 15];
+    const [TCP, USER_TIMEOUT] = [6, 18];
+    const [IPV6, ONLY_IPV6] = [41, 26];
+    const timeout = level === SOL_SOCKET ? TIMEOUTS.get(option) : undefined;
+    if (noteWish(socket, { level, option, isOn: isOn() })) return 0;
+    if (socket instanceof DatagramDescription)
+      noteMark(socket, { level, type: option, content: thread.copy(thread.argument(3), thread.int(4)) });
+    if (level === SOL_SOCKET && BUFFERS.includes(option)) {
+      const size = thread.readInt(thread.argument(3)) >>> 0;
+      socket.buffers ??= new Map();
+      socket.buffers.set(option, Math.max(LEAST_BUFFER, 2 * Math.min(size, BUFFER)));
+    } else if (timeout !== undefined)
+      socket[timeout] = durationOf(thread.copy(thread.argument(3), 16), 1_000);
+    else if (level === SOL_SOCKET && option === REUSE_PORT) socket.sharesPort = isOn();
+    else if (level === SOL_SOCKET && option === REUSE_ADDRESS) socket.reusesAddress = isOn();
+    else if (level === SOL_SOCKET && option === LINGER)
+      socket.resetsOnClose = isOn() && thread.readInt(thread.argument(3) + 4) === 0;
+    else if (level === TCP && option === USER_TIMEOUT && socket instanceof StreamDescription)
+      socket.waitForAnswers(thread.copy(thread.argument(3), 4).readUInt32LE(0) * MILLISECOND);
+    else if (level === IPV6 && option === ONLY_IPV6) {
+      if (isOn()) thread.process.only6.add(thread.int(0));
+      else thread.process.only6.delete(thread.int(0));
+    } else if (socket instanceof StreamDescription) keepAlive(thread, socket);
+    return 0;
+  }),
+};
+
+/** Answers `getsockopt` with as much of a value as there is room for, and with that length: Perl asks with more room than it needs. */
+function give(thread: Thread, value: Uint8Array): number {
+  const room = thread.readInt(thread.argument(4));
+  if (room < 0) return ERRNO.EINVAL;
+  thread.put(thread.argument(3), value.subarray(0, room));
+  thread.putInt(thread.argument(4), Math.min(room, value.length));
+  return 0;
+}
+
+function bytesOfInt(value: number): Buffer {
+  return Buffer.from(Int32Array.of(value).buffer);
+}
+
+/** Options of TCP that a connection heeds. */
+function keepAlive(thread: Thread, socket: StreamDescription): void {
+  const [level, option] = [thread.int(1), thread.int(2)];
+  const value = thread.readInt(thread.argument(3));
+  const isTcp = level === 6;
+  const { keeping } = socket;
+  if (level === 1 && option === 9) keeping.on = value !== 0;
+  else if (isTcp && option === 4) keeping.idle = value * SECOND;
+  else if (isTcp && option === 5) keeping.interval = value * SECOND;
+  else if (isTcp && option === 6) keeping.count = value;
+  else return;
+  socket.keepAlive(keeping.on ? { ...keeping } : null);
+}

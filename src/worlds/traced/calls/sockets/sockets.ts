@@ -1,0 +1,199 @@
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { ANY } from '../../../sim/sockets/address.ts';
+import { DatagramDescription } from '../../descriptors/datagrams.ts';
+import { READABLE } from '../../descriptors/description.ts';
+import { NETLINK, NetlinkSocket } from '../../descriptors/netlink.ts';
+import { DATAGRAM, PACKETS, STREAM } from '../../descriptors/paired-socket.ts';
+import type { Socket } from '../../descriptors/socket.ts';
+import { INET, INET6, isWithin, UNIX, UNSPECIFIED } from '../../descriptors/socket-address.ts';
+import { StreamDescription } from '../../descriptors/stream.ts';
+import { UnixDatagrams } from '../../descriptors/unix-datagrams.ts';
+import { lookAt } from '../../disk/look-at.ts';
+import { ERRNO } from '../../kernel/errno.ts';
+import { networkCards } from '../../kernel/interfaces.ts';
+import type { Outcome, Thread } from '../../kernel/kernel.ts';
+import { WRITE } from '../../kernel/users/permissions.ts';
+import { CALL, WORKING_FOLDER } from '../../trace/calls.ts';
+import { standIn } from '../descriptors.ts';
+import { waitToRead, waitToWrite } from '../files/bytes.ts';
+import { checkPath } from '../files/guarded-calls.ts';
+import { noteMaker } from '../files/owners.ts';
+import type { Answers, Handler } from '../handler.ts';
+import { missPart, unsupported } from '../refusals.ts';
+import { giveAddress, neededAddress } from './addresses.ts';
+import { makerOf, ofSocket } from './of-socket.ts';
+
+const TYPE = 0xf;
+
+const accept = (flags: number | null): Handler =>
+  ofSocket((thread, socket) => {
+    if (!(socket instanceof StreamDescription)) return ERRNO.EOPNOTSUPP;
+    const wanted = flags === null ? 0 : thread.int(flags);
+    const hasConnection = socket.isListening && (socket.ready & READABLE) !== 0;
+    // Without a free descriptor the connection stays in the queue.
+    const fd = hasConnection ? thread.native({ 0: socket.family, 1: STREAM | wanted, 2: 0 }, CALL.socket) : 0;
+    if (fd < 0) return fd;
+    const accepted = socket.accept();
+    if (typeof accepted === 'number')
+      return accepted === ERRNO.EAGAIN && socket.blocks ? waitToRead(thread, socket) : accepted;
+    accepted.owner = makerOf(thread);
+    standIn(thread, fd, accepted, wanted);
+    try {
+      if (thread.argument(1) !== 0) giveAddress(thread, 1, accepted.remote);
+    } catch (error) {
+      thread.process.table.close(fd);
+      thread.native({ 0: fd }, CALL.close);
+      throw error;
+    }
+    return fd;
+  });
+
+export const SOCKET_CALLS: Answers = {
+  socket(thread) {
+    const [family, type, protocol] = [thread.int(0), thread.int(1), thread.int(2)];
+    const ROUTE = 0;
+    if (family === NETLINK && protocol === ROUTE) {
+      const { machine, id } = thread.process;
+      return standIn(
+        thread,
+        thread.native(),
+        new NetlinkSocket(networkCards(machine.network.address), id),
+        type,
+      );
+    }
+    if (![UNIX, INET, INET6].includes(family)) {
+      const what = family === NETLINK ? `netlink protocol ${protocol}` : `socket family ${family}`;
+      return unsupported(thread, what, ERRNO.EAFNOSUPPORT);
+    }
+    const kind = type & TYPE;
+    if (kind === PACKETS && family === UNIX) missPart(thread, 'packets');
+    const fd = thread.native();
+    if (fd < 0) return fd;
+    if (kind === STREAM || kind === DATAGRAM)
+      return standIn(thread, fd, newSocket(thread, kind, family), type);
+    thread.native({ 0: fd }, CALL.close);
+    if (kind === PACKETS && family === UNIX) return ERRNO.EOPNOTSUPP;
+    return unsupported(thread, `socket type ${kind}`, ERRNO.EOPNOTSUPP);
+  },
+  bind: ofSocket((thread, socket) => {
+    if (socket instanceof NetlinkSocket) return 0;
+    const address = neededAddress(thread, socket);
+    if (socket.family !== UNIX) {
+      // Old programs leave out the family where they bind to all addresses.
+      const isOfFamily =
+        address.family !== UNSPECIFIED || (socket.family === INET && address.address === ANY);
+      return isOfFamily ? socket.bind(address, isOnly6(thread, socket)) : ERRNO.EAFNOSUPPORT;
+    }
+    if (socket.local.length > NO_NAME) return ERRNO.EINVAL;
+    if (address.address === '') return bindAnywhere(socket);
+    if (!address.address.startsWith('\0')) {
+      const result = makeSocketFile(thread, address.address);
+      if (result !== 0) return result;
+    }
+    return socket.bind(address, false);
+  }),
+  listen: ofSocket((thread, socket) => {
+    if (!(socket instanceof StreamDescription)) return ERRNO.EOPNOTSUPP;
+    const result = socket.listen(thread.int(1));
+    if (result === 0 && socket.family !== UNIX) thread.process.listens();
+    return result;
+  }),
+  accept: accept(null),
+  accept4: accept(3),
+  connect: ofSocket((thread, socket) => {
+    const to = neededAddress(thread, socket);
+    if (thread.done > 0 && socket instanceof StreamDescription) {
+      const { connected } = socket;
+      return connected === ERRNO.EINPROGRESS ? waitToConnect(thread, socket) : connected;
+    }
+    if (to.family === UNIX) {
+      const error = unreachable(thread, socket, to.address);
+      if (error !== 0) return error;
+    } else if (!isWithin(socket.family, to.address)) return ERRNO.EAFNOSUPPORT;
+    const result = socket.connect(to);
+    // A blocking call that is restarted after a signal waits for the attempt that it has begun.
+    const isPending = result === ERRNO.EINPROGRESS || result === ERRNO.EALREADY;
+    if (!isPending || !socket.blocks) return result;
+    thread.done = 1;
+    return waitToConnect(thread, socket);
+  }),
+  shutdown: ofSocket((thread, socket) => {
+    const BOTH = 2;
+    const how = thread.int(1);
+    return how < 0 || how > BOTH ? ERRNO.EINVAL : socket.shutdown(how);
+  }),
+  getsockname: ofSocket((thread, socket) => {
+    giveAddress(thread, 1, socket.local);
+    return 0;
+  }),
+  getpeername: ofSocket((thread, socket) => {
+    const { remote } = socket;
+    if (remote === null) return ERRNO.ENOTCONN;
+    giveAddress(thread, 1, remote);
+    return 0;
+  }),
+};
+
+function newSocket(thread: Thread, kind: number, family: number): Socket {
+  const { machine } = thread.process;
+  const { network } = machine;
+  if (kind === DATAGRAM)
+    return family === UNIX
+      ? new UnixDatagrams(machine.mailboxes, makerOf(thread))
+      : new DatagramDescription(network, family);
+  const socket = new StreamDescription(network, family);
+  socket.owner = makerOf(thread);
+  return socket;
+}
+
+/** Waits until a socket is connected, but no longer than its time-out (SO_SNDTIMEO): the attempt then goes on without the thread. */
+function waitToConnect(thread: Thread, socket: Socket): Outcome {
+  return thread.isLate ? ERRNO.EINPROGRESS : waitToWrite(thread, socket);
+}
+
+/** Length of the address of a Unix socket without a name. */
+const NO_NAME = 2;
+
+/** A Unix socket that is bound to its family alone gets a name that is no file (unix(7), "autobind"). */
+function bindAnywhere(socket: Socket): number {
+  for (let number = 1; ; number++) {
+    const address = `\0${number.toString(16).padStart(5, '0')}`;
+    const result = socket.bind({ family: UNIX, address, port: 0 }, false);
+    if (result !== ERRNO.EADDRINUSE) return result;
+  }
+}
+
+/** Why nobody can connect a Unix socket with this name: there is nothing, or a socket of another kind, or its file may not be written. 0: it can be tried. */
+function unreachable(thread: Thread, socket: Socket, path: string): number {
+  const { files, mailboxes, network } = thread.process.machine;
+  const isStream = socket instanceof StreamDescription;
+  if (!path.startsWith('\0')) {
+    const OWNER_WRITES = 0o200;
+    const about = outside(() => lookAt(files.realTarget(path)));
+    if (about === null) return ERRNO.ENOENT;
+    if (files.owners === null && (about.mode & OWNER_WRITES) === 0) return ERRNO.EACCES;
+    checkPath(thread, path, (permissions, file) => permissions.access(file, WRITE));
+  }
+  const isOther = isStream
+    ? mailboxes.at(path) !== undefined
+    : typeof network.unix.listenerAt(path) !== 'string';
+  return isOther ? ERRNO.EPROTOTYPE : 0;
+}
+
+/** A Unix socket is a file, which the real kernel makes. */
+function makeSocketFile(thread: Thread, path: string): number {
+  const { files, mailboxes, page } = thread.process.machine;
+  const SOCKET = 0o140777;
+  checkPath(thread, path, (permissions, file) => permissions.make(file));
+  outside(() => files.change(path, 'made'));
+  const real = files.real(path);
+  const result = thread.native({ 0: WORKING_FOLDER, 1: page.say(real), 2: SOCKET, 3: 0 }, CALL.mknodat);
+  if (result === 0) {
+    noteMaker(thread, real);
+    mailboxes.madeFile(path);
+  }
+  return result === ERRNO.EEXIST ? ERRNO.EADDRINUSE : result;
+}
+
+const isOnly6 = (thread: Thread, socket: Socket): boolean =>
+  socket.family === INET6 && thread.process.only6.has(thread.int(0));

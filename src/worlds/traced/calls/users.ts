@@ -1,0 +1,108 @@
+import { ERRNO } from '../kernel/errno.ts';
+import type { Thread } from '../kernel/kernel.ts';
+import { CAP_SETGID } from '../kernel/users/capabilities.ts';
+import {
+  type Changed,
+  has,
+  type Ids,
+  setForFiles,
+  setId,
+  setRealAndEffective,
+  setThree,
+  UNCHANGED,
+} from '../kernel/users/credentials.ts';
+import type { Answers, Handler } from './handler.ts';
+import { refusing } from './refusals.ts';
+
+type Kind = 'user' | 'group';
+
+const ask =
+  (kind: Kind, which: keyof Ids): Handler =>
+  ({ credentials }) =>
+    credentials[kind][which];
+
+/** An argument that is the number of a user or a group, or `UNCHANGED`. */
+export function idAt(thread: Thread, i: number): number {
+  const id = thread.int(i);
+  return id === UNCHANGED ? id : id >>> 0;
+}
+
+/** Real, effective and saved number, each at an address of its own. */
+const askAll =
+  (kind: Kind): Handler =>
+  (thread) => {
+    const { real, effective, saved } = thread.credentials[kind];
+    for (const [i, id] of [real, effective, saved].entries()) thread.putInt(thread.argument(i), id | 0);
+    return 0;
+  };
+
+function become(thread: Thread, changed: Changed): number {
+  if (changed === null) return ERRNO.EPERM;
+  thread.credentials = changed;
+  return 0;
+}
+
+const set =
+  (kind: Kind): Handler =>
+  (thread) =>
+    idAt(thread, 0) === UNCHANGED
+      ? ERRNO.EINVAL
+      : become(thread, setId(thread.credentials, kind, idAt(thread, 0)));
+
+const setTwo =
+  (kind: Kind): Handler =>
+  (thread) =>
+    become(thread, setRealAndEffective(thread.credentials, kind, idAt(thread, 0), idAt(thread, 1)));
+
+const setAll =
+  (kind: Kind): Handler =>
+  (thread) =>
+    become(thread, setThree(thread.credentials, kind, [idAt(thread, 0), idAt(thread, 1), idAt(thread, 2)]));
+
+const setOfFiles =
+  (kind: Kind): Handler =>
+  (thread) => {
+    const before = thread.credentials[kind].files;
+    const wanted = idAt(thread, 0);
+    if (wanted !== UNCHANGED) thread.credentials = setForFiles(thread.credentials, kind, wanted);
+    return before;
+  };
+
+/** Groups that a process may have (NGROUPS_MAX). */
+const MAX_GROUPS = 65_536;
+
+/** The users and groups as which programs act (credentials(7)). */
+export const USER_CALLS: Answers = {
+  getuid: ask('user', 'real'),
+  geteuid: ask('user', 'effective'),
+  getgid: ask('group', 'real'),
+  getegid: ask('group', 'effective'),
+  getresuid: askAll('user'),
+  getresgid: askAll('group'),
+  setuid: set('user'),
+  setgid: set('group'),
+  setreuid: setTwo('user'),
+  setregid: setTwo('group'),
+  setresuid: setAll('user'),
+  setresgid: setAll('group'),
+  setfsuid: setOfFiles('user'),
+  setfsgid: setOfFiles('group'),
+  getgroups(thread) {
+    const { groups } = thread.credentials;
+    const room = thread.int(0);
+    if (room === 0) return groups.length;
+    if (room < groups.length) return ERRNO.EINVAL;
+    thread.put(thread.argument(1), new Uint8Array(Uint32Array.from(groups).buffer));
+    return groups.length;
+  },
+  // Machines without users refuse it.
+  setgroups: refusing('forbidden', (thread) => {
+    if (!has(thread.credentials, CAP_SETGID)) return ERRNO.EPERM;
+    const count = thread.int(0);
+    if (count < 0 || count > MAX_GROUPS) return ERRNO.EINVAL;
+    const bytes = thread.copy(thread.argument(1), 4 * count);
+    const groups = Array.from({ length: count }, (_, i) => bytes.readUInt32LE(4 * i));
+    thread.credentials = { ...thread.credentials, groups: groups.sort((a, b) => a - b) };
+    return 0;
+  }),
+};

@@ -1,0 +1,102 @@
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { Ownership } from '../kernel/users/permissions.ts';
+
+// Events of poll(2) and epoll(7).
+export const READABLE = 0x1;
+export const WRITABLE = 0x4;
+export const FAILED = 0x8;
+export const HUNG_UP = 0x10;
+export const ENDED = 0x2000;
+/** There is no such descriptor: an event of poll(2) alone. */
+export const INVALID = 0x20;
+
+/** Other names of these events (POLLRDNORM, POLLWRNORM). */
+const READABLE_TOO = 0x40;
+const WRITABLE_TOO = 0x100;
+
+/** Events that are reported whether asked for or not. */
+const ALWAYS = FAILED | HUNG_UP | INVALID;
+
+/** The events to report: those for which a descriptor is ready and that are wanted. */
+export function eventsFor(ready: number, wanted: number): number {
+  const all =
+    ready | ((ready & READABLE) !== 0 ? READABLE_TOO : 0) | ((ready & WRITABLE) !== 0 ? WRITABLE_TOO : 0);
+  return all & (wanted | ALWAYS);
+}
+
+/**
+ * An open file description, for which descriptors stand (open(2)): one for all that were made of each other by `dup` and `fork`. Only what
+ * could be waited for is simulated; files are the kernel's.
+ */
+export abstract class Description {
+  /** Whether calls wait until they can be answered. */
+  blocks = true;
+  /** For how long they wait at most (SO_RCVTIMEO and SO_SNDTIMEO in socket(7)); 0: for ever. */
+  readTimeout: Nanos = 0;
+  writeTimeout: Nanos = 0;
+  /** Whether it was opened by a name to read, to write or both, as in the flags of open(2); null: the stand-in of the real kernel knows. */
+  access: number | null = null;
+  /** Decides who may open it anew by its descriptor's name in /proc; null: everybody, as there is one user. */
+  ownership: Ownership | null = null;
+  private descriptors = 0;
+  private readonly watchers = new Set<() => void>();
+  private readonly exclusive = new Set<() => boolean>();
+
+  /** Events for which it is ready. */
+  abstract readonly ready: number;
+
+  /** How many bytes could be read at once now (FIONREAD). */
+  get readable(): number {
+    return 0;
+  }
+
+  /** Reads at most `limit` bytes. `EAGAIN` if there are none yet, or another error. */
+  abstract read(limit: number): Uint8Array | number;
+
+  /** Writes bytes, which must not change afterwards. Gives how many it took, `EAGAIN` if there is no room, or another error. */
+  abstract write(bytes: Uint8Array): number;
+
+  /** Nobody has a descriptor for it any more. */
+  protected abstract close(): void;
+
+  /** One descriptor more. */
+  hold(): this {
+    this.descriptors++;
+    return this;
+  }
+
+  release(): void {
+    if (--this.descriptors > 0) return;
+    this.close();
+    this.watchers.clear();
+    this.exclusive.clear();
+  }
+
+  get isOpen(): boolean {
+    return this.descriptors > 0;
+  }
+
+  /** Calls `listener` whenever it may have become ready for more. */
+  watch(listener: () => void): void {
+    this.watchers.add(listener);
+  }
+
+  /** Calls such listeners only until one gives true, since somebody waits there (EPOLLEXCLUSIVE in epoll_ctl(2)). */
+  watchExclusively(listener: () => boolean): void {
+    this.exclusive.add(listener);
+  }
+
+  unwatch(listener: () => unknown): void {
+    this.watchers.delete(listener as () => void);
+    this.exclusive.delete(listener as () => boolean);
+  }
+
+  protected get isWatched(): boolean {
+    return this.watchers.size > 0;
+  }
+
+  protected readonly changed = (): void => {
+    for (const listener of [...this.watchers]) listener();
+    if (this.exclusive.size > 0) [...this.exclusive].some((listener) => listener());
+  };
+}

@@ -1,0 +1,174 @@
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import type { Alarm } from '../../sim/event-queue.ts';
+import { ERRNO } from '../kernel/errno.ts';
+import { Description, READABLE, WRITABLE } from './description.ts';
+
+/** The greatest value of an eventfd(2). */
+const MOST = 0xffff_ffff_ffff_fffen;
+
+/** A number that counts events (eventfd(2)). */
+export class EventCounter extends Description {
+  private count: bigint;
+  private readonly oneByOne: boolean;
+
+  constructor(count: number, oneByOne: boolean) {
+    super();
+    this.count = BigInt(count);
+    this.oneByOne = oneByOne;
+  }
+
+  get ready(): number {
+    return (this.count > 0n ? READABLE : 0) | (this.count < MOST ? WRITABLE : 0);
+  }
+
+  read(limit: number): Uint8Array | number {
+    if (limit < 8) return ERRNO.EINVAL;
+    if (this.count === 0n) return ERRNO.EAGAIN;
+    const value = this.oneByOne ? 1n : this.count;
+    this.count -= value;
+    this.changed();
+    return wordOf(value);
+  }
+
+  write(bytes: Uint8Array): number {
+    if (bytes.length !== 8) return ERRNO.EINVAL;
+    const value = Buffer.from(bytes).readBigUInt64LE(0);
+    if (value > MOST) return ERRNO.EINVAL;
+    if (this.count + value > MOST) return ERRNO.EAGAIN;
+    this.count += value;
+    this.changed();
+    return 8;
+  }
+
+  protected close(): void {}
+}
+
+/** A timer that is read (timerfd_create(2)). */
+export class TimerDescription extends Description {
+  /** The number of the clock by which it runs. */
+  readonly clock: number;
+  /** After which time it rings again; 0: never. */
+  interval: Nanos = 0;
+  private readonly now: () => Nanos;
+  private expirations = 0n;
+  private alarm: Alarm | null = null;
+  private rings: Nanos = 0;
+
+  constructor(clock: number, now: () => Nanos) {
+    super();
+    this.clock = clock;
+    this.now = now;
+  }
+
+  /** Time until it rings; 0: it doesn't run. */
+  get left(): Nanos {
+    return this.alarm === null ? 0 : Math.max(1, this.rings - this.now());
+  }
+
+  get ready(): number {
+    return this.expirations > 0n ? READABLE : 0;
+  }
+
+  /** Starts the timer: `arm` sets the alarm for each time that it rings. Null: it stops. */
+  set(
+    arm: ((ring: () => void) => { readonly alarm: Alarm; readonly at: Nanos }) | null,
+    interval: Nanos,
+  ): void {
+    this.stop();
+    this.expirations = 0n;
+    this.interval = interval;
+    if (arm === null) return;
+    const start = () => {
+      const { alarm, at } = arm(ring);
+      this.alarm = alarm;
+      this.rings = at;
+    };
+    const ring = () => {
+      this.expirations++;
+      this.alarm = null;
+      if (interval > 0) start();
+      this.changed();
+    };
+    start();
+  }
+
+  read(limit: number): Uint8Array | number {
+    if (limit < 8) return ERRNO.EINVAL;
+    const { expirations } = this;
+    if (expirations === 0n) return ERRNO.EAGAIN;
+    this.expirations = 0n;
+    return wordOf(expirations);
+  }
+
+  write(): number {
+    return ERRNO.EINVAL;
+  }
+
+  protected close(): void {
+    this.stop();
+  }
+
+  private stop(): void {
+    if (this.alarm !== null) this.alarm.wake = null;
+    this.alarm = null;
+  }
+}
+
+/** The stdout or stderr of a program. */
+export class Output extends Description {
+  readonly ready = WRITABLE;
+  /** Whether other programs get what it prints, and not only people. */
+  readonly isRead: boolean;
+  private readonly onText: (text: string) => void;
+
+  constructor(onText: (text: string) => void, isRead = false) {
+    super();
+    this.onText = onText;
+    this.isRead = isRead;
+  }
+
+  read(): number {
+    return ERRNO.EBADF;
+  }
+
+  write(bytes: Uint8Array): number {
+    this.onText(Buffer.from(bytes).toString());
+    return bytes.length;
+  }
+
+  protected close(): void {}
+}
+
+/** `/dev/urandom`, from the seed. */
+export class Chance extends Description {
+  readonly ready = READABLE | WRITABLE;
+  private readonly random: RandomStream;
+
+  constructor(random: RandomStream) {
+    super();
+    this.random = random;
+  }
+
+  read(limit: number): Uint8Array {
+    return randomBytes(this.random, limit);
+  }
+
+  write(bytes: Uint8Array): number {
+    return bytes.length;
+  }
+
+  protected close(): void {}
+}
+
+export function randomBytes(random: RandomStream, length: number): Uint8Array {
+  const words = new Uint32Array(Math.ceil(length / 4));
+  for (let i = 0; i < words.length; i++) words[i] = random.uint32();
+  return new Uint8Array(words.buffer, 0, length);
+}
+
+function wordOf(value: bigint): Uint8Array {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigUInt64LE(value);
+  return bytes;
+}

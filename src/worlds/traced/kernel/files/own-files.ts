@@ -1,0 +1,87 @@
+import { LINES_FILE } from '../../../../core/world/program-lines.ts';
+import { RESOLVER_SETTINGS } from '../../../node/machine/system-files.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
+import { realAccounts } from './accounts.ts';
+import { SOCKET_TABLES } from './socket-tables.ts';
+
+/** Another universally unique name for each program that reads it. */
+export const NEW_NAME = '/proc/sys/kernel/random/uuid';
+
+export const SHARED_MEMORY = '/proc/sysvipc/shm';
+
+const MEMORY =
+  'MemTotal: 8388608 kB\nMemFree: 6291456 kB\nMemAvailable: 6291456 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n';
+const STATISTICS =
+  'cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nintr 0\nctxt 0\nbtime 1767603600\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n';
+
+const EMPTY = ['diskstats', 'interrupts', 'partitions', 'softirqs', 'vmstat'] as const;
+const COUNTERS = [
+  ...(['fs/aio-nr', 'fs/dentry-state', 'fs/file-nr', 'fs/inode-nr', 'fs/inode-state'] as const),
+  ...(['kernel/hung_task_detect_count', 'kernel/ns_last_pid', 'kernel/pty/nr'] as const),
+  ...(['kernel/perf_event_max_sample_rate', 'net/netfilter/nf_conntrack_count'] as const),
+];
+
+/** Files of which each machine has its own, since the real ones differ from one moment to the next or from one machine to another. */
+export function ownFiles(name: string, address: string, isShared: boolean): Readonly<Record<string, string>> {
+  return {
+    ...filesOfHost(name, address),
+    // Programs that share their host with simulated ones also ask its name server, as those in containers do. In the first releases none did, and stored runs of `--world virtual` repeat.
+    ...(!isShared && { '/etc/resolv.conf': '' }),
+    '/etc/nsswitch.conf': `passwd: files\ngroup: files\nhosts: files${isShared ? ' dns' : ''}\nservices: files\nprotocols: files\n`,
+    '/etc/machine-id': '00000000000000000000000000000001\n',
+    ...(isShared ? realAccounts('user', '/home') : realAccounts('momus', '/node/home')),
+    ...kernelFiles(name),
+  };
+}
+
+/** Files made up for a machine with an image as its root, which brings the rest. */
+export function filesInRoot(name: string, address: string): Readonly<Record<string, string>> {
+  return { ...filesOfHost(name, address), ...kernelFiles(name), ...CONTROL_GROUP };
+}
+
+/** Files that a container gets when it starts. */
+function filesOfHost(name: string, address: string): Readonly<Record<string, string>> {
+  return {
+    '/etc/hostname': `${name}\n`,
+    '/etc/hosts': `127.0.0.1 localhost\n::1 localhost\n${address} ${name}\n`,
+    '/etc/resolv.conf': RESOLVER_SETTINGS,
+  };
+}
+
+function kernelFiles(name: string): Readonly<Record<string, string>> {
+  return {
+    '/proc/meminfo': MEMORY,
+    '/proc/cpuinfo': PROCESSOR.description,
+    '/proc/stat': STATISTICS,
+    '/proc/loadavg': '0.00 0.00 0.00 1/1 1\n',
+    '/proc/uptime': '10000.00 10000.00\n',
+    '/proc/swaps': 'Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n',
+    ...Object.fromEntries(EMPTY.map((file) => [`/proc/${file}`, ''])),
+    ...Object.fromEntries(COUNTERS.map((file) => [`/proc/sys/${file}`, '0\t0\t0\t0\t0\t0\n'])),
+    [SHARED_MEMORY]: '',
+    '/proc/net/dev': 'Inter-|   Receive                                                |  Transmit\n',
+    '/proc/net/if_inet6': '',
+    '/proc/net/route': 'Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\tMTU\tWindow\tIRTT\n',
+    ...Object.fromEntries(SOCKET_TABLES.map((path) => [path, ''])),
+    '/proc/sys/kernel/hostname': `${name}\n`,
+    '/proc/sys/kernel/random/boot_id': '00000000-0000-4000-8000-000000000001\n',
+    [NEW_NAME]: '',
+    '/sys/devices/system/cpu/online': '0\n',
+    '/sys/devices/system/cpu/possible': '0\n',
+    // What is written there is never kept: `openSpecial`.
+    [LINES_FILE]: '',
+  };
+}
+
+/** Limits of the container (cgroups(7)): none. */
+const CONTROL_GROUP: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries({
+    'cgroup.controllers': 'cpuset cpu io memory pids\n',
+    'cpu.max': 'max 100000\n',
+    'cpuset.cpus.effective': '0\n',
+    'memory.max': 'max\n',
+    'memory.high': 'max\n',
+    'memory.current': '16777216\n',
+    'pids.max': 'max\n',
+  }).map(([file, content]) => [`/sys/fs/cgroup/${file}`, content]),
+);

@@ -1,0 +1,205 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { removeTree } from '../../../../core/runtime/remove.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
+import { SHARED_AT } from '../../trace/shared-place.ts';
+import type { ResourceLimits } from '../resource-limits.ts';
+import { type Credentials, type Ids, ONLY_USER } from '../users/credentials.ts';
+import { type MountTables, REAL_MOUNTS } from './mount-tables.ts';
+
+/** A process as others find it in /proc. */
+export interface ShownProcess {
+  /** Its number for programs, and that for the real kernel. */
+  readonly id: number;
+  readonly realId: number;
+  /** The number of its parent; 1 once that has ended. */
+  readonly parentId: number;
+  readonly group: number;
+  /** R: it runs, S: it waits, T: it is stopped. */
+  readonly state: 'R' | 'S' | 'T';
+  /** Its threads, by their numbers, with those by which the real kernel knows them. */
+  readonly threadIds: ReadonlyMap<number, number>;
+  /** The name of its program; absent: that which the real kernel has. */
+  readonly program?: string;
+  readonly credentials: Credentials;
+  /** Masks of the first thread, by the names that /proc has for them: of signals and, where there are users, of capabilities. */
+  readonly masks: Readonly<Record<string, bigint>>;
+  /** Limits that it has in place of those of the real kernel. */
+  readonly limits?: ResourceLimits;
+}
+
+/** The number of the first process of a machine. */
+export const INIT = 1;
+
+const STATES = { R: 'running', S: 'sleeping', T: 'stopped' } as const;
+
+const MEMORY = `${PROCESSOR.mapping}Size:              16384 kB\nRss:               16384 kB\nPss:               16384 kB\nPrivate_Dirty:     16384 kB\n`;
+
+type FileMaker = (process: ShownProcess, name: string, thread: number) => string;
+
+/** The lines about users and groups in `status`. */
+function usersIn({ credentials: { user, group, groups }, masks }: ShownProcess): string {
+  const line = (name: string, { real, effective, saved, files }: Ids) =>
+    `${name}:\t${[real, effective, saved, files].join('\t')}\n`;
+  // Machines without users have no capabilities, either.
+  const others = masks.CapBnd === undefined ? '' : `Groups:\t${groups.join(' ')} \n`;
+  return `${line('Uid', user)}${line('Gid', group)}FDSize:\t64\n${others}`;
+}
+
+/** Files about a process or one of its threads (proc(5)). Each process seems to use 16 MB and no time, since the real figures differ from run to run. */
+const FILES: Readonly<Record<string, FileMaker>> = {
+  stat: ({ id, state, parentId, group }, name, thread) =>
+    `${thread} (${name}) ${state} ${parentId} ${group} ${group} 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 1 0 ${id} 67108864 4096 18446744073709551615 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n`,
+  statm: () => '16384 4096 1024 256 0 2048 0\n',
+  status: (process, name, thread) =>
+    `Name:\t${name}\nState:\t${process.state} (${STATES[process.state]})\nTgid:\t${process.id}\nPid:\t${thread}\nPPid:\t${process.parentId}\nTracerPid:\t0\n${usersIn(process)}VmPeak:\t   65536 kB\nVmSize:\t   65536 kB\nVmHWM:\t   16384 kB\nVmRSS:\t   16384 kB\nVmSwap:\t       0 kB\nThreads:\t${process.threadIds.size}\n${Object.entries(
+      process.masks,
+    )
+      .map(([label, mask]) => `${label}:\t${mask.toString(16).padStart(16, '0')}\n`)
+      .join(
+        '',
+      )}Cpus_allowed:\t1\nCpus_allowed_list:\t0\nvoluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n`,
+  numa_maps: () => '',
+  smaps: () => MEMORY,
+  smaps_rollup: () => MEMORY,
+  cgroup: () => '0::/\n',
+  io: () =>
+    ['rchar', 'wchar', 'syscr', 'syscw', 'read_bytes', 'write_bytes', 'cancelled_write_bytes']
+      .map((count) => `${count}: 0\n`)
+      .join(''),
+  oom_score: () => '0\n',
+  sched: () => '',
+  schedstat: () => '0 0 0\n',
+};
+
+/** Files and folders of the real kernel that are the same in each run. Programs see no others, besides those above. */
+const STEADY = new RegExp(
+  `^/(${[
+    'attr|auxv|autogroup|clear_refs|comm|coredump_filter|cpuset|cwd|environ|exe|fd|fdinfo|gid_map|loginuid|map_files',
+    'mem|ns|oom_adj|oom_score_adj|pagemap|personality|projid_map|root|sessionid|setgroups|timerslack_ns|uid_map',
+  ].join('|')})?(/|$)`,
+);
+
+/** The first process of a machine where no program is that, of which there is nothing more to see. */
+export const MADE_UP_INIT: ShownProcess = {
+  ...{ id: INIT, realId: INIT, parentId: 0, group: INIT, program: 'init', state: 'S' },
+  ...{ threadIds: new Map([[INIT, INIT]]), credentials: ONLY_USER, masks: {} },
+};
+
+/** The part of /proc that is about processes: real files, written when somebody asks for them. */
+export class ProcessFiles {
+  private readonly folder: string;
+  /** An init that is made up; null: a program is the first process. */
+  init: ShownProcess | null = MADE_UP_INIT;
+  private readonly all: () => Iterable<ShownProcess>;
+  private readonly seen: (path: string) => string;
+  /** The state of each process when its files were last written: some look at themselves again and again, and a real disk is slow. */
+  private readonly said = new Map<number, string>();
+  mounts: MountTables = REAL_MOUNTS;
+  private readonly files: Readonly<Record<string, FileMaker>> = {
+    ...FILES,
+    mounts: () => this.mounts.mounts,
+    mountinfo: () => this.mounts.mountinfo,
+  };
+
+  private readonly edits: Readonly<Record<string, (text: string, process: ShownProcess) => string>> = {
+    // `su` gives its programs the limits that it finds here (pam_limits(8)).
+    '/limits': (text, { limits }) => limits?.shownIn(text) ?? text,
+    '/cmdline': (text) => text.replace(/[^\0]+/g, (argument) => this.seen(argument)),
+    // Without what it shares with Momus.
+    '/maps': (text) =>
+      text
+        .split('\n')
+        .filter((line) => !line.startsWith(SHARED_AT.toString(16)))
+        .map((line) =>
+          line.replace(/ \w+:\w+ [1-9]\d* +(\/.*)$/, (_, path: string) => ` 08:01 1 ${this.seen(path)}`),
+        )
+        .join('\n'),
+  };
+
+  /** `folder`: what programs see as /proc. `seen`: what they call a path of the real disk. */
+  constructor(folder: string, all: () => Iterable<ShownProcess>, seen: (path: string) => string) {
+    this.folder = folder;
+    this.all = () => (this.init === null ? all() : [this.init, ...all()]);
+    this.seen = seen;
+  }
+
+  /** The path on the real disk of a file in `/proc/ID`. `path`: the part behind the number of the process. */
+  real(id: number, path: string): string {
+    const process = [...this.all()].find((one) => one.id === id);
+    const shown = `${join(this.folder, String(id))}${path}`;
+    if (process === undefined) this.remove(id);
+    else if (process === this.init) this.write(process);
+    else if (/^\/task(\/|$)/.test(path)) return this.threads(process, path);
+    else if (this.writeEdited(process, path, shown)) return shown;
+    else if (path !== '' && STEADY.test(path)) return `/proc/${process.realId}${path}`;
+    else this.write(process);
+    return shown;
+  }
+
+  /** The real path of a file about one of its threads, or of the folder that lists them. */
+  private threads(process: ShownProcess, path: string): string {
+    const { id, realId, threadIds } = process;
+    const [, , thread = '', ...rest] = path.split('/');
+    const real = threadIds.get(Number(thread));
+    const file = rest.join('/');
+    const all = join(this.folder, String(id), 'task');
+    const shown = join(all, thread, file);
+    if (real === undefined) {
+      removeTree(all);
+      for (const known of threadIds.keys()) mkdirSync(join(all, String(known)), { recursive: true });
+    } else if (STEADY.test(`/${file}`) && !file.startsWith('fdinfo/'))
+      return join(`/proc/${realId}/task/${real}`, file);
+    else if (Object.hasOwn(this.files, file)) {
+      const name = readFileSync(`/proc/${realId}/task/${real}/comm`, 'latin1').trimEnd();
+      mkdirSync(dirname(shown), { recursive: true });
+      writeFileSync(shown, this.files[file]!(process, name, Number(thread)));
+    } else this.writeEdited(process, `/${file}`, shown);
+    return shown;
+  }
+
+  /** Brings the folders of all processes up to date, for a program that lists them. */
+  showAll(): void {
+    const all = [...this.all()];
+    const living = new Set(all.map(({ id }) => String(id)));
+    for (const name of readdirSync(this.folder))
+      if (/^\d+$/.test(name) && !living.has(name)) this.remove(Number(name));
+    for (const process of all) this.write(process);
+  }
+
+  private write(process: ShownProcess): void {
+    const name = process.program ?? readFileSync(`/proc/${process.realId}/comm`, 'latin1').trimEnd();
+    const masks = Object.values(process.masks).join(' ');
+    const said = `${usersIn(process)}${process.state} ${process.parentId} ${process.group} ${process.threadIds.size} ${masks} ${name}`;
+    if (this.said.get(process.id) === said) return;
+    this.said.set(process.id, said);
+    const folder = join(this.folder, String(process.id));
+    mkdirSync(folder, { recursive: true });
+    for (const [file, content] of Object.entries(this.files))
+      writeFileSync(join(folder, file), content(process, name, process.id));
+  }
+
+  /** Writes a file of the real kernel without the real paths and numbers; false where this one has none, or doesn't exist. */
+  private writeEdited(process: ShownProcess, path: string, shown: string): boolean {
+    const { realId } = process;
+    const edit = path.startsWith('/fdinfo/') ? withoutInode : this.edits[path];
+    if (edit === undefined) return false;
+    try {
+      const content = edit(readFileSync(`/proc/${realId}${path}`, 'latin1'), process);
+      mkdirSync(dirname(shown), { recursive: true });
+      writeFileSync(shown, content, 'latin1');
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  private remove(id: number): void {
+    this.said.delete(id);
+    removeTree(join(this.folder, String(id)));
+  }
+}
+
+function withoutInode(text: string): string {
+  return text.replace(/^(mnt_id|ino):.*\n/gm, '');
+}

@@ -1,0 +1,87 @@
+import { readFileSync } from 'node:fs';
+import { outside } from '../../../core/determinism/thread-state.ts';
+import type { FutexCalls, FutexPlace, Process, Thread } from './kernel.ts';
+
+interface Waiter {
+  readonly thread: Thread;
+  place: FutexPlace;
+  readonly bits: number;
+  readonly result: number;
+}
+
+/** Threads that wait for a word of memory to change (futex(2)), the longest waiting first. */
+export class Futexes implements FutexCalls {
+  private waiters: Waiter[] = [];
+  /** Objects that stand for memory which several processes share, by device and inode of its file. */
+  private readonly shared = new Map<string, object>();
+
+  add(waiter: Waiter): void {
+    this.waiters.push(waiter);
+  }
+
+  isWaiting(thread: Thread): boolean {
+    return this.waiters.some((waiter) => waiter.thread === thread);
+  }
+
+  remove(thread: Pick<Thread, 'id'>): void {
+    this.waiters = this.waiters.filter((waiter) => waiter.thread !== thread);
+  }
+
+  placeOf(thread: Thread, address: number): FutexPlace {
+    const found = outside(() => sharedAt(thread.tracee.tid, address));
+    if (found === null) return { memory: thread.process, at: address };
+    const memory = this.shared.get(found.name) ?? {};
+    this.shared.set(found.name, memory);
+    return { memory, at: found.at };
+  }
+
+  wake(thread: Thread, address: number, most: number, { isPrivate = false, bits = -1 } = {}): number {
+    const woken = this.at(thread, address, isPrivate)
+      .filter((waiter) => (waiter.bits & bits) !== 0)
+      // One in any case, as the kernel does.
+      .slice(0, Math.max(1, most));
+    for (const waiter of woken) this.end(waiter);
+    return woken.length;
+  }
+
+  waitingAt(thread: Thread, address: number, isPrivate: boolean): readonly Thread[] {
+    return this.at(thread, address, isPrivate).map((waiter) => waiter.thread);
+  }
+
+  move(thread: Thread, from: number, to: number, most: number, isPrivate: boolean): number {
+    const moved = this.at(thread, from, isPrivate).slice(0, most);
+    if (moved.length === 0) return 0;
+    const place = isPrivate ? { memory: thread.process, at: to } : this.placeOf(thread, to);
+    for (const waiter of moved) waiter.place = place;
+    return moved.length;
+  }
+
+  /** Removes the threads of a process that has ended. */
+  forget(process: Process): void {
+    this.waiters = this.waiters.filter(({ thread }) => thread.process !== process);
+  }
+
+  private end({ thread, result }: Waiter): void {
+    this.remove(thread);
+    thread.finish(result);
+  }
+
+  private at(thread: Thread, address: number, isPrivate: boolean): Waiter[] {
+    if (this.waiters.length === 0) return [];
+    const { memory, at } = isPrivate
+      ? { memory: thread.process, at: address }
+      : this.placeOf(thread, address);
+    return this.waiters.filter(({ place }) => place.at === at && place.memory === memory);
+  }
+}
+
+/** Which memory lies at an address that other processes may have, too, and where in it (proc(5)); null: it is the process's own. */
+function sharedAt(tid: number, address: number): { readonly name: string; readonly at: number } | null {
+  const maps = readFileSync(`/proc/${tid}/maps`, 'latin1');
+  for (const [, from, to, kind, offset, name] of maps.matchAll(/^(\w+)-(\w+) ...(.) (\w+) (\S+ \d+)/gm)) {
+    const [begin, end] = [Number.parseInt(from!, 16), Number.parseInt(to!, 16)];
+    if (address >= begin && address < end)
+      return kind === 's' ? { name: name!, at: Number.parseInt(offset!, 16) + address - begin } : null;
+  }
+  return null;
+}

@@ -1,0 +1,346 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { outside } from '../../../core/determinism/thread-state.ts';
+import { type ClockState, driftClock, trueClock } from '../../../core/faults/clock.ts';
+import { drawLatency, type Latency } from '../../../core/faults/latency.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import { uuidOf } from '../../../core/world/uuid.ts';
+import { diagnosisLine } from '../../servers/unsupported-features.ts';
+import type { Alarm } from '../../sim/event-queue.ts';
+import { FREE_LOOKS } from '../../sim/free-looks.ts';
+import type { Machine } from '../../sim/machine.ts';
+import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
+import { answerCall } from '../calls/answer.ts';
+import { coverCall } from '../calls/coverage.ts';
+import { answerLook } from '../calls/looks.ts';
+import { Mailboxes } from '../descriptors/mailboxes.ts';
+import type { NamedPipe } from '../descriptors/named-pipe.ts';
+import { randomBytes } from '../descriptors/small.ts';
+import type { UnixDatagrams } from '../descriptors/unix-datagrams.ts';
+import type { FileWatcher } from '../descriptors/watcher.ts';
+import { forgetOpenStates } from '../disk/open-state.ts';
+import { VolatileFiles } from '../disk/volatile-files.ts';
+import { Scheduler } from '../schedule/scheduler.ts';
+import { SharedPage } from '../trace/clock-page.ts';
+import { ALL_CLOSED, type Command, type Provision, type SourceOfChance } from '../trace/launch.ts';
+import { SHARED_BYTES } from '../trace/shared-place.ts';
+import { MachineFiles } from './files/machine-files.ts';
+import { INIT } from './files/process-files.ts';
+import { socketFiles } from './files/socket-files.ts';
+import { firstProcess } from './first-process.ts';
+import { Futexes } from './futexes.ts';
+import type { Job } from './job.ts';
+import type { Outcome, Thread } from './kernel.ts';
+import type { MachineOptions, Pace, Surroundings } from './machine-options.ts';
+import { endAll } from './orphans.ts';
+import { CODE_OF_NOT_RUN, type LinuxProcess, type ProcessMachine } from './process.ts';
+import type { Limits } from './resource-limits.ts';
+import { type RunState, runStateOf } from './run-state.ts';
+import { SharedSegments } from './shared-memory.ts';
+import { type Deadline, MachineClock } from './time/clock.ts';
+import { Repetition } from './time/repetition.ts';
+import type { Credentials } from './users/credentials.ts';
+
+/** From the command to the first instruction of the program. */
+const START: Latency = { base: 1_000_000, tail: 2_000_000 };
+
+const PACE: Pace = { look: 100, call: 400, jitter: 800 };
+
+/** One time in so many the processor has something else to do, for at most so long (ns). */
+const RARELY = 64;
+const LONG_STRETCH = 100_000;
+
+/** After so many calls Momus's own process deals with its events: traced calls take long, and a run must be able to report meanwhile. */
+const CALLS_A_BREATH = 1_000;
+
+/** A simulated machine on which unmodified Linux programs run. Files are real, in a folder of its own; all that could differ from run to run is answered here. */
+export class LinuxMachine implements Machine, ProcessMachine {
+  readonly id: string;
+  readonly hostname: string;
+  readonly limits: Limits;
+  readonly groups: readonly number[];
+  readonly network: NetworkStack;
+  readonly page: SharedPage;
+  readonly processes = new Map<number, LinuxProcess>();
+  readonly futexes = new Futexes();
+  readonly runState: RunState;
+  readonly mailboxes = new Mailboxes<UnixDatagrams>(() => this.network.unix.files);
+  readonly pipes = new Map<string, NamedPipe>();
+  readonly watchers = new Set<FileWatcher>();
+  lastMove = 0;
+  readonly sharedMemory: SharedSegments;
+  readonly schedule: RandomStream;
+  readonly scheduler: Scheduler;
+  readonly random: RandomStream;
+  gone = false;
+  paused = false;
+  /** Commands that have not ended. */
+  private readonly jobs = new Set<Job>();
+  postponed: (() => void)[] = [];
+  readonly disk: VolatileFiles;
+  readonly files: MachineFiles;
+  calls = 0;
+  private readonly repetition = new Repetition();
+  private awaited: { readonly calls: number; readonly act: () => void } | null = null;
+  private readonly sim: Surroundings;
+  private readonly clocks: MachineClock;
+  private readonly restart: () => void;
+  private readonly onKill: () => void;
+  readonly onSpin: (process: string) => void;
+  readonly onRefusal: (process: string, what: string) => void;
+  readonly onExecute: MachineOptions['onExecute'];
+  private readonly open: ReadonlySet<SourceOfChance>;
+  private readonly pace: Pace;
+  private readonly newNumber: () => number;
+  readonly signalOthers: (to: number, signal: number) => boolean;
+  private readonly ids = new Map<number, number>();
+
+  constructor(sim: Surroundings, options: MachineOptions) {
+    const { name, network, random, date, folder, root, restart, onKill, onSpin } = options;
+    this.sim = sim;
+    this.runState = runStateOf(sim);
+    this.onSpin = onSpin ?? (() => {});
+    this.onRefusal = options.onRefusal ?? (() => {});
+    this.onExecute = options.onExecute;
+    this.open = options.open ?? ALL_CLOSED;
+    this.pace = options.pace ?? PACE;
+    let last = 100;
+    this.newNumber = options.newNumber ?? (() => ++last);
+    this.signalOthers = options.signalOthers ?? (() => false);
+    this.id = name;
+    this.hostname = root?.hostname ?? name;
+    this.limits = root?.limits ?? new Map();
+    this.groups = root?.groups ?? [];
+    this.network = network;
+    const REALTIME = 0;
+    const now = () => {
+      const time = this.readClock(REALTIME);
+      return { seconds: time.readBigInt64LE(0), nanos: time.readBigInt64LE(8) };
+    };
+    const { address } = network;
+    const isShared = options.sharesFiles;
+    this.files = new MachineFiles({ folder, name, address, date, now, isShared, root }, () =>
+      this.processes.values(),
+    );
+    this.disk = new VolatileFiles({
+      ...{
+        folder: join(folder, 'node'),
+        removed: join(folder, 'removed'),
+        memory: join(folder, root ? 'memory' : 'dev/shm'),
+      },
+      // Simulated programs lose what they have not synced there, too.
+      ...(options.sharesFiles && { others: [join(folder, 'tmp'), join(folder, 'var/tmp')] }),
+      random: random.fork('disk'),
+      onPowerLoss: () => this.files.lostPower(),
+      onRemoval: (removed) => this.files.owners?.keep(removed) ?? (() => {}),
+    });
+    this.network.unix.files = socketFiles(this.files);
+    this.sharedMemory = new SharedSegments(join(folder, 'segments'), () => this.processes.values());
+    this.files.sharedMemory = () => this.sharedMemory.table;
+    this.files.newName = () => uuidOf(Buffer.from(this.chance(16)));
+    this.restart = restart;
+    this.onKill = onKill ?? (() => {});
+    this.schedule = random.fork('schedule');
+    this.scheduler = new Scheduler(sim, this.schedule, options);
+    this.random = random.fork('chance');
+    const page = join(folder, '.shared');
+    outside(() => writeFileSync(page, new Uint8Array(SHARED_BYTES)));
+    this.page = new SharedPage(page);
+    this.clocks = new MachineClock(trueClock(sim.epoch), (date - sim.epoch / 1e6) / 1e3, this.page);
+  }
+
+  get now(): Nanos {
+    return this.sim.now;
+  }
+
+  get clock(): ClockState {
+    return this.clocks.state;
+  }
+
+  set clock(state: ClockState) {
+    this.clocks.state = state;
+    for (const { threads } of this.processes.values()) for (const thread of threads) thread.retime();
+  }
+
+  at(time: Nanos, act: () => void): Alarm {
+    return this.sim.at(time, act);
+  }
+
+  newId(real: number, isFirst = false): number {
+    if (isFirst) this.files.processes.init = null;
+    const id = isFirst ? INIT : this.newNumber();
+    this.ids.set(real, id);
+    return id;
+  }
+
+  idOf(real: number): number {
+    return this.ids.get(real) ?? this.outerId;
+  }
+
+  get outerId(): number {
+    return this.files.processes.init?.id ?? 0;
+  }
+
+  chance(length: number): Uint8Array {
+    return randomBytes(this.random, length);
+  }
+
+  provision(credentials: Credentials): Provision {
+    const { files, open, page, pace } = this;
+    return {
+      page: page.path,
+      look: pace.look,
+      random: this.chance(16),
+      seen: (path) => files.seen(path),
+      credentials: files.owners === null ? null : credentials,
+      open,
+      waits: this.runState.waits,
+    };
+  }
+
+  /** Runs a command that begins a little later, unless a fault comes first. */
+  run(command: Command, job: Job): void {
+    this.jobs.add(job);
+    this.at(this.now + drawLatency(START, this.schedule), () => {
+      if (!job.isOver) outside(() => this.begin(command, job));
+    });
+  }
+
+  private begin(command: Command, job: Job): void {
+    const process = firstProcess(this, command, job, this.open);
+    if (typeof process === 'string') {
+      job.onOutput('stderr', process);
+      this.jobEnded(job, CODE_OF_NOT_RUN, null);
+      return;
+    }
+    job.process = process;
+    const thread = process.firstThread;
+    this.at(this.now, () => thread.hasEnded || thread.perform());
+  }
+
+  jobEnded(job: Job, code: number, cause: string | null): void {
+    if (job.isOver) return;
+    job.isOver = true;
+    this.jobs.delete(job);
+    if (cause !== null) job.onOutput('stderr', diagnosisLine(cause, 'virtual time'));
+    else if (code !== 0 && job.missed !== undefined)
+      job.onOutput(
+        'stderr',
+        `it had asked for ${[...job.missed].join(', ')}, which programs are refused in virtual time\n`,
+      );
+    job.onEnd(code);
+  }
+
+  /** Calls `act` once its programs have made so many more system calls. */
+  afterCalls(more: number, act: () => void): void {
+    this.awaited = { calls: this.calls + more, act };
+  }
+
+  answer(thread: Thread): Outcome {
+    const fault = this.countCall();
+    if (this.calls % CALLS_A_BREATH === 0) this.sim.needsHost = true;
+    if (fault !== null) this.at(this.now, fault);
+    const outcome = answerCall(thread);
+    if (this.sim.coverage) coverCall(this.sim.coverage, thread, outcome);
+    this.repetition.count(thread, outcome, this.now);
+    return outcome;
+  }
+
+  answerLook(thread: Thread): Outcome | null {
+    return this.sim.looksTakeTime ? null : answerLook(thread);
+  }
+
+  /** Counts a system call. Gives the function that has waited for it, if there is one. */
+  countCall(): (() => void) | null {
+    this.calls++;
+    return this.calls === this.awaited?.calls ? this.awaited.act : null;
+  }
+
+  showClock(): Nanos {
+    this.page.freeLooks = this.sim.looksTakeTime ? 0 : FREE_LOOKS;
+    return this.clocks.show(this.now);
+  }
+
+  clockReadsSince(began: Nanos): number {
+    return (this.page.monotonic - began) / this.pace.look;
+  }
+
+  ranFor(began: Nanos): Nanos {
+    const { schedule, pace } = this;
+    const looks = this.page.monotonic - began;
+    const stretch = pace.call + schedule.int(pace.jitter);
+    const rarely = schedule.int(RARELY) === 0 ? schedule.int(LONG_STRETCH) : 0;
+    return looks + stretch + rarely + this.repetition.perCall;
+  }
+
+  readClock(clock: number): Buffer {
+    return this.clocks.read(clock, this.now);
+  }
+
+  after(delay: Nanos): Deadline {
+    return this.clocks.after(delay, this.now);
+  }
+
+  when(clock: number, time: Buffer): Deadline {
+    return this.clocks.when(clock, time);
+  }
+
+  trueTimeUntil(deadline: Deadline): Nanos {
+    return this.clocks.trueTimeUntil(deadline, this.now);
+  }
+
+  start(): boolean {
+    if (this.gone || this.jobs.size > 0) return false;
+    this.network.regainPower();
+    this.restart();
+    return true;
+  }
+
+  kill(resets: boolean): boolean {
+    if (!resets) this.network.losePower();
+    // The first process of a container comes first: all others end with it.
+    const all = [...this.processes.values()].sort((a, b) => a.id - b.id);
+    this.paused = false;
+    this.postponed = [];
+    for (const job of this.jobs) job.isOver = true;
+    const hadAny = this.jobs.size > 0 || all.length > 0;
+    this.jobs.clear();
+    endAll(all);
+    if (!resets) this.sharedMemory.clear();
+    if (hadAny) this.onKill();
+    return hadAny;
+  }
+
+  pause(): boolean {
+    if (this.jobs.size === 0) return false;
+    this.paused = true;
+    return true;
+  }
+
+  resume(): boolean {
+    if (!this.paused) return false;
+    this.paused = false;
+    for (const act of this.postponed.splice(0)) this.at(this.now, act);
+    return true;
+  }
+
+  drift(ppm: number): void {
+    this.clock = driftClock(this.clock, this.now, ppm);
+  }
+
+  leads(): boolean {
+    return false;
+  }
+
+  /** Ends everything, for good. */
+  close(): void {
+    this.kill(false);
+    this.page.close();
+    this.disk.syncAll();
+    outside(() => {
+      forgetOpenStates();
+      for (const act of this.files.atEnd.splice(0)) act();
+    });
+  }
+}

@@ -1,0 +1,377 @@
+import { readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
+import { outside } from '../../../core/determinism/thread-state.ts';
+import { ProcessMemory } from '../../local/clock/process-memory.ts';
+import type { SignalDescription } from '../descriptors/signals.ts';
+import { DescriptorTable } from '../descriptors/table.ts';
+import type { Instruction } from '../processors/processor.ts';
+import type { SharedPage } from '../trace/clock-page.ts';
+import { type CodeMapping, noteWait, replaceInstructions } from '../trace/instructions.ts';
+import type { Equipment } from '../trace/launch.ts';
+import { giveWay, kill as sendSignal } from '../trace/libc.ts';
+import { answerOwnCalls, type MapCode } from '../trace/own-call-code.ts';
+import type { Stop, Tracee } from '../trace/tracee.ts';
+import { ERRNO } from './errno.ts';
+import { INIT } from './files/process-files.ts';
+import type { Futexes } from './futexes.ts';
+import { WAITING_FOR_CHILDREN } from './interruptions.ts';
+import type { Job } from './job.ts';
+import {
+  type Machine,
+  type Outcome,
+  type Process,
+  type ProcessTimer,
+  TAKEN,
+  type Thread,
+  type Zombie,
+} from './kernel.ts';
+import { endAll, leaveChildren, reportEnd } from './orphans.ts';
+import { ProcessSignals } from './process-signals.ts';
+import { enforcedBy, type Limits, ResourceLimits } from './resource-limits.ts';
+import { releaseLocks } from './robust-list.ts';
+import type { Attachments } from './shared-memory.ts';
+import { DUMPED, SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions } from './signals.ts';
+import { LinuxThread } from './thread.ts';
+import { enforceProcessorLimit } from './time/processor-limit.ts';
+import { ProcessorTime } from './time/processor-time.ts';
+import { IntervalTimer } from './time/timers.ts';
+import { PLAIN, TimeSlice } from './time-slice.ts';
+import { UnsupportedCalls } from './unsupported-calls.ts';
+import { type Credentials, identityOf } from './users/credentials.ts';
+
+// Clocks of timers (clock_gettime(2)).
+const CLOCK = { real: 0, processor: 2 };
+
+/** Why a program can't be run, by the usual errors of execve(2). */
+const NOT_RUN: Readonly<Record<number, string>> = {
+  [ERRNO.ENOENT]: 'it is missing, or the interpreter that it names',
+  [ERRNO.ENOEXEC]: 'it is neither a program for this machine nor a script whose first line begins with #!',
+  [ERRNO.EACCES]: 'it is not an executable file',
+};
+/** The exit code that shells give then. */
+export const CODE_OF_NOT_RUN = 127;
+
+/** A machine with the parts that only its processes need, when they begin and end. */
+export interface ProcessMachine extends Machine {
+  readonly processes: Map<number, LinuxProcess>;
+  readonly futexes: Futexes;
+  /** A number by which programs know a process or a thread. `isFirst`: that of the first process of a container. */
+  newId(real: number, isFirst?: boolean): number;
+  /** Limits with which its first processes begin, besides the usual ones. */
+  readonly limits: Limits;
+  /** Groups of which these are members, besides those of their users. */
+  readonly groups: readonly number[];
+  /** The first process of a job has ended. `cause`: the unsupported feature of which it died. */
+  jobEnded(job: Job, code: number, cause: string | null): void;
+}
+
+/** A traced process. */
+export class LinuxProcess implements Process {
+  readonly machine: ProcessMachine;
+  readonly id: number;
+  readonly realId: number;
+  readonly job: Job;
+  parent: Process | null;
+  group: number;
+  session: number;
+  readonly table: DescriptorTable;
+  readonly threads = new Set<LinuxThread>();
+  readonly zombies = new Map<number, Zombie>();
+  readonly signals: ProcessSignals;
+  waitsFor: LinuxProcess | null = null;
+  orphanSignal = 0;
+  adopts = false;
+  readonly signalReaders = new Set<SignalDescription>();
+  readonly only6 = new Set<number>();
+  /** Instructions by which it asks the processor for time or chance, by their addresses. */
+  instructions: Map<number, Instruction>;
+  readonly stretch: TimeSlice;
+  private answersCalls: boolean;
+  readonly processor = new ProcessorTime();
+  readonly limits: ResourceLimits;
+  readonly attached: Attachments;
+  readonly intervalTimers: readonly IntervalTimer[] = [
+    new IntervalTimer(this, CLOCK.real, SIGALRM),
+    new IntervalTimer(this, CLOCK.processor, SIGVTALRM),
+    new IntervalTimer(this, CLOCK.processor, SIGPROF),
+  ];
+  readonly timers = new Map<number, ProcessTimer>();
+  readonly unsupported: UnsupportedCalls = new UnsupportedCalls(this);
+  hasEnded = false;
+  hasExecuted = false;
+  isNew: boolean;
+  refusesTicks: boolean;
+  hasNoNewPrivileges: boolean;
+  released: (() => void) | null = null;
+  /** The first thread, which stays known until the last one has ended. */
+  private readonly leader: LinuxThread;
+
+  constructor(
+    machine: ProcessMachine,
+    tracee: Tracee,
+    job: Job,
+    parent: LinuxProcess | null = null,
+    table = parent?.table.fork() ?? new DescriptorTable(),
+  ) {
+    this.machine = machine;
+    const isFirst = parent === null && (job.isFirst ?? false);
+    this.id = machine.newId(tracee.tid, isFirst);
+    this.realId = tracee.tid;
+    this.job = job;
+    this.parent = parent;
+    this.isNew = parent === null;
+    this.group = parent?.group ?? this.id;
+    this.session = parent?.session ?? this.id;
+    this.signals = new ProcessSignals(this, parent?.signals.actions.fork() ?? new SignalActions(isFirst));
+    this.table = table;
+    this.limits = parent?.limits.fork() ?? new ResourceLimits(enforcedBy('momus', machine.limits));
+    this.attached = new Map(parent?.attached);
+    this.refusesTicks = parent?.refusesTicks ?? false;
+    this.hasNoNewPrivileges = parent?.hasNoNewPrivileges ?? false;
+    this.instructions = new Map(parent?.instructions);
+    this.answersCalls = parent?.answersCalls ?? false;
+    this.stretch = new TimeSlice(machine.page, table, machine.files.hasRoot);
+    this.leader = new LinuxThread(this, this.id, tracee);
+    this.threads.add(this.leader);
+    machine.processes.set(this.id, this);
+    enforceProcessorLimit(this);
+  }
+
+  get parentId(): number {
+    return this.parent?.id ?? this.machine.outerId;
+  }
+
+  /** The state of its first thread, as /proc shows it. */
+  get state(): 'R' | 'S' | 'T' {
+    if (this.signals.stoppedBy !== 0) return 'T';
+    return this.leader.isWaiting || this.leader.hasEnded ? 'S' : 'R';
+  }
+
+  /** The numbers of its threads, and by which the real kernel knows them. */
+  get threadIds(): ReadonlyMap<number, number> {
+    return new Map([...this.threads].map(({ id, tracee }) => [id, tracee.tid]));
+  }
+
+  get credentials(): Credentials {
+    return this.leader.credentials;
+  }
+
+  get masks(): Readonly<Record<string, bigint>> {
+    const { actions, pending } = this.signals;
+    const { pending: own, blocked } = this.leader;
+    const { ignored, caught } = actions.masks;
+    const signals = {
+      ...{ SigPnd: own.mask, ShdPnd: pending.mask, SigBlk: blocked, SigIgn: ignored, SigCgt: caught },
+    };
+    if (this.machine.files.owners === null) return signals;
+    const { inheritable, permitted, effective, bounding, ambient } = this.credentials.capabilities;
+    return {
+      ...signals,
+      ...{ CapInh: inheritable, CapPrm: permitted, CapEff: effective, CapBnd: bounding, CapAmb: ambient },
+    };
+  }
+
+  get page(): SharedPage {
+    return this.machine.page;
+  }
+
+  chance(): number {
+    return this.machine.random.uint32();
+  }
+
+  onCode(mapping: CodeMapping, map?: MapCode): void {
+    const memory = new ProcessMemory(this.realId, null);
+    const write = (address: number, bytes: Uint8Array) => void memory.write(address, bytes);
+    for (const [at, instruction] of replaceInstructions(mapping, write, this.machine.runState.waits))
+      this.instructions.set(at, instruction);
+    const { hasRoot } = this.machine.files;
+    if (map !== undefined && answerOwnCalls(mapping, map, write, hasRoot)) this.answersCalls = true;
+    memory.close();
+  }
+
+  stopAt(pause: number): void {
+    outside(() => {
+      const mapping = noteWait(this.realId, pause, this.machine.runState.waits);
+      if (mapping !== null) this.onCode(mapping);
+    });
+  }
+
+  get name(): string {
+    return this.job.name;
+  }
+
+  /** The file name of its executable. */
+  get program(): string {
+    const [thread = this.leader] = this.threads;
+    return basename(outside(() => readlinkSync(`/proc/${thread.tracee.tid}/exe`))).replace(
+      / \(deleted\)$/,
+      '',
+    );
+  }
+
+  get firstThread(): LinuxThread {
+    return this.leader;
+  }
+
+  newThread(tracee: Tracee): LinuxThread {
+    const thread = new LinuxThread(this, this.machine.newId(tracee.tid), tracee);
+    this.threads.add(thread);
+    if (this.threads.size === 2) this.machine.runState.noteThreads(this);
+    thread.begin();
+    return thread;
+  }
+
+  fork(tracee: Tracee, isSibling = false): LinuxThread {
+    const child = new LinuxProcess(this.machine, tracee, this.job, this);
+    if (isSibling) child.parent = this.parent;
+    const { firstThread } = child;
+    firstThread.begin();
+    return firstThread;
+  }
+
+  begin(thread: Thread): void {
+    const { machine } = this;
+    if (!this.answersCalls) return;
+    const stops = machine.scheduler.betweenInstructions || machine.schedule.int(PLAIN) === 0;
+    this.stretch.begin(thread.id, stops, machine.watchers.size > 0);
+  }
+
+  awaitExecution(by: Thread): { readonly thread: Thread; readonly stop: Stop } {
+    const { leader } = this;
+    if (this.threads.size === 1 && by === leader) return { thread: by, stop: by.tracee.wait() };
+    for (;;) {
+      for (const { tracee } of this.threads)
+        if (tracee !== by.tracee && tracee !== leader.tracee) tracee.poll();
+      const ends = [by, leader].map((thread) => ({ thread, stop: thread.tracee.poll() }));
+      for (const { thread, stop } of ends) if (stop !== null && stop !== 'ended') return { thread, stop };
+      if (ends.every(({ stop }) => stop === 'ended')) return { thread: leader, stop: 'ended' };
+      giveWay();
+    }
+  }
+
+  onFailedExec(error: number): Outcome {
+    const { hasExecuted, job, leader, machine } = this;
+    if (hasExecuted || job.process !== this) return error;
+    const path = machine.files.seen(leader.text(leader.argument(0)));
+    job.onOutput('stderr', `${path} can't be run: ${NOT_RUN[error] ?? `errno ${-error}`}\n`);
+    sendSignal(this.realId, SIGKILL);
+    this.end(CODE_OF_NOT_RUN);
+    return TAKEN;
+  }
+
+  onExec({ instructions, answersCalls }: Equipment): void {
+    const { leader: only } = this;
+    for (const thread of this.threads) {
+      thread.settle();
+      thread.hasEnded = thread !== only;
+      if (thread !== only) this.machine.futexes.remove(thread);
+    }
+    this.threads.clear();
+    this.threads.add(only);
+    only.hasEnded = false;
+    this.hasExecuted = true;
+    this.isNew = false;
+    this.detachAll();
+    this.instructions = instructions;
+    this.answersCalls = answersCalls;
+    this.table.onExec();
+    this.signals.actions.onExec();
+    this.stopTimers();
+    this.release();
+  }
+
+  listens(): void {
+    this.job.onListening?.();
+  }
+
+  says(line: string): void {
+    this.job.onLine?.(line);
+  }
+
+  miss(what: string): void {
+    this.job.missed ??= new Set();
+    this.job.missed.add(what);
+    this.machine.onRefusal(this.name, what);
+  }
+
+  askAgain(): void {
+    for (const thread of this.threads) if (WAITING_FOR_CHILDREN.has(thread.call)) thread.wake();
+  }
+
+  /** All its threads are about to end. */
+  releaseLocks(): void {
+    for (const thread of this.threads) releaseLocks(thread);
+  }
+
+  leave(thread: LinuxThread): void {
+    const code = thread.int(0) & 0xff;
+    releaseLocks(thread);
+    thread.tracee.letGo();
+    // The kernel reports the end of the first thread after that of all others.
+    if (thread !== this.leader) thread.tracee.waitForEnd();
+    this.forget(thread);
+    if (this.threads.size === 0) this.end(code);
+  }
+
+  end(code: number): void {
+    if (this.hasEnded) return;
+    this.hasEnded = true;
+    const { machine, leader, parent } = this;
+    for (const thread of this.threads) {
+      if (thread !== leader) thread.tracee.waitForEnd();
+      thread.settle();
+      thread.hasEnded = true;
+    }
+    leader.tracee.waitForEnd();
+    this.threads.clear();
+    for (const timer of this.intervalTimers) timer.stop();
+    this.stopTimers();
+    machine.processes.delete(this.id);
+    machine.futexes.forget(this);
+    this.table.closeRange(0, Number.POSITIVE_INFINITY);
+    this.detachAll();
+    this.release();
+    if (this.id === INIT) endAll([...machine.processes.values()]);
+    leaveChildren(this);
+    const cause = this.unsupported.causeOfDeath(code, this.job.finalOutput);
+    if (this.job.process === this) machine.jobEnded(this.job, code, cause);
+    if (parent === null) return;
+    if (code !== 0) parent.unsupported.onChildFailed(cause);
+    const dumps = this.limits.dumps(leader.tracee.status & 0x7f);
+    const status = leader.tracee.status | (dumps ? DUMPED : 0);
+    reportEnd(parent, this.id, {
+      realId: this.realId,
+      identity: identityOf(this),
+      group: this.group,
+      status,
+      used: this.processor.used + this.processor.ofChildren,
+    });
+  }
+
+  private forget(thread: LinuxThread): void {
+    thread.settle();
+    thread.hasEnded = true;
+    this.threads.delete(thread);
+    const [other] = this.threads;
+    if (thread.clearAddress !== 0 && other !== undefined)
+      this.machine.futexes.wake(other, thread.clearAddress, 1);
+  }
+
+  /** Its shared memory is gone with the rest. */
+  private detachAll(): void {
+    if (this.attached.size === 0) return;
+    this.attached.clear();
+    this.machine.sharedMemory.forgetUnused();
+  }
+
+  private stopTimers(): void {
+    for (const timer of this.timers.values()) timer.stop();
+    this.timers.clear();
+  }
+
+  private release(): void {
+    const { released } = this;
+    this.released = null;
+    released?.();
+  }
+}

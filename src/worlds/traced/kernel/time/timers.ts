@@ -1,0 +1,138 @@
+import { MILLISECOND, type Nanos } from '../../../../core/world/nanos.ts';
+import type { Alarm } from '../../../sim/event-queue.ts';
+import type { Process, ProcessTimer, Thread } from '../kernel.ts';
+import { CODE, type Signal, signalFrom, signalOfTimer } from '../signals.ts';
+
+/** The signal that a timer sends when it expires. */
+export interface Notice {
+  readonly signal: number;
+  /** The thread that gets it; null: the process. */
+  readonly to: Thread | null;
+  /** Eight bytes that come with it. */
+  readonly value: Uint8Array;
+}
+
+/** Clocks of the processor's time, besides the negative ones. */
+const PROCESSOR_CLOCKS: readonly number[] = [2, 3];
+
+/** More expirations than this are not counted (DELAYTIMER_MAX). */
+const MAX_OVERRUNS = 0x7fff_ffff;
+
+/** A timer whose signal has no effect expires no more often than this, to save work. */
+const SHORTEST_UNSEEN = MILLISECOND;
+
+export const isProcessorClock = (clock: number): boolean => clock < 0 || PROCESSOR_CLOCKS.includes(clock);
+
+/** A timer that sends signals. It is set again only when its last signal was delivered, and counts how often it should have expired meanwhile (timer_getoverrun(2)). */
+export class SignalTimer implements ProcessTimer {
+  interval: Nanos = 0;
+  overruns = 0;
+  readonly clock: number;
+  protected readonly process: Process;
+  private readonly id: number;
+  /** Null: it sends no signal. */
+  private readonly notice: Notice | null;
+  private alarm: Alarm | null = null;
+  private expires: Nanos = 0;
+  /** Its last signal waits to be delivered. */
+  private isSent = false;
+
+  constructor(process: Process, id: number, clock: number, notice: Notice | null) {
+    this.process = process;
+    this.id = id;
+    this.clock = clock;
+    this.notice = notice;
+  }
+
+  get left(): Nanos {
+    if (this.alarm === null && !this.isSent) return 0;
+    const late = this.now - this.expires;
+    return late < 0 ? -late : Math.max(1, this.interval - (late % (this.interval || 1)));
+  }
+
+  start(delay: Nanos, interval: Nanos): void {
+    this.stop();
+    this.interval = interval;
+    this.expireAt(this.now + delay);
+  }
+
+  stop(): void {
+    if (this.alarm !== null) this.alarm.wake = null;
+    this.alarm = null;
+    this.isSent = false;
+    this.interval = 0;
+  }
+
+  /** The signal that it sends; null: none. */
+  protected signal(): Signal | null {
+    const { notice } = this;
+    return notice === null ? null : signalOfTimer(this.id, notice.signal, notice.value);
+  }
+
+  private get now(): Nanos {
+    const { processor, machine } = this.process;
+    return isProcessorClock(this.clock) ? processor.used : machine.now;
+  }
+
+  private expireAt(time: Nanos): void {
+    const { processor, machine } = this.process;
+    this.expires = time;
+    const alarm = (isProcessorClock(this.clock) ? processor : machine).at(Math.max(time, this.now), () => {
+      if (this.alarm !== alarm) return;
+      this.alarm = null;
+      this.expire();
+    });
+    this.alarm = alarm;
+  }
+
+  private expire(): void {
+    const { notice, process } = this;
+    const signal = this.signal();
+    if (signal !== null && !notice?.to?.hasEnded) {
+      const taken = () => this.deliver(signal);
+      this.isSent = process.signals.receive({ ...signal, taken }, notice?.to);
+    }
+    if (!process.hasEnded && !this.isSent && this.interval > 0) this.runOn(SHORTEST_UNSEEN);
+  }
+
+  private deliver({ info }: Signal): void {
+    if (!this.isSent) return;
+    const OVERRUNS = 20;
+    this.isSent = false;
+    this.overruns = 0;
+    if (this.interval > 0) this.runOn(0);
+    if (this.notice !== null) info.writeInt32LE(this.overruns, OVERRUNS);
+  }
+
+  /** Expires at the next multiple of its interval that is at least so far away. */
+  private runOn(least: Nanos): void {
+    const { expires, interval, now } = this;
+    const missed = Math.max(0, Math.floor((now + least - expires) / interval));
+    this.overruns = Math.min(missed, MAX_OVERRUNS);
+    this.expireAt(expires + (missed + 1) * interval);
+  }
+}
+
+/** A timer that each process has from its beginning, with a fixed signal (setitimer(2)). */
+export class IntervalTimer extends SignalTimer {
+  private readonly number: number;
+
+  constructor(process: Process, clock: number, number: number) {
+    super(process, 0, clock, null);
+    this.number = number;
+  }
+
+  set(delay: Nanos, interval: Nanos): void {
+    this.stop();
+    const { machine } = this.process;
+    if (delay > 0)
+      this.start(
+        isProcessorClock(this.clock) ? delay : machine.trueTimeUntil(machine.after(delay)),
+        interval,
+      );
+  }
+
+  protected override signal(): Signal {
+    return signalFrom(null, this.number, CODE.kernel);
+  }
+}

@@ -1,0 +1,252 @@
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { Alarm } from '../../sim/event-queue.ts';
+import type { Description } from '../descriptors/description.ts';
+import { blockedBy } from '../trace/signal-mask.ts';
+import type { Tracee } from '../trace/tracee.ts';
+import { ERRNO } from './errno.ts';
+import { DONE_PARTLY, interruptionOf, TIMED_FROM_RESTART } from './interruptions.ts';
+import { type Outcome, type Process, TAKEN, WAITS } from './kernel.ts';
+import { PendingSignals } from './signals.ts';
+import { type Deadline, timespecOf } from './time/clock.ts';
+import { TracedThread } from './traced-thread.ts';
+import { ONLY_USER } from './users/credentials.ts';
+
+/** From the cause until a thread that waits runs again (ns): at least, and at most so much more. */
+const WAKE = 2_000;
+const WAKE_JITTER = 6_000;
+
+/** Timers expire so much later (ns), since the kernel deals with several at once (PR_SET_TIMERSLACK in prctl(2)). */
+const TIMER_SLACK = 50_000;
+
+/** Bytes of a mask of signals. */
+export const MASK_BYTES = 8;
+
+/** A thread that may wait in its call: for what, until when, and which signals may end that. */
+export abstract class WaitingThread extends TracedThread {
+  readonly process: Process;
+  readonly id: number;
+  readonly pending = new PendingSignals();
+  credentials = ONLY_USER;
+  hasEnded = false;
+  done = 0;
+  mark = 0;
+  restAt = 0;
+  restUnit: 1 | 1_000 = 1;
+  isSyncing = false;
+  onInterrupt: (() => number | null) | null = null;
+  wanted = 0n;
+  isLate = false;
+  isWaiting = false;
+  /** It is stopped at a system call that has no result yet. */
+  protected isInCall = true;
+  protected deadline: Deadline | null = null;
+  /** Signals that it blocks while it waits, and where the program has that mask. */
+  protected meanwhile: { readonly mask: bigint; readonly at: number } | null = null;
+  private alarm: Alarm | null = null;
+  private waking: Alarm | null = null;
+  private watched: readonly Description[] = [];
+  /** Descriptions for which its call waits. They stay open meanwhile, and one of them is that of its first argument. */
+  private kept: readonly Description[] = [];
+  private target: Description | undefined;
+
+  constructor(process: Process, id: number, tracee: Tracee) {
+    super(tracee);
+    this.process = process;
+    this.id = id;
+  }
+
+  /** Makes the call at which it stands, or goes on with one that waited. */
+  protected abstract perform(): void;
+
+  abstract native(): number;
+
+  /** Lets it go on until its next call, and makes that once its time has come. */
+  abstract go(): void;
+
+  /** Lets it go on behind a call that is over, unless a thread of a higher priority comes first, such as one that the call has woken. */
+  protected goOnInTurn(): void {
+    const { machine, stretch } = this.process;
+    if (machine.scheduler.priorities?.isOutranked(this)) {
+      this.settle();
+      stretch.forget();
+      this.after(0, () => this.go());
+    } else this.go();
+  }
+
+  /** Sets the answer of its call, for when it goes on. */
+  protected answer(outcome: Outcome): void {
+    if (typeof outcome === 'number') this.result(outcome);
+    else if (this.isMade) this.result(this.native());
+  }
+
+  finish(result: number): void {
+    this.settle();
+    this.result(result);
+    this.after(this.wakeTime(), () => this.go());
+  }
+
+  again(delay: Nanos): typeof TAKEN {
+    this.tracee.rewind(this.call);
+    this.sleep(delay, () => this.go());
+    return TAKEN;
+  }
+
+  halt(): void {
+    if (!this.isWaiting || this.isSyncing) return;
+    const isPartial = this.done > 0 && DONE_PARTLY.has(this.call);
+    if (isPartial || interruptionOf(this, this.deadline !== null) === 'fails') this.interrupt(false);
+    else {
+      // The call starts over after SIGCONT. Until then it is in no wait queue.
+      this.process.machine.futexes.remove(this);
+      this.writeRest();
+      this.restAt = 0;
+      if (TIMED_FROM_RESTART.has(this.call)) {
+        this.deadline = null;
+        this.until(null);
+      }
+      this.wake();
+    }
+  }
+
+  /** A signal interrupts the call in which it waits. `restarts`: the handler has SA_RESTART. */
+  protected interrupt(restarts: boolean): void {
+    const { call, deadline, done, meanwhile } = this;
+    this.process.machine.futexes.remove(this);
+    const kind = interruptionOf(this, deadline !== null);
+    const hasRoom = this.writeRest();
+    const partial = this.onInterrupt?.() ?? (DONE_PARTLY.has(call) && done > 0 ? done : null);
+    this.settle();
+    if (meanwhile !== null) {
+      this.meanwhile = meanwhile;
+      this.after(this.wakeTime(), () => this.go());
+    } else if (partial !== null) this.finish(partial);
+    else if (kind === 'restarts' || (restarts && kind === 'restartable')) this.again(WAKE);
+    else this.finish(hasRoom ? ERRNO.EINTR : ERRNO.EFAULT);
+  }
+
+  /** Writes the remaining timeout where the call wants it. False: the address is invalid. */
+  private writeRest(): boolean {
+    const { deadline, restAt, restUnit } = this;
+    if (restAt === 0 || deadline === null) return true;
+    return this.write(restAt, timespecOf(this.process.machine.trueTimeUntil(deadline), restUnit));
+  }
+
+  waitFor(descriptions: readonly Description[], deadline: Deadline | null = null): typeof WAITS {
+    this.unwatch();
+    const { description } = this;
+    if (description !== undefined && descriptions.includes(description)) this.target = description;
+    this.keep(descriptions);
+    this.watched = descriptions;
+    for (const description of descriptions) description.watch(this.wake);
+    this.until(deadline);
+    return WAITS;
+  }
+
+  get description(): Description | undefined {
+    return this.target ?? this.process.table.get(this.int(0));
+  }
+
+  within(deadline: () => Deadline | null): Deadline | null {
+    this.deadline ??= deadline();
+    return this.deadline;
+  }
+
+  /** The clocks of the machine have changed. */
+  retime(): void {
+    if (this.isWaiting && this.deadline !== null) this.until(this.deadline);
+  }
+
+  /** Something has changed that it may wait for. */
+  readonly wake = (): void => {
+    if (!this.isWaiting || this.waking !== null) return;
+    // The next event is for another thread, where one is enough (EPOLLEXCLUSIVE).
+    this.unwatch();
+    this.waking = this.after(this.wakeTime(), () => this.perform());
+  };
+
+  blockMeanwhile(mask: number): void {
+    if (mask !== 0) this.meanwhile ??= { mask: this.copy(mask, MASK_BYTES).readBigUInt64LE(0), at: mask };
+  }
+
+  get blocked(): bigint {
+    return (this.meanwhile?.mask ?? blockedBy(this.tracee)) & ~this.wanted;
+  }
+
+  get awaited(): bigint {
+    return this.wanted === 0n ? 0n : this.wanted & blockedBy(this.tracee);
+  }
+
+  /** Ends its waiting, with all that belongs to the call in which it waited. */
+  settle(): void {
+    this.unwatch();
+    if (this.alarm !== null) this.alarm.wake = null;
+    this.alarm = null;
+    this.stopWaking();
+    this.deadline = null;
+    this.meanwhile = null;
+    this.isLate = false;
+    this.isWaiting = false;
+    this.done = 0;
+    this.restAt = 0;
+    this.restUnit = 1;
+    this.isInCall = false;
+    this.isSyncing = false;
+    this.onInterrupt = null;
+    this.wanted = 0n;
+    this.target = undefined;
+    if (this.kept.length > 0) this.keep([]);
+  }
+
+  /** Calls `act` after a `delay` in which it leaves the processor to others. */
+  protected sleep(delay: Nanos, act: () => void): Alarm {
+    return this.after(delay, act, true);
+  }
+
+  /** Calls `act` after `delay` when it is its turn, or once its machine is resumed and its process continued. */
+  protected after(delay: Nanos, act: () => void, sleeps = false): Alarm {
+    const { process } = this;
+    const { machine } = process;
+    const goOn = (): void => {
+      if (this.hasEnded) return;
+      if (machine.paused) machine.postponed.push(goOn);
+      else if (process.signals.stoppedBy !== 0) process.signals.postponed.push(goOn);
+      else act();
+    };
+    return machine.scheduler.after(this, delay, sleeps, goOn);
+  }
+
+  protected wakeTime(): Nanos {
+    return WAKE + this.process.machine.schedule.int(WAKE_JITTER);
+  }
+
+  private until(deadline: Deadline | null): void {
+    if (this.alarm !== null) this.alarm.wake = null;
+    this.alarm = null;
+    if (deadline === null) return;
+    const { machine } = this.process;
+    const alarm = this.sleep(machine.trueTimeUntil(deadline) + TIMER_SLACK, () => {
+      if (this.alarm !== alarm) return;
+      this.alarm = null;
+      this.isLate = true;
+      this.perform();
+    });
+    this.alarm = alarm;
+  }
+
+  protected stopWaking(): void {
+    if (this.waking !== null) this.waking.wake = null;
+    this.waking = null;
+  }
+
+  private keep(descriptions: readonly Description[]): void {
+    const { kept } = this;
+    for (const description of descriptions) description.hold();
+    this.kept = descriptions;
+    for (const description of kept) description.release();
+  }
+
+  private unwatch(): void {
+    for (const description of this.watched) description.unwatch(this.wake);
+    this.watched = [];
+  }
+}

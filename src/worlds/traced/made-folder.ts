@@ -1,0 +1,120 @@
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { lstatSync, lutimesSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
+import { MINUTE } from '../../core/world/nanos.ts';
+import { randomOf } from '../../core/world/random.ts';
+import { BEGINNING } from '../node/machine/host.ts';
+import { lanIn } from '../node/machine/lan-in.ts';
+import { keptFolder, OWN_CACHE } from '../servers/kept-folder.ts';
+import { Simulation } from '../sim/simulation.ts';
+import type { Lan } from '../sim/sockets/lan.ts';
+import { lendCopy } from './disk/lent-copies.ts';
+import type { MachineFiles } from './kernel/files/machine-files.ts';
+import type { MachineRoot } from './kernel/files/machine-root.ts';
+import { LinuxMachine } from './kernel/machine.ts';
+import { newRunFolder, removeRunFolder } from './run-folder.ts';
+import type { Command } from './trace/launch.ts';
+
+/**
+ * Gives a machine a folder that a command makes, such as the first files of a database. That takes long, so it is done once for each version of the program and kept: always in the same way, on a machine that is alone in a
+ * world of its own. `needs`: programs besides the command's own on whose versions the folder depends. Throws an `Error` with what the command printed if it fails.
+ */
+export function placeMade(
+  folder: string,
+  command: Omit<Command, 'folder'>,
+  files: MachineFiles,
+  needs: readonly string[] = [],
+): void {
+  const versions = [command.path, ...needs].map((file) => {
+    const { size, mtimeMs } = statSync(file);
+    return [file, size, mtimeMs];
+  });
+  const { path, args, env } = command;
+  const name = createHash('sha256')
+    .update(JSON.stringify([folder, path, args, env, versions]))
+    .digest('hex');
+  const kept = keptFolder(join(OWN_CACHE, `made-${name.slice(0, 16)}`), (into) =>
+    make(folder, command, into),
+  );
+  const target = files.real(folder);
+  mkdirSync(dirname(target), { recursive: true });
+  files.atEnd.push(lendCopy(join(kept, 'made'), target));
+}
+
+export interface AloneOptions {
+  readonly root?: MachineRoot;
+  /** The date at which it begins, ms since 1970. */
+  readonly date?: number;
+  /** Its name, and those of all machines of its network, on which nothing runs: so it has the address that it gets among them. */
+  readonly name?: string;
+  readonly neighbours?: readonly string[];
+}
+
+/** Makes a machine that is alone in a world of its own, the same each time. `folder`: for its files. */
+export function machineAlone(
+  folder: string,
+  { root, date = BEGINNING, name = 'alone', neighbours = [name] }: AloneOptions = {},
+): { readonly machine: LinuxMachine; readonly sim: Simulation; readonly lan: Lan } {
+  const sim = new Simulation({ random: randomOf(1) });
+  const lan = lanIn(sim);
+  const networks = new Map(neighbours.map((one) => [one, lan.join(one, sim.join(one))]));
+  const machine = new LinuxMachine(sim, {
+    ...{ name, network: networks.get(name)!, folder, root },
+    // Services that make up their own names, as the nodes of a Redis cluster, get others each.
+    ...{ random: sim.random.fork(name), date, restart() {} },
+  });
+  return { machine, sim, lan };
+}
+
+/** Virtual time that such a command may take. */
+const LONGEST = 10 * MINUTE;
+
+function make(folder: string, command: Omit<Command, 'folder'>, into: string): void {
+  const place = newRunFolder();
+  const { machine, sim } = machineAlone(place);
+  let output = '';
+  let ended: number | undefined;
+  const { HOME = '/node', TMPDIR = HOME } = command.env;
+  for (const needed of [dirname(folder), HOME, TMPDIR])
+    mkdirSync(machine.files.real(needed), { recursive: true });
+  machine.run(
+    { ...command, folder: machine.files.real('/node') },
+    {
+      name: command.args[0]!,
+      onOutput(_, text) {
+        output += text;
+      },
+      onEnd(code) {
+        ended = code;
+      },
+    },
+  );
+  while (ended === undefined && sim.now < LONGEST && sim.step()) THREAD.signs[EVENTS]!++;
+  const made = machine.files.real(folder);
+  machine.close();
+  const how = ended === undefined ? 'did not end' : `ended with code ${ended}`;
+  if (ended !== 0) throw new Error(`${command.args.join(' ')} ${how}:\n${output}`);
+  copyFolder(made, join(into, 'made'));
+  dateLate(into);
+  removeRunFolder(place);
+}
+
+const LATE = new Date('2200-01-01');
+
+/** Dates all that is in a folder later than any run: machines show it with the date when a run begins, and what clears old files away from `/tmp` leaves it there. */
+export function dateLate(folder: string): void {
+  for (const path of readdirSync(folder).map((name) => join(folder, name))) {
+    if (lstatSync(path).isDirectory()) dateLate(path);
+    lutimesSync(path, LATE, LATE);
+  }
+}
+
+/** Copies a folder by `cp`, which shares the blocks of files where the disk can. */
+export function copyFolder(from: string, to: string): void {
+  const { status, stderr } = spawnSync('cp', ['-R', '--preserve=mode,links', '--reflink=auto', from, to], {
+    encoding: 'utf8',
+  });
+  if (status !== 0) throw new Error(`cp ${from} ${to}: ${stderr}`);
+}

@@ -1,0 +1,139 @@
+import { mkdirSync } from 'node:fs';
+import { outside } from '../../core/determinism/thread-state.ts';
+import { StartError } from '../../core/errors/start-error.ts';
+import type { MessageDeployment } from '../../core/world/message-deployment.ts';
+import { SECOND } from '../../core/world/nanos.ts';
+import type { NodeSite } from '../../core/world/process-deployment.ts';
+import { LINE_VARIABLES, lineFrom } from '../../core/world/program-lines.ts';
+import { findProgram } from '../local/programs/search-path.ts';
+import { ServerLog } from '../node/servers/server-log.ts';
+import { lastLines } from '../servers/last-words.ts';
+import { unexpectedExit } from '../servers/unexpected-exit.ts';
+import { diagnosisIn } from '../servers/unsupported-features.ts';
+import type { Simulation } from '../sim/simulation.ts';
+import type { NetworkStack } from '../sim/sockets/network-stack.ts';
+import { lineReader } from '../stdio/line-reader.ts';
+import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
+import { ENVIRONMENT } from './environment.ts';
+import type { Job } from './kernel/job.ts';
+import { LinuxMachine } from './kernel/machine.ts';
+import { reportOddities } from './report-oddities.ts';
+import type { Scheduling } from './schedule/scheduling.ts';
+
+export interface MessageNodeOptions {
+  readonly sim: Simulation;
+  readonly site: NodeSite;
+  readonly sites: readonly NodeSite[];
+  readonly deployment: MessageDeployment;
+  readonly network: NetworkStack;
+  /** The date when the run begins, ms since 1970. */
+  readonly date: number;
+  readonly scheduling: Scheduling;
+  /** For its files, on the real disk. */
+  readonly folder: string;
+  /** Folder for its log; null: it is not kept. */
+  readonly logs: string | null;
+  onStart(): void;
+  onLine(line: string): void;
+  /** Its process has ended, by itself or by a fault. */
+  onEnd(): void;
+}
+
+/** A program that ended by itself is started again after this long, as by a supervisor. */
+const SUPERVISOR_DELAY = SECOND;
+
+const LAST_LINES = 5;
+
+/** The name of the one process of a node. */
+const NODE = 'node';
+
+/** A simulated machine with a traced program that reads messages from stdin and writes them to stdout. */
+export class MessageNode {
+  /** Whether its program has ever died of a feature that virtual time does not support. */
+  diedOfUnsupported = false;
+  private readonly options: MessageNodeOptions;
+  private readonly machine: LinuxMachine;
+  private readonly log: ServerLog;
+  /** Its stdin, while its program lives. */
+  private input: ByteChannel | null = null;
+
+  constructor(options: MessageNodeOptions) {
+    const { sim, site, network, date, folder, logs, scheduling } = options;
+    this.options = options;
+    this.log = new ServerLog(logs);
+    this.machine = new LinuxMachine(sim, {
+      ...{ name: site.id, network, date, folder, random: sim.random.fork(`machine/${site.id}`) },
+      ...scheduling,
+      ...reportOddities(sim, site.id),
+      restart: () => this.start(),
+      onKill: () => this.ended(),
+    });
+    sim.machines.set(site.id, this.machine);
+    for (const path of [site.data, site.home])
+      outside(() => mkdirSync(this.machine.files.real(path), { recursive: true }));
+  }
+
+  get alive(): boolean {
+    return this.input !== null;
+  }
+
+  get gone(): boolean {
+    return this.machine.gone;
+  }
+
+  /** Gives the program a line. */
+  write(line: string): void {
+    this.input?.put(Buffer.from(`${line}\n`));
+  }
+
+  lastLines(): string[] {
+    return lastLines(this.log.of(NODE), LAST_LINES);
+  }
+
+  close(): void {
+    this.machine.close();
+  }
+
+  private start(): void {
+    const { sim, deployment, site, sites, onLine, onStart } = this.options;
+    const {
+      command,
+      path,
+      env = {},
+    } = outside(() => {
+      const [server] = deployment.processes(site, sites, { bootstrap: false });
+      return { ...server!, path: findProgram(server!.command[0]) };
+    });
+    if (path === null) throw new StartError(`${command[0]} is not on this machine`);
+    const input = new ByteChannel();
+    const read = lineReader(onLine);
+    this.log.begin(NODE);
+    const job: Job = {
+      name: NODE,
+      input: new ChannelEnd(input, null),
+      onOutput: (stream, text) => (stream === 'stdout' ? read(text) : this.log.add(NODE, text)),
+      onLine: (line) => sim.observer(lineFrom(site.id, line)),
+      onEnd: (code) => this.exited(code),
+    };
+    this.input = input;
+    const { PATH = '', HOME = '/' } = process.env;
+    const surroundings = { ...ENVIRONMENT, ...LINE_VARIABLES, PATH, HOME, ...env };
+    this.machine.run({ path, args: command, env: surroundings, folder: process.cwd() }, job);
+    onStart();
+  }
+
+  /** It has ended by itself: that is reported, and it is started again. */
+  private exited(code: number): void {
+    const { sim, site } = this.options;
+    this.ended();
+    this.diedOfUnsupported ||= diagnosisIn(this.log.of(NODE)) !== undefined;
+    const { error, ...end } = unexpectedExit({ process: NODE, code, signal: null }, this.log.of(NODE));
+    sim.wakeAt(sim.now, () => sim.observer({ f: 'process/exit', node: site.id, value: end, error }));
+    sim.at(sim.now + SUPERVISOR_DELAY, () => this.machine.start());
+  }
+
+  private ended(): void {
+    this.input = null;
+    this.options.onEnd();
+  }
+}

@@ -1,0 +1,158 @@
+import { join } from 'node:path';
+import { StartError, UnsupportedStartError } from '../../core/errors/start-error.ts';
+import type { NodeId } from '../../core/faults/fault.ts';
+import { isNetworkFault } from '../../core/faults/other-links.ts';
+import { isCarriedOut, refuseForeign } from '../../core/faults/worlds.ts';
+import type { Halt } from '../../core/world/halt.ts';
+import type { HappeningListener } from '../../core/world/happening.ts';
+import type { MessageDeployment } from '../../core/world/message-deployment.ts';
+import { formatDuration, MILLISECOND } from '../../core/world/nanos.ts';
+import type { NodeSite } from '../../core/world/process-deployment.ts';
+import type { RandomStream } from '../../core/world/random.ts';
+import type { World } from '../../core/world/world.ts';
+import { BEGINNING } from '../node/machine/host.ts';
+import { lanIn } from '../node/machine/lan-in.ts';
+import { haltIn } from '../sim/moments/halt.ts';
+import { Simulation } from '../sim/simulation.ts';
+import { worldOf } from '../sim/world.ts';
+import { Greeter } from '../stdio/greeter.ts';
+import { MessageNetwork } from '../stdio/message-network.ts';
+import { Post } from '../stdio/post.ts';
+import { runStateOf } from './kernel/run-state.ts';
+import { MessageNode } from './message-node.ts';
+import { newRunFolder, removeRunFolder } from './run-folder.ts';
+import type { Scheduling } from './schedule/scheduling.ts';
+import { stayOnCore } from './trace/core.ts';
+import { ignoreStops } from './trace/libc.ts';
+
+export interface MessagesOptions {
+  readonly deployment: MessageDeployment;
+  readonly nodes: readonly NodeId[];
+  readonly random: RandomStream;
+  /** Whether delay and loss of a message depend on its link and time alone, and not on earlier messages. */
+  readonly steady?: boolean | undefined;
+  readonly scheduling?: Scheduling;
+  readonly onHappening?: HappeningListener | undefined;
+  readonly halt?: Halt | undefined;
+  /** Folder for the logs of nodes; null: they are not kept. */
+  readonly folder: string | null;
+}
+
+/** Time between two looks whether all nodes have answered the greeter. */
+const LOOK_EVERY = 10 * MILLISECOND;
+
+/** Programs in any language that talk over stdin and stdout, in virtual time: everything in a run follows from its seed. */
+export function virtualMessagesWorld(options: MessagesOptions): World {
+  const { deployment, random, steady = false, onHappening } = options;
+  const folder = newRunFolder();
+  ignoreStops();
+  const leaveCore = stayOnCore();
+  const sim = new Simulation({ random, steady, looksTakeTime: true, ...(onHappening && { onHappening }) });
+  haltIn({ sim }, options.halt);
+  const sites = options.nodes.map((id, i): NodeSite => {
+    return { id, number: i + 1, address: '127.0.0.1', data: '/node/data', home: '/node/home' };
+  });
+  const lan = lanIn(sim);
+  const nodes = new Map(
+    sites.map((site) => {
+      const node = new MessageNode({
+        ...{ sim, site, sites, deployment, date: BEGINNING, folder: join(folder, site.id) },
+        scheduling: options.scheduling ?? {},
+        network: lan.join(site.id, sim.join(site.id)),
+        logs: options.folder === null ? null : join(options.folder, 'logs', site.id),
+        onStart: () => greeter.greet(site),
+        onLine: (line) => post.take(site.id, line),
+        onEnd: () => post.hangUp(site.id),
+      });
+      return [site.id, node];
+    }),
+  );
+  let fail: (error: Error) => void = () => {};
+  const failure = new Promise<never>((_, reject) => {
+    fail = (error) => sim.wakeAt(sim.now, () => reject(error));
+  });
+  failure.catch(() => {});
+  const network = new MessageNetwork({
+    nodes: options.nodes,
+    delay: deployment.delay,
+    random: random.fork('network'),
+    now: () => sim.now,
+    after: (delay, wake) => {
+      const alarm = sim.at(sim.now + delay, wake);
+      return () => {
+        alarm.wake = null;
+      };
+    },
+  });
+  const post: Post = new Post({
+    nodes: options.nodes,
+    services: deployment.services,
+    random,
+    network,
+    receivers: {
+      write: (node, line) => nodes.get(node)!.write(line),
+      alive: (node) => nodes.get(node)!.alive,
+      backlog: () => ({ running: 0, all: 0 }),
+      lastLines: (node) => nodes.get(node)!.lastLines(),
+    },
+    now: () => sim.now,
+    deliver: (act) => void sim.wakeAt(sim.now, act),
+    fail: (error) => fail(error),
+  });
+  const greeter: Greeter = new Greeter(post.client(), deployment, sites);
+  const world = worldOf(sim, {
+    nodes: options.nodes,
+    client: () => deployment.newClient(post.client()),
+  });
+  /** Lets time pass until all nodes that live have been greeted; gives those that don't answer. */
+  const greeted = async (): Promise<string[]> => {
+    const deadline = sim.now + deployment.startsWithin;
+    for (;;) {
+      const late = sites.filter(({ id }) => !nodes.get(id)!.gone && greeter.waitsFor(id) !== undefined);
+      if (late.length === 0) return [];
+      if (sim.now >= deadline)
+        return late.map(({ id }) => `${id} has not answered "${greeter.waitsFor(id)}"`);
+      await new Promise<void>((resolve) => void sim.wakeAt(sim.now + LOOK_EVERY, resolve));
+    }
+  };
+  return {
+    ...world,
+    kind: 'virtual',
+    can(fault) {
+      const can = world.can(fault);
+      return can === true && fault.startsWith('network/') ? isCarriedOut('stdio', fault) : can;
+    },
+    async inject(fault) {
+      if (!isNetworkFault(fault)) return world.inject(fault);
+      refuseForeign('stdio', fault);
+      return network.inject(fault);
+    },
+    async healAll() {
+      network.healAll();
+      await world.healAll();
+      for (const why of await greeted()) sim.observer({ f: 'process/not-ready', value: why });
+    },
+    async start() {
+      await world.start();
+      const late = await greeted();
+      if (late.length === 0) return;
+      const within = formatDuration(deployment.startsWithin);
+      const message = `the nodes did not come up within ${within}: ${late.join('; ')}`;
+      const isUnsupported = [...nodes.values()].some((node) => node.diedOfUnsupported);
+      throw isUnsupported ? new UnsupportedStartError(message) : new StartError(message);
+    },
+    run: (body) => world.run(() => Promise.race([body(), failure])),
+    async stop() {
+      try {
+        const { counts } = await world.stop();
+        return {
+          counts: { ...counts, ...runStateOf(sim).counts, messages: network.sent, lost: network.lost },
+        };
+      } finally {
+        for (const node of nodes.values()) node.close();
+        leaveCore();
+        removeRunFolder(folder);
+      }
+    },
+  };
+}

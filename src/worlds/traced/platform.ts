@@ -1,0 +1,37 @@
+import { spawnSync } from 'node:child_process';
+import { hostPlatform } from '../../core/runtime/platform.ts';
+import { stretched } from '../../core/watchdog/deadline.ts';
+import type { ServerBinary } from '../../core/world/process-deployment.ts';
+import { versionCommand, versionIn } from '../local/programs/version.ts';
+
+/** How long a program may take to print its version, ms. */
+const VERSION_WITHIN = 10_000;
+
+const known = new Map<ServerBinary['binary'], string>();
+
+/** Everything on which a run of real programs depends besides its spec, each by its name: the kernel, the processor, and the versions of the servers. */
+export function platformOf(programs: readonly ServerBinary[]): Record<string, string> {
+  const versions = programs.flatMap((program) => {
+    const version = versionOf(program);
+    return version === '' ? [] : [[program.binary.replace(/^.*\//, ''), version] as const];
+  });
+  return { ...hostPlatform(), ...Object.fromEntries(versions) };
+}
+
+/** The version of a program of this machine; empty where it prints none. */
+export function versionOf(program: ServerBinary): string {
+  const version = known.get(program.binary) ?? printedVersion(program);
+  known.set(program.binary, version);
+  return version;
+}
+
+function printedVersion(binary: ServerBinary): string {
+  const [program, ...args] = versionCommand(binary) ?? [];
+  if (program === undefined) return '';
+  const { stdout, stderr } = spawnSync(program, args, {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    encoding: 'utf8',
+    timeout: stretched(VERSION_WITHIN),
+  });
+  return versionIn(`${stdout}\n${stderr}`) ?? '';
+}

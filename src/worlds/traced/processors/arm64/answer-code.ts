@@ -1,0 +1,218 @@
+import { load } from '../../../local/clock/arm64/assemble.ts';
+import { FIRST_DESCRIPTORS, PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
+import { SHARED_AT } from '../../trace/shared-place.ts';
+import { PARTS, QUESTION_AT } from '../../trace/stat-cache.ts';
+import {
+  HEADER,
+  INCOMING_AT,
+  MAX_WRITTEN,
+  NONE,
+  OUTGOING_AT,
+  OUTGOING_BYTES,
+  OWN_CALLS_AT,
+  TAKES,
+  WORDS,
+  WRITABLE,
+} from '../../trace/syscall-fast-path.ts';
+import { CALL } from './calls.ts';
+import { LAYOUT } from './layout.ts';
+
+const EAGAIN = 11;
+
+/** Operands in the shared memory, to which x16 leads. */
+const word = (name: keyof typeof WORDS) => `[x16, #${OWN_CALLS_AT + 4 * WORDS[name]}]`;
+const plain = (name: keyof typeof PLAIN_PARTS) => `[x16, #${PLAIN_AT + PLAIN_PARTS[name]}]`;
+
+/** An operand in the last question, to which x13 leads. */
+const asked = (name: keyof typeof PARTS) => `[x13, #${PARTS[name]}]`;
+
+/** The calls that programs may answer, and those that they may answer in images besides. */
+export const ANSWERED = [CALL.read, CALL.write, CALL.epoll_pwait, CALL.recvfrom, CALL.sendto];
+export const ANSWERED_IN_IMAGES = [CALL.close, CALL.dup, CALL.newfstatat];
+
+/** Calls that read, copy or close a real file pass without a stop (`plain-calls.ts`), and the last question about a path is answered again (`last-question.ts`). */
+const ABOUT_FILES = `
+  cmp w8, #${CALL.newfstatat}
+  b.eq question
+  cmp w8, #${CALL.read}
+  b.eq plain
+  cmp w8, #${CALL.close}
+  b.eq plain
+  cmp w8, #${CALL.dup}
+  b.ne stop
+plain:
+  cmp w0, #${FIRST_DESCRIPTORS}
+  b.hs stop
+  movz w9, #5
+  lsr w9, w0, w9
+  movz x10, #4
+  madd x9, x9, x10, x16
+  ldr w9, [x9, #${PLAIN_AT + PLAIN_PARTS.simulated}]
+  lsr w9, w9, w0
+  tbnz w9, #0, stop
+  ldr w9, ${plain('times')}
+  subs w9, w9, #1
+  b.mi stop
+  str w9, ${plain('times')}
+  ldr x9, ${plain('address')}
+  blr x9
+  b spend
+question:
+  ${load('x13', SHARED_AT + QUESTION_AT)}
+  ldr w9, ${asked('call')}
+  cmp w8, w9
+  b.ne stop
+  ldr w9, ${asked('flags')}
+  cmp w3, w9
+  b.ne stop
+  cmp x1, #1, lsl #12               // no address of a text
+  b.lo stop
+  ldr w9, ${asked('times')}
+  subs w9, w9, #1
+  b.mi stop
+  str w9, ${asked('times')}
+  add x10, x13, #${PARTS.path}
+  movz x9, #0
+compare:
+  ldrb w11, [x1, x9]
+  ldrb w12, [x10, x9]
+  cmp w11, w12
+  b.ne stop
+  add x9, x9, #1
+  cbnz w11, compare
+  ldrsw x0, ${asked('result')}
+  cbnz x0, spend
+  movz x9, #${LAYOUT.stat.bytes}
+  add x10, x13, #${PARTS.attributes}
+  mov x11, x2
+  bl copy
+  b spend`;
+
+/**
+ * A function that answers a system call within the program where it can (`own-calls.ts`). It takes the registers of the call, and changes none but x0, x16 and x30, as a call changes none but x0.
+ * x16 is 0 where the call is still to be made.
+ */
+export const answerListing = (isInImage: boolean) => `
+answer:
+  stp x9, x10, [sp, #-64]!
+  stp x11, x12, [sp, #16]
+  mrs x9, nzcv
+  stp x13, x9, [sp, #32]
+  str x30, [sp, #48]
+  ${load('x16', SHARED_AT)}
+  cmp w8, #${CALL.read}
+  b.eq read
+  cmp w8, #${CALL.write}
+  b.eq write
+  cmp w8, #${CALL.epoll_pwait}
+  b.eq poll
+  cmp w8, #${CALL.gettid}
+  b.eq thread
+  orr x9, x3, x4                    // without flags and an address these two are a read and a write
+  cbnz x9, other
+  cmp w8, #${CALL.sendto}
+  b.eq write
+  cmp w8, #${CALL.recvfrom}
+  b.ne other
+read:
+  ${load('w13', NONE >>> 0)}
+  ldr w9, ${word('idleRead')}
+  cmp w0, w9
+  b.eq nothing
+  ldr w9, ${word('readable')}
+  cmp w0, w9
+  b.ne other
+  str w13, ${word('readable')}
+  ldr w9, ${word('length')}
+  cmp x2, x9
+  b.lo part
+  str w0, ${word('idleRead')}
+  b take
+part:
+  mov x9, x2
+take:
+  str w9, ${word('taken')}
+  mov x0, x9
+  ${load('x10', SHARED_AT + INCOMING_AT)}
+  mov x11, x1
+  bl copy
+  b spend
+nothing:
+  cmp x2, #8                        // for less, counters have another error
+  b.lo stop
+  str w13, ${word('idleRead')}
+  movn x0, #${EAGAIN - 1}
+  b spend
+write:
+  ${load('x9', MAX_WRITTEN)}
+  cmp x2, x9
+  b.hi stop
+  ldr w13, ${word('written')}
+  ${load('x9', OUTGOING_BYTES - MAX_WRITTEN - HEADER)}
+  cmp x13, x9
+  b.hi stop
+  add x10, x16, #${OWN_CALLS_AT + 4 * WORDS.writable}
+  movz x9, #${4 * WRITABLE}
+allowed:
+  subs x9, x9, #4
+  b.mi stop
+  ldr w11, [x10, x9]
+  cmp w0, w11
+  b.ne allowed
+  ${load('x11', SHARED_AT + OUTGOING_AT)}
+  add x11, x11, x13
+  stp w0, w2, [x11]
+  add x11, x11, #${HEADER}
+  mov x9, x2
+  mov x10, x1
+  bl copy
+  add x13, x13, x2
+  add x13, x13, #${HEADER}
+  str w13, ${word('written')}
+  mov x0, x2
+  b spend
+poll:
+  cbnz w3, stop
+  ldr w9, ${word('idlePoll')}
+  cmp w0, w9
+  b.ne stop
+  ${load('w9', NONE >>> 0)}
+  str w9, ${word('idlePoll')}
+  movz x0, #0
+  b spend
+thread:
+  ldr w0, ${word('thread')}
+spend:                              // at once, since the thread may be switched away anywhere
+  ldxr x9, [x16]
+  add x9, x9, #${TAKES}
+  stxr w10, x9, [x16]
+  cbnz w10, spend
+  b end
+other:
+  ${isInImage ? ABOUT_FILES : ''}
+stop:
+  movz x16, #0
+end:
+  ldr x30, [sp, #48]
+  ldp x13, x9, [sp, #32]
+  msr nzcv, x9
+  ldp x11, x12, [sp, #16]
+  ldp x9, x10, [sp], #64
+  ret
+
+copy:                               // x9 bytes from x10 to x11, eight at a time while there are so many
+  cmp x9, #8
+  b.lo rest
+  sub x9, x9, #8
+  ldr x12, [x10, x9]
+  str x12, [x11, x9]
+  b copy
+rest:
+  cbz x9, copied
+  sub x9, x9, #1
+  ldrb w12, [x10, x9]
+  strb w12, [x11, x9]
+  b rest
+copied:
+  ret
+`;

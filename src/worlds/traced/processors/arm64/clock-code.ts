@@ -1,0 +1,66 @@
+import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import { assemble, load } from '../../../local/clock/arm64/assemble.ts';
+import type { MachineCode } from '../../../local/clock/machine-code.ts';
+import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
+import { AHEAD_AT, FREE_LOOKS_AT, SHARED_AT } from '../../trace/shared-place.ts';
+import { CALL } from './calls.ts';
+
+const ENOSYS = 38;
+
+/** Stands in for the kernel's own routines in the vDSO. Clocks of CPU time are read by a system call. */
+export const listing = (look: Nanos) => `
+clock_gettime:                      // int clock_gettime(clockid_t w0, struct timespec *x1)
+  cmp w0, #11
+  b.hi ask
+  movz w2, #${WALL_CLOCKS | MONOTONIC_CLOCKS}
+  lsr w2, w2, w0
+  tbz w2, #0, ask
+  movz x7, #1                       // x7: the unit of the fraction, ns
+look:
+  ${load('x2', SHARED_AT)}
+  ldr x4, [x2, #${FREE_LOOKS_AT}]
+  subs x4, x4, #1
+  str x4, [x2, #${FREE_LOOKS_AT}]
+  movz x5, #0
+  b.pl advance
+  ${load('x5', look)}
+advance:                            // at once, since the thread may be switched away anywhere
+  ldxr x3, [x2]
+  add x4, x3, x5
+  stxr w6, x4, [x2]
+  cbnz w6, advance
+  movz w4, #${WALL_CLOCKS}
+  lsr w4, w4, w0
+  tbz w4, #0, split
+  ldr x4, [x2, #${AHEAD_AT}]
+  add x3, x3, x4
+split:
+  ${load('x4', SECOND)}
+  udiv x5, x3, x4
+  msub x3, x5, x4, x3
+  udiv x3, x3, x7
+  stp x5, x3, [x1]
+done:
+  movz x0, #0
+  ret
+ask:
+  movz x8, #${CALL.clock_gettime}
+gadget:                             // also for calls of ours
+  svc #0
+  ret
+
+gettimeofday:                       // int gettimeofday(struct timeval *x0, struct timezone *x1)
+  cbz x0, done
+  mov x1, x0
+  movz x0, #0                       // CLOCK_REALTIME
+  movz x7, #1000
+  b look
+
+getrandom:                          // refused, so that the system call is made
+  movn x0, #${ENOSYS - 1}
+  ret
+`;
+
+export function clockCode(look: Nanos): MachineCode {
+  return assemble(listing(look));
+}

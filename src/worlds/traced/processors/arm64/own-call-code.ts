@@ -1,0 +1,82 @@
+import { assemble, verbatim } from '../../../local/clock/arm64/assemble.ts';
+import { INSTRUCTION_BYTES } from '../../../local/clock/arm64/encodings.ts';
+import { isControl, isMovable } from '../../../local/clock/arm64/moving.ts';
+import { OWN_CODE_ROOM, type OwnCallPatcher } from '../processor.ts';
+import { ANSWERED, ANSWERED_IN_IMAGES, answerListing } from './answer-code.ts';
+import { INSTRUCTIONS } from './instructions.ts';
+import { REGISTERS } from './layout.ts';
+
+/** A system call in a program. */
+interface CallSite {
+  readonly at: number;
+  /** The instruction before it, in whose place a jump leads to our code; null: that can't be moved, and the jump takes the place of the call. */
+  readonly before: number | null;
+}
+
+/** At most so many instructions before a call its number is set. */
+const NEAR = 32;
+
+/** A jump leads no farther, bytes. */
+const REACH = 2 ** 27 - OWN_CODE_ROOM;
+
+/** The number of the call at a place. `any`: that of a function for all calls. Null: it is not to be seen. */
+function numberAt(code: Buffer, call: number): number | 'any' | null {
+  const first = Math.max(0, call - NEAR * INSTRUCTION_BYTES);
+  for (let at = call - INSTRUCTION_BYTES; at >= first; at -= INSTRUCTION_BYTES) {
+    const bits = code.readUInt32LE(at);
+    if (isControl(bits) || (bits & 0b11111) !== REGISTERS.nextCall) continue;
+    const isNumber = (bits & 0x7fe00000) === 0x52800000; // movz
+    return isNumber ? (bits >>> 5) & 0xffff : 'any';
+  }
+  return null;
+}
+
+function sitesIn(code: Buffer, isInImage: boolean): CallSite[] {
+  const answered = new Set<number | 'any' | null>([
+    'any',
+    ...ANSWERED,
+    ...(isInImage ? ANSWERED_IN_IMAGES : []),
+  ]);
+  const sites: CallSite[] = [];
+  for (let at = code.indexOf(INSTRUCTIONS.call); at >= 0; at = code.indexOf(INSTRUCTIONS.call, at + 1)) {
+    if (at % INSTRUCTION_BYTES !== 0 || !answered.has(numberAt(code, at))) continue;
+    const before = code.readUInt32LE(at - INSTRUCTION_BYTES);
+    sites.push({ at, before: isMovable(before) ? before : null });
+  }
+  return sites;
+}
+
+/** Code for one site. A call that gets no answer is made where it stands, if it still does: by that place C libraries decide whether a thread may be cancelled, and unwind its stack. */
+export const siteListing = (before: number | null) => `
+  ${before === null ? '' : verbatim(before)}
+  stp x16, x30, [sp, #-32]!         // Go keeps a frame pointer just below the stack
+  bl answer
+  cbz x16, unanswered
+  ldp x16, x30, [sp], #32
+  b behind
+unanswered:
+  ldp x16, x30, [sp], #32
+  ${before === null ? 'svc #0\n b behind' : 'b call'}
+`;
+
+export function ownCalls(program: Buffer, isInImage: boolean): OwnCallPatcher | null {
+  const sites = sitesIn(program, isInImage);
+  return sites.length === 0 ? null : patcherOf(sites, assemble(answerListing(isInImage)).code);
+}
+
+const patcherOf =
+  (sites: readonly CallSite[], answer: Uint8Array): OwnCallPatcher =>
+  (distance) => {
+    const code = [...answer];
+    const jumps = new Map<number, Uint8Array>();
+    for (const { at, before } of sites.filter((site) => Math.abs(site.at - distance) < REACH)) {
+      const call = at - distance - code.length;
+      const places = { answer: -code.length, call, behind: call + INSTRUCTION_BYTES };
+      const own = assemble(siteListing(before), places).code;
+      if (code.length + own.length > OWN_CODE_ROOM) break;
+      code.push(...own);
+      const back = before === null ? 0 : INSTRUCTION_BYTES;
+      jumps.set(at - back, assemble('b own', { own: back - call }).code);
+    }
+    return jumps.size === 0 ? null : { code: Uint8Array.from(code), jumps };
+  };

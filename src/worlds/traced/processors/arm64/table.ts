@@ -1,0 +1,40 @@
+import { jump } from '../../../local/clock/arm64/moving.ts';
+import { ELF_PROCESSORS } from '../../../local/clock/vdso.ts';
+import type { Processor } from '../processor.ts';
+import { CALL } from './calls.ts';
+import { clockCode } from './clock-code.ts';
+import { EXCLUSIVES } from './exclusives.ts';
+import { INSTRUCTIONS } from './instructions.ts';
+import { LAYOUT, REGISTERS } from './layout.ts';
+import { ownCalls } from './own-call-code.ts';
+
+const DESCRIPTION = `${[
+  'processor\t: 0\nBogoMIPS\t: 2000.00\nFeatures\t: fp asimd\nCPU implementer\t: 0x41\nCPU architecture: 8',
+  'CPU variant\t: 0x0\nCPU part\t: 0xd08\nCPU revision\t: 0',
+].join('\n')}\n\n`;
+
+/** Redis looks for a bug of older kernels, and doesn't start unless the mapping of a page that it shares with a child has dirty pages. */
+const ALL_MEMORY = '00000000-1000000000000 rw-p 00000000 00:00 0\nShared_Dirty:          4 kB\n';
+
+/** Each program gets random keys, with which the processor signs the addresses on its stack. This switches all four off (PR_PAC_SET_ENABLED_KEYS in prctl(2)). */
+const NO_SIGNED_POINTERS = [CALL.prctl, 60, 0b1111, 0] as const;
+
+/** SI_USER; a program's own `brk` has another code. */
+const STEP_OVER_CALL = 0;
+
+export const ARM64: Processor = {
+  name: 'arm64',
+  inPrograms: ELF_PROCESSORS.arm64,
+  inFilters: 0xc00000b7,
+  description: DESCRIPTION,
+  mapping: ALL_MEMORY,
+  calls: CALL,
+  firstCalls: [NO_SIGNED_POINTERS],
+  layout: LAYOUT,
+  registers: REGISTERS,
+  instructions: INSTRUCTIONS,
+  stepping: { overCall: STEP_OVER_CALL, flag: null, exclusives: EXCLUSIVES },
+  clockCode,
+  jump,
+  ownCalls,
+};

@@ -1,0 +1,22 @@
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { Observation } from '../../core/world/world.ts';
+import type { Simulation } from '../sim/simulation.ts';
+import type { MachineOptions } from './kernel/machine-options.ts';
+
+/** Notes in the history, once for each process, what limits the worth of its run: loops without system calls, which may end differently in each run, and calls that were refused. */
+export function reportOddities(
+  sim: Simulation,
+  node: NodeId,
+  observe = (observation: Observation) => sim.observer(observation),
+): Pick<MachineOptions, 'onSpin' | 'onRefusal'> {
+  const known = new Set<string>();
+  const report = (f: string, value: string): void => {
+    if (known.has(`${f} ${value}`)) return;
+    known.add(`${f} ${value}`);
+    sim.wakeAt(sim.now, () => observe({ f, node, value }));
+  };
+  return {
+    onSpin: (process) => report('process/spin', process),
+    onRefusal: (process, what) => report('process/refused', `${what}, for which ${process} asked`),
+  };
+}

@@ -1,0 +1,272 @@
+import {
+  chmodSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  renameSync,
+  rmdirSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { outside } from '../../../core/determinism/thread-state.ts';
+import { FileError, type FileErrorCode } from '../../node/files/file-error.ts';
+import type { FileSystem } from '../../node/files/file-system.ts';
+import {
+  type Attributes,
+  type FileContent,
+  type Inode,
+  isDirectory,
+  type Naming,
+  namesIn,
+  pathOf,
+  SOCKET,
+  TYPE_MASK,
+} from '../../node/files/inode.ts';
+import { find } from '../../node/files/lookup.ts';
+import type { OuterFiles } from '../../node/files/outer-files.ts';
+import { socketFiles } from '../../node/machine/socket-files.ts';
+import { noteTimes } from '../calls/files/file-names.ts';
+import { ATTRIBUTES, CREATED, DELETED } from '../descriptors/watcher.ts';
+import type { ChangeOfFile } from '../disk/copies.ts';
+import { lookAt } from '../disk/look-at.ts';
+import type { Made } from '../disk/volatile-files.ts';
+import type { FileTime } from '../kernel/files/file-times.ts';
+import type { LinuxMachine } from '../kernel/machine.ts';
+import { makeSocket } from '../trace/libc.ts';
+import type { SharedDisk } from './shared-disk.ts';
+import { type SharedContent, SharedInode } from './shared-inode.ts';
+import { SharedNames } from './shared-names.ts';
+import { SharedWatching } from './shared-watching.ts';
+
+/**
+ * The files of a machine on which traced programs run, for the simulated ones: all lie on the real disk, and one journal has what a power loss takes. Simulated programs alone keep theirs in
+ * memory, which is faster.
+ */
+export class SharedFiles implements OuterFiles, SharedDisk {
+  readonly machine: LinuxMachine;
+  readonly opened = new Set<{ end(): void }>();
+  private readonly simulated: FileSystem;
+  /** Folders that lead to the project, and to devices: simulated programs have their own. */
+  private readonly ways = new Set<Inode>();
+  private readonly inodes = new Map<string, Inode>();
+  private readonly shared = new WeakSet<Inode>();
+  private readonly watching: SharedWatching;
+  private ownChanges = 0;
+
+  constructor(simulated: FileSystem, machine: LinuxMachine) {
+    this.simulated = simulated;
+    this.machine = machine;
+    this.watching = new SharedWatching(simulated, machine.watchers);
+    const { root } = simulated;
+    for (const mount of [...simulated.mounts, find(root, '/dev')])
+      for (let way: Inode | null = mount; way !== null; way = way.parent) this.ways.add(way);
+    outside(() => this.take(root));
+    simulated.syncAll();
+    root.names = new SharedNames(this, root, namesIn(root));
+    simulated.outer = this;
+    this.shareSockets();
+    machine.files.atEnd.push(() => {
+      for (const content of this.opened) content.end();
+    });
+  }
+
+  get changes(): number {
+    return this.machine.calls + this.ownChanges;
+  }
+
+  noteChange(path: string, what: number): void {
+    this.ownChanges++;
+    this.watching.notify(path, what);
+  }
+
+  get latest(): number {
+    return this.machine.disk.now;
+  }
+
+  real(path: string): string {
+    return this.machine.files.place(path);
+  }
+
+  isUnchanged(path: string, own: Inode): boolean {
+    return this.ways.has(own) || own.device !== null || (this.isOfProject(own) && this.real(path) === path);
+  }
+
+  at(path: string, parent: Inode, name: string): Inode | undefined {
+    const real = this.real(path);
+    const about = outside(() => lookAt(real));
+    // Of devices simulated programs have their own.
+    if (about === null || about.isCharacterDevice() || about.isBlockDevice()) return undefined;
+    const target = about.isSymbolicLink() ? this.machine.files.seen(outside(() => readlinkSync(real))) : null;
+    // A new link may get the number of one that is gone.
+    const key = `${about.dev}/${about.ino}/${about.mode & TYPE_MASK}/${target}`;
+    const inode = this.inodes.get(key) ?? new SharedInode(this, about, target);
+    this.inodes.set(key, inode);
+    this.shared.add(inode);
+    inode.parent = parent;
+    inode.name = name;
+    return inode;
+  }
+
+  writable(inode: Inode): Inode {
+    if (this.shared.has(inode) || inode.device !== null || inode.parent === null) return inode;
+    const path = pathOf(inode);
+    outside(() => this.machine.files.change(path));
+    return this.at(path, inode.parent, inode.name) ?? inode;
+  }
+
+  rename(namings: readonly Naming[]): void {
+    const { disk } = this.machine;
+    const [first, second] = namings.map(({ directory, name, inode }) => ({
+      path: join(pathOf(directory), name),
+      inode,
+    }));
+    if (first === undefined) return;
+    const { path, inode } = first;
+    if (inode !== null) this.make(path, inode);
+    else if (second === undefined)
+      this.change([path], 'changed', disk.removing.bind(disk), (real) =>
+        lookAt(real)?.isDirectory() ? rmdirSync(real) : unlinkSync(real),
+      );
+    else
+      this.change([path, second.path], 'moved', disk.renaming.bind(disk), (from, to) =>
+        renameSync(from, to!),
+      );
+  }
+
+  setAttributes(inode: Inode, { mode, accessed, modified }: Partial<Attributes>): void {
+    const path = pathOf(inode);
+    outside(() => {
+      const { files } = this.machine;
+      files.change(path);
+      const real = files.real(path);
+      if (mode !== undefined) chmodSync(real, mode & 0o7777);
+      const about = lookAt(real);
+      if (about === null) return;
+      if (accessed === undefined) files.times.changed(about);
+      else files.times.set(about, timeOf(accessed), timeOf(modified ?? accessed));
+    });
+    this.noteChange(path, ATTRIBUTES);
+  }
+
+  sync(inode: Inode, upTo: number, dataOnly: boolean): void {
+    const { fd } = (inode.data as SharedContent | null) ?? {};
+    const path = fd == null ? this.real(pathOf(inode)) : `/proc/self/fd/${fd}`;
+    outside(() => {
+      if (lookAt(path) !== null) this.machine.disk.sync(path, upTo, dataOnly);
+    });
+  }
+
+  syncAll(): void {
+    this.machine.disk.syncAll();
+  }
+
+  private make(path: string, inode: Inode): void {
+    const { disk } = this.machine;
+    const { target, mode } = inode;
+    const from = this.shared.has(inode) ? this.real(pathOf(inode)) : null;
+    this.change([path], 'made', disk.creating.bind(disk), (real) => {
+      if (from !== null) linkSync(from, real);
+      else if (target !== null) symlinkSync(target, real);
+      else if (isDirectory(inode)) mkdirSync(real);
+      else if (isSocket(inode)) makeSocket(real);
+      else writeFileSync(real, '', { flag: 'wx' });
+      if (from === null && target === null) chmodSync(real, mode & 0o7777);
+    });
+  }
+
+  private change(
+    paths: readonly string[],
+    how: ChangeOfFile,
+    begin: (...real: [string, string]) => Made,
+    act: (...real: [string, string?]) => void,
+  ): void {
+    const { files } = this.machine;
+    outside(() => {
+      for (const path of paths) files.change(path, how);
+      const real = paths.map((path) => files.real(path)) as [string, string];
+      const made = begin(...real);
+      try {
+        act(...real);
+      } catch (error) {
+        made(false);
+        throw new FileError((error as NodeJS.ErrnoException).code as FileErrorCode);
+      }
+      made(true);
+      files.renamed(...paths);
+      noteTimes(files, real, how === 'made');
+    });
+    const [path = '', to] = paths;
+    if (to !== undefined) this.watching.moved(path, to, ++this.machine.lastMove);
+    this.noteChange(path, to !== undefined ? 0 : how === 'made' ? CREATED : DELETED);
+  }
+
+  /** Puts on the real disk what simulated programs have changed before the first traced one came. */
+  private take(folder: Inode): void {
+    if (typeof folder.names === 'function') return;
+    const names = namesIn(folder);
+    if (this.isOfProject(folder) && this.simulated.renamedIn.has(folder))
+      for (const name of readdirSync(this.real(pathOf(folder))))
+        if (!names.has(name)) this.rename([{ directory: folder, name, inode: null }]);
+    for (const inode of names.values()) {
+      const path = pathOf(inode);
+      if (path === '/dev') continue;
+      const isThere = lookAt(this.real(path)) !== null;
+      if (!isThere && !this.ways.has(inode)) this.make(path, inode);
+      if (isDirectory(inode)) this.take(inode);
+      else if (inode.data?.isOwn || (inode.data && !isThere)) this.takeBytes(path, inode, inode.data);
+      if (!this.ways.has(inode) && !(isThere && this.isOfProject(inode) && !inode.data?.isOwn))
+        this.redirect(inode, path);
+    }
+  }
+
+  private takeBytes(path: string, inode: Inode, data: FileContent): void {
+    const { disk, files } = this.machine;
+    files.change(path);
+    const real = this.real(path);
+    disk.resize(real, 0);
+    disk.write(real, Buffer.from(data.copy(0, data.size)), 0);
+    if (this.simulated.isSynced(inode)) disk.sync(real, disk.now, false);
+  }
+
+  /** Programs may have a file open, or watch it: its inode shows the shared one from now on. */
+  private redirect(inode: Inode, path: string): void {
+    const { parent, name } = inode;
+    const shared = this.at(path, parent!, name);
+    if (shared === undefined) return;
+    for (const field of Object.keys(inode) as (keyof Inode)[])
+      Object.defineProperty(inode, field, {
+        get: () => shared[field],
+        set: (value) => Object.assign(shared, { [field]: value }),
+      });
+    for (const [key, one] of this.inodes) if (one === shared) this.inodes.set(key, inode);
+    this.shared.add(inode);
+  }
+
+  /** The socket of a simulated program is known by its file on the real disk, as that of a traced one. */
+  private shareSockets(): void {
+    const files = socketFiles(this.simulated);
+    this.machine.network.unix.files = {
+      ...files,
+      create: (path) => {
+        const made = files.create(path);
+        return typeof made === 'string' ? made : files.find(path);
+      },
+    };
+  }
+
+  private isOfProject(inode: Inode): boolean {
+    return this.simulated.mounts.has(inode) || (inode.parent !== null && this.isOfProject(inode.parent));
+  }
+}
+
+function timeOf(ms: number): FileTime {
+  const seconds = Math.floor(ms / 1e3);
+  return { seconds: BigInt(seconds), nanos: BigInt(Math.round((ms - seconds * 1e3) * 1e6)) };
+}
+
+function isSocket({ mode }: Inode): boolean {
+  return (mode & TYPE_MASK) === SOCKET;
+}

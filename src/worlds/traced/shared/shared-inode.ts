@@ -1,0 +1,179 @@
+import { closeSync, fstatSync, openSync, readSync, type Stats } from 'node:fs';
+import { outside } from '../../../core/determinism/thread-state.ts';
+import { FileError } from '../../node/files/file-error.ts';
+import { type Device, type FileContent, type Inode, pathOf } from '../../node/files/inode.ts';
+import { MODIFIED } from '../descriptors/watcher.ts';
+import { lookAt } from '../disk/look-at.ts';
+import { USER } from '../kernel/user.ts';
+import type { SharedDisk } from './shared-disk.ts';
+import { SharedNames } from './shared-names.ts';
+
+const NOTHING = new Uint8Array(0);
+
+function refuse(): never {
+  throw new FileError('ENOTSUP');
+}
+
+/** Sockets and named pipes of traced programs are no files that can be read. */
+const REFUSED: Device = { read: refuse, write: refuse };
+
+/** A file of the real disk as simulated programs see it. Traced ones change it, too, so it knows nothing by heart. */
+export class SharedInode implements Inode {
+  readonly uid = USER;
+  readonly gid = USER;
+  readonly names: SharedNames | null;
+  readonly data: SharedContent | null;
+  readonly target: string | null;
+  readonly device: Device | null;
+  parent: Inode | null = null;
+  name = '';
+  private readonly files: SharedDisk;
+  private about: Stats;
+  /** When it was looked at last (`SharedDisk.changes`). */
+  private seenAt = -1;
+
+  constructor(files: SharedDisk, about: Stats, target: string | null) {
+    this.files = files;
+    this.about = about;
+    this.names = about.isDirectory() ? new SharedNames(files, this) : null;
+    this.data = about.isFile() ? new SharedContent(files, this) : null;
+    this.device = about.isFIFO() || about.isSocket() ? REFUSED : null;
+    this.target = target;
+  }
+
+  get id(): number {
+    const { dev, ino } = this.about;
+    return this.files.machine.files.inode(BigInt(dev), BigInt(ino));
+  }
+
+  /** The attributes of the file now. */
+  get stats(): Stats {
+    const { changes } = this.files;
+    if (this.seenAt === changes) return this.about;
+    this.seenAt = changes;
+    const { fd } = this.data ?? {};
+    const about = outside(() => (fd == null ? lookAt(this.files.real(pathOf(this))) : fstatSync(fd)));
+    if (about?.ino === this.about.ino) this.about = about;
+    else this.about.nlink = 0;
+    return this.about;
+  }
+
+  get mode(): number {
+    return this.stats.mode;
+  }
+
+  get links(): number {
+    const { nlink, dev, ino } = this.stats;
+    return nlink - this.files.machine.disk.removedNames(BigInt(dev), BigInt(ino));
+  }
+
+  get accessed(): number {
+    return this.time('accessed');
+  }
+
+  get modified(): number {
+    return this.time('modified');
+  }
+
+  get changed(): number {
+    return this.time('changed');
+  }
+
+  get born(): number {
+    return this.time('modified');
+  }
+
+  private time(which: 'accessed' | 'modified' | 'changed'): number {
+    const { dev, ino, mtimeMs } = this.stats;
+    const times = this.files.machine.files.timesOf(
+      BigInt(dev),
+      BigInt(ino),
+      BigInt(Math.floor(mtimeMs / 1e3)),
+    );
+    return Number(times[which].seconds) * 1e3 + Number(times[which].nanos) / 1e6;
+  }
+}
+
+/** The bytes of such a file. Those of one that is open can be reached after it has lost its name. */
+export class SharedContent implements FileContent {
+  readonly isOwn = true;
+  fd: number | null = null;
+  private users = 0;
+  private readonly files: SharedDisk;
+  private readonly inode: SharedInode;
+
+  constructor(files: SharedDisk, inode: SharedInode) {
+    this.files = files;
+    this.inode = inode;
+  }
+
+  get size(): number {
+    return this.inode.stats.size;
+  }
+
+  open(): void {
+    this.users++;
+    this.fd ??= outside(() => openToRead(this.files.real(pathOf(this.inode))));
+    this.files.opened.add(this);
+  }
+
+  close(): void {
+    if (--this.users > 0) return;
+    const { fd } = this;
+    if (fd !== null) outside(() => closeSync(fd));
+    this.fd = null;
+    this.files.opened.delete(this);
+  }
+
+  /** Closes it for all programs. */
+  end(): void {
+    this.users = 1;
+    this.close();
+  }
+
+  read(out: Uint8Array, at: number): number {
+    const isOpen = this.fd !== null;
+    if (!isOpen) this.open();
+    const { fd } = this;
+    try {
+      if (fd === null) throw new FileError('EACCES');
+      return outside(() => (out.length === 0 ? 0 : readSync(fd, out, 0, out.length, at)));
+    } finally {
+      if (!isOpen) this.close();
+    }
+  }
+
+  copy(at: number, length: number): Uint8Array {
+    const count = Math.min(length, this.size - at);
+    if (count <= 0) return NOTHING;
+    const bytes = new Uint8Array(count);
+    return bytes.subarray(0, this.read(bytes, at));
+  }
+
+  write(bytes: Uint8Array, at: number): void {
+    this.change((path) => this.files.machine.disk.write(path, Buffer.from(bytes), at));
+  }
+
+  /** The journal of the disk has the means to undo it. */
+  resize(size: number): () => void {
+    this.change((path) => this.files.machine.disk.resize(path, size));
+    return () => {};
+  }
+
+  private change(make: (path: string) => void): void {
+    const { files, inode, fd } = this;
+    outside(() => make(fd === null ? files.real(pathOf(inode)) : `/proc/self/fd/${fd}`));
+    files.machine.files.times.modified(inode.stats);
+    files.noteChange(pathOf(inode), MODIFIED);
+  }
+}
+
+/** Null for a file that may only be written. */
+function openToRead(path: string): number | null {
+  try {
+    return openSync(path, 'r');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EACCES') return null;
+    throw error;
+  }
+}

@@ -1,0 +1,76 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { outside } from '../../../core/determinism/thread-state.ts';
+import { type Inode, isDirectory, pathOf } from '../../node/files/inode.ts';
+import type { SharedDisk } from './shared-disk.ts';
+
+type Names = ReadonlyMap<string, Inode>;
+
+/**
+ * The entries of a folder of the real disk as simulated programs see them. `simulated`: those that only they have, such as devices, and files of the project, which are read once for all
+ * runs as long as the machine has not changed them.
+ */
+export class SharedNames extends Map<string, Inode> {
+  private readonly files: SharedDisk;
+  private readonly folder: Inode;
+  private simulated: Names | (() => Names);
+
+  constructor(files: SharedDisk, folder: Inode, simulated: Names | (() => Names) = new Map()) {
+    super();
+    this.files = files;
+    this.folder = folder;
+    this.simulated = simulated;
+  }
+
+  override get(name: string): Inode | undefined {
+    const path = join(pathOf(this.folder), name);
+    const own = this.own.get(name);
+    if (own === undefined || !this.files.isUnchanged(path, own))
+      return this.files.at(path, this.folder, name);
+    if (isDirectory(own) && !(own.names instanceof SharedNames))
+      own.names = new SharedNames(this.files, own, own.names!);
+    return own;
+  }
+
+  override has(name: string): boolean {
+    return this.get(name) !== undefined;
+  }
+
+  override get size(): number {
+    return [...this.keys()].length;
+  }
+
+  override *keys(): MapIterator<string> {
+    const real = this.files.real(pathOf(this.folder));
+    const names = outside(() => {
+      try {
+        return readdirSync(real);
+      } catch {
+        return [];
+      }
+    });
+    const hidden = this.files.machine.files.hiddenIn(real);
+    yield* [...new Set([...names, ...this.own.keys()])].filter((name) => name !== hidden && this.has(name));
+  }
+
+  override *entries(): MapIterator<[string, Inode]> {
+    for (const name of this.keys()) yield [name, this.get(name)!];
+  }
+
+  override *values(): MapIterator<Inode> {
+    for (const [, inode] of this.entries()) yield inode;
+  }
+
+  override [Symbol.iterator](): MapIterator<[string, Inode]> {
+    return this.entries();
+  }
+
+  private get own(): Names {
+    if (typeof this.simulated !== 'function') return this.simulated;
+    const names = this.simulated();
+    this.simulated = names;
+    // To read them has put them in the place of these.
+    this.folder.names = this;
+    return names;
+  }
+}

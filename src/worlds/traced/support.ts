@@ -1,0 +1,76 @@
+import { readFileSync } from 'node:fs';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { withoutLibrary } from '../../core/errors/without-library.ts';
+import { SHARED_AT } from './trace/shared-place.ts';
+
+/** On a busy machine a program may fail to start once, and the answer counts for all later runs of this process. */
+const TRIES = 3;
+
+let answer: true | string | null = null;
+
+/** Whether this machine can run Linux programs in virtual time; if not, why. */
+export async function virtualSupport(): Promise<true | string> {
+  for (let i = 1; answer === null; i++) {
+    const found = await examine();
+    if (found === true || i === TRIES) answer = found;
+  }
+  return answer;
+}
+
+/** Throws a `UsageError` with the reason where it can't. */
+export async function refuseWithoutSupport(): Promise<void> {
+  const support = await virtualSupport();
+  if (support !== true) throw new UsageError(`the virtual world: ${support}`);
+}
+
+async function examine(): Promise<true | string> {
+  const obstacle = obstacleOn({ platform: process.platform, arch: process.arch, read });
+  if (obstacle !== null) return obstacle;
+  try {
+    const { launch } = await import('./trace/launch.ts');
+    const { kill } = await import('./trace/libc.ts');
+    const tracee = launch({ path: '/bin/true', args: ['true'], env: {}, folder: '/' });
+    kill(tracee.tid, 9);
+    tracee.waitForEnd();
+    return true;
+  } catch (error) {
+    const library = withoutLibrary(error);
+    if (library !== null) return library;
+    const why = (error as Error).message;
+    return read('/proc/sys/kernel/yama/ptrace_scope') === '3'
+      ? 'this kernel lets nobody trace another process (kernel.yama.ptrace_scope is 3 until the next boot)'
+      : `a program can't be traced here, as in containers without ptrace: ${why}`;
+  }
+}
+
+/** Processors on which programs are traced: Node's names for them, and the kernel's. */
+const KERNELS: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };
+
+/** A machine, and the content of its files; empty where it has none. */
+interface Computer {
+  readonly platform: string;
+  readonly arch: string;
+  read(path: string): string;
+}
+
+/** The reason why no program can be traced on a machine, as far as that shows without trying; else null. */
+export function obstacleOn({ platform, arch, read }: Computer): string | null {
+  if (platform !== 'linux' || KERNELS[arch] === undefined)
+    return `programs are traced on Linux for x86-64 and arm64 only, and this is ${platform} on ${arch}`;
+  // Emulators answer `uname` themselves, but not this.
+  const kernel = read('/proc/sys/kernel/arch') || KERNELS[arch];
+  if (kernel !== KERNELS[arch])
+    return `this Node is for ${KERNELS[arch]}, and is emulated on ${kernel}, where nothing can be traced; use a Node or an image for ${kernel}, and unset DOCKER_DEFAULT_PLATFORM`;
+  const [, stack] = /^\w+-(\w+) .*\[stack\]$/m.exec(read('/proc/self/maps')) ?? [];
+  if (stack !== undefined && Number.parseInt(stack, 16) < SHARED_AT)
+    return 'this kernel gives programs too few addresses: 47 bits are needed (CONFIG_ARM64_VA_BITS)';
+  return null;
+}
+
+function read(path: string): string {
+  try {
+    return readFileSync(path, 'latin1').trim();
+  } catch {
+    return '';
+  }
+}

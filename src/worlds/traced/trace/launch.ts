@@ -1,0 +1,289 @@
+import { readlinkSync } from 'node:fs';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { findVdso, ProcessMemory } from '../../local/clock/process-memory.ts';
+import { type Limits, UNLIMITED } from '../kernel/resource-limits.ts';
+import type { Credentials } from '../kernel/users/credentials.ts';
+import type { Instruction } from '../processors/processor.ts';
+import { PROCESSOR } from '../processors/this-processor.ts';
+import { CALL, WORKING_FOLDER } from './calls.ts';
+import { type ClockPatch, clockPatch } from './clock-page.ts';
+import { callFilter } from './filter.ts';
+import { codeOf, type KnownWaits, replaceInstructions } from './instructions.ts';
+import { limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
+import { answerOwnCalls, type MapCode } from './own-call-code.ts';
+import { SHARED_AT, SHARED_BYTES } from './shared-place.ts';
+import { Tracee } from './tracee.ts';
+
+export interface Command {
+  /** An absolute path, as the program sees it, and its arguments, its name among them. */
+  readonly path: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Where it works, on the real disk. */
+  readonly folder: string;
+  /** Whether its stdin is a pipe, as its output is; else there is nothing to read. */
+  readonly reads?: boolean;
+  /** As whom it begins on a machine with users, as for `docker run --user`: a name or a number, and a group behind a colon; absent: root. */
+  readonly user?: string | undefined;
+  /** Whether it belongs to a machine with an image as its root. */
+  readonly isInRoot?: boolean;
+  /** Limits that it has in place of the usual ones. */
+  readonly limits?: Limits;
+}
+
+/** Sources of chance that are closed before a program begins, below its system calls. Tests leave one open to show that its runs then differ. */
+export type SourceOfChance = 'addresses' | 'clocks in memory' | 'processor' | 'stack';
+
+export const ALL_CLOSED: ReadonlySet<SourceOfChance> = new Set();
+
+/** No chance in where memory lies (personality(2)). */
+export const NO_RANDOM_ADDRESSES = 0x0040000;
+
+/** Permissions that new files don't get, also where another user runs Momus (umask(2)). */
+const NEW_FILES = 0o022;
+const SET_TSC = 26;
+const TSC_FAILS = 2;
+const NO_NEW_PRIVILEGES = 38;
+const FIRST_TO_CLOSE = 3;
+const PROCESSOR_TIME = 0;
+const STACK_SIZE = 3;
+const CORE_SIZE = 4;
+const OPEN_FILES = 7;
+/** Programs size their tables and their memory by these limits, which must be the same on every machine (getrlimit(2)): the soft one, and the most that it may be raised to. */
+const LIMITS: Limits = new Map([
+  [STACK_SIZE, { soft: 8n << 20n, hard: UNLIMITED }],
+  // A crash leaves no core file behind. 1, since with 0 some machines still give it to a program of theirs (core(5)).
+  [CORE_SIZE, { soft: 1n, hard: 1n }],
+  [OPEN_FILES, { soft: 1024n, hard: 1n << 14n }],
+]);
+/** Else older kernels flush the branch predictor at each switch (SECCOMP_FILTER_FLAG_SPEC_ALLOW). */
+const SPECULATION_ALLOWED = 4;
+
+/**
+ * Starts a traced process, which stands at the beginning of the `execve` of its command. From there on it stops at each system call that others could see or whose result could
+ * differ from run to run. What it writes to its real output goes nowhere.
+ */
+export function launch(command: Command, open = ALL_CLOSED): Tracee {
+  const shell = spawnWaiting();
+  const tracee = new Tracee(shell.pid);
+  try {
+    tracee.seize();
+    prepare(tracee, command, open);
+  } finally {
+    shell.free();
+  }
+  return tracee;
+}
+
+function prepare(
+  tracee: Tracee,
+  { path, args, env, folder, reads = false, isInRoot = false, limits: others = new Map() }: Command,
+  open: ReadonlySet<SourceOfChance>,
+): void {
+  const pid = tracee.tid;
+  const gadget = gadgetIn(pid);
+  const call = (number: number, ...values: number[]): number => {
+    const result = tracee.inject(gadget, number, ...values);
+    if (result < 0) throw new Error(`call ${number} failed in the new process: errno ${-result}`);
+    return result;
+  };
+  const { program, length } = callFilter(!isInRoot);
+  const texts = [path, folder, '/dev/null', ...args, ...Object.entries(env).map((pair) => pair.join('='))];
+  const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + 1, 0);
+  const room = call(CALL.mmap, 0, bytes + 8 * texts.length + program.length + 4096, 3, 0x22, -1, 0);
+  let end = room;
+  const put = (content: Uint8Array): number => {
+    const at = end;
+    if (!writeMemory(pid, at, content)) throw new Error('the new process can not be written to');
+    end = Math.ceil((at + content.length) / 16) * 16;
+    return at;
+  };
+  const words = (...values: readonly number[]): number => {
+    const content = Buffer.alloc(8 * values.length);
+    for (const [i, value] of values.entries()) content.writeBigUInt64LE(BigInt(value), 8 * i);
+    return put(content);
+  };
+  const text = (content: string): number => put(Buffer.from(`${content}\0`));
+  const list = (contents: readonly string[]): number => words(...contents.map(text), 0);
+
+  if (!open.has('addresses')) call(CALL.personality, NO_RANDOM_ADDRESSES);
+  call(CALL.umask, NEW_FILES);
+  const setLimit = (resource: number, soft: bigint, most: bigint): void => {
+    const { hard } = limitOf(pid, resource);
+    limitOf(pid, resource, { soft: least(soft, hard), hard: least(most, hard) });
+  };
+  for (const [resource, { soft, hard }] of new Map([...LIMITS, ...others])) setLimit(resource, soft, hard);
+  // Each second of processor time interrupts its process from now on, by SIGXCPU: so a thread that makes no calls is noticed.
+  setLimit(PROCESSOR_TIME, 1n, UNLIMITED);
+  call(CALL.chdir, text(folder));
+  const nothing = call(CALL.openat, WORKING_FOLDER, text('/dev/null'), 2, 0);
+  const ends = words(0);
+  call(CALL.pipe2, ends);
+  const pipe = Buffer.from(readMemory(pid, ends, 8));
+  // Programs look what these are: some print nothing to /dev/null.
+  for (const [from, to] of [
+    [reads ? pipe.readInt32LE(0) : nothing, 0],
+    [pipe.readInt32LE(4), 1],
+    [pipe.readInt32LE(4), 2],
+  ] as const)
+    if (from !== to) call(CALL.dup3, from, to);
+  call(CALL.close_range, FIRST_TO_CLOSE, 0xffffffff, 0);
+  const file = text(path);
+  const argv = list(args);
+  const envp = list(Object.entries(env).map((pair) => pair.join('=')));
+  const filter = words(length, put(program));
+  call(CALL.prctl, NO_NEW_PRIVILEGES, 1, 0, 0, 0);
+  // Late, since from here on each stop takes longer: on some virtual machines twice as long.
+  if (!open.has('processor')) {
+    if (PROCESSOR.instructions.isRefusedEverywhere) call(CALL.prctl, SET_TSC, TSC_FAILS);
+    else tracee.inject(gadget, CALL.prctl, SET_TSC, TSC_FAILS);
+  }
+  call(CALL.seccomp, 1, SPECULATION_ALLOWED, filter);
+
+  tracee.aim(gadget, CALL.execve, file, argv, envp);
+  const stop = tracee.resume();
+  if (stop !== 'call') throw new Error(`the new process does not begin: ${stop}`);
+}
+
+function least(a: bigint, b: bigint): bigint {
+  return a < b ? a : b;
+}
+
+/** Where the instruction for a system call stands in a process: each vDSO has some. */
+function gadgetIn(pid: number): number {
+  const mapping = findVdso(pid);
+  if (mapping === null) throw new Error('this kernel gives processes no vDSO');
+  const { call, alignment } = PROCESSOR.instructions;
+  const image = readMemory(pid, mapping.address, mapping.length);
+  let at = image.indexOf(call);
+  while (at > 0 && at % alignment !== 0) at = image.indexOf(call, at + 1);
+  if (at < 0) throw new Error('the vDSO of this kernel makes no system call');
+  return mapping.address + at;
+}
+
+/** The changes that were made in a program. */
+export interface Equipment {
+  /** Instructions that were taken over, by their addresses. */
+  readonly instructions: Map<number, Instruction>;
+  /** Whether it answers some system calls itself (`own-call-code.ts`). */
+  readonly answersCalls: boolean;
+}
+
+/** By the time that a look at a clock takes. All processes have the same vDSO. */
+const patches = new Map<Nanos, ClockPatch>();
+
+/** The things that a machine gives each new program. */
+export interface Provision {
+  /** The file behind the shared memory. */
+  readonly page: string;
+  /** Time that passes with each look at a clock. */
+  readonly look: Nanos;
+  /** 16 bytes that the program takes for chance. */
+  readonly random: Uint8Array;
+  /** The name by which programs know a path of the real disk: the end of it. */
+  readonly seen: (path: string) => string;
+  /** As whom it acts; null: as the only user. */
+  readonly credentials: Credentials | null;
+  readonly open: ReadonlySet<SourceOfChance>;
+  readonly waits: KnownWaits;
+}
+
+/** Gives a new program, which stands before its first instruction, its clocks, its random numbers and its name. */
+export function equip(tracee: Tracee, provision: Provision): Equipment {
+  const { page, look, random, seen, credentials, open, waits } = provision;
+  const pid = tracee.tid;
+  const stack = tracee.look().get(PROCESSOR.registers.stack);
+  const vector = auxiliaryVector(pid, stack);
+  const RANDOM = 25;
+  const VDSO = 33;
+  if (!open.has('stack')) writeMemory(pid, wordAt(pid, vector.get(RANDOM)!), random);
+  const vdso = vector.get(VDSO);
+  if (vdso === undefined) throw new Error('this kernel gives processes no vDSO');
+  const base = wordAt(pid, vdso);
+  showName(pid, stack, vector, seen);
+  if (credentials !== null) showUsers(pid, vector, credentials);
+  const patch =
+    patches.get(look) ?? clockPatch(Uint8Array.from(readMemory(pid, base, findVdso(pid)!.length)), look);
+  patches.set(look, patch);
+  const memory = new ProcessMemory(pid, null);
+  // The first brings the routines, and the others lead to them.
+  const writes = open.has('clocks in memory') ? patch.writes.slice(0, 1) : patch.writes;
+  for (const { at, bytes } of writes) memory.write(base + at, bytes);
+  const write = (at: number, bytes: Uint8Array) => void memory.write(at, bytes);
+  const code = codeOf(pid);
+  const taken = open.has('processor')
+    ? []
+    : code.map((mapping) => replaceInstructions(mapping, write, waits));
+  const gadget = base + patch.gadget;
+  if (!open.has('processor')) for (const call of PROCESSOR.firstCalls) tracee.inject(gadget, ...call);
+  const program = readlinkSync(`/proc/${pid}/exe`);
+  const map: MapCode = (at, length, flags) => tracee.inject(gadget, CALL.mmap, at, length, 5, flags, -1, 0);
+  const own = code.find(({ path }) => path === program);
+  const answersCalls = own !== undefined && answerOwnCalls(own, map, write, credentials !== null);
+  memory.close();
+  const path = stack - 4096;
+  const before = Buffer.from(readMemory(pid, path, page.length + 1));
+  writeMemory(pid, path, Buffer.from(`${page}\0`));
+  const fd = tracee.inject(gadget, CALL.openat, WORKING_FOLDER, path, 2, 0);
+  const SHARED_FIXED = 0x11;
+  // Programs in images run code there, too (`plain-calls.ts`).
+  const access = credentials === null ? 3 : 7;
+  const at = tracee.inject(gadget, CALL.mmap, SHARED_AT, SHARED_BYTES, access, SHARED_FIXED, fd, 0);
+  tracee.inject(gadget, CALL.close, fd);
+  writeMemory(pid, path, before);
+  if (at !== SHARED_AT) throw new Error(`the clock can't be shown to a program: ${fd}, ${at}`);
+  return { instructions: new Map(taken.flatMap((some) => [...some])), answersCalls };
+}
+
+/** Words of the auxiliary vector that say as whom a program runs. The last one says whether it got its privileges from its file, and must not trust its environment. */
+const [REAL_USER, USER, REAL_GROUP, GROUP, IS_SECURE] = [11, 12, 13, 14, 23];
+
+function showUsers(pid: number, vector: ReadonlyMap<number, number>, { user, group }: Credentials): void {
+  const isSecure = user.real !== user.effective || group.real !== group.effective;
+  for (const [kind, value] of [
+    [REAL_USER, user.real],
+    [USER, user.effective],
+    [REAL_GROUP, group.real],
+    [GROUP, group.effective],
+    [IS_SECURE, Number(isSecure)],
+  ] as const) {
+    const word = Buffer.alloc(8);
+    word.writeBigUInt64LE(BigInt(value));
+    writeMemory(pid, vector.get(kind)!, word);
+  }
+}
+
+/** Where a new program finds what the kernel says to it, behind its environment (getauxval(3)), by its kind. */
+function auxiliaryVector(pid: number, stack: number): Map<number, number> {
+  let at = stack + 8 * (wordAt(pid, stack) + 2);
+  while (wordAt(pid, at) !== 0) at += 8;
+  const vector = new Map<number, number>();
+  for (at += 8; wordAt(pid, at) !== 0; at += 16) vector.set(wordAt(pid, at), at + 8);
+  return vector;
+}
+
+function wordAt(pid: number, at: number): number {
+  return Number(readMemory(pid, at, 8).readBigUInt64LE(0));
+}
+
+/** The kernel gives a program, and a script as its first argument, the path by which it found the file on the real disk. */
+function showName(
+  pid: number,
+  stack: number,
+  vector: ReadonlyMap<number, number>,
+  seen: (path: string) => string,
+): void {
+  const FILE_NAME = 31;
+  const LONGEST = 4096;
+  const textAt = (at: number) => readMemory(pid, at, LONGEST).toString().split('\0', 1)[0]!;
+  const name = vector.get(FILE_NAME)!;
+  const path = textAt(wordAt(pid, name));
+  const hidden = Buffer.byteLength(path) - Buffer.byteLength(seen(path));
+  if (hidden === 0) return;
+  const args = Array.from({ length: wordAt(pid, stack) }, (_, i) => stack + 8 * (i + 1));
+  for (const at of [name, ...args.filter((arg) => textAt(wordAt(pid, arg)) === path)]) {
+    const word = Buffer.alloc(8);
+    word.writeBigUInt64LE(BigInt(wordAt(pid, at) + hidden));
+    writeMemory(pid, at, word);
+  }
+}

@@ -1,0 +1,345 @@
+import { mkdirSync } from 'node:fs';
+import { basename } from 'node:path';
+import { outside } from '../../core/determinism/thread-state.ts';
+import type { ClockState } from '../../core/faults/clock.ts';
+import type { DiskPolicy } from '../../core/faults/disk.ts';
+import type { UnsyncedFate } from '../../core/faults/fault.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
+import type { Host, HostListener, Running } from '../node/machine/host.ts';
+import type { ProgramToRun } from '../node/process/program.ts';
+import { unexpectedExit } from '../servers/unexpected-exit.ts';
+import type { Machine, MachineDisk } from '../sim/machine.ts';
+import type { Simulation } from '../sim/simulation.ts';
+import { AskedInput } from './descriptors/asked-input.ts';
+import type { MachineRoot } from './kernel/files/machine-root.ts';
+import { INIT } from './kernel/files/process-files.ts';
+import type { Job } from './kernel/job.ts';
+import { LinuxMachine } from './kernel/machine.ts';
+import type { MachineOptions, Pace } from './kernel/machine-options.ts';
+import { SIGKILL, signalFrom } from './kernel/signals.ts';
+import { type ProgramEnd, type Readiness, ReadinessWatch } from './readiness-watch.ts';
+import type { Scheduling } from './schedule/scheduling.ts';
+import { SharedFiles } from './shared/shared-files.ts';
+
+/** A program that is installed on the real machine. `file` is its name in messages. */
+export interface TracedProgram extends ProgramToRun {
+  /** An absolute path, and the arguments. */
+  readonly command: readonly [string, ...string[]];
+  /** As whom it begins on a machine with users (`Command`). */
+  readonly user?: string | undefined;
+  /** It is the program of a container (`Job`). */
+  readonly isFirst?: boolean;
+  /** The container on the host in which it runs; absent: it runs on the host itself. */
+  readonly container?: LinuxMachine | undefined;
+  /** The text that it prints once others can count on it, or what finds that out; absent: it listens then. */
+  readonly ready?: string | Readiness | undefined;
+  /** The time after which it is started again when it has ended by itself; null: it is not. */
+  restartAfter?(end: ProgramEnd): Nanos | null;
+}
+
+/** A part of the output of a program. */
+export type Printed = readonly [stream: 'stdout' | 'stderr', text: string];
+
+/** The folder that belongs to its programs. */
+export const HOME = '/node/home';
+
+/** That of simulated programs, and of traced ones beside them. */
+export const SHARED_HOME = '/home';
+
+/** A program counts as ready after this time even if it doesn't listen at any port: some never do. */
+const LISTENS_WITHIN: Nanos = 5 * SECOND;
+
+/** Characters of a program's output that are kept to report why it ended. */
+const MAX_OUTPUT = 20_000;
+
+/** A fault that is to strike after some more system calls strikes after this time at the latest. */
+const LAST_CALLS: Nanos = 20 * MILLISECOND;
+
+/** Why a program ended that ran beside that of a container. */
+const CONTAINER_ENDED = 'the program of its container has ended';
+
+/** Simulated programs have these means. */
+const PACE: Pace = { look: 1_000, call: 2_000, jitter: 6_000 };
+
+type OwnOptions = Pick<
+  MachineOptions,
+  'date' | 'folder' | 'root' | keyof Scheduling | 'onSpin' | 'onRefusal' | 'onExecute'
+>;
+
+/**
+ * A machine with two kinds of processes: simulated ones, which run on `host`, and traced programs, which run here. They have one network and one clock, and
+ * faults hit them as one. With `isOne` nothing is left that tells the two kinds apart: they share files, process numbers, signals and the user.
+ */
+export class TracedHost implements Machine {
+  readonly running = new Set<Running>();
+  readonly disk: MachineDisk;
+  readonly linux: LinuxMachine;
+  /** That machine, and containers which share its network (`addContainer`). */
+  private readonly machines: LinuxMachine[];
+  private readonly own: OwnOptions;
+  private readonly sim: Simulation;
+  private readonly host: Host;
+  private readonly listener: HostListener;
+  private readonly isOne: boolean;
+  /** Programs that faults have ended, to be started again. */
+  private interrupted: TracedProgram[] = [];
+  private lastPid = 0;
+  /** Of programs that say themselves how others find out whether they can count on them. */
+  private readonly watches = new WeakMap<Running, ReadinessWatch>();
+  /** The fault that ends its programs once they have made some more calls. */
+  private awaited: (() => void) | null = null;
+
+  constructor(
+    sim: Simulation,
+    host: Host,
+    listener: HostListener,
+    own: OwnOptions,
+    /** Stored runs of `--world virtual` are without: there each kind has files and numbers of its own. */
+    isOne = false,
+  ) {
+    this.sim = sim;
+    this.host = host;
+    this.listener = listener;
+    this.isOne = isOne;
+    this.own = own;
+    const { name, network, random } = host;
+    this.linux = new LinuxMachine(sim, {
+      ...{ name, network, random: random.fork('traced') },
+      ...own,
+      ...(isOne && {
+        pace: PACE,
+        // Simulated programs would miss their modules in an image.
+        sharesFiles: own.root === undefined,
+        newNumber: () => host.newPid(),
+        signalOthers: (to: number, signal: number) => this.signalSimulated(to, signal),
+      }),
+      restart: () => {
+        for (const program of this.interrupted.splice(0)) this.run(program);
+      },
+    });
+    this.machines = [this.linux];
+    if (own.root === undefined) outside(() => mkdirSync(this.linux.files.real(HOME), { recursive: true }));
+    if (isOne) {
+      host.neighbours = {
+        signal: (to, signal) => this.signalTraced(to, signal),
+        called: () => this.linux.countCall()?.(),
+      };
+      if (own.root === undefined) new SharedFiles(host.files, this.linux);
+      // Faults may have come before its first traced program.
+      this.linux.clock = host.clock;
+      this.linux.paused = host.paused;
+      this.linux.disk.policy = host.disk.policy;
+    }
+    this.disk = allDisks(() => this.machines.map(({ disk }) => disk), host.disk);
+  }
+
+  /** Adds a container with files and processes of its own that shares the network. Faults hit all of the host as one. */
+  addContainer(name: string, root: MachineRoot): LinuxMachine {
+    const { host, isOne, linux, machines, own, sim } = this;
+    const added = new LinuxMachine(sim, {
+      ...{ ...own, name: host.name, root, folder: `${own.folder}-${machines.length}` },
+      ...{ network: host.network.shared(), random: host.random.fork(`container/${name}`), restart() {} },
+      ...(isOne && { pace: PACE }),
+    });
+    added.clock = linux.clock;
+    added.paused = linux.paused;
+    added.disk.policy = linux.disk.policy;
+    machines.push(added);
+    return added;
+  }
+
+  /** Writes the names of other hosts where its programs look for them. */
+  nameHosts(text: string): void {
+    for (const { files } of this.machines) files.replace('/etc/hosts', text);
+  }
+
+  get id(): string {
+    return this.host.id;
+  }
+
+  get clock(): ClockState {
+    return this.linux.clock;
+  }
+
+  set clock(state: ClockState) {
+    for (const machine of this.machines) machine.clock = state;
+    this.host.clock = state;
+  }
+
+  get gone(): boolean {
+    return this.host.gone;
+  }
+
+  set gone(is: boolean) {
+    this.host.gone = is;
+    for (const machine of this.machines) machine.gone = is;
+  }
+
+  /** `before`: what it has printed at an earlier start, as part of its log. */
+  run(program: TracedProgram, before: readonly Printed[] = []): Running {
+    const running: Running = { program, pid: ++this.lastPid, process: null };
+    this.running.add(running);
+    this.host.isUsed = true;
+    if (typeof program.ready === 'function') this.watches.set(running, this.watchOf(running, program.ready));
+    for (const [stream, text] of before) this.listener.onOutput(this.host, running, stream, text);
+    this.begin(running);
+    return running;
+  }
+
+  private watchOf(running: Running, ready: Readiness): ReadinessWatch {
+    const { host, linux, listener } = this;
+    return new ReadinessWatch(ready, {
+      machine: (running.program as TracedProgram).container ?? linux,
+      isGone: () => !this.running.has(running),
+      onReady: () => listener.onListening(host, running),
+      onFailure: (why) => listener.onUnready?.(host, running, why),
+    });
+  }
+
+  private begin(running: Running): void {
+    const { host, listener, sim } = this;
+    const program = running.program as TracedProgram;
+    const { ready, command, env, cwd, user, isFirst = false, container: machine = this.linux } = program;
+    const isReady = () => this.running.has(running) && listener.onListening(host, running);
+    let printed = '';
+    const job: Job = {
+      name: basename(program.file),
+      isFirst,
+      ...(program.input && { input: new AskedInput(program.input) }),
+      onOutput(stream, text) {
+        listener.onOutput(host, running, stream, text);
+        printed = `${printed}${text}`.slice(-MAX_OUTPUT);
+        if (typeof ready === 'string' && text.includes(ready)) isReady();
+      },
+      onLine: (line) => listener.onLine?.(host, running, line),
+      onListening: () => void (ready === undefined ? isReady() : this.watches.get(running)?.onListening()),
+      onEnd: (code) => {
+        const { error, log } = unexpectedExit({ process: job.name, code, signal: null }, printed);
+        const pause = program.restartAfter?.({ code, error, log }) ?? null;
+        if (pause === null) {
+          this.running.delete(running);
+          const isLeft = code === 128 + SIGKILL && machine.outerId !== INIT && !machine.processes.has(INIT);
+          const why = isLeft && !isFirst ? { expected: CONTAINER_ENDED } : {};
+          listener.onEnd(host, running, { code, printed: { error: why.expected ?? error, log }, ...why });
+          return;
+        }
+        this.watches.get(running)?.end({ code, error, log });
+        sim.at(sim.now + pause, () => this.running.has(running) && this.begin(running));
+      },
+    };
+    const { files } = machine;
+    machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
+    if (ready === undefined) sim.at(sim.now + LISTENS_WITHIN, isReady);
+    this.watches.get(running)?.begin();
+  }
+
+  /** Finds out anew whether others can count on a program; false where that is not looked for. */
+  lookAgain(running: Running): boolean {
+    const watch = this.watches.get(running);
+    watch?.lookAgain();
+    return watch !== undefined;
+  }
+
+  start(): boolean {
+    this.awaited?.();
+    const hadSimulated = this.host.start();
+    const hadTraced = this.interrupted.length > 0 && this.linux.start();
+    return hadSimulated || hadTraced;
+  }
+
+  /** The signal comes a moment later: a process may send it in the midst of a call. */
+  private signalSimulated(to: number, signal: number): boolean {
+    const { host, sim } = this;
+    if (signal !== 0) sim.at(sim.now, () => host.signalOwn(to, signal));
+    return host.signalOwn(to, 0);
+  }
+
+  private signalTraced(to: number, signal: number): boolean {
+    const { linux, sim } = this;
+    const wanted = [...linux.processes.values()].filter(({ id, group }) => id === to || -group === to);
+    if (signal !== 0)
+      sim.at(sim.now, () => {
+        for (const { signals } of wanted) signals.receive(signalFrom(null, signal));
+      });
+    return wanted.length > 0;
+  }
+
+  strikeAfter(calls: number, inject: () => void): boolean {
+    if (this.running.size + (this.isOne ? this.host.running.size : 0) === 0) return false;
+    this.awaited?.();
+    const strike = () => {
+      if (this.awaited !== strike) return;
+      this.awaited = null;
+      inject();
+    };
+    this.awaited = strike;
+    for (const machine of this.machines) machine.afterCalls(calls, strike);
+    this.sim.at(this.sim.now + LAST_CALLS, strike);
+    return true;
+  }
+
+  kill(resets: boolean): boolean {
+    const isUp = this.running.size > 0;
+    this.awaited?.();
+    const ended = [...this.running];
+    this.running.clear();
+    for (const machine of this.machines) machine.kill(resets);
+    for (const running of ended) {
+      if (!running.program.isCommand) this.interrupted.push(running.program as TracedProgram);
+      this.listener.onKilled(this.host, running);
+    }
+    const hadFunctions = this.host.kill(resets);
+    return isUp || hadFunctions;
+  }
+
+  pause(): boolean {
+    const hadSimulated = this.host.pause();
+    return this.machines.map((machine) => machine.pause()).includes(true) || hadSimulated;
+  }
+
+  resume(): boolean {
+    const hadSimulated = this.host.resume();
+    return this.machines.map((machine) => machine.resume()).includes(true) || hadSimulated;
+  }
+
+  drift(ppm: number): void {
+    for (const machine of this.machines) machine.drift(ppm);
+    this.host.drift(ppm);
+  }
+
+  leads(): boolean {
+    return false;
+  }
+
+  /** The run is over: nothing of it stays behind. */
+  close(): void {
+    for (const machine of this.machines) machine.close();
+  }
+}
+
+/** The disk of a machine whose traced programs have one for each of their containers, and whose simulated processes have another, or see the first. */
+function allDisks(programs: () => readonly MachineDisk[], functions: MachineDisk): MachineDisk {
+  return {
+    get policy() {
+      return programs()[0]!.policy;
+    },
+    set policy(policy: DiskPolicy) {
+      for (const disk of [...programs(), functions]) disk.policy = policy;
+    },
+    get syncs() {
+      return programs().reduce((sum, { syncs }) => sum + syncs, 0);
+    },
+    losePower(fate: UnsyncedFate) {
+      functions.losePower(fate);
+      const lost = programs().map((disk) => disk.losePower(fate));
+      return lost.length === 1 ? lost[0] : lost;
+    },
+    flipBit(name) {
+      for (const disk of programs()) {
+        const flipped = disk.flipBit(name);
+        if (flipped !== null) return flipped;
+      }
+      return null;
+    },
+  };
+}

@@ -1,0 +1,175 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { outside } from '../../core/determinism/thread-state.ts';
+import { StartError } from '../../core/errors/start-error.ts';
+import type { ServerProcess } from '../../core/world/process-deployment.ts';
+import { LINE_VARIABLES, lineFrom } from '../../core/world/program-lines.ts';
+import type { FindCommand } from '../local/programs/required.ts';
+import type { EndedCommand } from '../node/servers/control-process/protocol.ts';
+import type { NodeMachine, NodeMachineOptions } from '../node/servers/node-machine.ts';
+import { ServerLog } from '../node/servers/server-log.ts';
+import type { CommandOptions } from '../servers/server-processes.ts';
+import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
+import { ENVIRONMENT } from './environment.ts';
+import type { Job } from './kernel/job.ts';
+import { LinuxMachine } from './kernel/machine.ts';
+import type { MachineOptions } from './kernel/machine-options.ts';
+import { placeMade } from './made-folder.ts';
+import { reportOddities } from './report-oddities.ts';
+import type { Scheduling } from './schedule/scheduling.ts';
+import type { Command } from './trace/launch.ts';
+
+/** A simulated machine whose servers are Linux programs, traced by this process. */
+export class TracedMachine implements NodeMachine {
+  private readonly options: NodeMachineOptions;
+  private readonly machine: LinuxMachine;
+  private readonly findCommand: FindCommand;
+  private readonly log: ServerLog;
+  /** The jobs of its servers that have not ended. */
+  private readonly servers = new Set<Job>();
+  /** Functions to call when a command under way ends. */
+  private readonly commands = new Map<Job, (ended: EndedCommand) => void>();
+  /** How many servers should run. */
+  private expected = 0;
+  /** Commands so far. */
+  private asked = 0;
+
+  constructor(
+    options: NodeMachineOptions,
+    /** `folder`: for its files, on the real disk. */
+    own: Pick<MachineOptions, 'folder'> & Scheduling,
+    findCommand: FindCommand,
+  ) {
+    const { sim, site, network, random, date, logs, restart, listener } = options;
+    this.options = options;
+    this.findCommand = findCommand;
+    this.log = new ServerLog(logs);
+    this.machine = new LinuxMachine(sim, {
+      ...{ name: site.id, network, random, date, restart, ...own },
+      ...reportOddities(sim, site.id),
+      onKill: () => {
+        this.servers.clear();
+        const commands = [...this.commands.values()];
+        this.commands.clear();
+        for (const done of commands) done({ code: 137, stdout: '', stderr: 'killed' });
+        listener.onKilled(site.id);
+      },
+    });
+    sim.machines.set(site.id, this.machine);
+    for (const path of [site.data, site.home])
+      outside(() => mkdirSync(this.machine.files.real(path), { recursive: true }));
+  }
+
+  get alive(): boolean {
+    return this.expected > 0 && this.servers.size === this.expected;
+  }
+
+  get paused(): boolean {
+    return this.machine.paused;
+  }
+
+  get gone(): boolean {
+    return this.machine.gone;
+  }
+
+  write(path: string, content: string): void {
+    const file = this.machine.files.real(path);
+    outside(() => {
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, content);
+    });
+  }
+
+  start(processes: readonly ServerProcess[]): void {
+    const { listener, site, network } = this.options;
+    network.regainPower();
+    this.expected = processes.length;
+    for (const { name, command, env, folder } of processes) {
+      this.log.begin(name);
+      const job: Job = {
+        name,
+        onOutput: (stream, text) => {
+          listener.onOutput(site.id, stream, text);
+          this.log.add(name, text);
+        },
+        onEnd: (code) => {
+          this.servers.delete(job);
+          listener.onExit(site.id, { process: name, code });
+        },
+      };
+      this.servers.add(job);
+      this.run(job, command, env, folder);
+      listener.onStart(site.id);
+    }
+  }
+
+  perform(
+    command: readonly string[],
+    { env, makes, input }: CommandOptions,
+    done: (ended: EndedCommand) => void,
+  ): void {
+    if (makes !== undefined) {
+      outside(() => placeMade(makes, this.commandOf(command, env), this.machine.files));
+      done({ code: 0, stdout: '', stderr: '' });
+      return;
+    }
+    const printed = { stdout: '', stderr: '' };
+    const job: Job = {
+      name: `command ${++this.asked}`,
+      ...(input !== undefined && { input: inputOf(input) }),
+      onOutput: (stream, text) => {
+        printed[stream] += text;
+      },
+      onEnd: (code) => {
+        this.commands.delete(job);
+        done({ code, ...printed });
+      },
+    };
+    this.commands.set(job, done);
+    this.run(job, command, env);
+  }
+
+  kill(): boolean {
+    const was = this.alive;
+    this.expected = 0;
+    this.machine.kill(true);
+    return was;
+  }
+
+  printed(name: string): string {
+    return this.log.of(name);
+  }
+
+  close(): void {
+    this.machine.close();
+  }
+
+  private run(
+    job: Job,
+    command: readonly string[],
+    env?: Readonly<Record<string, string>>,
+    folder = this.options.site.home,
+  ): void {
+    const { machine } = this;
+    const { sim, site } = this.options;
+    job.onLine = (line) => sim.observer(lineFrom(site.id, line));
+    machine.run({ ...this.commandOf(command, env), folder: machine.files.real(folder) }, job);
+  }
+
+  private commandOf(
+    args: readonly string[],
+    env: Readonly<Record<string, string>> = {},
+  ): Omit<Command, 'folder'> {
+    const { file: path, PATH } = outside(() => this.findCommand(args[0]!));
+    if (path === null) throw new StartError(`${args[0]} is not on this machine`);
+    const { home } = this.options.site;
+    return { path, args, env: { ...ENVIRONMENT, ...LINE_VARIABLES, PATH, HOME: home, TMPDIR: home, ...env } };
+  }
+}
+
+/** A pipe that holds a text, to which nobody writes any more. */
+function inputOf(text: string): ChannelEnd {
+  const channel = new ByteChannel({ writers: 0 });
+  channel.put(Buffer.from(text));
+  return new ChannelEnd(channel, null);
+}

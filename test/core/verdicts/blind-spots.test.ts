@@ -1,0 +1,268 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { BlindSpots } from '../../../src/core/spec/blind-spots.ts';
+import { Run } from '../../../src/report/browser/run/run.ts';
+import { read as unpack } from '../../../src/report/browser/run/unpack.ts';
+import { runsIn } from '../../../src/report/html/html.ts';
+import { momus } from '../../cli/momus.ts';
+import { ROOT } from '../../source-files.ts';
+import { momusIn, nodeIn } from './matrix.ts';
+import { momusTest, projectOf, verdictsOfAll } from './run-tests.ts';
+
+const CHECKED = 'await adds(); await read(); await check(counter());';
+
+const WEAK_PASSES = [
+  [
+    `await up(); await read(); await adds(); await check(counter());`,
+    '6 of 6 acknowledged writes had no later read',
+  ],
+  [
+    `await up(); await adds(); await read(); await host('s').restart(); await check(counter());`,
+    'no read succeeded after the last repair',
+  ],
+  [`await up(); await eventually('up', () => true); await adds();`, 'no checker examined 6 operations'],
+  [
+    `let n = 0; always('it', () => n++ === 0 || JSON.parse('{')); await sleep('1 s');`,
+    'gave no answer at the end of the test',
+  ],
+  [
+    `await up(); await read(); await record('read', null, () => { throw new Error('lost update'); });`,
+    'although no fault had been injected on test: Error: lost update',
+  ],
+  [
+    `await Promise.all([host('a').run(async () => { await sleep('9 s'); assert.fail(); }), sleep('1 s').then(() => host('a').kill())]);`,
+    'a function with assertions was killed with a',
+  ],
+  [
+    `await Promise.allSettled([host('a').run(async () => (await import('vitest')).expect(1).toBe(2))]);`,
+    'a failed assertion was caught on a',
+  ],
+  [`host('idle'); await faults({ for: '30 s', kill: ['idle'] });`, 'no process/kill hit a running process'],
+  [`console.assert(false, 'lost');`, 'Assertion failed: lost'],
+  [`return 1 === 2;`, 'the test returned false'],
+  ['await up(); await adds(); await read();', 'no checker examined 7 operations (add and read)'],
+  [`await up(); ${CHECKED} await adds(2);`, '2 operations (add) ended after the last check(...)'],
+  [`await up(); await record('Add', 1, () => 1); ${CHECKED}`, 'no checker examined 1 operation (Add)'],
+  [`await faults({ for: '3 s' });`, 'faults(...) names no nemesis'],
+  [`await up(); await faults({ for: 10, kill: ['s'] });`, 'the kill nemesis injected no fault'],
+  [`await clients(2, { rate: 1, for: 5 }, assert.fail);`, 'for: 5 means 5 ms'],
+  [`if (Date.now() < 0) always('rare', false);`, '"rare" was never checked'],
+  [`await up(); await read(); await host('s').kill(); await adds(20);`, 'only 1 of 21 operations succeeded'],
+  [`setTimeout(assert.fail, 60_000);`, 'pending work (a timer) that had not finished 10s later'],
+  [`await up(); get('/hang').then(assert.fail);`, 'pending work (a network request)'],
+  [`setTimeout(() => fetch('http://nowhere/'), 50);`, 'work that the test left pending failed'],
+  [
+    `await Promise.allSettled([(async () => assert.equal(1, 2))()]);`,
+    'a failed assertion was caught on test',
+  ],
+  [
+    `await record('add', 1, () => {}); await record('read', null, () => []); await check(set()).catch(() => {});
+     await record('read', null, () => [1]); await check(set());`,
+    'set found a violation that the test caught, and passed on a longer history',
+  ],
+] as const;
+const weakVerdict = verdictsOfAll(WEAK_PASSES.map(([body]) => body));
+
+test.each(WEAK_PASSES)('%s passes with a blind spot', async (body, blindSpot) => {
+  const { code, blindSpots } = await weakVerdict(body);
+  expect(blindSpots.join('\n')).toContain(blindSpot);
+  expect(code).toBe(0);
+});
+
+const MODEL = (rejection: string) =>
+  `await record('take', 1, () => 'taken'); await check(linearizable({ model: { init: () => new Set(), step: ${rejection} } }));`;
+
+const UNKNOWN = [
+  [MODEL('() => null'), /step returned null at take; to reject a result it must return undefined/],
+  [MODEL('() => false'), /step returned false/],
+  [MODEL('async () => undefined'), /step must not be async/],
+  [`await up(); await get('/add'); await check(counter());`, /no operation was recorded/],
+  [`host('s'); ${CHECKED}`, /no operation succeeded: ECONNREFUSED/],
+  [
+    `await up(); await adds(); await host('s').kill(); await read(); await check(counter());`,
+    /final read failed/,
+  ],
+  [
+    `host('s'); always('even', async () => (await get('/')) % 2 === 0);`,
+    /nothing was verified.*ECONNREFUSED/,
+  ],
+] as const;
+const unknownVerdict = verdictsOfAll(UNKNOWN.map(([body]) => body));
+
+test.each(UNKNOWN)('%s is unknown', async (body, reason) => {
+  const { code, valid, said } = await unknownVerdict(body);
+  expect([code, valid, said]).toEqual([2, 'unknown', expect.stringMatching(reason)]);
+});
+
+test('a test may declare that it expects no operation to succeed', async () => {
+  const folder = projectOf(`test('it', { fewSuccesses: true }, async () => { host('s'); await read(); });`);
+  expect(await momusTest(folder)).toMatchObject({ code: 0, out: expect.stringContaining('! no operation') });
+});
+
+test.each([
+  [`test('it', { timelimit: '1 s' }, () => {})`, 'no option timelimit (did you mean "timeLimit"?)'],
+  [`test('it', async function* () {})`, 'must not be a generator'],
+  [`test('it', { seeds: 50 }, () => {})`, 'no option seeds (use test.each(seeds))'],
+  [`test('it', () => clients(2, { duration: '1 s' }, read).catch(() => {}))`, 'no option duration (use for)'],
+  [`test('it', () => clients(2, { rte: 1 }, read))`, 'did you mean "rate"?'],
+  [`test('it', () => faults({ kil: true }).catch(() => {}))`, 'did you mean "kill"?'],
+  [`test('it', () => faults({ duration: '1 s', kill: true }))`, 'no option duration (use for)'],
+  [`test('it', () => record('read', null, () => 1, { timout: 5 }))`, 'did you mean "timeout"?'],
+  [`test('it', () => clients(1e6, {}, read))`, 'from 1 to 10000; got 1000000'],
+  [`test.each(1e9)('it', () => {})`, 'up to 1000000; got 1000000000'],
+  [`test('fine', () => {}); test('it', { wrold: 'virtual' }, () => {})`, 'did you mean "world"?'],
+])('%s is a usage error', async (declaration, message) => {
+  const { code, out, err } = await momusTest(projectOf(declaration));
+  expect([code, out + err]).toEqual([64, expect.stringContaining(message)]);
+});
+
+const FORGETFUL = `
+import { CONNECTION_ERRORS, failedBy } from 'momus';
+const SERVER = \`let table; require('http').createServer(({ url }, response) => {
+  if (url === '/create') table = [];
+  if (!table && url !== '/ping') response.statusCode = 404;
+  else if (url.startsWith('/add/')) table.push(Number(url.slice(5)));
+  response.end(JSON.stringify(table ?? 'MESSAGE'));
+}).listen(8080, '0.0.0.0')\`;
+const get = ({ address }, path) => fetch('http://' + address + ':8080/' + path);
+export const system = {
+  name: 'forgetful', about: 'loses its table when it is killed',
+  assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+  guarantees: { safety: ['linearizable'], liveness: [] },
+  serves: { set: ['add', 'read'] },
+  deploy: () => ({
+    nodes: { default: 1, min: 1, max: 1 }, startsWithin: 20e9,
+    processes: () => [{ name: 'server', command: [process.execPath, '-e', SERVER] }],
+    ready: async (node) => (await get(node, 'ping')).ok,
+    async bootstrap(cluster) { await cluster.start('n1'); await cluster.ready('n1'); await get(cluster.nodes[0], 'create'); },
+    newClient: ({ nodes }) => ({
+      async open() {}, async close() {},
+      async invoke({ f, value }) {
+        try {
+          const response = await get(nodes[0], f === 'add' ? 'add/' + value : 'read');
+          const body = await response.json();
+          return response.ok ? { type: 'ok', value: f === 'add' ? value : body } : { type: 'fail', error: body };
+        } catch (error) { return failedBy(error, CONNECTION_ERRORS, { reads: f === 'read' }); }
+      },
+    }),
+  }),
+};`;
+
+test.each([
+  ['no such table', 'acknowledged data is gone'],
+  ['still starting', 'The system never recovered'],
+])('a system whose final reads all fail with "%s" is unknown', async (error, conclusion) => {
+  const folder = projectOf('', { 'system.mjs': FORGETFUL.replace('MESSAGE', error) });
+  const flags = '--world sim --nemesis kill:interval=3s,duration=500ms --rate 20 --time-limit 6s --seed 1';
+  const { exitCode: code, all: out } = await momusIn(folder, 'test', './system.mjs', ...flags.split(' '));
+  const text = out.replace(/\s+/g, ' ');
+  expect([code, text]).toEqual([2, expect.stringContaining(`the error was "${error}"`)]);
+  expect(text).toContain(conclusion);
+});
+
+test('a nemesis of a spec test that injects nothing is a blind spot', async () => {
+  const raft = ['test', 'raft', '--nemesis', 'kill:interval=1h', '--time-limit', '1s', '--seed', '1'];
+  const { code, out } = await momus(...raft, '--strict', '--store', projectOf(''));
+  expect([code, out]).toEqual([2, expect.stringContaining('! the kill nemesis injected no fault')]);
+});
+
+test('blind spots that differ in counts are one, and those of different hosts are not', () => {
+  const spots = new BlindSpots<number>();
+  spots.add(
+    { doubts: ['1 operation on n1 at a.mjs:3:1'], reached: { 'a never': false, 'b never': false } },
+    1,
+  );
+  spots.add({ doubts: ['12 operations on n1 at a.mjs:3:1', '1 operation on n2 at a.mjs:3:1'] }, 2);
+  spots.add({ reached: { 'a never': true } }, 3);
+  expect(spots.all.map(({ text, runs, first }) => [text, runs, first])).toEqual([
+    ['1 operation on n1 at a.mjs:3:1', 2, 1],
+    ['1 operation on n2 at a.mjs:3:1', 1, 2],
+    ['b never', 1, 1],
+  ]);
+});
+
+/** One blind spot in each run, a goal that no run reaches, and a goal that only some runs reach. */
+const WEAK = `test.each(4)('weak', async ({ random }) => {
+  await record('<read>', null, () => 1);
+  sometimes('unreachable', false);
+  sometimes('heads', random() < 0.5);
+});`;
+const SPOTS = ['no checker examined 1 operation (<read>)', '"unreachable" never happened'];
+const VITEST = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run'];
+const MOMUS = join(ROOT, 'dist/src/cli/main.js');
+
+const RUNNERS = {
+  'momus test': [[MOMUS, 'test', './a.test.mjs'], 2],
+  campaign: [[MOMUS, 'campaign', 'campaign.yaml', '--fresh'], 2],
+  vitest: [VITEST, 1],
+  'node:test': [['--test', 'a.test.mjs'], 1],
+} as const;
+
+test.for(Object.entries(RUNNERS))(
+  '%s lists the blind spots, and fails on them in strict mode',
+  async ([, [args, code]]) => {
+    const campaign = { 'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1..4\n' };
+    const folder = projectOf(WEAK, campaign);
+    const lax = await nodeIn(folder, args);
+    expect(lax.exitCode, lax.all).toBe(0);
+    for (const spot of SPOTS) expect(lax.all).toContain(spot);
+    expect(lax.all).not.toContain('"heads"');
+    const flags = args[0] === MOMUS ? ['--strict'] : [];
+    expect(
+      (await nodeIn(folder, [...args, ...flags], { MOMUS_STRICT: flags.length === 0 ? '1' : '' })).exitCode,
+    ).toBe(code);
+    // A goal alone is enough, and the test may ask for strict mode itself.
+    const goal = projectOf(
+      `test.each(2)('goal', { strict: true }, () => sometimes('unreachable', false));`,
+      campaign,
+    );
+    expect((await nodeIn(goal, args)).exitCode).toBe(code);
+  },
+);
+
+test.for(Object.entries(RUNNERS))(
+  '%s does not pass a test whose server never started',
+  async ([, [args, code]]) => {
+    const folder = projectOf(`test('it', async () => { await host('s').start('exits.mjs'); ${CHECKED} });`, {
+      'exits.mjs': '',
+      'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1\n',
+    });
+    const { exitCode, all } = await nodeIn(folder, args);
+    expect([exitCode, all]).toEqual([code, expect.stringContaining('no operation succeeded')]);
+  },
+);
+
+test('a campaign file can ask for strict mode', async () => {
+  const folder = projectOf(WEAK, { 'campaign.yaml': 'systems: [./a.test.mjs]\nseeds: 1..4\nstrict: true\n' });
+  const { exitCode, stdout } = await momusIn(folder, 'campaign', 'campaign.yaml', '--json');
+  expect(exitCode).toBe(2);
+  expect(JSON.parse(stdout.split('\n')[0]!)).toMatchObject({ unknown: 4, blindSpots: SPOTS });
+});
+
+test('JSON, regress, JUnit, SARIF and the report show the same blind spots', async () => {
+  const folder = projectOf(WEAK.replace(/ *sometimes\('heads'.*/, ''));
+  const read = (file: string) => readFileSync(join(folder, file), 'utf8');
+  const { stdout } = await momusIn(folder, 'test', './a.test.mjs', '--seed', '1', '--json');
+  const { blindSpots, run } = JSON.parse(stdout);
+  expect(blindSpots).toEqual(SPOTS);
+  expect(JSON.parse((await momusIn(folder, 'show', run, '--json')).stdout).blindSpots).toEqual(SPOTS);
+
+  mkdirSync(join(folder, 'saved'));
+  writeFileSync(join(folder, 'saved/weak.yaml'), 'system: ./a.test.mjs\nworkload: weak\nseed: 1\n');
+  const regress = await momusIn(folder, 'regress', 'saved', '--junit', 'junit.xml', '--sarif', 'sarif.json');
+  expect(regress.exitCode, regress.all).toBe(0);
+  for (const spot of SPOTS) expect(regress.stdout).toContain(spot);
+  expect(read('junit.xml')).toContain(
+    '<system-out>blind spot: no checker examined 1 operation (&lt;read&gt;)',
+  );
+  expect(JSON.parse(read('sarif.json')).runs[0].results).toMatchObject([
+    { ruleId: 'blind-spot', level: 'note', message: { text: SPOTS.join('\n') } },
+  ]);
+  expect((await momusIn(folder, 'regress', 'saved', '--strict')).exitCode).toBe(2);
+
+  await momusIn(folder, 'replay', run, '--report', 'report.html');
+  const page = unpack(new Uint8Array(gunzipSync(runsIn(read('report.html'))[0]!)));
+  expect(new Run(page).header.doubts).toEqual(SPOTS);
+});

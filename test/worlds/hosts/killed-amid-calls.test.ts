@@ -1,0 +1,145 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { fingerprint } from '../../../histories/fingerprint.ts';
+import type { History } from '../../../histories/history.ts';
+import type { Op } from '../../../histories/op.ts';
+import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
+import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { project } from '../node/project.ts';
+import { failureOf } from './failure-of.ts';
+
+const support = await virtualSupport();
+
+/** Programs that write a file at one go, in place or anew, and read it when they start. */
+const writer = (write: string) => `
+import { appendFileSync, closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+const sync = (path) => {
+  const file = openSync(path, 'r');
+  fsyncSync(file);
+  closeSync(file);
+};
+const text = JSON.stringify('x'.repeat(2000));
+if (existsSync('/data/a')) JSON.parse(readFileSync('/data/a', 'utf8'));
+setInterval(() => {
+  ${write}
+}, 5);`;
+
+const FILES = {
+  'in-place.mjs': writer("writeFileSync('/data/a', text); sync('/data/a'); sync('/data');"),
+  'anew.mjs': writer(
+    "writeFileSync('/data/b', text); sync('/data/b'); renameSync('/data/b', '/data/a'); sync('/data');",
+  ),
+  'says.mjs': `
+import { appendFileSync } from 'node:fs';
+setInterval(() => {
+  appendFileSync('/data/a', '.');
+  console.log('.');
+  appendFileSync('/data/b', '.');
+}, 5);`,
+  'reader.mjs': `
+import { existsSync, readFileSync } from 'node:fs';
+setInterval(() => existsSync('/data/a') && JSON.parse(readFileSync('/data/a', 'utf8')), 3);`,
+  'all.test.mjs': `
+import { statSync } from 'node:fs';
+import { test } from 'momus/test';
+
+for (const program of ['in-place.mjs', 'anew.mjs']) {
+  for (const fault of ['kill', 'losePower'])
+    test(program + ' ' + fault, async ({ host, sleep, random }) => {
+      const pc = host('pc');
+      await pc.start(program);
+      for (let i = 0; i < 40; i++) {
+        await sleep(20 + random(100));
+        pc[fault]('prefix');
+        await pc.restart();
+      }
+    });
+  for (const nemesis of ['kill:interval=200ms,duration=100ms', 'disk:kinds=lose-unsynced,interval=200ms,duration=100ms'])
+    test(program + ' faults ' + nemesis.split(':')[0], async ({ host, faults }) => {
+      await host('pc').start(program);
+      await faults({ for: '8 s', [nemesis]: 'pc' });
+    });
+  test(program + ' read', async ({ host, sleep }) => {
+    await host('pc').start(program);
+    await host('pc').start('reader.mjs');
+    await sleep('3 s');
+  });
+}
+
+test('read beside a traced program', async ({ host, sleep }) => {
+  await host('other').start('sh', '-c', 'while :; do sleep 1; done');
+  await host('pc').start('in-place.mjs');
+  await host('pc').start('reader.mjs');
+  await sleep('3 s');
+});
+
+test('says', async ({ host, sleep, random, record }) => {
+  const pc = host('pc');
+  await pc.start('says.mjs');
+  for (let i = 0; i < 30; i++) {
+    await sleep(20 + random(100));
+    pc.kill();
+    const [a, b] = pc.run(() => ['/data/a', '/data/b'].map((file) => statSync(file).size));
+    await record('written', null, () => [a, pc.output.split('\\n').length - 1, b]);
+    await pc.restart();
+  }
+});`,
+};
+
+/** Runs one of the tests with some seeds. */
+async function runs(name: string, seeds: readonly number[]) {
+  const file = join(project(FILES), 'all.test.mjs');
+  const all = [];
+  for (const seed of seeds) all.push(await runInWorker({ file, test: name, seed }));
+  return all;
+}
+
+function eventsOf(history: History): Op[] {
+  return Array.from({ length: history.length }, (_, i) => history.op(i));
+}
+
+const SEEDS = [1, 2];
+const WAYS = ['kill', 'losePower', 'faults kill', 'faults disk', 'read'];
+
+test.each(WAYS)('a file that is rewritten at one go, in place, is found torn: %s', async (way) => {
+  const found = (await runs(`in-place.mjs ${way}`, SEEDS)).map(({ history }) =>
+    JSON.stringify(eventsOf(history)),
+  );
+  expect(found.some((text) => text.includes('end of JSON input'))).toBe(true);
+});
+
+test('nor does a traced program on another host keep others from a file that is half written', async ({
+  skip,
+}) => {
+  skip(support !== true, `the virtual world: ${support}`);
+  const file = join(project(FILES), 'all.test.mjs');
+  const perform = () =>
+    runInWorker({ file, test: 'read beside a traced program', seed: 1, traced: 'as needed' });
+  const { history, traced } = await perform();
+  expect(traced).toEqual(['sh']);
+  expect(JSON.stringify(eventsOf(history))).toContain('end of JSON input');
+  expect(fingerprint((await perform()).history)).toBe(fingerprint(history));
+});
+
+test.each(WAYS)('one that is written anew and renamed never is: %s', async (way) => {
+  for (const { history } of await runs(`anew.mjs ${way}`, SEEDS)) {
+    expect(failureOf({ history })).toBeUndefined();
+    expect(JSON.stringify(eventsOf(history))).not.toMatch(/crash|exit/);
+  }
+});
+
+test('a killed program has said nothing after the call at which it was killed', async () => {
+  const [one, again] = await runs('says', [1, 1]);
+  const written = eventsOf(one!.history).filter(({ f, type }) => f === 'written' && type === 'ok');
+  const counts = written.map(({ value }) => value as [number, number, number]);
+  expect(counts).toHaveLength(30);
+  // Each life may have ended between two of the three.
+  for (const [i, [a, printed, b]] of counts.entries()) {
+    expect(a - printed).toBeGreaterThanOrEqual(0);
+    expect(printed - b).toBeGreaterThanOrEqual(0);
+    expect(a - b).toBeLessThanOrEqual(i + 1);
+  }
+  const [a, , b] = counts.at(-1)!;
+  expect(a).toBeGreaterThan(b);
+  expect(fingerprint(again!.history)).toBe(fingerprint(one!.history));
+});

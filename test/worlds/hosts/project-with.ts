@@ -1,0 +1,14 @@
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../../source-files.ts';
+import { project } from '../node/project.ts';
+
+/** Writes these files as `project` does, as modules that may import Momus and these packages. */
+export function projectWith(packages: readonly string[], files: Readonly<Record<string, string>>): string {
+  const folder = project({ 'package.json': '{ "type": "module" }', ...files });
+  const installed = join(folder, 'node_modules');
+  mkdirSync(installed);
+  symlinkSync(ROOT, join(installed, 'momus'));
+  for (const name of packages) symlinkSync(join(ROOT, 'node_modules', name), join(installed, name));
+  return folder;
+}

@@ -1,0 +1,52 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { runInWorker } from '../../../../src/worlds/hosts/worker-process/run-in-worker.ts';
+import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { ROOT } from '../../../source-files.ts';
+import { projectWith } from '../project-with.ts';
+
+/** The programs of docs/any-language.md, as users have them. */
+const PROGRAMS = Object.fromEntries(
+  [
+    ...readFileSync(join(ROOT, 'docs/any-language.md'), 'utf8').matchAll(
+      /^```\w+\n(?:\/\/|#) (\S+\.\w+)\n(.*?)^```$/gms,
+    ),
+  ].map(([, name, text]) => [name!, text!]),
+);
+
+/** For each client its language, what builds it, and what runs it. */
+const CLIENTS = [
+  ['client.py', 'python3 --version', 'true', ['python3', 'client.py']],
+  ['client.sh', 'curl --version', 'true', ['sh', 'client.sh']],
+  ['client.go', 'go version', 'CGO_ENABLED=0 go build client.go', ['./client']],
+  ['Client.java', 'javac --version', 'javac Client.java', ['java', 'Client']],
+] as const;
+
+const support = await virtualSupport();
+const runs = (command: string, cwd?: string) => spawnSync('sh', ['-c', command], { cwd }).status === 0;
+
+test.for(CLIENTS)('%s of the docs takes part in a test', async ([name, needs, build, command], { skip }) => {
+  skip(support !== true || !runs(needs), `${needs} fails here, or the virtual world: ${support}`);
+  const file = 'it.test.mjs';
+  const folder = projectWith([], {
+    ...PROGRAMS,
+    [file]: `
+import { test } from 'momus/test';
+test('it', async ({ host }) => {
+  await host('tickets').start('tickets.mjs');
+  await host('ann').run(...${JSON.stringify(command)});
+});`,
+  });
+  expect(PROGRAMS[name]).toBeDefined();
+  expect(runs(build, folder)).toBe(true);
+  const { history, thrown } = await runInWorker({
+    ...{ file: join(folder, file), test: 'it', seed: 1, traced: 'as needed' },
+  });
+  expect(thrown).toBeUndefined();
+  const answers = Array.from({ length: history.length }, (_, i) => history.op(i))
+    .filter(({ type, f }) => type === 'ok' && f === 'generate')
+    .map(({ value }) => value);
+  expect(answers).toEqual([1, 2, 3, 4, 5]);
+});

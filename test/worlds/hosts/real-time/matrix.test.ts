@@ -1,0 +1,20 @@
+// The rows of test/core/verdicts/matrix.ts that run in real time.
+import { test } from 'vitest';
+import { linuxSupport } from '../../../../src/worlds/local/support.ts';
+import { expectAllReported, expectSystemReports, RUNNERS, SPEC_ROWS } from '../../../core/verdicts/matrix.ts';
+
+const runners = Object.keys(RUNNERS) as (keyof typeof RUNNERS)[];
+const lacksLinux = linuxSupport() !== true;
+
+for (const world of ['linux', 'running'] as const)
+  test.skipIf(world === 'linux' && lacksLinux).for(runners)(
+    `no violation is lost in the ${world} world under %s`,
+    { timeout: 600_000 },
+    (runner) => expectAllReported(world, runner),
+  );
+
+for (const [name, row] of Object.entries(SPEC_ROWS))
+  if (typeof row !== 'string' && !/^(sim|virtual) /.test(name))
+    test.skipIf(name.startsWith('linux') && lacksLinux)(`no violation is lost in a spec test: ${name}`, () =>
+      expectSystemReports(...row),
+    );

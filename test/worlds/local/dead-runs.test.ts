@@ -1,0 +1,51 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { clean, deadRuns } from '../../../src/worlds/local/dead-runs.ts';
+import {
+  claimLease,
+  folderOf,
+  type Lease,
+  leaseFile,
+  letGo,
+  release,
+} from '../../../src/worlds/local/lease.ts';
+import { linuxSupport } from '../../../src/worlds/local/support.ts';
+
+const support = linuxSupport();
+
+/** A lease as it looks from another container: no process here has its controller's number. */
+async function foreignLease(): Promise<Lease> {
+  const { id } = await claimLease();
+  const lease = { id, controller: { pid: 2 ** 22 + 1, started: '1' } };
+  writeFileSync(leaseFile(lease), JSON.stringify(lease));
+  mkdirSync(folderOf(lease));
+  return lease;
+}
+
+const ids = (runs: readonly Lease[]) => runs.map(({ id }) => id);
+
+describe.skipIf(support !== true)(
+  `what killed runs leave (${support === true ? 'as root' : support})`,
+  () => {
+    test('is taken away once their controller is dead, wherever that lives, and not before', async () => {
+      const lease = await foreignLease();
+      expect(ids(await deadRuns())).not.toContain(lease.id);
+      expect(ids((await clean({ nameless: true })).cleaned)).not.toContain(lease.id);
+      expect(existsSync(folderOf(lease))).toBe(true);
+      // As the kernel does when the controller dies.
+      letGo(lease);
+      expect(ids(await deadRuns())).toContain(lease.id);
+      expect(ids((await clean({ nameless: false })).cleaned)).toContain(lease.id);
+      expect([folderOf(lease), leaseFile(lease)].filter(existsSync)).toEqual([]);
+    });
+
+    test('is taken away without a lease only by whoever asks for it', async () => {
+      const lease = await foreignLease();
+      release(lease);
+      expect(ids((await clean({ nameless: false })).cleaned)).not.toContain(lease.id);
+      expect(existsSync(folderOf(lease))).toBe(true);
+      expect(ids((await clean({ nameless: true })).cleaned)).toContain(lease.id);
+      expect([folderOf(lease), leaseFile(lease)].filter(existsSync)).toEqual([]);
+    });
+  },
+);

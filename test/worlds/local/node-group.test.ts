@@ -1,0 +1,34 @@
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { networkGroup } from '../../../src/worlds/local/process/node-group.ts';
+import { linuxSupport } from '../../../src/worlds/local/support.ts';
+
+const support = linuxSupport();
+const name = `momus-test-${process.pid}`;
+
+test.skipIf(support !== true)(
+  `where there are no control groups, servers that clear their environment are still paused and killed (${support === true ? 'as root' : support})`,
+  async () => {
+    await execa('ip', ['netns', 'add', name]);
+    try {
+      const group = networkGroup(`/run/netns/${name}`);
+      const server = execa(
+        'nsenter',
+        [`--net=/run/netns/${name}`, 'env', '-i', '/bin/sh', '-c', 'sleep 1000; :'],
+        {
+          reject: false,
+        },
+      );
+      // The shell, and what it has started.
+      await expect.poll(() => group.pids().length, { timeout: 30_000 }).toBe(2);
+      await group.freeze();
+      await group.thaw();
+      await group.kill();
+      expect(group.pids()).toEqual([]);
+      expect((await server).signal).toBe('SIGKILL');
+    } finally {
+      await execa('ip', ['netns', 'delete', name]);
+    }
+  },
+  60_000,
+);

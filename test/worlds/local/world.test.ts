@@ -1,0 +1,161 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { afterAll, describe, expect, test } from 'vitest';
+import type { Op } from '../../../histories/op.ts';
+import { deadRuns } from '../../../src/worlds/local/dead-runs.ts';
+import {
+  cgroupOf,
+  folderOf,
+  type Lease,
+  leases,
+  markOf,
+  namespaceOf,
+} from '../../../src/worlds/local/lease.ts';
+import { processesInNetwork, processesMarked } from '../../../src/worlds/local/process/process-table.ts';
+import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
+import { linuxSupport } from '../../../src/worlds/local/support.ts';
+import { compiled } from '../../cli/compiled.ts';
+import { ROOT } from '../../source-files.ts';
+import { count, REAL, realRun } from './real-run.ts';
+
+const support = linuxSupport();
+const why = support === true ? 'as root' : support;
+const hasEtcd = findProgram('etcd') !== null;
+
+const folder = mkdtempSync(join(tmpdir(), 'momus-test-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** The example of docs/your-server.md, as users have it. */
+function example(): string {
+  const text = readFileSync(join(ROOT, 'docs/your-server.md'), 'utf8');
+  const code = /```ts\n(.*?)```/s.exec(text)![1]!;
+  const file = join(folder, 'my-system.ts');
+  const momus = pathToFileURL(join(ROOT, 'dist/src/index.js')).href;
+  writeFileSync(file, code.replace("'momus'", JSON.stringify(momus)));
+  return file;
+}
+
+/** What a run has on this machine. */
+function traces(lease: Pick<Lease, 'id'>): string[] {
+  const group = cgroupOf(lease);
+  return [
+    ...(existsSync(folderOf(lease)) ? ['folder'] : []),
+    ...(existsSync(`/run/netns/${namespaceOf(lease, 1)}`) ? ['namespace'] : []),
+    ...(group !== null && existsSync(group) ? ['group'] : []),
+    ...(processesMarked(markOf(lease)).length > 0 ? ['processes'] : []),
+    ...(readFileSync('/proc/self/mounts', 'utf8').includes(`${folderOf(lease)}/`) ? ['mounts'] : []),
+  ];
+}
+
+/** What etcd suffers. */
+const FAULTS = ['network/cut', 'process/kill', 'clock/step'];
+
+async function until(condition: () => boolean): Promise<void> {
+  while (!condition()) await sleep(20);
+}
+
+/** Starts the command line on the example; resolves once its servers run, with the lease that it holds. */
+async function startMomus() {
+  const systemFile = example();
+  const momus = compiled('test', systemFile, '--nemesis', 'none', '--store', join(folder, 'store'));
+  const own = () => leases().find(({ controller }) => controller.pid === momus.pid);
+  const ended = momus.then(({ exitCode, stdout, stderr }) => {
+    throw new Error(`momus ended by itself with code ${exitCode}:\n${stdout}\n${stderr}`);
+  });
+  const running = until(() => {
+    const lease = own();
+    const runs = (node: number) => processesInNetwork(`/run/netns/${namespaceOf(lease!, node)}`).length > 0;
+    return lease !== undefined && [1, 2, 3].every(runs);
+  });
+  await Promise.race([running, ended]);
+  return { momus, lease: own()! };
+}
+
+describe.skipIf(support !== true)(`the linux world (${why})`, () => {
+  test(
+    'the example of the documentation is found to be wrong, and nothing of the run is left',
+    REAL,
+    async () => {
+      const { outcome } = await realRun(example(), 'none');
+      expect(outcome.valid).toBe(false);
+      expect(outcome.verdicts.flatMap(({ anomalies }) => anomalies)).not.toEqual([]);
+      expect(outcome.counts).toMatchObject({ exits: 0 });
+      // A request and its answer are packets each, and so are the connections.
+      expect(outcome.counts.sent).toBeGreaterThan(2 * outcome.counts.ok!);
+      expect(leases().filter(({ controller }) => controller.pid === process.pid)).toEqual([]);
+    },
+  );
+
+  test('a node that is killed refuses operations until it is started again', REAL, async () => {
+    const started = (event: Op) => event.f === 'process/start' && event.value === 'started';
+    const { outcome, events } = await realRun(example(), 'kill:interval=300ms,duration=300ms', {
+      nodes: 1,
+      // What it forgets when it is killed would be its fault, so nothing is written.
+      workloadParameters: { writes: 0, reads: 1 },
+      enough: (soFar) => soFar.some(started) && soFar.at(-1)!.type === 'ok',
+    });
+    expect(outcome.valid).not.toBe(false);
+    const told = events.filter(({ f, type }) => f === 'process/kill' && type === 'info');
+    expect(told.map(({ value }) => value)).toContain('killed');
+    const up = events.findIndex(started);
+    const refused = events.findIndex(({ error }) => error === 'connection-refused');
+    expect(refused).toBeGreaterThan(events.indexOf(told[0]!));
+    expect(refused).toBeLessThan(up);
+    expect(events.findLastIndex(({ type }) => type === 'ok')).toBeGreaterThan(up);
+  });
+
+  test('after SIGTERM nothing is left', REAL, async () => {
+    const { momus, lease } = await startMomus();
+    expect(traces(lease)).toContain('processes');
+    process.kill(momus.pid!, 'SIGTERM');
+    expect((await momus).exitCode).toBe(130);
+    expect(traces(lease)).toEqual([]);
+    expect(leases().map(({ id }) => id)).not.toContain(lease.id);
+  });
+
+  test('after a SIGKILL of momus the next run takes away what is left, and says so', REAL, async () => {
+    const { momus, lease } = await startMomus();
+    momus.kill('SIGKILL');
+    await momus;
+    expect((await deadRuns()).map(({ id }) => id)).toContain(lease.id);
+    const servers = processesMarked(markOf(lease));
+    expect(servers.length).toBeGreaterThan(2);
+    const next = await compiled(
+      ...['test', example(), '--nemesis', 'none', '--time-limit', '10ms', '--settle', '0s'],
+      ...['--store', join(folder, 'store')],
+    );
+    expect(next.stderr).toContain(`cleaned up what killed runs had left on this machine (${lease.id})`);
+    // Its number may be another run's by now.
+    expect(leases().filter(({ controller }) => controller.pid === momus.pid)).toEqual([]);
+    // They are dead, but there until the machine's first process has taken note of that.
+    await expect
+      .poll(() => servers.filter((pid) => existsSync(`/proc/${pid}`)), { timeout: 10_000 })
+      .toEqual([]);
+  });
+
+  test.skipIf(!hasEtcd)(
+    `etcd keeps its promise under partition, kill and skewed clocks (${hasEtcd ? 'installed' : 'no etcd here'})`,
+    REAL,
+    async () => {
+      const pace = 'interval=500ms,duration=500ms';
+      const { outcome, events } = await realRun(
+        'etcd',
+        `partition:${pace},kill:${pace},clock:kinds=bump,${pace}`,
+        {
+          nodes: 3,
+          enough: (soFar) =>
+            FAULTS.every((f) => count(soFar, { f, type: 'info' }) > 1) && count(soFar, { type: 'ok' }) > 50,
+        },
+      );
+      expect(outcome.valid).toBe(true);
+      for (const f of FAULTS) expect(count(events, { f, type: 'info' })).toBeGreaterThan(1);
+      expect(count(events, { type: 'ok' })).toBeGreaterThan(50);
+      const proofs = events.filter(({ f }) => f === 'clock/proof').map(({ value }) => value);
+      expect(proofs).toHaveLength(3);
+      for (const proof of proofs) expect(proof).toMatchObject({ sees: true });
+    },
+  );
+});

@@ -1,0 +1,154 @@
+import { describe, expect, test } from 'vitest';
+import type { Happening } from '../../../../src/core/world/happening.ts';
+import { SECOND } from '../../../../src/core/world/nanos.ts';
+import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { keyValueSystem } from './key-value.ts';
+import { runServers } from './run-servers.ts';
+
+const POWER_LOSS = 'disk:kinds=lose-unsynced,interval=1s,duration=500ms';
+
+const canTrace = (await virtualSupport()) === true;
+
+describe('a server of one’s own in virtual time', () => {
+  test('loses acknowledged writes with the power if it does not sync them, and none if it does', async () => {
+    const careless = await runServers(keyValueSystem(), POWER_LOSS);
+    expect(careless.found).toContain('stale-read');
+    const careful = await runServers(keyValueSystem({ onWrite: 'fs.fsyncSync(file)' }), POWER_LOSS);
+    expect(careful.outcome.valid).toBe(true);
+    expect(careful.noticed.filter(({ f }) => f === 'disk/lose-unsynced').length).toBeGreaterThan(2);
+  });
+
+  test('keeps what it wrote when it is merely killed', async () => {
+    const { outcome, noticed } = await runServers(keyValueSystem(), 'kill:interval=1s,duration=500ms');
+    expect(outcome.valid).toBe(true);
+    expect(noticed.some(({ value }) => value === 'killed')).toBe(true);
+  });
+
+  test('is reported with its line when an exception ends it, and started again', async () => {
+    const { found, noticed } = await runServers(
+      keyValueSystem({ onWrite: 'if (value === "7") throw new Error("unlucky")' }),
+      '',
+    );
+    const crash = noticed.find(({ f }) => f === 'process/crash');
+    expect(crash).toMatchObject({
+      node: 'n1',
+      error: 'Error: unlucky',
+      value: { process: 'server', code: 1 },
+    });
+    expect(crash?.value).toMatchObject({ at: expect.stringMatching(/^server\.cjs:14:/) });
+    expect(noticed.map(({ f }) => f)).toContain('process/restart');
+    expect(found).toContain('crashed');
+  });
+
+  test('is reported with what it last printed when it exits', async () => {
+    const onWrite = 'if (value === "7") { console.log("no more room"); process.exit(3); }';
+    const { noticed } = await runServers(keyValueSystem({ onWrite }), '');
+    expect(noticed.find(({ f }) => f === 'process/exit')).toMatchObject({
+      error: 'it last printed: no more room',
+      value: { process: 'server', code: 3, log: ['listening', 'no more room'] },
+    });
+  });
+
+  test('is out of reach while its network is cut, for clients that are to suffer from it', async () => {
+    const run = (clientNetwork: 'healthy' | 'faulty') =>
+      runServers(keyValueSystem(), 'partition:interval=1s,duration=1s', {
+        nodes: 3,
+        timeout: SECOND / 5,
+        linux: { clientNetwork },
+      });
+    const answered = async (clientNetwork: 'healthy' | 'faulty') => {
+      const { ok = 0, operations = 0 } = (await run(clientNetwork)).outcome.counts;
+      return ok / operations;
+    };
+    expect(await answered('healthy')).toBe(1);
+    expect(await answered('faulty')).toBeLessThan(0.95);
+  });
+
+  test('gives the same history from the same seed, and another from another', async () => {
+    const system = keyValueSystem();
+    const nemeses = 'kill,pause,clock,packet';
+    const runs = [1, 1, 2].map((seed) => runServers(system, nemeses, { seed, nodes: 3 }));
+    const [one, again, other] = (await Promise.all(runs)).map(({ outcome }) => outcome.fingerprint);
+    expect(again).toBe(one);
+    expect(other).not.toBe(one);
+  });
+
+  test('sends packets and prints lines that whoever listens hears', async () => {
+    const heard: Happening[] = [];
+    await runServers(keyValueSystem(), '', { timeLimit: SECOND }, { onHappening: (one) => heard.push(one) });
+    expect(heard).toContainEqual(
+      expect.objectContaining({ what: 'console', node: 'n1', text: 'listening\n' }),
+    );
+    expect(heard.some((one) => one.what === 'sent' && one.to === 'n1')).toBe(true);
+  });
+});
+
+describe('a deployment in virtual time', () => {
+  test('finds its files, and runs commands on its nodes before the servers start', async () => {
+    const more = `
+      files: () => ({ 'conf/greeting.txt': 'hello' }),
+      async bootstrap(cluster) {
+        const read = "console.log(require('fs').readFileSync('conf/greeting.txt', 'utf8'))";
+        const said = await cluster.run('n1', ['node', '-e', read]);
+        if (said !== 'hello\\n') throw new Error('it said ' + said);
+        await cluster.start('n1', { bootstrap: true });
+        await cluster.ready('n1');
+      },`;
+    const { outcome } = await runServers(keyValueSystem({ more }), '');
+    expect(outcome.valid).toBe(true);
+  });
+
+  test.runIf(canTrace)('gives real programs their input', async () => {
+    const more = `
+      async bootstrap(cluster) {
+        const said = await cluster.run('n1', ['sh', '-c', 'cat; echo and nothing more'], { input: 'hello\\n' });
+        if (said !== 'hello\\nand nothing more\\n') throw new Error('it said ' + said);
+        await cluster.start('n1', { bootstrap: true });
+        await cluster.ready('n1');
+      },`;
+    const { outcome } = await runServers(keyValueSystem({ more }), '', { world: 'virtual' });
+    expect(outcome.valid).toBe(true);
+  });
+
+  test('that never gets ready ends the run with what its server printed', async () => {
+    const never = runServers(keyValueSystem({ more: 'ready: async () => false' }), '');
+    await expect(never).rejects.toThrow(/n1 was not ready within 5s: .*its log ends\n {2}server: listening/);
+  });
+
+  test('whose clients throw where nobody catches it ends the run', async () => {
+    const more = `newClient: () => ({
+      async open() { setTimeout(() => { throw new Error('from a timer'); }, 1); },
+      invoke: () => new Promise(() => {}),
+      async close() {},
+    })`;
+    const broken = runServers(keyValueSystem({ more }), '');
+    await expect(broken).rejects.toThrow('the process of the clients ended: from a timer');
+  });
+
+  test('is refused where its servers are no Node programs', async () => {
+    const more = "processes: () => [{ name: 'server', command: ['/usr/bin/etcd'] }]";
+    await expect(runServers(keyValueSystem({ more }), '')).rejects.toThrow(
+      "key-value can't be deployed in the sim world, which runs nothing but Node programs; it can in linux",
+    );
+  });
+});
+
+describe('antietcd in virtual time', () => {
+  test('loses acknowledged writes when the power goes: it never syncs the folder of its file', async () => {
+    const valid: unknown[] = [];
+    // Most seeds show it.
+    for (let seed = 2; seed <= 6 && !valid.includes(false); seed++) {
+      const { outcome } = await runServers('antietcd', 'disk:kinds=lose-unsynced,targets=all', {
+        ...{ seed, nodes: 3, timeLimit: 10 * SECOND },
+      });
+      valid.push(outcome.verdicts.find(({ checker }) => checker === 'linearizable')?.valid);
+    }
+    expect(valid).toContain(false);
+  });
+
+  test.each([1, 3, 4])('passes without faults, seed %i', async (seed) => {
+    const { outcome } = await runServers('antietcd', '', { seed, nodes: 3 });
+    expect(outcome.valid).toBe(true);
+    expect(outcome.counts.ok).toBeGreaterThan(200);
+  });
+});

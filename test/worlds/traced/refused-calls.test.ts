@@ -1,0 +1,44 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { refusalTable } from '../../../catalogue/refusals.ts';
+import { tablesOn } from '../../../catalogue/table-places.ts';
+import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { CALL } from '../../../src/worlds/traced/trace/calls.ts';
+import { ROOT } from '../../source-files.ts';
+import { runProgram, withMachine } from './run-program.ts';
+
+const can = (await virtualSupport()) === true;
+
+/** Makes system calls by their numbers and prints with which errors they fail. */
+const CALLS = `
+import ctypes
+libc = ctypes.CDLL(None, use_errno=True)
+room = ctypes.create_string_buffer(4096)
+for call in [
+    (${CALL.io_setup}, 1, room),
+    (${CALL.mq_open}, b'queue', 0o102, 0o600, 0),
+    (${CALL.adjtimex}, room),
+    (${CALL.ptrace}, 16, 1, 0, 0),
+]:
+    libc.syscall(*call)
+    print(ctypes.get_errno())`;
+
+test.runIf(can)('calls in which the real kernel would wait, or look at the real machine, are refused', () => {
+  const { output } = runProgram(1, '/usr/bin/python3', '-c', CALLS);
+  expect(output).toBe('38\n38\n1\n1\n');
+});
+
+test.runIf(can)('a system call that Momus does not know is refused and named', () => {
+  const refused: string[] = [];
+  const code = 'import ctypes; [ctypes.CDLL(None).syscall(call) for call in (462, 1999)]';
+  withMachine(1, (_, run) => run('/usr/bin/python3', '-c', code), {
+    onRefusal: (process, what) => refused.push(`${process} ${what}`),
+  });
+  expect(refused).toEqual(['program mseal', 'program system call 1999']);
+});
+
+test('docs/virtual.md lists what programs are refused as the handlers do it; npm run refusals writes it', () => {
+  const page = readFileSync(join(ROOT, 'docs/virtual.md'), 'utf8');
+  expect(tablesOn(page, 'refused to').get('programs')?.split('\n')).toEqual(refusalTable().split('\n'));
+});

@@ -1,0 +1,85 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { type Program, runCode, writeCode } from './code/run-code.ts';
+import { runProgram } from './run-program.ts';
+
+const can = (await virtualSupport()) === true;
+
+test.runIf(can)(
+  'switches between instructions lose updates that no other switch loses, the same ones for a seed',
+  () => {
+    const seeds = Array.from({ length: 12 }, (_, seed) => seed);
+    for (const seed of seeds.slice(0, 3)) expect(runCode(seed, 'race', {}).code).toBe(200);
+    const ends = seeds.map((seed) => runCode(seed, 'race', { betweenInstructions: true }));
+    const lossy = ends.findIndex(({ code }) => code !== 200);
+    expect(lossy).toBeGreaterThanOrEqual(0);
+    expect(runCode(lossy, 'race', { betweenInstructions: true })).toEqual(ends[lossy]);
+  },
+);
+
+test.runIf(can)('a thread that is switched away between instructions may come back late', () => {
+  const ends = (betweenInstructions: boolean) =>
+    Array.from({ length: 20 }, (_, seed) => runCode(seed, 'late', { betweenInstructions }).code);
+  expect(new Set(ends(false))).toEqual(new Set([0]));
+  expect(new Set(ends(true))).toEqual(new Set([0, 1]));
+});
+
+test.runIf(can)('programs that save the flags of the processor bear switches between instructions', () => {
+  for (let seed = 0; seed < 5; seed++)
+    expect(runCode(seed, 'flags', { betweenInstructions: true }).code).toBe(7);
+});
+
+/** How a program that waits for its child ends, and which processes may have waited elsewhere in another run. */
+function wait(program: Program) {
+  const spun: string[] = [];
+  return { ...runCode(1, program, { onSpin: (process) => spun.push(process) }), spun };
+}
+
+/** It takes seconds of processor time, which a busy machine gives in a minute. */
+const SLOW = { timeout: 300_000 };
+
+test.runIf(can)(
+  'a thread that computes until another one is done lets it go on in the end, and is reported',
+  SLOW,
+  () => {
+    const { code, spun } = wait('waitsAndComputes');
+    expect(code).toBe(7);
+    expect(spun).toEqual(['program']);
+  },
+);
+
+test.runIf(can)(
+  'a thread that only looks again and again whether another one is done waits alike in each run',
+  SLOW,
+  () => {
+    for (const program of ['waitsWithPause', 'waitsWithoutPause'] as const) {
+      const first = wait(program);
+      expect(first.code).toBe(7);
+      expect(first.spun).toEqual([]);
+      expect(wait(program)).toEqual(first);
+    }
+  },
+);
+
+test.runIf(can)(
+  'threads that wait for each other in memory again and again wait briefly each time',
+  SLOW,
+  () => {
+    const { code, took } = runCode(1, 'turns');
+    expect(code).toBe(0);
+    expect(took).toBeLessThan(20e6);
+  },
+);
+
+test.runIf(can)('a spin loop that one run has recognized does not change the next run', SLOW, () => {
+  const folder = mkdtempSync(join(tmpdir(), 'momus-spin-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'program');
+  writeCode(file, 'turns');
+  const first = runProgram(1, file);
+  expect(first.code).toBe(0);
+  expect(runProgram(1, file)).toEqual(first);
+});

@@ -1,0 +1,224 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, test } from 'vitest';
+import type { RunRecord } from '../../../../src/report/record/record.ts';
+import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { ROOT } from '../../../source-files.ts';
+import { projectWith } from '../../hosts/project-with.ts';
+import { build, canBuild } from '../behaviours/build.ts';
+
+const canRun = (await virtualSupport()) === true && canBuild;
+
+const run = (steps: string) =>
+  `await host('a').run('./features', { args: ${JSON.stringify(steps.split(' '))} });`;
+const start = (steps: string, host = 'a') => run(steps).replace('run', 'start').replace("'a'", `'${host}'`);
+const shell = (script: string) => `await host('a').run('sh', { args: ['-c', ${JSON.stringify(script)}] });`;
+
+/** Tests that end in `unknown`, with the feature that the reason names. */
+const UNKNOWN: Readonly<Record<string, readonly [body: string, feature: string]>> = {
+  'a command that reports the error': [run('semget perror fail'), 'semget'],
+  'a command that exits silently': [run('semget fail'), 'semget'],
+  'a command that aborts': [run('semget complain abort'), 'semget'],
+  'a slow shutdown after the error message': [run('semget work perror sleep fail'), 'semget'],
+  'a socket family': [run('vsock perror fail'), 'socket family 40'],
+  'a device': [run('terminal perror fail'), 'the device /dev/ptmx'],
+  'a call that most programs do without': [run('pidfd_open work perror fail'), 'pidfd_open'],
+  'extended attributes': [run('xattr fail'), 'setxattr'],
+  'a child of a shell': [shell('./features semget perror fail && echo done'), 'semget'],
+  'a server at its start': [start('semget perror fail'), 'semget'],
+  'a server at its first request': [
+    `${start('listen accept semget abort')} await fetch('http://a/');`,
+    'semget',
+  ],
+  'a command whose failure the test catches': [`try { ${run('semget fail')} } catch {}`, 'semget'],
+};
+
+/** Real failures, which a tolerated feature must not excuse. */
+const INVALID: Readonly<Record<string, string>> = {
+  'a failure long after': run('semget sleep fail'),
+  'a failure after more work': run('semget work abort'),
+  'a failure with a message of its own': run('semget perror sleep complain fail'),
+  'a crash long after the warning': run('semget perror sleep abort'),
+  'a crash at the first request': `${start('semget perror listen accept abort')} await fetch('http://a/');`,
+  'a failure after a probe': run('pidfd_open work complain fail'),
+  'a failure without any unsupported call': run('fail'),
+  'another child of the shell': shell('./features semget fail; ./features fail; exit $?'),
+  'a crash of another program': `${start('listen accept abort', 'b')} try { ${run('semget fail')} } catch {}
+    await fetch('http://b/').catch(() => {}); await sleep(100);`,
+  'an invariant that failed before': `always(false, 'it holds'); ${run('semget fail')}`,
+};
+
+const PASSING = {
+  single: run('work'),
+  threads: run('thread'),
+  tolerates: run('semget vsock pidfd_open'),
+};
+
+const INSPECT = "import { Session } from 'node:inspector'; const use = () => new Session().connect();";
+const NODE_PROGRAMS = {
+  'uncaught.mjs': `${INSPECT} use();`,
+  'caught.mjs': `${INSPECT} try { use(); } catch (error) { console.error(error); process.exit(1); }`,
+  'parent.mjs': `import { fork } from 'node:child_process';
+    fork(new URL('uncaught.mjs', import.meta.url).pathname).on('exit', (code) => process.exit(code));`,
+  'throws-later.mjs': `${INSPECT} try { use(); } catch (error) { console.error(error); } setTimeout(() => null.x, 1);`,
+  'exits-later.mjs': `${INSPECT} try { use(); } catch {} setTimeout(() => process.exit(1), 500);`,
+};
+
+function testFile(tests: Readonly<Record<string, string>>): string {
+  const declared = Object.entries(tests).map(
+    ([name, body]) => `test(${JSON.stringify(name)}, async ({ host, sleep, always }) => { ${body} });`,
+  );
+  return ["import { test } from 'momus/test';", ...declared].join('\n');
+}
+
+/** A system of one server, whose clients succeed without it. */
+const system = (command: string, ready: boolean) => `
+const here = (file) => new URL(file, import.meta.url).pathname;
+export const system = {
+  name: 'one', about: 'one server',
+  assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+  guarantees: { safety: ['linearizable'], liveness: [] },
+  serves: { set: ['add', 'read'] },
+  deploy() {
+    const added = [];
+    const invoke = async ({ f, value }) => ({ type: 'ok', value: f === 'read' ? [...added] : (added.push(value), value) });
+    return {
+      nodes: { default: 1, min: 1, max: 1 }, startsWithin: 5e9,
+      processes: () => [{ name: 'server', command: ${command} }],
+      ready: async () => ${ready},
+      newClient: () => ({ async open() {}, invoke, async close() {} }),
+    };
+  },
+};`;
+const features = (steps: string) => `[here('features'), ...'${steps}'.split(' ')]`;
+
+describe.runIf(canRun)('features that Momus does not support', () => {
+  let folder = '';
+  beforeEach(() => {
+    const programs = Object.keys(NODE_PROGRAMS).map((file) => [file, `await host('a').run('./${file}');`]);
+    folder = projectWith([], {
+      ...NODE_PROGRAMS,
+      'unknown.test.mjs': testFile(
+        Object.fromEntries(Object.entries(UNKNOWN).map(([name, [body]]) => [name, body])),
+      ),
+      'invalid.test.mjs': testFile(INVALID),
+      'passing.test.mjs': testFile(PASSING),
+      'node.test.mjs': testFile({
+        ...Object.fromEntries(programs),
+        itself: "new (await import('node:inspector')).Session().connect();",
+      }),
+      'dies-at-start.mjs': system(features('semget perror fail'), false),
+      'dies-later.mjs': system(features('listen sleep semget perror fail'), true),
+      'crashes.mjs': system(features('semget listen sleep complain abort'), true),
+      'threads.mjs': system(features('thread listen accept'), true),
+      'node-at-start.mjs': system("[process.execPath, here('uncaught.mjs')]", false),
+    });
+    build('features', folder, import.meta.dirname);
+  });
+
+  /** The records that `momus test --json` prints, and its exit code. */
+  function momusTest(...args: string[]): Promise<{ records: RunRecord[]; code: unknown }> {
+    const command = [join(ROOT, 'bin/momus.mjs'), 'test', ...args, '--seed', '1', '--json', '--no-report'];
+    return new Promise((resolve) => {
+      execFile(process.execPath, command, { cwd: folder }, (error, stdout) => {
+        const lines = stdout.split('\n').filter((line) => line !== '');
+        const records = lines.map((line) => JSON.parse(line)).filter(({ checks }) => checks !== undefined);
+        resolve({ records, code: error?.code ?? 0 });
+      });
+    });
+  }
+  const specTest = (file: string, world = 'virtual') =>
+    momusTest(
+      `./${file}`,
+      ...`--world ${world} --nemesis none --time-limit 1s --settle 0s --rate 20`.split(' '),
+    );
+  const reasonOf = (record?: RunRecord) =>
+    record?.checks.find(({ checker }) => checker === 'crashes')?.reason;
+  const blindSpotsOf = (record?: RunRecord) => record?.checks.flatMap(({ vacuous }) => vacuous);
+
+  test.each([[[]], [['--world', 'virtual']]])(
+    'a program that dies of one gives unknown %j',
+    async (flags) => {
+      const { records, code } = await momusTest('unknown.test.mjs', ...flags);
+      for (const [i, [name, [, feature]]] of Object.entries(UNKNOWN).entries()) {
+        expect.soft(records[i]?.valid, name).toBe('unknown');
+        expect
+          .soft(reasonOf(records[i]), name)
+          .toContain(`ended because ${feature} is not supported in virtual time`);
+      }
+      expect(code).toBe(2);
+    },
+  );
+
+  test.each([[[]], [['--world', 'virtual']]])(
+    'one that was tolerated excuses no failure %j',
+    async (flags) => {
+      const { records } = await momusTest('invalid.test.mjs', ...flags);
+      for (const [i, name] of Object.keys(INVALID).entries())
+        expect.soft(records[i]?.valid, name).toBe(false);
+    },
+  );
+
+  test('the same holds for Node.js APIs in the simulator', async () => {
+    const { records } = await momusTest('node.test.mjs', '--world', 'sim');
+    expect(records.map(({ valid }) => valid)).toEqual([
+      'unknown',
+      'unknown',
+      'unknown',
+      false,
+      false,
+      'unknown',
+    ]);
+    for (const record of records.slice(0, 3)) expect(reasonOf(record)).toContain('node:inspector');
+  });
+
+  test.each([
+    ['dies-at-start.mjs', 'virtual', 'server on n1 ended because semget is not supported'],
+    ['dies-later.mjs', 'virtual', 'server on n1 ended because semget is not supported'],
+    ['node-at-start.mjs', 'sim', "node:inspector can't be used in a simulation"],
+  ])('a spec test gives unknown: %s', async (file, world, reason) => {
+    const { records, code } = await specTest(file, world);
+    expect(reasonOf(records[0])).toContain(reason);
+    expect(code).toBe(2);
+  });
+
+  test('a server of a spec test that crashes later is a violation', async () => {
+    const { records, code } = await specTest('crashes.mjs');
+    expect(records[0]?.crashes[0]?.error).toBe('server: it last printed: the balance is wrong');
+    expect(code).toBe(1);
+  });
+
+  test('a pass lists them as blind spots, and threads that were not preempted', async () => {
+    const { records, code } = await momusTest('passing.test.mjs');
+    expect(records.map(blindSpotsOf)).toEqual([
+      [],
+      [expect.stringMatching(/^threads of features were not preempted .* try --switches instructions/)],
+      [
+        expect.stringMatching(/^features tried to use semget, which is not supported/),
+        expect.stringMatching(/^features tried to use socket family 40, which is not supported/),
+      ],
+    ]);
+    expect(code).toBe(0);
+  });
+
+  test('with --switches instructions the blind spot is about long computations', async () => {
+    const { records } = await momusTest(
+      'passing.test.mjs',
+      '--world',
+      'virtual',
+      '--switches',
+      'instructions',
+    );
+    expect(records.slice(0, 2).map(blindSpotsOf)).toEqual([
+      [],
+      [expect.stringMatching(/^threads of features were preempted only shortly after system calls/)],
+    ]);
+  });
+
+  test('a spec test lists threads too', async () => {
+    const { records } = await specTest('threads.mjs');
+    expect(blindSpotsOf(records[0])).toContainEqual(
+      expect.stringMatching(/^threads of features were not preempted/),
+    );
+  });
+});
