@@ -5,7 +5,7 @@ import { randomOf } from '../../src/core/world/random.ts';
 import { BEGINNING } from '../../src/worlds/node/machine/host.ts';
 import { lanIn } from '../../src/worlds/node/machine/lan-in.ts';
 import { Simulation } from '../../src/worlds/sim/simulation.ts';
-import { LinuxMachine } from '../../src/worlds/traced/kernel/machine.ts';
+import { VirtualKernel } from '../../src/worlds/traced/kernel/machine.ts';
 import type { Scheduling } from '../../src/worlds/traced/schedule/scheduling.ts';
 import { stayOnCore } from '../../src/worlds/traced/trace/core.ts';
 
@@ -15,12 +15,12 @@ type Run = (path: string, ...args: readonly string[]) => number;
 /** Gives `act` a machine that is alone in its world, and what runs programs on it. */
 export function onMachine<T>(
   { seed, ...scheduling }: Scheduling & { readonly seed: number },
-  act: (run: Run, machine: LinuxMachine) => T,
+  act: (run: Run, machine: VirtualKernel) => T,
 ): T {
   const folder = mkdtempSync(join(tmpdir(), 'momus-bench-'));
   const leaveCore = stayOnCore();
   const sim = new Simulation({ random: randomOf(seed) });
-  const machine = new LinuxMachine(sim, {
+  const machine = new VirtualKernel(sim, {
     ...{ name: 'n1', network: lanIn(sim).join('n1', sim.join('n1')), random: sim.random.fork('n1') },
     ...{ date: BEGINNING, folder, restart() {}, ...scheduling },
   });

@@ -13,7 +13,7 @@ import type { Lan } from '../sim/sockets/lan.ts';
 import { lendCopy } from './disk/lent-copies.ts';
 import type { MachineFiles } from './kernel/files/machine-files.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
-import { LinuxMachine } from './kernel/machine.ts';
+import { VirtualKernel } from './kernel/machine.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import type { Command } from './trace/launch.ts';
 
@@ -56,11 +56,11 @@ export interface AloneOptions {
 export function machineAlone(
   folder: string,
   { root, date = BEGINNING, name = 'alone', neighbours = [name] }: AloneOptions = {},
-): { readonly machine: LinuxMachine; readonly sim: Simulation; readonly lan: Lan } {
+): { readonly machine: VirtualKernel; readonly sim: Simulation; readonly lan: Lan } {
   const sim = new Simulation({ random: randomOf(1) });
   const lan = lanIn(sim);
   const networks = new Map(neighbours.map((one) => [one, lan.join(one, sim.join(one))]));
-  const machine = new LinuxMachine(sim, {
+  const machine = new VirtualKernel(sim, {
     ...{ name, network: networks.get(name)!, folder, root },
     // Services that make up their own names, as the nodes of a Redis cluster, get others each.
     ...{ random: sim.random.fork(name), date, restart() {} },

@@ -16,7 +16,7 @@ import { lineReader } from '../stdio/line-reader.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { ENVIRONMENT } from './environment.ts';
 import type { Job } from './kernel/job.ts';
-import { LinuxMachine } from './kernel/machine.ts';
+import { VirtualKernel } from './kernel/machine.ts';
 import { reportOddities } from './report-oddities.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 
@@ -52,7 +52,7 @@ export class MessageNode {
   /** Whether its program has ever died of a feature that virtual time does not support. */
   diedOfUnsupported = false;
   private readonly options: MessageNodeOptions;
-  private readonly machine: LinuxMachine;
+  private readonly machine: VirtualKernel;
   private readonly log: ServerLog;
   /** Its stdin, while its program lives. */
   private input: ByteChannel | null = null;
@@ -61,7 +61,7 @@ export class MessageNode {
     const { sim, site, network, date, folder, logs, scheduling } = options;
     this.options = options;
     this.log = new ServerLog(logs);
-    this.machine = new LinuxMachine(sim, {
+    this.machine = new VirtualKernel(sim, {
       ...{ name: site.id, network, date, folder, random: sim.random.fork(`machine/${site.id}`) },
       ...scheduling,
       ...reportOddities(sim, site.id),

@@ -1,11 +1,11 @@
 import type { Nanos } from '../../core/world/nanos.ts';
-import type { LinuxMachine } from './kernel/machine.ts';
+import type { VirtualKernel } from './kernel/machine.ts';
 
 /** Finds out when others can count on a program that runs. What it returns is called whenever the program begins to listen. */
 export type Readiness = (start: ProgramStart) => () => void;
 
 export interface ProgramStart {
-  readonly machine: LinuxMachine;
+  readonly machine: VirtualKernel;
   /** Since when others wait for the program, through all its restarts. */
   readonly since: Nanos;
   /** How it ended last, while others waited; null: it has not. */
@@ -25,7 +25,7 @@ export interface ProgramEnd {
 }
 
 interface Listeners {
-  readonly machine: LinuxMachine;
+  readonly machine: VirtualKernel;
   /** Whether the program is gone for good. */
   isGone(): boolean;
   onReady(): void;

@@ -14,7 +14,7 @@ import { AskedInput } from './descriptors/asked-input.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
 import { INIT } from './kernel/files/process-files.ts';
 import type { Job } from './kernel/job.ts';
-import { LinuxMachine } from './kernel/machine.ts';
+import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions, Pace } from './kernel/machine-options.ts';
 import { SIGKILL, signalFrom } from './kernel/signals.ts';
 import { type ProgramEnd, type Readiness, ReadinessWatch } from './readiness-watch.ts';
@@ -30,7 +30,7 @@ export interface TracedProgram extends ProgramToRun {
   /** It is the program of a container (`Job`). */
   readonly isFirst?: boolean;
   /** The container on the host in which it runs; absent: it runs on the host itself. */
-  readonly container?: LinuxMachine | undefined;
+  readonly container?: VirtualKernel | undefined;
   /** The text that it prints once others can count on it, or what finds that out; absent: it listens then. */
   readonly ready?: string | Readiness | undefined;
   /** The time after which it is started again when it has ended by itself; null: it is not. */
@@ -73,9 +73,9 @@ type OwnOptions = Pick<
 export class TracedHost implements Machine {
   readonly running = new Set<Running>();
   readonly disk: MachineDisk;
-  readonly linux: LinuxMachine;
+  readonly linux: VirtualKernel;
   /** That machine, and containers which share its network (`addContainer`). */
-  private readonly machines: LinuxMachine[];
+  private readonly machines: VirtualKernel[];
   private readonly own: OwnOptions;
   private readonly sim: Simulation;
   private readonly host: Host;
@@ -103,7 +103,7 @@ export class TracedHost implements Machine {
     this.isOne = isOne;
     this.own = own;
     const { name, network, random } = host;
-    this.linux = new LinuxMachine(sim, {
+    this.linux = new VirtualKernel(sim, {
       ...{ name, network, random: random.fork('traced') },
       ...own,
       ...(isOne && {
@@ -134,9 +134,9 @@ export class TracedHost implements Machine {
   }
 
   /** Adds a container with files and processes of its own that shares the network. Faults hit all of the host as one. */
-  addContainer(name: string, root: MachineRoot): LinuxMachine {
+  addContainer(name: string, root: MachineRoot): VirtualKernel {
     const { host, isOne, linux, machines, own, sim } = this;
-    const added = new LinuxMachine(sim, {
+    const added = new VirtualKernel(sim, {
       ...{ ...own, name: host.name, root, folder: `${own.folder}-${machines.length}` },
       ...{ network: host.network.shared(), random: host.random.fork(`container/${name}`), restart() {} },
       ...(isOne && { pace: PACE }),

@@ -12,7 +12,7 @@ import type { CommandOptions } from '../servers/server-processes.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
 import { ENVIRONMENT } from './environment.ts';
 import type { Job } from './kernel/job.ts';
-import { LinuxMachine } from './kernel/machine.ts';
+import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
 import { placeMade } from './made-folder.ts';
 import { reportOddities } from './report-oddities.ts';
@@ -22,7 +22,7 @@ import type { Command } from './trace/launch.ts';
 /** A simulated machine whose servers are Linux programs, traced by this process. */
 export class TracedMachine implements NodeMachine {
   private readonly options: NodeMachineOptions;
-  private readonly machine: LinuxMachine;
+  private readonly machine: VirtualKernel;
   private readonly findCommand: FindCommand;
   private readonly log: ServerLog;
   /** The jobs of its servers that have not ended. */
@@ -44,7 +44,7 @@ export class TracedMachine implements NodeMachine {
     this.options = options;
     this.findCommand = findCommand;
     this.log = new ServerLog(logs);
-    this.machine = new LinuxMachine(sim, {
+    this.machine = new VirtualKernel(sim, {
       ...{ name: site.id, network, random, date, restart, ...own },
       ...reportOddities(sim, site.id),
       onKill: () => {

@@ -5,7 +5,7 @@ import { SECOND } from '../../../src/core/world/nanos.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { lanIn } from '../../../src/worlds/node/machine/lan-in.ts';
 import { Simulation } from '../../../src/worlds/sim/simulation.ts';
-import { LinuxMachine } from '../../../src/worlds/traced/kernel/machine.ts';
+import { VirtualKernel } from '../../../src/worlds/traced/kernel/machine.ts';
 import type { MachineOptions } from '../../../src/worlds/traced/kernel/machine-options.ts';
 import { CALL_NAMES } from '../../../src/worlds/traced/trace/calls.ts';
 
@@ -30,12 +30,12 @@ export function runProgram(seed: number, path: string, ...args: readonly string[
 /** Gives `act` a machine, and what runs programs on it, one after the other. `user`: as whom, where it has users; `isFirst`: each is the first process of a container. */
 export function withMachine<T>(
   seed: number,
-  act: (machine: LinuxMachine, run: Run) => T,
+  act: (machine: VirtualKernel, run: Run) => T,
   { user, isFirst = false, ...options }: Partial<MachineOptions> & { user?: string; isFirst?: boolean } = {},
 ): T {
   const folder = mkdtempSync(join(tmpdir(), 'momus-test-'));
   const sim = new Simulation({ random: randomOf(seed) });
-  const machine = new LinuxMachine(sim, {
+  const machine = new VirtualKernel(sim, {
     ...{ name: 'n1', network: lanIn(sim).join('n1', sim.join('n1')), random: sim.random.fork('n1') },
     ...{ date: Date.UTC(2026, 0, 5, 9), folder, restart() {}, ...options },
   });

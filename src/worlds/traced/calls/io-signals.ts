@@ -15,7 +15,7 @@ import {
   Watcher,
 } from '../descriptors/watcher.ts';
 import { ERRNO } from '../kernel/errno.ts';
-import type { Machine, Process, Thread } from '../kernel/kernel.ts';
+import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
 import { LAST_SIGNAL, SIGIO, signalFrom } from '../kernel/signals.ts';
 
 // Kinds of owners (F_SETOWN_EX in fcntl(2)).
@@ -27,11 +27,11 @@ class IoSignals {
   signal = 0;
   /** The descriptor by which it was asked for, which the signals name. */
   fd: number;
-  private readonly machine: Machine;
+  private readonly machine: Kernel;
   private description: Description | null = null;
   private folder: FileWatcher | null = null;
 
-  constructor(machine: Machine, fd: number) {
+  constructor(machine: Kernel, fd: number) {
     this.machine = machine;
     this.fd = fd;
   }

@@ -3,7 +3,7 @@ import { firstCommand } from '../calls/processes/scripts.ts';
 import { Output } from '../descriptors/small.ts';
 import { type Command, launch, type SourceOfChance } from '../trace/launch.ts';
 import type { Job } from './job.ts';
-import { LinuxProcess, type ProcessMachine } from './process.ts';
+import { LinuxProcess, type ProcessKernel } from './process.ts';
 import { enforcedBy } from './resource-limits.ts';
 import { accountOn } from './users/accounts.ts';
 import { credentialsOf } from './users/credentials.ts';
@@ -11,7 +11,7 @@ import { ownershipBy } from './users/permissions.ts';
 
 /** Makes the process with which a command begins, before its first instruction. A text says why it can't be run. `open`: as for `launch`. */
 export function firstProcess(
-  machine: ProcessMachine,
+  machine: ProcessKernel,
   command: Command,
   job: Job,
   open: ReadonlySet<SourceOfChance>,

@@ -138,7 +138,7 @@ export interface UnsupportedLog {
 
 /** A traced process: threads with one memory and one table of descriptors. */
 export interface Process {
-  readonly machine: Machine;
+  readonly machine: Kernel;
   /** Its number for the programs of its machine. */
   readonly id: number;
   /** Its number for the real kernel. */
@@ -274,8 +274,8 @@ export interface ProcessTimer {
   stop(): void;
 }
 
-/** A machine as its processes see it. */
-export interface Machine {
+/** The virtual kernel of one host, as system calls see it. */
+export interface Kernel {
   readonly id: string;
   /** The name that it gives its programs. */
   readonly hostname: string;

@@ -34,7 +34,7 @@ import type { Job } from './job.ts';
 import type { Outcome, Thread } from './kernel.ts';
 import type { MachineOptions, Pace, Surroundings } from './machine-options.ts';
 import { endAll } from './orphans.ts';
-import { CODE_OF_NOT_RUN, type LinuxProcess, type ProcessMachine } from './process.ts';
+import { CODE_OF_NOT_RUN, type LinuxProcess, type ProcessKernel } from './process.ts';
 import type { Limits } from './resource-limits.ts';
 import { type RunState, runStateOf } from './run-state.ts';
 import { SharedSegments } from './shared-memory.ts';
@@ -54,8 +54,8 @@ const LONG_STRETCH = 100_000;
 /** After so many calls Momus's own process deals with its events: traced calls take long, and a run must be able to report meanwhile. */
 const CALLS_A_BREATH = 1_000;
 
-/** A simulated machine on which unmodified Linux programs run. Files are real, in a folder of its own; all that could differ from run to run is answered here. */
-export class LinuxMachine implements Machine, ProcessMachine {
+/** The virtual kernel of one host. It runs unmodified Linux programs on real files in a private directory, and emulates every system call whose result could differ between runs. */
+export class VirtualKernel implements Machine, ProcessKernel {
   readonly id: string;
   readonly hostname: string;
   readonly limits: Limits;

@@ -17,7 +17,7 @@ import type { Futexes } from './futexes.ts';
 import { WAITING_FOR_CHILDREN } from './interruptions.ts';
 import type { Job } from './job.ts';
 import {
-  type Machine,
+  type Kernel,
   type Outcome,
   type Process,
   type ProcessTimer,
@@ -51,8 +51,8 @@ const NOT_RUN: Readonly<Record<number, string>> = {
 /** The exit code that shells give then. */
 export const CODE_OF_NOT_RUN = 127;
 
-/** A machine with the parts that only its processes need, when they begin and end. */
-export interface ProcessMachine extends Machine {
+/** The kernel, with the parts that processes need only when they start and exit. */
+export interface ProcessKernel extends Kernel {
   readonly processes: Map<number, LinuxProcess>;
   readonly futexes: Futexes;
   /** A number by which programs know a process or a thread. `isFirst`: that of the first process of a container. */
@@ -67,7 +67,7 @@ export interface ProcessMachine extends Machine {
 
 /** A traced process. */
 export class LinuxProcess implements Process {
-  readonly machine: ProcessMachine;
+  readonly machine: ProcessKernel;
   readonly id: number;
   readonly realId: number;
   readonly job: Job;
@@ -107,7 +107,7 @@ export class LinuxProcess implements Process {
   private readonly leader: LinuxThread;
 
   constructor(
-    machine: ProcessMachine,
+    machine: ProcessKernel,
     tracee: Tracee,
     job: Job,
     parent: LinuxProcess | null = null,

@@ -34,7 +34,7 @@ import type { ChangeOfFile } from '../disk/copies.ts';
 import { lookAt } from '../disk/look-at.ts';
 import type { Made } from '../disk/volatile-files.ts';
 import type { FileTime } from '../kernel/files/file-times.ts';
-import type { LinuxMachine } from '../kernel/machine.ts';
+import type { VirtualKernel } from '../kernel/machine.ts';
 import { makeSocket } from '../trace/libc.ts';
 import type { SharedDisk } from './shared-disk.ts';
 import { type SharedContent, SharedInode } from './shared-inode.ts';
@@ -46,7 +46,7 @@ import { SharedWatching } from './shared-watching.ts';
  * memory, which is faster.
  */
 export class SharedFiles implements OuterFiles, SharedDisk {
-  readonly machine: LinuxMachine;
+  readonly machine: VirtualKernel;
   readonly opened = new Set<{ end(): void }>();
   private readonly simulated: FileSystem;
   /** Folders that lead to the project, and to devices: simulated programs have their own. */
@@ -56,7 +56,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
   private readonly watching: SharedWatching;
   private ownChanges = 0;
 
-  constructor(simulated: FileSystem, machine: LinuxMachine) {
+  constructor(simulated: FileSystem, machine: VirtualKernel) {
     this.simulated = simulated;
     this.machine = machine;
     this.watching = new SharedWatching(simulated, machine.watchers);

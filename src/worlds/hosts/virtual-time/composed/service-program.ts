@@ -2,7 +2,7 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
-import type { LinuxMachine } from '../../../traced/kernel/machine.ts';
+import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
 import type { ProgramEnd } from '../../../traced/readiness-watch.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';
 import type { Surroundings } from '../programs.ts';
@@ -16,7 +16,7 @@ const RUNS_WELL: Nanos = 10 * SECOND;
 
 /** The container of a service, whose programs are to be run. */
 export interface ServiceMachine {
-  readonly machine: LinuxMachine;
+  readonly machine: VirtualKernel;
   readonly root: MachineRoot;
   readonly surroundings: Surroundings;
 }

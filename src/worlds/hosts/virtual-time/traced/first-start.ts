@@ -11,7 +11,7 @@ import { AskedInput } from '../../../traced/descriptors/asked-input.ts';
 import { lookAt } from '../../../traced/disk/look-at.ts';
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
 import type { Job } from '../../../traced/kernel/job.ts';
-import type { LinuxMachine } from '../../../traced/kernel/machine.ts';
+import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
 import { signalFrom } from '../../../traced/kernel/signals.ts';
 import { type AloneOptions, copyFolder, dateLate, machineAlone } from '../../../traced/made-folder.ts';
 import { ReadinessWatch } from '../../../traced/readiness-watch.ts';
@@ -52,11 +52,11 @@ export interface FirstStart extends Omit<AloneOptions, 'root'> {
   /** All else that decides what it does, the root included, as JSON data. */
   readonly how: unknown;
   /** Called before it starts. */
-  prepare?(machine: LinuxMachine, lan: Lan): void;
+  prepare?(machine: VirtualKernel, lan: Lan): void;
   /** A text says why it can't run. */
-  program(machine: LinuxMachine): TracedProgram | string;
+  program(machine: VirtualKernel): TracedProgram | string;
   /** Whether nothing is to be kept, though the program has ended well. */
-  isLost?(machine: LinuxMachine): boolean;
+  isLost?(machine: VirtualKernel): boolean;
 }
 
 export interface KeptStart {
@@ -148,7 +148,7 @@ function make(first: FirstStart, into: string): void {
 /** Runs a program until others could count on it, and then to its end. */
 function endsWell(
   { command, env, user, cwd, input, isFirst = false, ready }: TracedProgram,
-  machine: LinuxMachine,
+  machine: VirtualKernel,
   { sim, output }: { readonly sim: { readonly now: number; step(): boolean }; readonly output: Printed[] },
 ): boolean {
   const { files } = machine;
@@ -191,7 +191,7 @@ function endsWell(
 }
 
 /** Copies a folder of a machine, and lists its owners. */
-function keep({ files }: LinuxMachine, folder: string, into: string, i: number): void {
+function keep({ files }: VirtualKernel, folder: string, into: string, i: number): void {
   // All that is in it becomes the machine's own.
   files.change(folder, 'moved');
   const real = files.realTarget(folder);

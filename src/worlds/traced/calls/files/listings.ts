@@ -1,7 +1,7 @@
 import { readlinkSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import type { Machine, Thread } from '../../kernel/kernel.ts';
+import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
 import { SHARED_AT, SHARED_BYTES } from '../../trace/shared-place.ts';
 
@@ -33,9 +33,9 @@ const FIRST_PLACE = 2 ** 30;
 /** Listings that were read to their end and are kept nevertheless. */
 const MAX_READ = 100;
 
-const LISTINGS = new WeakMap<Machine, Listing[]>();
+const LISTINGS = new WeakMap<Kernel, Listing[]>();
 
-function listingsOf(machine: Machine): Listing[] {
+function listingsOf(machine: Kernel): Listing[] {
   const listings = LISTINGS.get(machine) ?? [];
   LISTINGS.set(machine, listings);
   return listings;
@@ -68,7 +68,7 @@ export function list(thread: Thread): number {
   return size;
 }
 
-function listingAt(machine: Machine, place: number): Listing | undefined {
+function listingAt(machine: Kernel, place: number): Listing | undefined {
   return listingsOf(machine).find(({ begin, entries }) => place >= begin && place <= begin + entries.length);
 }
 
@@ -116,7 +116,7 @@ function entryFor({ call }: Thread, { begin, entries }: Listing, i: number): Buf
 }
 
 /** Forgets a listing that was read long ago, but not the last one, which says where the next begins. */
-function end(machine: Machine, listing: Listing): void {
+function end(machine: Kernel, listing: Listing): void {
   listing.isRead = true;
   const listings = listingsOf(machine);
   if (listings.length <= MAX_READ) return;

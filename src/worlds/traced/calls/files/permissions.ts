@@ -5,7 +5,7 @@ import { lookAt, lookBehind } from '../../disk/look-at.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { FoundPath } from '../../kernel/files/paths.ts';
-import type { Machine, Thread } from '../../kernel/kernel.ts';
+import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import { CAP_SYS_PTRACE } from '../../kernel/users/capabilities.ts';
 import { has } from '../../kernel/users/credentials.ts';
 import type { RealFile } from '../../kernel/users/file-owners.ts';
@@ -35,7 +35,7 @@ function look(path: string, real: string): Stats | null {
 }
 
 /** To whom a file belongs, and what others may do with it. */
-export function ownershipOf({ files, processes }: Machine, path: string, about: RealFile): Ownership {
+export function ownershipOf({ files, processes }: Kernel, path: string, about: RealFile): Ownership {
   const [, id, fd] = IN_PROCESS.exec(path) ?? [];
   if (id === undefined) return files.ownershipOf(path, about);
   const process = processes.get(Number(id));
@@ -60,7 +60,7 @@ function linkAt(descriptor: string): string {
  */
 export class Permissions {
   private readonly thread: Thread;
-  private readonly machine: Machine;
+  private readonly machine: Kernel;
 
   constructor(thread: Thread) {
     this.thread = thread;

@@ -24,7 +24,7 @@ import { lookAt, lookBehind } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { ACCESS, CREATE, EMPTY, PATH_ONLY } from '../../kernel/files/open-flags.ts';
-import { type Machine, type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
+import { type Kernel, type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { CALL, type CallName, numbersOf } from '../../trace/calls.ts';
 import { standIn } from '../descriptors.ts';
 import type { Answers, Handler } from '../handler.ts';
@@ -180,7 +180,7 @@ function withoutMark(path: string): readonly [string, boolean] {
 
 /** Whether a process has a file open; `closing`: a thread that is about to close its descriptor. */
 function isOpenSomewhere(
-  { processes }: Machine,
+  { processes }: Kernel,
   { dev, ino }: Pick<Stats, 'dev' | 'ino'>,
   closing: Thread | null = null,
 ): boolean {

@@ -1,7 +1,7 @@
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { CLOSE_ON_EXEC, READS_AND_WRITES } from '../../kernel/files/open-flags.ts';
-import type { Machine, Thread } from '../../kernel/kernel.ts';
+import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import type { SharedSegment } from '../../kernel/shared-memory.ts';
 import { CAP_IPC_OWNER } from '../../kernel/users/capabilities.ts';
 import { has, identityOf } from '../../kernel/users/credentials.ts';
@@ -35,7 +35,7 @@ const IS_LOCKED = 0o2000;
 
 const PAGE = 4096;
 
-const secondsNow = (machine: Machine): bigint => machine.readClock(0).readBigInt64LE(0);
+const secondsNow = (machine: Kernel): bigint => machine.readClock(0).readBigInt64LE(0);
 
 function segmentOf({ process: { machine } }: Thread, id: number): SharedSegment {
   const segment = machine.sharedMemory.all.get(id);
@@ -141,7 +141,7 @@ const STATUS_BYTES = 112;
 const MODE_AT = 20;
 
 /** `struct shmid_ds` (asm-generic/shmbuf.h). */
-function status(machine: Machine, segment: SharedSegment): Buffer {
+function status(machine: Kernel, segment: SharedSegment): Buffer {
   const bytes = Buffer.alloc(STATUS_BYTES);
   const { key, size, mode, creator, lastUser, times } = segment;
   bytes.writeInt32LE(key, 0);
@@ -157,7 +157,7 @@ function status(machine: Machine, segment: SharedSegment): Buffer {
 }
 
 /** `struct shm_info` (shmctl(2)): how many segments there are, and their pages. */
-function usage({ sharedMemory: { all } }: Machine): Buffer {
+function usage({ sharedMemory: { all } }: Kernel): Buffer {
   const bytes = Buffer.alloc(48);
   bytes.writeInt32LE(all.size, 0);
   const pages = [...all.values()].reduce((sum, { size }) => sum + Math.ceil(size / PAGE), 0);

@@ -1,7 +1,7 @@
 import type { Nanos } from '../../../../core/world/nanos.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import type { Machine, ProcessTimer, Thread } from '../../kernel/kernel.ts';
+import type { Kernel, ProcessTimer, Thread } from '../../kernel/kernel.ts';
 import { SIGALRM } from '../../kernel/signals.ts';
 import { durationOf, isTime } from '../../kernel/time/clock.ts';
 import { isProcessorClock, type Notice, SignalTimer } from '../../kernel/time/timers.ts';
@@ -39,7 +39,7 @@ const ofTimer =
   };
 
 /** How long until a clock shows a time; negative where it is over. */
-function timeUntil(machine: Machine, clock: number, time: Buffer): Nanos {
+function timeUntil(machine: Kernel, clock: number, time: Buffer): Nanos {
   const deadline = machine.when(clock, time);
   const late = machine.when(clock, machine.readClock(clock)).at - deadline.at;
   return late > 0 ? -late : machine.trueTimeUntil(deadline);

@@ -3,7 +3,7 @@ import { type Datagram, type Marks, UNMARKED } from '../../../sim/sockets/datagr
 import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Socket } from '../../descriptors/socket.ts';
 import { bytesOfAddress, INET, INET6, UNIX } from '../../descriptors/socket-address.ts';
-import type { Machine, Thread } from '../../kernel/kernel.ts';
+import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import { USER } from '../../kernel/user.ts';
 import type { Identity } from '../../kernel/users/credentials.ts';
 import {
@@ -98,7 +98,7 @@ export function describeMessage(thread: Thread, socket: Socket, control: Control
 }
 
 /** When the message arrived, by the clock of the machine. */
-function putTime(machine: Machine, { wishes, last }: DatagramDescription, control: ControlWriter): void {
+function putTime(machine: Kernel, { wishes, last }: DatagramDescription, control: ControlWriter): void {
   for (const option of [...TIMESTAMPS, ...PRECISE_TIMESTAMPS]) {
     if (!wishes?.has(keyOf(SOL_SOCKET, option))) continue;
     const now = machine.readClock(0);
@@ -111,7 +111,7 @@ function putTime(machine: Machine, { wishes, last }: DatagramDescription, contro
 }
 
 /** The number of the network card at which a message for this address arrives. */
-function cardOf({ network }: Machine, to: Datagram['to']): number {
+function cardOf({ network }: Kernel, to: Datagram['to']): number {
   return to === network.address ? 2 : 1;
 }
 
