@@ -10,7 +10,7 @@ import type {
   ServerClientContext,
 } from '../../core/world/process-deployment.ts';
 import type { System } from '../../core/world/system.ts';
-import { prepareForHosts, processOf, provision, type StackOnHosts } from './linux/stack-on-hosts.ts';
+import { type LinuxStack, prepareForHosts, processOf, provision } from './linux/stack-on-hosts.ts';
 import type { ComposeProject } from './project.ts';
 import { type ComposeOptions, readCompose } from './read/read-compose.ts';
 import { STARTS_WITHIN, startInOrder, withNotes } from './stack.ts';
@@ -64,7 +64,7 @@ function composeDeployment(
   asked?: UsedImages,
 ): ProcessDeployment {
   const count = project.services.length;
-  let stack: StackOnHosts;
+  let stack: LinuxStack;
   let images: UsedImages | undefined;
   const bringUp = (cluster: Cluster) =>
     startInOrder(

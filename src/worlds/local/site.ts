@@ -3,8 +3,6 @@ import { dirname, join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
-import type { RandomStream } from '../../core/world/random.ts';
-import { NodeDisk } from './disk/disk.ts';
 import { addressOf, folderOf, type Lease } from './lease.ts';
 import { give, type Owner, userOf } from './users.ts';
 
@@ -13,15 +11,6 @@ export function siteOf(lease: Lease, id: NodeId, number: number): NodeSite {
   const folder = join(folderOf(lease), id);
   const address = addressOf(lease, number);
   return { id, number, address, data: join(folder, 'data'), home: join(folder, 'home') };
-}
-
-/** Mounts the disk on which its data lie. */
-export function mountDisk(lease: Lease, id: NodeId, random: RandomStream): Promise<NodeDisk> {
-  const folder = join(folderOf(lease), id);
-  return NodeDisk.mount({
-    ...{ run: String(lease.id), node: id, mountPoint: join(folder, 'data'), backing: join(folder, 'disk') },
-    seed: String(random.uint32()),
-  });
 }
 
 /** Makes the folders of a node, and writes the files that its deployment wants there; all belong to its user. */

@@ -2,11 +2,10 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { FaultKind } from '../../core/faults/fault.ts';
 import { FIXED_MEMBERS, HONEST_PROGRAMS, isCarriedOut } from '../../core/faults/worlds.ts';
 import type { World } from '../../core/world/world.ts';
-import { aborted, RealTimers } from '../servers/real-time.ts';
 import { beginRun } from './begin-run.ts';
 import { clockSupport } from './clock/support.ts';
 import { diskSupport } from './disk/support.ts';
-import { healAll, perform } from './faults/inject.ts';
+import { healAll, inject } from './faults/inject.ts';
 import { MAX_NODES } from './lease.ts';
 import { refuseMissing } from './npm-packages.ts';
 import { refuseMissingPrograms } from './programs/missing.ts';
@@ -21,35 +20,26 @@ export type { LinuxOptions } from './run.ts';
  * something, with what would help. Until `stop` the machine holds things of this run; `undo` finds all of them.
  */
 export async function linuxWorld(options: LinuxOptions): Promise<World> {
-  const { deployment, nodes, timeout, random, signal } = options;
+  const { deployment, timeout, random, signal } = options;
   refuseMachine(options);
   const clocks = await clockSupport();
   const run = new LinuxRun(await beginRun(), options);
-  const timers = new RealTimers();
-  return {
-    kind: 'linux',
-    nodes,
-    can: (fault) => whyNot(fault, clocks, options),
-    now: () => run.now(),
-    after: (delay, wake) => timers.after(delay, wake),
-    client: (process) =>
-      deployment.newClient({
-        process,
-        nodes: run.cluster.nodes,
-        random: random.fork(`client/${process}`),
-        timeout,
-      }),
-    primaries: () => run.leaders(),
-    inject: (fault) => perform(run, fault),
-    healAll: () => healAll(run),
-    start: () => run.start(),
-    async stop() {
-      timers.close();
-      return { counts: await run.stop(), images: options.deployment.images?.() };
+  return run.asWorld(
+    {
+      kind: 'linux',
+      can: (fault) => whyNot(fault, clocks, options),
+      client: (process) =>
+        deployment.newClient({
+          process,
+          nodes: run.cluster.nodes,
+          timeout,
+          random: random.fork(`client/${process}`),
+        }),
+      inject: (fault) => inject(run, fault),
+      healAll: () => healAll(run),
     },
-    observe: (listener) => run.observe(listener),
-    run: (body) => Promise.race([body(), run.failure, aborted(signal)]),
-  };
+    signal,
+  );
 }
 
 function refuseMachine({ system, deployment, nodes }: LinuxOptions): void {

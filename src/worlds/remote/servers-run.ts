@@ -2,17 +2,11 @@ import { basename, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
-import { DiskFaultLog } from '../../core/ledger/disk-fault-log.ts';
-import { Deadline, stretched } from '../../core/watchdog/deadline.ts';
-import type { Nanos } from '../../core/world/nanos.ts';
-import type { MemberOperator, NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
-import type { Observation } from '../../core/world/world.ts';
+import { stretched } from '../../core/watchdog/deadline.ts';
+import type { NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
+import type { Artifacts } from '../../core/world/world.ts';
+import { ClusterRun } from '../servers/cluster-run.ts';
 import { CommandProcesses } from '../servers/command-processes.ts';
-import { watchLag } from '../servers/lag.ts';
-import { watchLeaders } from '../servers/leaders.ts';
-import { Operator } from '../servers/operator.ts';
-import { ServerCluster, type ServerNode } from '../servers/server-cluster.ts';
-import { Supervisor } from '../servers/supervisor.ts';
 import { endServersLater, machineProcesses } from './machine-processes.ts';
 import { makeSite } from './machine-site.ts';
 import { lineOf } from './reach/shell.ts';
@@ -26,72 +20,40 @@ const DATA = '/var/lib/momus';
 const LOG_WITHIN = 60_000;
 
 /** Servers that a run has started on hosts that somebody else runs. */
-export class ServersRun {
-  readonly cluster: ServerCluster<CommandProcesses>;
+export class ServersRun extends ClusterRun<CommandProcesses> {
   readonly hosts: RemoteHosts;
-  readonly diskTrouble = new DiskFaultLog();
-  /** Changes who is a member; absent where members are fixed. */
-  readonly operator: MemberOperator | undefined;
-  leaders: () => readonly NodeId[] = () => [];
   private readonly deployment: ProcessDeployment;
   private readonly logs: string;
-  private readonly supervisor: Supervisor;
-  private readonly listeners: ((observation: Observation) => void)[] = [];
-  private readonly endings: (() => void)[] = [];
-  private began = process.hrtime.bigint();
 
-  /** `paths`: the nodes, each with the PATH of its servers. `folder`: where this machine keeps what the servers print. */
+  /** `paths`: the nodes, each with the PATH of its servers. `folder`: where this machine keeps the servers' output. */
   constructor(
     hosts: RemoteHosts,
     deployment: ProcessDeployment,
     paths: ReadonlyMap<NodeId, string>,
     folder: string,
   ) {
+    const logs = join(folder, 'logs');
+    super({
+      deployment,
+      sites: [...paths.keys()].map((id, i) => {
+        const root = join(DATA, hosts.run.name, id);
+        const { address } = hosts.host(id).traits;
+        return { id, number: i + 1, address, data: join(root, 'data'), home: join(root, 'home') };
+      }),
+      processesOf: (site, onExit) => {
+        const { id } = site;
+        const commands = machineProcesses(hosts.host(id), site, {
+          user: deployment.user,
+          path: paths.get(id)!,
+        });
+        return new CommandProcesses({ node: id, logs: join(logs, id), commands, onExit });
+      },
+      explainExit: (node) => this.disconnection(node),
+    });
     this.hosts = hosts;
     this.deployment = deployment;
-    this.logs = join(folder, 'logs');
-    const servers = [...paths].map(([id, path], i): ServerNode<CommandProcesses> => {
-      const host = hosts.host(id);
-      const data = join(DATA, hosts.run.name, id);
-      const site: NodeSite = {
-        ...{ id, number: i + 1, address: host.traits.address },
-        ...{ data: join(data, 'data'), home: join(data, 'home') },
-      };
-      const processes = new CommandProcesses({
-        ...{ node: id, logs: join(this.logs, id) },
-        commands: machineProcesses(host, site, { user: deployment.user, path }),
-        onExit: (exit) => this.supervisor.exited(server, exit),
-      });
-      const server: ServerNode<CommandProcesses> = { site, processes, exit: null, gone: false };
-      return server;
-    });
-    this.cluster = new ServerCluster(
-      servers,
-      deployment,
-      ({ site }) => this.diskTrouble.start(site.id),
-      (time) => new Deadline(time),
-    );
-    const report = (observation: Observation) => this.report(observation);
-    const { members: changes } = deployment;
-    this.operator =
-      deployment.operator ?? (changes && new Operator({ cluster: this.cluster, changes, report }));
-    this.supervisor = new Supervisor({
-      ...{ cluster: this.cluster, deployment, report },
-      explains: (node) => this.diskTrouble.of(node) ?? this.disconnection(node),
-    });
-  }
-
-  /** Time since the run began. */
-  now(): Nanos {
-    return Number(process.hrtime.bigint() - this.began);
-  }
-
-  observe(listener: (observation: Observation) => void): void {
-    this.listeners.push(listener);
-  }
-
-  report(observation: Observation): void {
-    for (const listener of this.listeners) listener(observation);
+    this.logs = logs;
+    hosts.lost.catch(this.fail);
   }
 
   /** Makes folders and files on all hosts, and brings the cluster to its first readiness; then time begins. */
@@ -110,17 +72,9 @@ export class ServersRun {
     }
     await this.refuseOthers();
     await cluster.bootstrap();
-    this.began = process.hrtime.bigint();
+    this.startClock();
     for (const note of deployment.notes?.() ?? []) this.report({ f: 'note', value: note });
-    const leaders = watchLeaders(cluster);
-    this.leaders = leaders.now;
-    this.endings.push(
-      leaders.end,
-      watchLag(
-        () => this.now(),
-        (stall) => this.report({ f: 'controller/lag', value: stall }),
-      ),
-    );
+    this.startMonitors();
   }
 
   /** Why the last end of a server was none, where only the connection that holds it has broken: it is then killed and started again. */
@@ -140,15 +94,11 @@ export class ServersRun {
   }
 
   /** Ends the servers, fetches their logs and undoes everything on all hosts. */
-  async stop(): Promise<Readonly<Record<string, number>>> {
-    const nanos = this.now();
-    this.cluster.end();
-    this.supervisor.end();
-    for (const end of this.endings.splice(0)) end();
+  protected async tearDown(): Promise<Artifacts> {
     await Promise.allSettled(this.cluster.all().map(({ processes }) => processes.kill()));
     await Promise.all(this.cluster.nodes.map((site) => this.fetchLogs(site)));
     await this.hosts.close();
-    return { exits: this.supervisor.exits, nanos };
+    return { counts: {} };
   }
 
   /** Copies the files and folders that a server has written its logs to. One that never came so far has none. */

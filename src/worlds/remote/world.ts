@@ -2,22 +2,14 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import type { Fault, FaultKind, NodeId } from '../../core/faults/fault.ts';
-import { healBy } from '../../core/faults/healing.ts';
-import {
-  FIXED_MEMBERS,
-  isCarriedOut,
-  notCarriedOut,
-  POWERED,
-  refuseForeign,
-} from '../../core/faults/worlds.ts';
+import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
+import { FIXED_MEMBERS, isCarriedOut, POWERED } from '../../core/faults/worlds.ts';
 import { removeTree } from '../../core/runtime/remove.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { World } from '../../core/world/world.ts';
-import { performOnProcesses } from '../servers/process-faults.ts';
-import { aborted, RealTimers } from '../servers/real-time.ts';
+import { healAll, inject } from './faults/inject.ts';
 import { findPrograms } from './machine-programs.ts';
 import { remoteAt } from './reach/addresses.ts';
 import { RemoteHosts } from './remote-hosts.ts';
@@ -51,32 +43,31 @@ export async function remoteWorld(options: RemoteOptions): Promise<World> {
     throw error;
   });
   const folder = options.folder ?? mkdtempSync(join(tmpdir(), 'momus-logs-'));
-  const timers = new RealTimers();
   const run = new ServersRun(hosts, deployment, paths, folder);
-  return {
-    kind: 'running',
-    nodes,
-    can: (fault) => whyNot(fault, run, deployment),
-    canShape: (policy) => hosts.canShape(policy),
-    now: () => run.now(),
-    after: (delay, wake) => timers.after(delay, wake),
-    client: (process) =>
-      deployment.newClient({
-        ...{ process, nodes: run.cluster.nodes, timeout },
-        random: random.fork(`client/${process}`),
-      }),
-    primaries: () => run.leaders(),
-    inject: (fault) => perform(run, fault),
-    healAll: () => healAll(run),
-    start: () => run.start(),
-    async stop() {
-      timers.close();
-      const counts = await run.stop();
-      if (options.folder === null) removeTree(folder);
-      return { counts };
+  const world = run.asWorld(
+    {
+      kind: 'running',
+      can: (fault) => whyNot(fault, hosts, deployment),
+      canShape: (policy) => hosts.canShape(policy),
+      client: (process) =>
+        deployment.newClient({
+          process,
+          nodes: run.cluster.nodes,
+          timeout,
+          random: random.fork(`client/${process}`),
+        }),
+      inject: (fault) => inject(run, fault),
+      healAll: () => healAll(run),
     },
-    observe: (listener) => run.observe(listener),
-    run: (body) => Promise.race([body(), hosts.lost, aborted(signal)]),
+    signal,
+  );
+  return {
+    ...world,
+    async stop() {
+      const artifacts = await run.stop();
+      if (options.folder === null) removeTree(folder);
+      return artifacts;
+    },
   };
 }
 
@@ -99,61 +90,10 @@ async function pathsOn(
   return new Map(found.map(({ id, path }) => [id, path]));
 }
 
-function whyNot(fault: FaultKind, { hosts }: ServersRun, deployment: ProcessDeployment): true | string {
+function whyNot(fault: FaultKind, hosts: RemoteHosts, deployment: ProcessDeployment): true | string {
   if (fault === 'disk/lose-unsynced') return POWERED;
   if (fault.startsWith('members/'))
     return (deployment.members ?? deployment.operator) !== undefined || FIXED_MEMBERS;
   const can = isCarriedOut('running', fault);
   return can === true ? hosts.can(fault) : can;
-}
-
-async function perform(run: ServersRun, fault: Fault): Promise<unknown> {
-  refuseForeign('running', fault);
-  run.diskTrouble.inject(fault);
-  switch (fault.kind) {
-    case 'process/kill':
-    case 'process/start':
-    case 'process/pause':
-    case 'process/resume':
-      return performOnProcesses(run.cluster, fault);
-    case 'members/leave':
-    case 'members/join':
-      if (run.operator === undefined) throw new Error(FIXED_MEMBERS);
-      return run.operator.want(fault.node, fault.kind === 'members/join');
-    case 'disk/enospc':
-    case 'disk/heal':
-      return run.hosts.inject(fault, run.cluster.node(fault.node).site.data);
-    case 'network/cut':
-    case 'network/heal':
-    case 'network/shape':
-    case 'network/unshape':
-    case 'network/reset':
-    case 'clock/step':
-    case 'clock/drift':
-    case 'clock/strobe':
-    case 'clock/reset':
-      return run.hosts.inject(fault);
-    case 'disk/lose-unsynced':
-      throw new Error(POWERED);
-    default:
-      return notCarriedOut(fault);
-  }
-}
-
-/** Undoes every fault. A node that does not come back by itself is reported, and is no failure of the run. */
-function healAll(run: ServersRun): Promise<unknown> {
-  const { hosts, cluster, diskTrouble, operator } = run;
-  return healBy<'running'>({
-    'network/heal': () => hosts.healAll((id) => cluster.node(id).site.data),
-    ...{ 'network/unshape': null, 'clock/reset': null },
-    'disk/heal': () => diskTrouble.healAll(),
-    async 'process/resume'() {
-      for (const { processes } of cluster.all()) await processes.resume();
-    },
-    'members/join': () => operator?.wantAll(),
-    async 'process/start'() {
-      for (const [node, why] of await cluster.recover())
-        run.report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
-    },
-  });
 }

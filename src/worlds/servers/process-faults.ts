@@ -1,4 +1,6 @@
 import type { Fault, NodeId } from '../../core/faults/fault.ts';
+import { FIXED_MEMBERS } from '../../core/faults/worlds.ts';
+import type { MemberOperator } from '../../core/world/process-deployment.ts';
 
 /** Faults that hit the processes of a node as a whole. */
 export type ProcessFault = Extract<
@@ -49,4 +51,13 @@ export async function performOnProcesses(nodes: FaultyProcesses, fault: ProcessF
     case 'process/resume':
       return (await processes.resume()) ? 'resumed' : 'was not paused';
   }
+}
+
+/** Asks the operator to take a node out of the cluster or to bring it back. */
+export function changeMembers(
+  operator: MemberOperator | undefined,
+  { kind, node }: Extract<Fault, { readonly kind: `members/${string}` }>,
+): ReturnType<MemberOperator['want']> {
+  if (operator === undefined) throw new Error(FIXED_MEMBERS);
+  return operator.want(node, kind === 'members/join');
 }

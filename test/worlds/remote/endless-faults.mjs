@@ -1,5 +1,6 @@
 // Starts servers on hosts and injects faults there without an end, to be killed amid them: node endless-faults.mjs SEED FOLDER HOST...
 import seedrandom from 'seedrandom';
+import { injectOnHosts } from '../../../dist/src/worlds/remote/faults/inject.js';
 import { remoteAt } from '../../../dist/src/worlds/remote/reach/addresses.js';
 import { RemoteHosts } from '../../../dist/src/worlds/remote/remote-hosts.js';
 import { newRemoteRun } from '../../../dist/src/worlds/remote/remote-run.js';
@@ -29,8 +30,9 @@ console.log('connected');
 await run.start();
 console.log('started');
 const faults = {
-  cut: () => hosts.inject({ kind: 'network/cut', mode: 'drop', grudge: { [pick(names)]: [pick(names)] } }),
-  heal: () => hosts.inject({ kind: 'network/heal' }),
+  cut: () =>
+    injectOnHosts(hosts, { kind: 'network/cut', mode: 'drop', grudge: { [pick(names)]: [pick(names)] } }),
+  heal: () => injectOnHosts(hosts, { kind: 'network/heal' }),
   kill: (node) => cluster.kill(node),
   start: (node) => cluster.start(node),
   pause: (node) => cluster.node(node).processes.pause(),
@@ -38,13 +40,14 @@ const faults = {
 };
 if (hosts.can('clock/step') === true)
   Object.assign(faults, {
-    step: (node) => hosts.inject({ kind: 'clock/step', node, by: pick([-500e9, 700e9]) }),
-    drift: (node) => hosts.inject({ kind: 'clock/drift', node, ppm: pick([-50_000, 90_000]) }),
-    strobe: (node) => hosts.inject({ kind: 'clock/strobe', node, by: 300e9, period: 0.1e9, lasts: 100e9 }),
+    step: (node) => injectOnHosts(hosts, { kind: 'clock/step', node, by: pick([-500e9, 700e9]) }),
+    drift: (node) => injectOnHosts(hosts, { kind: 'clock/drift', node, ppm: pick([-50_000, 90_000]) }),
+    strobe: (node) =>
+      injectOnHosts(hosts, { kind: 'clock/strobe', node, by: 300e9, period: 0.1e9, lasts: 100e9 }),
   });
 const latency = { base: 100e6, tail: 0 };
 if (hosts.canShape({ latency }) === true)
-  faults.delay = () => hosts.inject({ kind: 'network/shape', links: [names], policy: { latency } });
+  faults.delay = () => injectOnHosts(hosts, { kind: 'network/shape', links: [names], policy: { latency } });
 let injected = 0;
 const endlessly = async () => {
   for (;;) {

@@ -2,8 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { Machines } from '../../../src/worlds/hosts/real-time/existing-hosts/machines.ts';
+import { canInject } from '../../../src/worlds/hosts/real-time/existing-hosts/faults/support.ts';
+import { RunningProvider } from '../../../src/worlds/hosts/real-time/existing-hosts/provider.ts';
 import { clockScript, RESET_CLOCK } from '../../../src/worlds/remote/faults/clock.ts';
+import { injectOnHosts } from '../../../src/worlds/remote/faults/inject.ts';
 import { remoteAt } from '../../../src/worlds/remote/reach/addresses.ts';
 import { RemoteHosts } from '../../../src/worlds/remote/remote-hosts.ts';
 import { newRemoteRun } from '../../../src/worlds/remote/remote-run.ts';
@@ -23,10 +25,12 @@ test.runIf(noHosts === undefined)(
     const hosts = await open('ssh://n1');
     expect(hosts.can('clock/step')).toMatch(/^db: it is a container/);
     const { session } = hosts.host('db');
-    expect(await hosts.inject({ kind: 'clock/step', node: 'db', by: -1.5e9 })).toEqual({ skew: -1.5e9 });
+    expect(await injectOnHosts(hosts, { kind: 'clock/step', node: 'db', by: -1.5e9 })).toEqual({
+      skew: -1.5e9,
+    });
     await session.run(clockScript(['drift', 50_130]));
     expect(on('n1', 'cat /run/clock')).toBe(`999998500000 ${30 * 65_536} 10501\n`);
-    expect(await hosts.inject({ kind: 'clock/reset', node: 'db' })).toEqual({ skew: -1.5e9 });
+    expect(await injectOnHosts(hosts, { kind: 'clock/reset', node: 'db' })).toEqual({ skew: -1.5e9 });
     expect(on('n1', 'cat /run/clock')).toBe('1000000000000 0 10000\n');
     await session.run(clockScript(['step', 1_000_000]));
     await hosts.close();
@@ -44,9 +48,11 @@ test.runIf(noHosts === undefined)('a process that got the number of an ended one
 test.runIf(noHosts === undefined)('a full disk takes no more, and is emptied', async () => {
   const hosts = await open('ssh://n1');
   const write = 'head -c 100000 /dev/zero >/var/lib/momus/file 2>&1 && echo written || echo full';
-  expect(await hosts.inject({ kind: 'disk/enospc', node: 'db' }, '/var/lib/momus')).toEqual({ left: 0 });
+  expect(await injectOnHosts(hosts, { kind: 'disk/enospc', node: 'db' }, () => '/var/lib/momus')).toEqual({
+    left: 0,
+  });
   expect(on('n1', write)).toContain('full');
-  await hosts.inject({ kind: 'disk/heal', node: 'db' }, '/var/lib/momus');
+  await injectOnHosts(hosts, { kind: 'disk/heal', node: 'db' }, () => '/var/lib/momus');
   expect(on('n1', write)).toBe('written\n');
 });
 
@@ -70,13 +76,22 @@ test.runIf(noHosts === undefined)(
 test.runIf(noHosts === undefined)('a service is back once it listens where it did', async () => {
   on('n1', 'systemctl start shop');
   await expect.poll(() => on('n1', 'ss -Hltn')).toContain(':3000');
-  const machines = await Machines.open({ db: 'ssh://n1/shop' });
-  onTestFinished(() => machines.close());
-  expect(await machines.closedPort('db')).toBeUndefined();
-  await machines.change('db', 'kill');
-  await expect.poll(() => machines.closedPort('db')).toBe(3000);
-  await machines.change('db', 'start');
-  await expect.poll(() => machines.closedPort('db')).toBeUndefined();
+  const ignore = () => {};
+  const listener = {
+    onKilled: ignore,
+    onLines: ignore,
+    onProgramOver: ignore,
+    observe: ignore,
+    fail: ignore,
+  };
+  const provider = await RunningProvider.open({ hosts: { db: 'ssh://n1/shop' } }, listener);
+  const hosts = provider.remotes!;
+  onTestFinished(() => hosts.close());
+  expect(await provider.closedPort('db')).toBeUndefined();
+  await hosts.change('db', 'kill');
+  await expect.poll(() => provider.closedPort('db')).toBe(3000);
+  await hosts.change('db', 'start');
+  await expect.poll(() => provider.closedPort('db')).toBeUndefined();
 });
 
 test.runIf(noHosts === undefined)('faults that would hit nothing are refused before the run', async () => {
@@ -88,11 +103,12 @@ test.runIf(noHosts === undefined)('faults that would hit nothing are refused bef
     ['shop', 'db: the service shop does not run there'],
     ['shoop', 'db: systemd knows no service shoop there'],
   ]) {
-    const machines = await Machines.open({ db: `ssh://n1/${service}` });
-    onTestFinished(() => machines.close());
-    expect(machines.can('process/kill')).toBe(why);
-    expect(machines.can('clock/step')).toMatch(/^db: chronyd runs there and would set the clock right/);
-    expect(machines.can('network/cut')).toBe(true);
+    const hosts = await open(`ssh://n1/${service}`);
+    expect(canInject('process/kill', {}, hosts)).toBe(why);
+    expect(canInject('clock/step', {}, hosts)).toMatch(
+      /^db: chronyd runs there and would set the clock right/,
+    );
+    expect(canInject('network/cut', {}, hosts)).toBe(true);
   }
 });
 
@@ -117,12 +133,11 @@ test('a container whose engine is on another machine can be killed, but not cut 
     'docker',
     'case $* in *IPAddress*) echo 10.1.2.3 ;; *State.Pid*) echo 1 c0ffee1d ;; esac',
   );
-  const machines = await Machines.open({ api: 'docker://api' });
-  onTestFinished(() => machines.close());
-  expect(machines.can('network/cut')).toMatch(/^api: the engine of api is not on this machine/);
-  expect(machines.can('process/kill')).toBe(true);
-  await machines.change('api', 'kill');
-  await machines.close();
+  const hosts = await open('docker://api');
+  expect(canInject('network/cut', {}, hosts)).toMatch(/^db: the engine of api is not on this machine/);
+  expect(canInject('process/kill', {}, hosts)).toBe(true);
+  await hosts.change('db', 'kill');
+  await hosts.close();
   expect(calls().slice(-2)).toEqual(['kill api', 'start api']);
 });
 
@@ -165,11 +180,10 @@ test.each([
     address.split(':')[0]!,
     `case $* in ${answer} *IPAddress* | *podIP*) echo 10.1.2.3 ;; esac`,
   );
-  const machines = await Machines.open({ api: address });
-  onTestFinished(() => machines.close());
-  expect(machines.can('process/kill')).toMatch(why);
-  await expect(machines.change('api', 'kill')).rejects.toThrow(why);
-  await machines.close();
+  const hosts = await open(address);
+  expect(canInject('process/kill', {}, hosts)).toMatch(why);
+  await expect(hosts.change('db', 'kill')).rejects.toThrow(why);
+  await hosts.close();
   expect(calls().filter((call) => /\b(delete|kill|start|wait) /.test(call))).toEqual([]);
 });
 

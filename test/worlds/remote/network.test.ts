@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { injectOnHosts } from '../../../src/worlds/remote/faults/inject.ts';
 import { remoteAt } from '../../../src/worlds/remote/reach/addresses.ts';
 import { RemoteHosts } from '../../../src/worlds/remote/remote-hosts.ts';
 import { newRemoteRun } from '../../../src/worlds/remote/remote-run.ts';
@@ -24,22 +25,22 @@ test.runIf(noHosts === undefined)(
     on('n1', `nft '${own}'`);
     const before = on('n1', 'nft list ruleset');
     const hosts = await open();
-    await hosts.inject({ kind: 'network/cut', mode: 'drop', grudge: { n1: ['n2'] } });
+    await injectOnHosts(hosts, { kind: 'network/cut', mode: 'drop', grudge: { n1: ['n2'] } });
     expect(await Promise.all([arriving('n2', 'n1'), arriving('n1', 'n3')])).toEqual([0, 1]);
     expect(await arriving('n1', 'n2')).toBe(1);
-    expect(await hosts.inject({ kind: 'network/heal' })).toEqual({ lostToCuts: 20 });
+    expect(await injectOnHosts(hosts, { kind: 'network/heal' })).toEqual({ lostToCuts: 20 });
 
-    await hosts.inject({ kind: 'network/shape', links: [['n2', 'n1']], policy: { loss: 0.3 } });
+    await injectOnHosts(hosts, { kind: 'network/shape', links: [['n2', 'n1']], policy: { loss: 0.3 } });
     const arrived = await arriving('n2', 'n1', 2_000);
     expect(arrived).toBeGreaterThan(0.6);
     expect(arrived).toBeLessThan(0.8);
-    const { lostByChance } = (await hosts.inject({
+    const { lostByChance } = (await injectOnHosts(hosts, {
       kind: 'network/shape',
       links: [['n2', 'n1']],
       policy: { loss: 0.1 },
     })) as { lostByChance: number };
     expect(Math.abs(lostByChance / 2_000 - 0.3)).toBeLessThan(0.1);
-    expect(await hosts.inject({ kind: 'network/heal' })).toEqual({ lostToCuts: 0 });
+    expect(await injectOnHosts(hosts, { kind: 'network/heal' })).toEqual({ lostToCuts: 0 });
 
     await hosts.close();
     expect(on('n1', 'nft list ruleset')).toBe(before);
@@ -49,7 +50,7 @@ test.runIf(noHosts === undefined)(
 
 test.runIf(noHosts === undefined)('a host whose connection breaks undoes everything by itself', async () => {
   const hosts = await open();
-  await hosts.inject({ kind: 'network/cut', mode: 'reset', grudge: { n2: ['n1', 'n3'] } });
+  await injectOnHosts(hosts, { kind: 'network/cut', mode: 'reset', grudge: { n2: ['n1', 'n3'] } });
   expect(on('n2', 'nft list tables')).toContain('momus');
   // The shell there sees no more than that its input ends.
   on('n2', 'kill -KILL $(ps -o ppid= -p $(cat /run/momus-hosts/*/keeper))');

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { CLIENTS } from '../../../src/core/faults/fault.ts';
+import { injectOnHosts } from '../../../src/worlds/remote/faults/inject.ts';
 import { remoteAt } from '../../../src/worlds/remote/reach/addresses.ts';
 import { RemoteHosts } from '../../../src/worlds/remote/remote-hosts.ts';
 import { newRemoteRun } from '../../../src/worlds/remote/remote-run.ts';
@@ -45,13 +46,13 @@ onMachines('clocks step, drift and jump, and are right afterwards', async () => 
   const before = clockOf('n1');
   const skew = () => clockOf('n1').ahead - before.ahead;
   const hosts = await open('ssh://admin@n1');
-  await hosts.inject({ kind: 'clock/step', node: 'n1', by: -100.5e9 });
+  await injectOnHosts(hosts, { kind: 'clock/step', node: 'n1', by: -100.5e9 });
   expect(skew()).toBeCloseTo(-100.5, 1);
-  await hosts.inject({ kind: 'clock/drift', node: 'n1', ppm: 50_130 });
+  await injectOnHosts(hosts, { kind: 'clock/drift', node: 'n1', ppm: 50_130 });
   expect(clockOf('n1').ppm).toBe(50_130);
   await expect.poll(skew).toBeGreaterThan(-100.2);
-  await hosts.inject({ kind: 'clock/reset', node: 'n1' });
-  await hosts.inject({ kind: 'clock/strobe', node: 'n1', by: 30e9, period: 0.3e9, lasts: 600e9 });
+  await injectOnHosts(hosts, { kind: 'clock/reset', node: 'n1' });
+  await injectOnHosts(hosts, { kind: 'clock/strobe', node: 'n1', by: 30e9, period: 0.3e9, lasts: 600e9 });
   for (const by of [30, 0, 30]) await expect.poll(skew).toBeCloseTo(by, 0);
   await hosts.close();
   expect(skew()).toBeCloseTo(0, 1);
@@ -62,11 +63,15 @@ onMachines('packets are held back and doubled, but not those of ssh', async () =
   const before = on('n1', 'tc qdisc');
   const hosts = await open('ssh://n1', 'ssh://n2', 'ssh://n3');
   const toAll = ['n2', CLIENTS].map((to) => ['n1', to] as const);
-  await hosts.inject({ kind: 'network/shape', links: toAll, policy: { latency: { base: 250e9, tail: 0 } } });
+  await injectOnHosts(hosts, {
+    kind: 'network/shape',
+    links: toAll,
+    policy: { latency: { base: 250e9, tail: 0 } },
+  });
   expect([await arriving('n1', 'n2', 20, 'node'), await arriving('n1', 'n3', 20, 'node')]).toEqual([0, 1]);
   expect(on('n1', 'tc -s qdisc')).toMatch(/backlog \d+b 20p/);
-  await hosts.inject({ kind: 'network/unshape' });
-  await hosts.inject({ kind: 'network/shape', links: toAll, policy: { duplicate: 1 } });
+  await injectOnHosts(hosts, { kind: 'network/unshape' });
+  await injectOnHosts(hosts, { kind: 'network/shape', links: toAll, policy: { duplicate: 1 } });
   expect(await arriving('n1', 'n2', 20, 'node')).toBe(2);
   await hosts.close();
   expect(on('n1', 'tc qdisc')).toBe(before);

@@ -9,7 +9,7 @@ export interface PlannedService {
   /** Whether others wait until it has done its work. */
   readonly isJob: boolean;
   /** Names that it knows, as lines of /etc/hosts. */
-  readonly known: readonly KnownHost[];
+  readonly known: readonly HostsEntry[];
   /** Hosts that it can't reach, since they share no network with it. */
   readonly apart: readonly string[];
   /** Ports of others that its host has as its own, since it is the machine itself. */
@@ -22,7 +22,7 @@ export interface PublishedPort {
   readonly target: number;
 }
 
-export interface KnownHost {
+export interface HostsEntry {
   /** The host's name, or an address outside of the project. */
   readonly to: { readonly host: string } | { readonly address: string };
   readonly names: readonly string[];
@@ -87,14 +87,14 @@ function meet(one: ComposeService, other: ComposeService): boolean {
 }
 
 /** Services that it can reach by their names, as compose resolves them. */
-function knownTo({ name: project, services }: ComposeProject, self: ComposeService): KnownHost[] {
+function knownTo({ name: project, services }: ComposeProject, self: ComposeService): HostsEntry[] {
   const near = services.filter((other) => meet(self, other));
-  const known = near.map(({ name, host, hostname, aliases, networks }): KnownHost => {
+  const known = near.map(({ name, host, hostname, aliases, networks }): HostsEntry => {
     const common = Object.keys(self.networks).flatMap((network) => networks[network] ?? []);
     const names = [...(name === self.name ? [hostname, name] : [name]), ...aliases, ...common];
     return { to: { host }, names: [...new Set([...names, `${project}-${name}-1`])] };
   });
-  const links = self.links.flatMap(([name, to]): KnownHost[] => {
+  const links = self.links.flatMap(([name, to]): HostsEntry[] => {
     const service = near.find((one) => one.name === to);
     if (service !== undefined) return [{ to: { host: service.host }, names: [name] }];
     if (to === 'host-gateway') {

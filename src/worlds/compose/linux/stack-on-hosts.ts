@@ -12,13 +12,13 @@ import { type Ready, readinessOf } from './readiness.ts';
 import { scriptsOf } from './scripts.ts';
 
 /** A stack whose services hosts of the linux world run, by scripts in their homes. */
-export interface StackOnHosts extends Stack {
+export interface LinuxStack extends Stack {
   /** Whether each service is ready, by its name. */
   readonly ready: ReadonlyMap<string, Ready>;
 }
 
 /** As `prepareStack`. */
-export async function prepareForHosts(project: ComposeProject, asked?: UsedImages): Promise<StackOnHosts> {
+export async function prepareForHosts(project: ComposeProject, asked?: UsedImages): Promise<LinuxStack> {
   if (isRootAlone())
     throw new UsageError(
       'compose files need root, since images have users of their own: run it with sudo --preserve-env',

@@ -7,14 +7,14 @@ import type { OpenProvider } from './host-provider.ts';
 /** Providers of hosts by the worlds in real time, as a test that names such a world gets them. */
 const PROVIDERS = {
   linux: (_, started) => async (listener, random) => {
-    const { openLinuxHosts } = await import('./linux/open-linux-hosts.ts');
-    return openLinuxHosts(listener, random, started);
+    const { openLinuxProvider } = await import('./linux/provider.ts');
+    return openLinuxProvider(listener, random, started);
   },
   running:
     ({ running = {} }) =>
     async (listener) => {
-      const { RunningHosts } = await import('./existing-hosts/running-hosts.ts');
-      return RunningHosts.open(running, listener);
+      const { RunningProvider } = await import('./existing-hosts/provider.ts');
+      return RunningProvider.open(running, listener);
     },
 } as const satisfies Readonly<
   Partial<Record<WorldKind, (test: Declared, started: StartedPrograms) => OpenProvider>>

@@ -1,30 +1,41 @@
-import type { Fault } from '../../../core/faults/fault.ts';
+import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { healBy } from '../../../core/faults/healing.ts';
-import { FIXED_MEMBERS, notCarriedOut, refuseForeign } from '../../../core/faults/worlds.ts';
+import type { LiePolicy } from '../../../core/faults/lie.ts';
+import { HONEST_PROGRAMS, notCarriedOut, refuseForeign } from '../../../core/faults/worlds.ts';
+import type { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import type { MemberOperator } from '../../../core/world/process-deployment.ts';
-import { type FaultyProcesses, performOnProcesses } from '../../servers/process-faults.ts';
-import type { LinuxRun } from '../run.ts';
+import { changeMembers, type FaultyProcesses, performOnProcesses } from '../../servers/process-faults.ts';
+import type { NodeClock } from '../clock/clock.ts';
+import type { NodeDisk } from '../disk/disk.ts';
+import type { Testbed } from '../testbed.ts';
 
-/** Targets of faults: the nodes of a run, or hosts that are added while it goes on. */
-export interface FaultyNodes extends Pick<LinuxRun, 'clock' | 'disk' | 'lie'> {
-  readonly diskTrouble: Pick<LinuxRun['diskTrouble'], 'inject'>;
-  readonly network: Pick<LinuxRun['network'], 'inject'>;
+/** A run that faults can hit: the cluster of a spec test, or the hosts of a function test. */
+export interface FaultTarget {
+  readonly testbed: Testbed;
   readonly cluster: FaultyProcesses;
-  /** Absent where members are fixed. */
+  readonly diskFaults: DiskFaultLog;
+  /** Absent if membership is fixed. */
   readonly operator?: MemberOperator | undefined;
+  clock(node: NodeId): NodeClock;
+  disk(node: NodeId): NodeDisk;
+  /** Absent if no node can lie. */
+  lie?(node: NodeId, policy: LiePolicy | null): Promise<void>;
+  stopLies?(): Promise<void>;
+  resumeAll(): Promise<unknown>;
+  restartAll(): Promise<unknown>;
 }
 
-/** Performs a fault of each kind; the answer says what came of it. */
-export async function perform(run: FaultyNodes, fault: Fault): Promise<unknown> {
+/** Injects a fault and returns its effect. */
+export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
   refuseForeign('linux', fault);
-  run.diskTrouble.inject(fault);
+  run.diskFaults.inject(fault);
   switch (fault.kind) {
     case 'network/cut':
     case 'network/heal':
     case 'network/shape':
     case 'network/unshape':
     case 'network/reset':
-      return run.network.inject(fault);
+      return run.testbed.network.inject(fault);
     case 'clock/step':
       return run.clock(fault.node).step(fault.by);
     case 'clock/drift':
@@ -39,13 +50,15 @@ export async function perform(run: FaultyNodes, fault: Fault): Promise<unknown> 
     case 'process/resume':
       return performOnProcesses(run.cluster, fault);
     case 'process/lie':
-      return run.lie(fault.node, { lies: fault.lies, share: fault.share });
     case 'process/honest':
-      return run.lie(fault.node, null);
+      if (run.lie === undefined) throw new Error(HONEST_PROGRAMS);
+      return run.lie(
+        fault.node,
+        fault.kind === 'process/lie' ? { lies: fault.lies, share: fault.share } : null,
+      );
     case 'members/leave':
     case 'members/join':
-      if (run.operator === undefined) throw new Error(FIXED_MEMBERS);
-      return run.operator.want(fault.node, fault.kind === 'members/join');
+      return changeMembers(run.operator, fault);
     case 'disk/lose-unsynced': {
       // Processes that wait for the disk end only once its power is gone.
       const killed = run.cluster.kill(fault.node);
@@ -67,9 +80,9 @@ export async function perform(run: FaultyNodes, fault: Fault): Promise<unknown> 
   }
 }
 
-/** Undoes every fault. A node that does not come back by itself is reported, and is no failure of the run. */
-export function healAll(run: LinuxRun): Promise<unknown> {
-  const { network, clocks, disks, diskTrouble, cluster, operator } = run;
+/** Undoes every fault. */
+export function healAll(run: FaultTarget): Promise<unknown> {
+  const { network, clocks, disks } = run.testbed;
   return healBy<'linux'>({
     'network/heal': () => network.heal(),
     'network/unshape': null,
@@ -77,17 +90,12 @@ export function healAll(run: LinuxRun): Promise<unknown> {
       for (const clock of clocks.values()) clock.reset();
     },
     async 'disk/heal'() {
-      for (const disk of disks.values()) await disk.heal();
-      diskTrouble.healAll();
+      await Promise.all([...disks.values()].map((disk) => disk.heal()));
+      run.diskFaults.healAll();
     },
-    async 'process/resume'() {
-      for (const { processes } of cluster.all()) await processes.resume();
-    },
-    'process/honest': () => run.stopLies(),
-    'members/join': () => operator?.wantAll(),
-    async 'process/start'() {
-      for (const [node, why] of await cluster.recover())
-        run.report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
-    },
+    'process/resume': () => run.resumeAll(),
+    'process/honest': () => run.stopLies?.(),
+    'members/join': () => run.operator?.wantAll(),
+    'process/start': () => run.restartAll(),
   });
 }

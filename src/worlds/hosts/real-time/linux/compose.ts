@@ -4,19 +4,19 @@ import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts
 import type { ComposeOptions } from '../../../../core/function-test/tools/test-tools.ts';
 import type { UsedImages } from '../../../../core/spec/test-spec.ts';
 import {
+  type LinuxStack,
   placeOn,
   prepareForHosts,
   processOf,
   provision,
-  type StackOnHosts,
 } from '../../../compose/linux/stack-on-hosts.ts';
 import { readCompose } from '../../../compose/read/read-compose.ts';
 import { STARTS_WITHIN, startInOrder } from '../../../compose/stack.ts';
-import type { LinuxHosts } from '../../../local/hosts/linux-hosts.ts';
 import type { HostProgram } from '../../../local/hosts/program.ts';
+import type { LinuxProvider } from '../../../local/hosts/provider.ts';
 
 /** The part of Linux hosts that the services of compose files need. */
-export type ComposeHosts = Pick<LinuxHosts<never>, 'add' | 'siteOf' | 'run' | 'keepSetUp' | 'note'>;
+type Provider = Pick<LinuxProvider<never>, 'add' | 'siteOf' | 'run' | 'keepSetUp' | 'note'>;
 
 /** Services of compose files that run. */
 export interface Composed {
@@ -26,7 +26,7 @@ export interface Composed {
 
 /** Starts the services of compose files on hosts with their names. Resolves once all are ready. `asked`: the images that an earlier run used. */
 export async function composeOn(
-  hosts: ComposeHosts,
+  hosts: Provider,
   files: readonly string[],
   options: ComposeOptions,
   asked?: UsedImages,
@@ -58,7 +58,7 @@ export function commandIn({ file, args, env }: ProgramToStart): HostProgram {
   };
 }
 
-function programOf(service: string, stack: StackOnHosts, hosts: ComposeHosts): HostProgram {
+function programOf(service: string, stack: LinuxStack, hosts: Provider): HostProgram {
   const ready = stack.ready.get(service)!;
   return {
     name: service,

@@ -2,32 +2,32 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { CLIENTS, type Fault, type FaultKind, type Link, type NodeId } from '../../../core/faults/fault.ts';
-import { healBy } from '../../../core/faults/healing.ts';
-import { withLinks } from '../../../core/faults/other-links.ts';
+import { isNetworkFault, withLinks } from '../../../core/faults/other-links.ts';
 import { FIXED_MEMBERS, HONEST_PROGRAMS, isCarriedOut } from '../../../core/faults/worlds.ts';
 import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import type { CommandEnd } from '../../../core/world/command-end.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import type { FaultyProcesses } from '../../servers/process-faults.ts';
 import type { UnexpectedExit } from '../../servers/unexpected-exit.ts';
 import { beginRun } from '../begin-run.ts';
-import { NodeClock } from '../clock/clock.ts';
+import type { NodeClock } from '../clock/clock.ts';
 import { clockSupport } from '../clock/support.ts';
+import type { NodeDisk } from '../disk/disk.ts';
 import { diskSupport } from '../disk/support.ts';
-import { perform } from '../faults/inject.ts';
+import { type FaultTarget, healAll, inject } from '../faults/inject.ts';
 import { clientsAddress, folderOf, type Lease, marksOf, namespaceOf } from '../lease.ts';
 import { type Libc, loadLibc } from '../libc.ts';
 import { type Devices, makeNamespace, makeNamespaces } from '../network/namespaces.ts';
-import { Switch } from '../network/switch.ts';
 import { groupOf } from '../process/node-group.ts';
-import { mountDisk, siteOf } from '../site.ts';
+import { siteOf } from '../site.ts';
 import { linuxSupport } from '../support.ts';
-import { undo } from '../undo.ts';
+import { Testbed } from '../testbed.ts';
 import { Host } from './host.ts';
-import type { LinuxHostsOptions } from './linux-hosts-options.ts';
 import { ProcessInstance } from './process-instance.ts';
 import type { HostProgram } from './program.ts';
 import { type ProgramLine, type ProgramMessage, ProgramMessages } from './program-messages.ts';
+import type { LinuxProviderOptions } from './provider-options.ts';
 import { closeSockets, leave, networkAt, openSocketsIn } from './sockets.ts';
 import { hostsFileOf } from './surroundings.ts';
 
@@ -38,55 +38,59 @@ const MAX_HOSTS = 64;
  * Hosts on this machine that come to be when they are named: each has a network namespace, and a disk and clock from its first program on.
  * Throws a `UsageError` where the machine lacks something. Until `stop` it holds things of this run; `undo` finds all of them.
  */
-export async function linuxHosts<Asked>(options: LinuxHostsOptions<Asked>): Promise<LinuxHosts<Asked>> {
+export async function linuxProvider<Asked>(
+  options: LinuxProviderOptions<Asked>,
+): Promise<LinuxProvider<Asked>> {
   const support = linuxSupport();
   if (support !== true) throw new UsageError(`the linux world: ${support}`);
   const [lease, libc, clocks] = [await beginRun(), await loadLibc(), await clockSupport()];
   const devices = await makeNamespaces(lease, 0, libc, MAX_HOSTS);
-  return new LinuxHosts(lease, { libc, clocks, devices }, options);
+  return new LinuxProvider(lease, { libc, clocks, devices }, options);
 }
 
 /** Parts of this machine that the hosts use. */
-interface Machine {
+interface Resources {
   readonly libc: Libc;
   readonly clocks: Awaited<ReturnType<typeof clockSupport>>;
   readonly devices: Devices;
 }
 
-/** The hosts of one run, their programs and the faults that hit them; made by `linuxHosts`. */
-export class LinuxHosts<Asked> {
+/** The hosts of one run, their programs and the faults that hit them; made by `linuxProvider`. */
+export class LinuxProvider<Asked> implements FaultTarget {
   readonly kind = 'linux';
   readonly names: NodeId[] = [];
+  readonly testbed: Testbed;
+  readonly diskFaults = new DiskFaultLog();
+  readonly cluster: FaultyProcesses = {
+    node: (node) => this.host(node),
+    kill: (node) => this.host(node).kill(),
+    start: async (node) => this.restart(this.host(node)),
+  };
   private readonly lease: Lease;
-  private readonly options: LinuxHostsOptions<Asked>;
+  private readonly options: LinuxProviderOptions<Asked>;
   private readonly clocks: true | string;
   private readonly hosts = new Map<NodeId, Host>();
-  private readonly trouble = new DiskFaultLog();
-  private readonly devices: Devices;
-  private readonly switch: Switch;
   private readonly logs: string;
   private readonly began = process.hrtime.bigint();
   private readonly programs: ProgramMessages;
   private stopping: Promise<Readonly<Record<string, number>>> | null = null;
 
-  constructor(lease: Lease, { libc, clocks, devices }: Machine, options: LinuxHostsOptions<Asked>) {
+  constructor(lease: Lease, { libc, clocks, devices }: Resources, options: LinuxProviderOptions<Asked>) {
     this.lease = lease;
     this.options = options;
     this.clocks = typeof clocks === 'string' ? clocks : true;
     this.logs = resolve(options.folder ?? folderOf(lease), 'logs');
-    this.devices = devices;
     this.programs = new ProgramMessages({
-      ...{ folder: folderOf(lease), libc, began: Number(this.began), now: () => this.now() },
+      folder: folderOf(lease),
+      libc,
+      began: Number(this.began),
+      now: () => this.now(),
       onLines: () => options.onLines(),
     });
-    this.switch = new Switch({
-      lease,
-      nodes: Array.from({ length: MAX_HOSTS }, (_, i) => placeOf(i + 1)),
-      devices: devices.all,
-      seed: options.random.fork('network').uint32(),
-      ...{ faultyClients: false, capture: false, breaks: true },
-    });
-    this.switch.failure.catch(options.fail);
+    const { random, observe, fail } = options;
+    this.testbed = new Testbed(lease, { random, observe, fail, now: () => this.now() });
+    const nodes = Array.from({ length: MAX_HOSTS }, (_, i) => slotOf(i + 1));
+    this.testbed.connect(devices, { nodes, faultyClients: false, capture: false, breaks: true });
     openSocketsIn(() => this.hosts.get(options.here() ?? '')?.network, libc);
     this.writeNames();
   }
@@ -113,22 +117,13 @@ export class LinuxHosts<Asked> {
   }
 
   private newHost(name: NodeId, number: number): Host {
-    const { lease, options } = this;
-    const place = placeOf(number);
+    const { lease, testbed } = this;
+    const slot = slotOf(number);
     return new Host({
-      site: { ...siteOf(lease, place, number), id: name },
+      site: { ...siteOf(lease, slot, number), id: name },
       network: networkAt(`/run/netns/${namespaceOf(lease, number)}`),
-      mountDisk:
-        diskSupport() === true ? () => mountDisk(lease, place, options.random.fork(`disk/${name}`)) : null,
-      openClock:
-        this.clocks === true
-          ? (processes, frozen) =>
-              NodeClock.open({
-                ...{ now: () => this.now(), processes, frozen },
-                onRefusal: (pid, why) =>
-                  options.observe({ f: 'clock/refused', node: name, value: { pid, why } }),
-              })
-          : null,
+      mountDisk: diskSupport() === true ? () => testbed.mountDisk(name, slot) : null,
+      openClock: this.clocks === true ? (pids, frozen) => testbed.openClock(name, pids, frozen) : null,
     });
   }
 
@@ -178,11 +173,13 @@ export class LinuxHosts<Asked> {
     const host = this.host(name);
     await host.provision();
     const project = program.project === undefined ? [] : await host.projectAt(program.project.root);
-    const key = `${placeOf(host.site.number)}-${this.programs.count + 1}`;
+    const key = `${slotOf(host.site.number)}-${this.programs.count + 1}`;
     const started = { host: name, name: program.name };
     const messages = this.programs.add(key, started);
     const life = new ProcessInstance({
-      ...{ site: host.site, program, logs: join(this.logs, name) },
+      site: host.site,
+      program,
+      logs: join(this.logs, name),
       mounts: [{ from: hostsFileOf(folderOf(this.lease)), at: '/etc/hosts' }, ...project],
       group: groupOf(this.lease, key, host.site.number),
       namespace: namespaceOf(this.lease, host.site.number),
@@ -202,7 +199,7 @@ export class LinuxHosts<Asked> {
     }
     if (this.stopping !== null) throw new Error('the run has ended');
     host.lives.push(life);
-    this.trouble.start(name);
+    this.diskFaults.start(name);
     life.start();
     host.clock?.apply();
     return life;
@@ -238,97 +235,73 @@ export class LinuxHosts<Asked> {
   }
 
   async inject(fault: Fault): Promise<unknown> {
-    if (fault.kind !== 'process/kill' && fault.kind !== 'disk/lose-unsynced') return this.perform(fault);
+    if (isNetworkFault(fault)) {
+      const slotsOf = ([from, to]: Link): Link => [this.slotOf(from), this.slotOf(to)];
+      return inject(
+        this,
+        withLinks(fault, (links) => links.map(slotsOf)),
+      );
+    }
+    if (fault.kind !== 'process/kill' && fault.kind !== 'disk/lose-unsynced') return inject(this, fault);
     const { node } = fault;
     this.options.onKilled(node);
     closeSockets(this.host(node).network);
-    const answer = await this.perform(fault);
+    const effect = await inject(this, fault);
     for (const program of this.programs.end(node)) this.options.onProgramOver(program, 'killed');
-    return answer;
+    return effect;
   }
 
-  private perform(fault: Fault): Promise<unknown> {
-    return perform(
-      {
-        diskTrouble: this.trouble,
-        network: this.network,
-        clock: (node) => this.part(node, 'clock'),
-        disk: (node) => this.part(node, 'disk'),
-        cluster: {
-          node: (node) => this.host(node),
-          kill: (node) => this.host(node).kill(),
-          start: async (node) => this.restart(this.host(node)),
-        },
-        lie: () => Promise.reject(new Error(HONEST_PROGRAMS)),
-      },
-      fault,
-    );
-  }
-
-  /** Undoes every fault. */
   healAll(): Promise<unknown> {
+    return healAll(this);
+  }
+
+  clock(name: NodeId): NodeClock {
+    return this.part(name, 'clock');
+  }
+
+  disk(name: NodeId): NodeDisk {
+    return this.part(name, 'disk');
+  }
+
+  resumeAll(): Promise<unknown> {
+    return Promise.all([...this.hosts.values()].map((host) => host.resume()));
+  }
+
+  restartAll(): Promise<unknown> {
     const hosts = [...this.hosts.values()];
-    return healBy<'linux'>({
-      'network/heal': () => this.switch.heal(),
-      'network/unshape': null,
-      'clock/reset': () => {
-        for (const { clock } of hosts) clock?.reset();
-      },
-      'disk/heal': async () => {
-        await Promise.all(hosts.map(({ disk }) => disk?.heal()));
-        this.trouble.healAll();
-      },
-      'process/resume': () => Promise.all(hosts.map((host) => host.resume())),
-      'process/start': () => {
-        for (const host of hosts) if (!host.gone) this.restart(host);
-        return Promise.all(hosts.map((host) => host.settled()));
-      },
-      // Its programs neither lie nor have members.
-      'process/honest': null,
-      'members/join': null,
-    });
+    for (const host of hosts) if (!host.gone) this.restart(host);
+    return Promise.all(hosts.map((host) => host.settled()));
   }
 
   /** Ends everything and takes it away again. */
   stop(): Promise<Readonly<Record<string, number>>> {
-    this.stopping ??= this.takeAway();
+    this.stopping ??= this.tearDown();
     return this.stopping;
   }
 
-  private async takeAway(): Promise<Readonly<Record<string, number>>> {
-    const counts = { ...this.switch.counts, nanos: this.now(), hosts: this.hosts.size };
+  private async tearDown(): Promise<Readonly<Record<string, number>>> {
+    const counts = { ...this.testbed.counts, nanos: this.now(), hosts: this.hosts.size };
     const hosts = [...this.hosts.values()];
-    for (const { clock, network } of hosts) {
-      clock?.close();
-      closeSockets(network);
-    }
-    const killed = Promise.allSettled(hosts.map((host) => host.kill()));
-    // Processes that wait for a slow disk end only with it.
-    await Promise.allSettled(hosts.map(({ disk }) => disk?.heal()));
-    await killed;
-    await Promise.allSettled(hosts.map(({ disk }) => disk?.unmount()));
-    await this.switch.stop();
-    for (const { network } of hosts) leave(network);
-    this.programs.close();
-    this.devices.close();
-    undo(this.lease);
+    await this.testbed.tearDown({
+      kill() {
+        for (const { network } of hosts) closeSockets(network);
+        return hosts.map((host) => host.kill());
+      },
+      beforeRelease: () => {
+        for (const { network } of hosts) leave(network);
+        this.programs.close();
+      },
+    });
     return counts;
   }
 
-  private readonly network = {
-    inject: (fault: Extract<Fault, { readonly kind: `network/${string}` }>) =>
-      this.switch.inject(
-        withLinks(fault, (links) => links.map(([from, to]): Link => [this.placeIn(from), this.placeIn(to)])),
-      ),
-  };
-
-  /** The switch's name for a host: it has places for hosts before these have any names. */
-  private placeIn(name: NodeId): NodeId {
-    return name === this.options.self ? CLIENTS : placeOf(this.host(name).site.number);
+  /** The switch's name for a host. The switch starts before the test has named its hosts. */
+  private slotOf(name: NodeId): NodeId {
+    return name === this.options.self ? CLIENTS : slotOf(this.host(name).site.number);
   }
 
   private restart(host: Host): void {
-    this.trouble.start(host.id);
+    this.diskFaults.start(host.id);
     host.start();
   }
 
@@ -346,7 +319,7 @@ export class LinuxHosts<Asked> {
 
   private ended(node: NodeId, { error, thrown, ...value }: UnexpectedExit, isAwaited: boolean): void {
     if (value.code === 0 || this.stopping !== null) return;
-    const expected = this.trouble.of(node) ?? (isAwaited ? 'its start was awaited' : undefined);
+    const expected = this.diskFaults.of(node) ?? (isAwaited ? 'its start was awaited' : undefined);
     const end = { ...value, ...thrown, ...(expected === undefined ? {} : { expected }) };
     this.options.observe({
       f: thrown === undefined ? 'process/exit' : 'process/crash',
@@ -364,6 +337,6 @@ export class LinuxHosts<Asked> {
 }
 
 /** How the switch and the file system know a host: names may hold anything. */
-function placeOf(number: number): string {
+function slotOf(number: number): string {
   return `n${number}`;
 }

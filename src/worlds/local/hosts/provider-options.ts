@@ -5,7 +5,7 @@ import type { HostProgram } from './program.ts';
 import type { StartedProgram } from './program-messages.ts';
 
 /** `Asked`: the test's description of a program to start. */
-export interface LinuxHostsOptions<Asked> {
+export interface LinuxProviderOptions<Asked> {
   readonly random: RandomStream;
   /** The name of the host on which this very process is. */
   readonly self: NodeId;

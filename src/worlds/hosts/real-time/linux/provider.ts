@@ -2,21 +2,28 @@ import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts
 import { TESTER } from '../../../../core/function-test/run/tester.ts';
 import type { TestSpec } from '../../../../core/spec/test-spec.ts';
 import type { RandomStream } from '../../../../core/world/random.ts';
-import { linuxHosts } from '../../../local/hosts/linux-hosts.ts';
+import { linuxProvider } from '../../../local/hosts/provider.ts';
 import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
 import { currentRun } from '../current-run.ts';
 import type { HostProvider, HostsListener } from '../host-provider.ts';
 import { programFor } from './program-for.ts';
 
 /** Makes hosts on this machine, which can also be the services of compose files. */
-export async function openLinuxHosts(
+export async function openLinuxProvider(
   listener: HostsListener,
   random: RandomStream,
   started: StartedPrograms,
 ): Promise<HostProvider> {
   const here = () => currentRun.getStore()?.here();
   const find = (asked: ProgramToStart) => programFor(asked, started);
-  const hosts = await linuxHosts({ ...listener, random, self: TESTER, here, folder: null, programFor: find });
+  const hosts = await linuxProvider({
+    ...listener,
+    random,
+    self: TESTER,
+    here,
+    folder: null,
+    programFor: find,
+  });
   let images: TestSpec['images'];
   const services = new Set<string>();
   const compose: HostProvider['compose'] = async (files, options, asked) => {

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Command } from '../../../../core/function-test/test-file/running-options.ts';
-import { removeTree } from '../../../../core/runtime/remove.ts';
-import { stretched } from '../../../../core/watchdog/deadline.ts';
+import type { Command } from '../../../../../core/function-test/test-file/running-options.ts';
+import { removeTree } from '../../../../../core/runtime/remove.ts';
+import { stretched } from '../../../../../core/watchdog/deadline.ts';
 
 /** Time limit of a command, ms: pods take their time. */
 const ENDS_WITHIN = 120_000;

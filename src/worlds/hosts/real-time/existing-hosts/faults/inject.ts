@@ -1,0 +1,189 @@
+import { CLIENTS, type Fault, type Link, type NodeId } from '../../../../../core/faults/fault.ts';
+import { cutLinks } from '../../../../../core/faults/grudge.ts';
+import type { Healing } from '../../../../../core/faults/healing.ts';
+import { isNetworkFault, withLinks } from '../../../../../core/faults/other-links.ts';
+import { notCarriedOut, refuseForeign } from '../../../../../core/faults/worlds.ts';
+import { TESTER } from '../../../../../core/function-test/run/tester.ts';
+import type {
+  CommandName,
+  RunningOptions,
+} from '../../../../../core/function-test/test-file/running-options.ts';
+import { type HostFault, healHosts, injectOnHosts } from '../../../../remote/faults/inject.ts';
+import type { ServiceChange } from '../../../../remote/reach/remote.ts';
+import type { RemoteHosts } from '../../../../remote/remote-hosts.ts';
+import type { HostProvider, Place } from '../../host-provider.ts';
+import { execute, isAboutTwo } from './commands.ts';
+import { hasCommand } from './support.ts';
+
+/** The parts of the provider that faults need. */
+interface FaultTarget extends Pick<HostProvider, 'victims' | 'ready' | 'can'> {
+  readonly options: RunningOptions;
+  readonly places: ReadonlyMap<NodeId, Place>;
+  readonly remotes: RemoteHosts | undefined;
+  isRemote(host: NodeId): boolean;
+  locate(host: NodeId): void;
+}
+
+/** Injects faults into hosts that already run: by the user's command if there is one, otherwise as the remote world does. */
+export class FaultInjector {
+  private readonly hosts: FaultTarget;
+  private readonly onKilled: (host: NodeId) => void;
+  /** Faults that have yet to be undone. */
+  private readonly dead = new Set<NodeId>();
+  private readonly paused = new Set<NodeId>();
+  private readonly cuts = new Set<string>();
+  /** Commands in progress. */
+  private readonly busy = new Set<Promise<unknown>>();
+
+  constructor(hosts: FaultTarget, onKilled: (host: NodeId) => void) {
+    this.hosts = hosts;
+    this.onKilled = onKilled;
+  }
+
+  async inject(fault: Fault): Promise<unknown> {
+    refuseForeign('running', fault);
+    const { remotes, options } = this.hosts;
+    if (remotes !== undefined && isHostFault(fault) && !hasCommand(fault.kind, options))
+      return injectOnHosts(remotes, forClients(fault), dataOn(remotes));
+    switch (fault.kind) {
+      case 'process/kill':
+      case 'disk/lose-unsynced':
+        this.dead.add(fault.node);
+        this.onKilled(fault.node);
+        return this.command(fault.kind === 'process/kill' ? 'kill' : 'losePower', fault.node);
+      case 'process/start':
+        if (!this.dead.delete(fault.node)) return 'was alive';
+        return this.bringBack(fault.node);
+      case 'process/pause':
+        this.paused.add(fault.node);
+        return this.command('pause', fault.node);
+      case 'process/resume':
+        if (!this.paused.delete(fault.node)) return 'was not paused';
+        return this.command('resume', fault.node);
+      case 'network/cut':
+        return this.onLinks('cut', cutLinks(fault.grudge));
+      case 'network/heal':
+        return this.onLinks('heal', fault.grudge === undefined ? this.cutNow() : cutLinks(fault.grudge));
+      case 'network/reset':
+        return this.onLinks(
+          'reset',
+          fault.links.flatMap(([from, to]): Link[] => [
+            [from, to],
+            [to, from],
+          ]),
+        );
+      case 'members/leave':
+      case 'members/join':
+      case 'network/shape':
+      case 'network/unshape':
+      case 'clock/step':
+      case 'clock/drift':
+      case 'clock/strobe':
+      case 'clock/reset':
+      case 'disk/enospc':
+      case 'disk/heal':
+        throw new Error(String(this.hosts.can(fault.kind)));
+      default:
+        return notCarriedOut(fault);
+    }
+  }
+
+  async healAll(): Promise<void> {
+    const { remotes } = this.hosts;
+    const healing: Healing<'running'> = {
+      'members/join': null,
+      'network/unshape': null,
+      'disk/heal': null,
+      'clock/reset': () => [remotes && healHosts(remotes, dataOn(remotes))],
+      'process/resume': () => [...this.paused].map((node) => this.inject({ kind: 'process/resume', node })),
+      'network/heal': () => (this.cuts.size === 0 ? [] : [this.inject({ kind: 'network/heal' })]),
+      'process/start': () => [...this.dead].map((node) => this.inject({ kind: 'process/start', node })),
+    };
+    const ends = await Promise.allSettled(Object.values(healing).flatMap((heal) => heal?.()));
+    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  }
+
+  /** Undoes every fault, including those whose commands are still in progress. */
+  async close(): Promise<void> {
+    await Promise.allSettled(this.busy);
+    await this.healAll();
+  }
+
+  private async bringBack(host: NodeId): Promise<string> {
+    const { hosts } = this;
+    const isStarted = hosts.options.start !== undefined || hosts.isRemote(host);
+    if (isStarted) await this.command('start', host);
+    if (hosts.isRemote(host)) hosts.locate(host);
+    await hosts.ready(host);
+    return isStarted ? 'started' : 'came back by itself';
+  }
+
+  private async command(name: CommandName, host: NodeId, other = ''): Promise<string> {
+    const { places, options, remotes } = this.hosts;
+    // Functions of the test that stand for a program need no command.
+    if (!places.has(host)) return 'done';
+    const addressOf = (one: NodeId) => places.get(one)?.host ?? one;
+    const names = { host, address: addressOf(host), other, otherAddress: addressOf(other) };
+    const command = options[name];
+    const doing =
+      command === undefined ? remotes!.change(host, name as ServiceChange) : execute(name, command, names);
+    this.busy.add(doing);
+    await doing.finally(() => this.busy.delete(doing));
+    return 'done';
+  }
+
+  private async onLinks(name: 'cut' | 'heal' | 'reset', links: readonly Link[]): Promise<string> {
+    const command = this.hosts.options[name]!;
+    const between = links.filter((link) => link.every((end) => this.hosts.places.has(end)));
+    const alone = isAboutTwo(command) ? [] : this.cutOff(links);
+    const isPossible = isAboutTwo(command)
+      ? between.length > 0
+      : links.every((link) => link.some((end) => alone.includes(end)));
+    if (!isPossible)
+      throw new Error(
+        isAboutTwo(command)
+          ? `${name}: only hosts that have an address can be cut off from each other`
+          : `${name}: the command has no {other}, so it can only cut a host off from all others: ${command}`,
+      );
+    for (const link of links) {
+      if (name === 'cut') this.cuts.add(link.join('\n'));
+      else this.cuts.delete(link.join('\n'));
+    }
+    if (alone.length === 0) for (const [from, to] of between) await this.command(name, to, from);
+    for (const host of alone) await this.command(name, host);
+    return 'done';
+  }
+
+  /** Gives the hosts that these links cut off from all others, both ways. */
+  private cutOff(links: readonly Link[]): readonly NodeId[] {
+    const has = (from: NodeId, to: NodeId) => links.some((link) => link[0] === from && link[1] === to);
+    const others = (host: NodeId) =>
+      this.hosts.places.size > 1 ? this.hosts.victims.filter((other) => other !== host) : [TESTER];
+    const alone = this.hosts.victims.filter((host) =>
+      others(host).every((other) => has(host, other) && has(other, host)),
+    );
+    // Of two hosts that are cut off from each other, the test has named one: only that is cut off from the test, too.
+    const meant = alone.find((host) => links.every((link) => link.includes(host)));
+    return meant === undefined ? alone : [meant];
+  }
+
+  private cutNow(): Link[] {
+    return [...this.cuts].map((link) => link.split('\n') as unknown as Link);
+  }
+}
+
+/** Whether a fault hits the network, the clock or the disk of a host, and not its processes. */
+function isHostFault(fault: Fault): fault is HostFault {
+  return !/^(process|members)\//.test(fault.kind) && fault.kind !== 'disk/lose-unsynced';
+}
+
+/** Remote hosts know the test's process as `CLIENTS`. */
+function forClients(fault: HostFault): HostFault {
+  if (!isNetworkFault(fault)) return fault;
+  const nameOf = (name: NodeId) => (name === TESTER ? CLIENTS : name);
+  return withLinks(fault, (links) => links.map(([from, to]): Link => [nameOf(from), nameOf(to)]));
+}
+
+function dataOn(remotes: RemoteHosts): (host: NodeId) => string | undefined {
+  return (host) => remotes.host(host).remote.data;
+}

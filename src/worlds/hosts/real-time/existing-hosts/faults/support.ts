@@ -1,0 +1,77 @@
+import type { FaultKind } from '../../../../../core/faults/fault.ts';
+import { isCarriedOut, POWERED } from '../../../../../core/faults/worlds.ts';
+import type {
+  CommandName,
+  RunningOptions,
+} from '../../../../../core/function-test/test-file/running-options.ts';
+import type { ServiceChange } from '../../../../remote/reach/remote.ts';
+import type { RemoteHosts } from '../../../../remote/remote-hosts.ts';
+
+/** Commands by the faults that they inject. */
+const COMMAND_FOR: Readonly<Partial<Record<FaultKind, CommandName>>> = {
+  'process/kill': 'kill',
+  'process/start': 'start',
+  'process/pause': 'pause',
+  'process/resume': 'resume',
+  'disk/lose-unsynced': 'losePower',
+  'network/cut': 'cut',
+  'network/heal': 'heal',
+  'network/reset': 'reset',
+};
+
+/** Commands without which another one could not be undone. */
+const UNDONE_BY: Readonly<Partial<Record<CommandName, CommandName>>> = { pause: 'resume', cut: 'heal' };
+
+const EXAMPLES: Readonly<Record<CommandName, string>> = {
+  kill: 'docker kill {host}',
+  start: 'docker start {host}',
+  pause: 'docker pause {host}',
+  resume: 'docker unpause {host}',
+  losePower: 'virsh destroy {host}',
+  cut: 'docker network disconnect my-network {host}',
+  heal: 'docker network connect my-network {host}',
+  reset: 'ssh {address} ss --kill state established',
+};
+
+/** Whether the user's commands or the remote hosts can inject such a fault, or why not. */
+export function canInject(
+  fault: FaultKind,
+  options: RunningOptions,
+  remotes: RemoteHosts | undefined,
+): true | string {
+  const can = isCarriedOut('running', fault);
+  if (can !== true) return can;
+  if (remotes !== undefined && !hasCommand(fault, options)) return canInjectOn(remotes, fault);
+  const name = COMMAND_FOR[fault];
+  if (name === undefined)
+    return "there is no command for it; Momus does it by itself on hosts such as 'ssh://db1.test'";
+  // Many come back by themselves: pods, services of systemd, containers with a restart policy.
+  if (name === 'start' && options.kill !== undefined) return true;
+  for (const needed of [name, UNDONE_BY[name]])
+    if (needed !== undefined && options[needed] === undefined)
+      return `there is no command for it; say one, as in running: { ${needed}: '${EXAMPLES[needed]}' }`;
+  return true;
+}
+
+/** Whether the user has given a command for this fault. It takes precedence over Momus's own means. */
+export function hasCommand(fault: FaultKind, options: RunningOptions): boolean {
+  const name = COMMAND_FOR[fault];
+  return name !== undefined && options[name] !== undefined;
+}
+
+function canInjectOn(remotes: RemoteHosts, fault: FaultKind): true | string {
+  if (fault.startsWith('members/'))
+    return 'Momus did not start these servers, so it does not know how they join';
+  if (fault === 'disk/lose-unsynced') return POWERED;
+  for (const { id, remote } of remotes.all())
+    if (fault.startsWith('disk/') && remote.isMachine === true && remote.data === undefined)
+      return `${id}: name a folder on the disk that is to be full, as in ${remote.url}?data=/var/lib/etcd`;
+  if (!fault.startsWith('process/')) return remotes.can(fault);
+  const change = COMMAND_FOR[fault] as ServiceChange;
+  for (const { id, remote } of remotes.all()) {
+    const script = remote.service[change];
+    if (typeof script !== 'string') return `${id}: ${script.why}`;
+  }
+  const can = remotes.has('service');
+  return can === true && change === 'kill' ? remotes.has('kill') : can;
+}

@@ -1,0 +1,228 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UsageError } from '../../../../core/errors/usage-error.ts';
+import type { Fault, FaultKind, NodeId } from '../../../../core/faults/fault.ts';
+import type { LinkPolicy } from '../../../../core/faults/link.ts';
+import { COMMANDS, type RunningOptions } from '../../../../core/function-test/test-file/running-options.ts';
+import { didYouMean } from '../../../../core/text/did-you-mean.ts';
+import { Deadline } from '../../../../core/watchdog/deadline.ts';
+import { openPorts } from '../../../remote/ports.ts';
+import { isRemote, remoteAt } from '../../../remote/reach/addresses.ts';
+import { RemoteHosts } from '../../../remote/remote-hosts.ts';
+import { newRemoteRun } from '../../../remote/remote-run.ts';
+import { listens } from '../../../servers/listens.ts';
+import type { HostProvider, HostsListener, Place } from '../host-provider.ts';
+import { FaultInjector } from './faults/inject.ts';
+import { canInject } from './faults/support.ts';
+import { placeAt } from './place.ts';
+
+/** Time within which a started program must listen, time between two attempts to connect, and time for each, ms. */
+const LISTENS_WITHIN = 60_000;
+const ASK_EVERY = 100;
+const ANSWERS_WITHIN = 10_000;
+
+/** Hosts that run already, on any machine. Momus starts nothing there. Faults are commands of the user's, or else its own where it reaches the hosts by itself. */
+export class RunningProvider implements HostProvider {
+  readonly kind = 'running';
+  readonly names: NodeId[] = [];
+  private readonly began = process.hrtime.bigint();
+  private readonly given: RunningOptions | (() => RunningOptions);
+  private known: Known | undefined;
+  /** The hosts that Momus reaches by itself, such as `ssh://db1.test`; undefined if there are none. */
+  remotes: RemoteHosts | undefined;
+  /** The ports on which each remote host listened when the test began. */
+  private readonly ports = new Map<NodeId, readonly number[]>();
+  private readonly faults: FaultInjector;
+
+  /** A function is called when the test first needs a host: what its hooks start has no address before. */
+  constructor(options: RunningOptions | (() => RunningOptions), listener: HostsListener) {
+    this.given = options;
+    this.faults = new FaultInjector(this, (host) => listener.onKilled(host));
+    if (typeof options !== 'function') this.read();
+  }
+
+  /** Connects to the hosts that Momus reaches by itself. */
+  static async open(
+    options: RunningOptions | (() => RunningOptions),
+    listener: HostsListener,
+  ): Promise<RunningProvider> {
+    const hosts = new RunningProvider(options, listener);
+    const addresses = typeof options === 'function' ? {} : remotesIn(options);
+    if (Object.keys(addresses).length === 0) return hosts;
+    const remotes = await hosts.connect(addresses);
+    remotes.lost.catch((error) => listener.fail(error));
+    return hosts;
+  }
+
+  private async connect(addresses: Readonly<Record<NodeId, string>>): Promise<RemoteHosts> {
+    const byName = new Map(Object.entries(addresses).map(([name, url]) => [name, remoteAt(url)]));
+    // Reject bad client addresses before connecting to anything.
+    for (const [name, { clients }] of byName) if (clients !== undefined) placeAt(name, clients);
+    const remotes = await RemoteHosts.open(byName, newRemoteRun());
+    this.remotes = remotes;
+    try {
+      for (const host of remotes.all()) {
+        this.ports.set(host.id, await openPorts(host));
+        this.locate(host.id);
+        this.add(host.id);
+      }
+    } catch (error) {
+      await remotes.close();
+      throw error;
+    }
+    return remotes;
+  }
+
+  isRemote(name: NodeId): boolean {
+    return this.ports.has(name);
+  }
+
+  /** Updates the address of a remote host; a restarted container may have a new one. */
+  locate(name: NodeId): void {
+    const { remote, traits } = this.remotes!.host(name);
+    this.places.set(
+      name,
+      remote.clients === undefined ? { host: traits.address } : placeAt(name, remote.clients),
+    );
+  }
+
+  private read(): Known {
+    if (this.known !== undefined) return this.known;
+    const { given } = this;
+    const options = typeof given === 'function' ? given() : given;
+    if (typeof given === 'function' && Object.keys(remotesIn(options)).length > 0)
+      throw new UsageError(
+        "running: hosts such as 'ssh://db1.test' must be known before the test begins: give an object, not a function",
+      );
+    this.known = { options, places: placesIn(options) };
+    for (const name of this.known.places.keys()) this.add(name);
+    return this.known;
+  }
+
+  get options(): RunningOptions {
+    return this.read().options;
+  }
+
+  get places(): Map<NodeId, Place> {
+    return this.read().places;
+  }
+
+  now(): number {
+    return Number(process.hrtime.bigint() - this.began);
+  }
+
+  add(name: NodeId): void {
+    if (!this.names.includes(name)) this.names.push(name);
+  }
+
+  /** The hosts that Momus reaches by itself, where there are any: the others are for clients alone. */
+  get victims(): NodeId[] {
+    return this.remotes?.all().map(({ id }) => id) ?? [...this.places.keys()];
+  }
+
+  placeOf(name: string): Place | undefined {
+    return this.places.get(name);
+  }
+
+  /** Gives the name of a host that has a port of its own: only connections to the name lead there. */
+  addressOf(host: NodeId): string {
+    const place = this.places.get(host);
+    return place?.port === undefined ? (place?.host ?? host) : host;
+  }
+
+  isUsed(host: NodeId): boolean {
+    return this.places.has(host);
+  }
+
+  messages(): [] {
+    return [];
+  }
+
+  outputOf(): string {
+    return '';
+  }
+
+  lastLines(): Readonly<Record<NodeId, readonly string[]>> {
+    return {};
+  }
+
+  /** Waits for a program that runs already. */
+  async start(host: NodeId): Promise<void> {
+    if (!this.places.has(host))
+      throw new Error(
+        `the running world starts nothing: say where ${host} runs, as in running: { hosts: { ${host}: 'localhost:3000' } }`,
+      );
+    await this.ready(host);
+  }
+
+  async ready(host: NodeId): Promise<void> {
+    const place = this.places.get(host);
+    if (place === undefined) return;
+    const deadline = new Deadline(LISTENS_WITHIN);
+    for (;;) {
+      const port = await this.closedPort(host);
+      if (port === undefined) return;
+      if (deadline.isOver)
+        throw new Error(
+          `${host}: nobody has listened at ${place.host}:${port} for ${LISTENS_WITHIN / 1e3} s`,
+        );
+      await sleep(ASK_EVERY);
+    }
+  }
+
+  /** A port at which a host should listen and doesn't: that of its address, or else one that it had when the test began. */
+  async closedPort(name: NodeId): Promise<number | undefined> {
+    const { host, port } = this.places.get(name)!;
+    if (port !== undefined) return (await listens(host, port, ANSWERS_WITHIN)) ? undefined : port;
+    const before = this.ports.get(name) ?? [];
+    const now = before.length === 0 ? [] : await openPorts(this.remotes!.host(name));
+    return before.find((one) => !now.includes(one));
+  }
+
+  can(fault: FaultKind): true | string {
+    return canInject(fault, this.options, this.remotes);
+  }
+
+  canShape(policy: Partial<LinkPolicy>): true | string {
+    return this.remotes?.canShape(policy) ?? true;
+  }
+
+  inject(fault: Fault): Promise<unknown> {
+    return this.faults.inject(fault);
+  }
+
+  healAll(): Promise<void> {
+    return this.faults.healAll();
+  }
+
+  async stop(): Promise<Readonly<Record<string, number>>> {
+    const nanos = this.now();
+    try {
+      await this.faults.close();
+    } finally {
+      await this.remotes?.close();
+    }
+    return { nanos, hosts: this.names.length - 1 };
+  }
+}
+
+interface Known {
+  readonly options: RunningOptions;
+  readonly places: Map<NodeId, Place>;
+}
+
+function placesIn(options: RunningOptions): Map<NodeId, Place> {
+  for (const name of Object.keys(options)) {
+    if (name === 'hosts' || COMMANDS.some((command) => command === name)) continue;
+    throw new UsageError(`running: there is no "${name}"${didYouMean(name, ['hosts', ...COMMANDS])}`);
+  }
+  return new Map(
+    Object.entries(options.hosts ?? {})
+      .filter(([, address]) => !isRemote(address))
+      .map(([name, address]) => [name, placeAt(name, address)]),
+  );
+}
+
+/** The addresses of hosts that Momus reaches by itself. */
+function remotesIn({ hosts = {} }: RunningOptions): Record<NodeId, string> {
+  return Object.fromEntries(Object.entries(hosts).filter(([, address]) => isRemote(address)));
+}

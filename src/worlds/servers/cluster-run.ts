@@ -1,0 +1,142 @@
+import type { NodeId } from '../../core/faults/fault.ts';
+import { DiskFaultLog } from '../../core/ledger/disk-fault-log.ts';
+import { Deadline } from '../../core/watchdog/deadline.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import type { MemberOperator, NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
+import type { Artifacts, Observation, World } from '../../core/world/world.ts';
+import { watchLag } from './lag.ts';
+import { watchLeaders } from './leaders.ts';
+import { Operator } from './operator.ts';
+import { aborted, RealTimers } from './real-time.ts';
+import { type ClusterDeployment, ServerCluster, type ServerNode } from './server-cluster.ts';
+import type { ServerProcesses } from './server-processes.ts';
+import { Supervisor } from './supervisor.ts';
+import type { UnexpectedExit } from './unexpected-exit.ts';
+
+export interface ClusterRunOptions<Processes> {
+  readonly deployment: ClusterDeployment &
+    Pick<ProcessDeployment, 'members' | 'operator' | 'lastEnd' | 'mayEnd'>;
+  readonly sites: readonly NodeSite[];
+  /** Creates the process group of a node. Called by the constructor, so it must not use the run yet. */
+  processesOf(site: NodeSite, onExit: (exit: UnexpectedExit) => void): Processes;
+  /** Called after each start of a node's processes. */
+  onStart?(site: NodeSite): void;
+  /** Why an exit of this node is expected, apart from disk faults. */
+  explainExit?(node: NodeId): string | undefined;
+}
+
+/** The parts of a `World` that differ between the real-time worlds. */
+type WorldParts = Pick<World, 'kind' | 'can' | 'canShape' | 'client' | 'inject' | 'healAll'>;
+
+/**
+ * One run of a cluster in real time: its clock, supervisor, membership operator and observations. The local, remote
+ * and stdio worlds extend it with their own setup and teardown.
+ */
+export abstract class ClusterRun<Processes extends ServerProcesses & { resume(): unknown }> {
+  readonly cluster: ServerCluster<Processes>;
+  readonly diskFaults = new DiskFaultLog();
+  /** Undefined if membership is fixed. */
+  readonly operator: MemberOperator | undefined;
+  protected readonly timers = new RealTimers();
+  /** Functions that cancel periodic tasks when the run stops. */
+  protected readonly monitors: (() => void)[] = [];
+  protected leaders: () => readonly NodeId[] = () => [];
+  /** Aborts the run because the world itself has failed. */
+  protected fail: (error: Error) => void = () => {};
+  private readonly failure = new Promise<never>((_, reject) => {
+    this.fail = reject;
+  });
+  private readonly supervisor: Supervisor;
+  private readonly listeners: ((observation: Observation) => void)[] = [];
+  private began = process.hrtime.bigint();
+
+  constructor({ deployment, sites, processesOf, onStart, explainExit }: ClusterRunOptions<Processes>) {
+    // The failure is reported by `World.run`.
+    this.failure.catch(() => {});
+    const servers = sites.map((site) => {
+      const processes = processesOf(site, (exit) => this.supervisor.exited(server, exit));
+      const server: ServerNode<Processes> = { site, processes, exit: null, gone: false };
+      return server;
+    });
+    const started = ({ site }: ServerNode) => {
+      this.diskFaults.start(site.id);
+      onStart?.(site);
+    };
+    const cluster = new ServerCluster(servers, deployment, started, (time) => new Deadline(time));
+    const report = (observation: Observation) => this.report(observation);
+    const { members: changes } = deployment;
+    this.cluster = cluster;
+    this.operator = deployment.operator ?? (changes && new Operator({ cluster, changes, report }));
+    this.supervisor = new Supervisor({
+      cluster,
+      deployment,
+      report,
+      explains: (node) => this.diskFaults.of(node) ?? explainExit?.(node),
+    });
+  }
+
+  /** Sets up the hosts, waits until the cluster is ready, and calls `startClock`. */
+  abstract start(): Promise<void>;
+
+  /** Kills all processes and removes whatever `start` created, even if it failed halfway. */
+  protected abstract tearDown(): Promise<Artifacts>;
+
+  async stop(): Promise<Artifacts> {
+    const nanos = this.now();
+    this.timers.close();
+    this.cluster.end();
+    this.supervisor.end();
+    for (const cancel of this.monitors.splice(0)) cancel();
+    const artifacts = await this.tearDown();
+    return { ...artifacts, counts: { ...artifacts.counts, exits: this.supervisor.exits, nanos } };
+  }
+
+  /** Time since the cluster first became ready. */
+  now(): Nanos {
+    return Number(process.hrtime.bigint() - this.began);
+  }
+
+  report(observation: Observation): void {
+    for (const listener of this.listeners) listener(observation);
+  }
+
+  async resumeAll(): Promise<void> {
+    for (const { processes } of this.cluster.all()) await processes.resume();
+  }
+
+  /** Restarts all dead nodes. A node that does not become ready is reported, and does not fail the run. */
+  async restartAll(): Promise<void> {
+    for (const [node, why] of await this.cluster.recover())
+      this.report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
+  }
+
+  /** This run as the controller sees it. `signal` aborts the run. */
+  asWorld(parts: WorldParts, signal: AbortSignal | undefined): World {
+    return {
+      ...parts,
+      nodes: this.cluster.nodes.map(({ id }) => id),
+      now: () => this.now(),
+      after: (delay, wake) => this.timers.after(delay, wake),
+      primaries: () => this.leaders(),
+      start: () => this.start(),
+      stop: () => this.stop(),
+      observe: (listener) => void this.listeners.push(listener),
+      run: (body) => Promise.race([body(), this.failure, aborted(signal)]),
+    };
+  }
+
+  protected startClock(): void {
+    this.began = process.hrtime.bigint();
+  }
+
+  /** Polls for leaders and reports stalls of the controller until the run stops. */
+  protected startMonitors(): void {
+    const leaders = watchLeaders(this.cluster);
+    this.leaders = leaders.now;
+    const reportLag = (stall: unknown) => this.report({ f: 'controller/lag', value: stall });
+    this.monitors.push(
+      leaders.end,
+      watchLag(() => this.now(), reportLag),
+    );
+  }
+}
