@@ -2,6 +2,7 @@ import type { ResolvedSpec } from '../core/spec/resolve.ts';
 import { shortNemesis, shortWorkload } from '../core/spec/short-form.ts';
 import { counted, grouped } from '../core/text/counts.ts';
 import { formatDuration } from '../core/world/nanos.ts';
+import { NEWEST_SEMANTICS } from '../core/world/semantics.ts';
 import { nameText, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
@@ -9,9 +10,11 @@ import type { Style } from './style.ts';
 export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width }: Style): string {
   const { spec } = resolved;
   const sabotage = spec.sabotage === undefined ? [] : [`sabotaged on purpose: ${spec.sabotage}`];
+  const semantics =
+    (spec.semantics ?? NEWEST_SEMANTICS) < NEWEST_SEMANTICS ? [`semantics ${spec.semantics}`] : [];
   if (resolved.kind === 'function') {
     const where = spec.world === 'sim' ? [] : [`${spec.world} world`];
-    const details = [spec.workload, ...where, seeds, ...sabotage];
+    const details = [spec.workload, ...where, seeds, ...semantics, ...sabotage];
     return `${paint.bold(nameText(spec.system))}\n${wrapBetween(details.map(nameText), width)}`;
   }
   const bugs = spec.bugs.length === 0 ? '' : ` with ${spec.bugs.join(' and ')}`;
@@ -24,6 +27,7 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
     `${grouped(spec.rate)} operations/s`,
     formatDuration(spec.timeLimit),
     seeds,
+    ...semantics,
     ...sabotage,
   ];
   return `${paint.bold(nameText(`${spec.system}${bugs}`))}\n${paint.dim(wrapBetween(details.map(nameText), width))}`;

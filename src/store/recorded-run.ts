@@ -4,6 +4,7 @@ import type { History } from '../../histories/history.ts';
 import { readHistory } from '../../histories/read.ts';
 import { whyTooNew } from '../../histories/stored-version.ts';
 import { UsageError } from '../core/errors/usage-error.ts';
+import { chosenWorld } from '../core/spec/auto-world.ts';
 import { readSpecFile } from '../core/spec/file/read-spec.ts';
 import type { YamlFile } from '../core/spec/file/yaml-file.ts';
 import type { Inevitability } from '../core/spec/inevitability.ts';
@@ -11,6 +12,7 @@ import { anomalyKinds, type Outcome } from '../core/spec/outcome.ts';
 import { functionTestSpec } from '../core/spec/resolve-function-test.ts';
 import type { SpecInput } from '../core/spec/schema.ts';
 import type { TestSpec } from '../core/spec/test-spec.ts';
+import { FIRST_SEMANTICS, impliedSettings } from '../core/world/semantics.ts';
 import { isSimulated } from '../core/world/world.ts';
 import { ensureFile, textIn } from './plain-file.ts';
 import { HISTORY_FILE, RUN_FILE, type RunManifest, SPEC_FILE, VERDICT_FILE, WHY_FILE } from './run-folder.ts';
@@ -70,10 +72,10 @@ export function openRun(folder: string): RecordedRun {
 function specIn(file: string): TestSpec {
   ensureFile(file);
   const { anomalies, ...data } = readStoredSpec(file).data;
-  const { system, seed, workload, world = 'sim' } = data;
+  const { system, seed, workload } = data;
   if (system === undefined || seed === undefined || workload === undefined)
     throw new UsageError(`${file}: is no spec of a run: it lacks a system, a workload or a seed`);
-  const given = { ...data, world } as TestSpec;
+  const given = { ...data, world: chosenWorld(data.world) ?? 'sim' } as TestSpec;
   return data.nodes === undefined ? functionTestSpec(given) : given;
 }
 
@@ -81,13 +83,10 @@ function specIn(file: string): TestSpec {
 export function readStoredSpec(file: string): YamlFile<SpecInput> {
   const { data, ...rest } = readSpecFile(file);
   const isFunctionTest = data.nodes === undefined;
-  const record = isFunctionTest && basename(file) === SPEC_FILE ? manifestIn(dirname(file)) : undefined;
-  if (record === undefined) return { data, ...rest };
-  const former: SpecInput = {
-    ...(record.looks !== 'free' && { looks: 'timed' }),
-    ...(/^0\.[12]\./.test(record.momus) && isSimulated(data.world ?? 'sim') && { shell: 'ignored' }),
-  };
-  return { data: { ...former, ...data }, ...rest };
+  const mayImply = isFunctionTest && data.semantics === FIRST_SEMANTICS && basename(file) === SPEC_FILE;
+  const record = mayImply ? manifestIn(dirname(file)) : undefined;
+  if (record === undefined || !isSimulated(chosenWorld(data.world) ?? 'sim')) return { data, ...rest };
+  return { data: { ...impliedSettings(record), ...data }, ...rest };
 }
 
 /** Reads the manifest of a run; undefined when the run was cut short. */

@@ -47,7 +47,7 @@ test.each([
   [['test', 'etcd', '--disk', 'wet'], '--disk: no "wet"; choose from faulty, plain'],
   [['test', 'etcd', '--nodes', '50'], 'etcd runs on 1 to 9 nodes, not on 50'],
   [
-    ['test', 'etcd', '--verify-determinism'],
+    ['test', 'etcd', '--world', 'linux', '--verify-determinism'],
     '--verify-determinism: the linux world is not deterministic; the sim and virtual worlds are',
   ],
 ])('%j is refused with one line', async (args, line) => {

@@ -139,7 +139,8 @@ export const MAELSTROM = {
   '--log-stderr': 'print what the nodes wrote to stderr',
   '--log-net-send': 'keep all messages, in messages.jsonl',
   '--log-net-recv': 'the same',
-  '--world <world>': 'stdio: in real time; virtual: in virtual time, so that a seed gives the same run',
+  '--world <world>':
+    'auto or stdio: in real time; virtual: in virtual time, so that a seed gives the same run',
   '--seed <seed>': 'a number or a text (default: a fresh one, which is printed)',
   '--runs <n>': 'how many runs, each with the next seed (default: 1)',
   ...STORE,
@@ -156,7 +157,7 @@ export const REGRESS = {
   '--fixed': 'each must pass (default)',
   '--known': 'each must still fail; names those that no longer do',
   '--runs <n>':
-    'under how many other seeds a test is tried that no longer fails (default: 100; virtual world: 5)',
+    'under how many other seeds a test is tried that no longer fails (default: 100; with traced programs: 5)',
   '--threads <n>': THREADS,
   ...STRICT,
   '--junit <file.xml>': 'write a report as JUnit XML',
@@ -169,7 +170,7 @@ export type RegressFlags = Typed<typeof REGRESS>;
 
 export const REPLAY = {
   '--runs <n>':
-    'after a fix: how many other runs confirm it, half with the recorded faults (default: 100; virtual world: 5)',
+    'after a fix: how many other runs confirm it, half with the recorded faults (default: 100; with traced programs: 5)',
   ...STORE,
   '--json': ONE_LINE,
   '--report [file.html]':
@@ -191,7 +192,7 @@ export type ReplayFlags = Typed<typeof REPLAY>;
 
 export const SAVE = {
   '--runs <n>':
-    'how many other runs measure how often it fails, for the time after a fix (default: 100; virtual world: 5)',
+    'how many other runs measure how often it fails, for the time after a fix (default: 100; with traced programs: 5)',
   '--json': ONE_LINE,
   ...STORE,
   ...IN_CONTAINER,

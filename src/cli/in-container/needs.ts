@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { requirementsOf } from '../../core/spec/requirements.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { type System, worldsOf } from '../../core/world/system.ts';
+import { AUTO } from '../../core/world/world.ts';
 import { isUsage } from '../../run/perform/describe-error.ts';
 import { registry } from '../../run/registry.ts';
 import { hasFunctionTests } from '../../run/user-files/declared-tests.ts';
@@ -86,7 +87,7 @@ function ofTest(resolved: ResolvedSpec): Partial<Needs>[] {
 /** The needs of function tests by the text of their file, with each world that it names. */
 function ofUnloaded({ system, world, traced }: NamedTest): Partial<Needs>[] {
   const file = resolve(system!);
-  if (world !== undefined) return ofFunction(file, world, traced);
+  if (world !== undefined && world !== AUTO) return ofFunction(file, world, traced);
   return [
     ...ofFunction(file, 'sim', traced ?? 'as needed'),
     ...worldsIn(readFileSync(file, 'utf8'))

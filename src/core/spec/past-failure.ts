@@ -1,5 +1,6 @@
-import type { WorldKind } from '../world/world.ts';
+import { tracesPrograms } from './auto-world.ts';
 import type { ScriptedFault } from './script.ts';
+import type { TestSpec } from './test-spec.ts';
 
 /** How often a test failed, each time with another seed. */
 export interface FailureRate {
@@ -12,8 +13,8 @@ const MANY = 100;
 const FEW = 5;
 
 /** Number of runs under other seeds that confirm a fix. */
-export function runsToConfirm(world: WorldKind): number {
-  return world === 'sim' ? MANY : FEW;
+export function runsToConfirm(spec: TestSpec): number {
+  return spec.world === 'sim' && !tracesPrograms(spec) ? MANY : FEW;
 }
 
 /** Facts about a failed run, with which a changed program is compared. */

@@ -1,4 +1,5 @@
 import type { Deployed } from '../world/deploy.ts';
+import { unsupportedSemantics } from '../world/semantics.ts';
 import type { System } from '../world/system.ts';
 import type { SystemModel } from '../world/system-model.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
@@ -6,16 +7,22 @@ import type { Mistakes } from './mistakes.ts';
 import type { SpecInput } from './schema.ts';
 import { LINUX_DEFAULTS } from './test-spec.ts';
 
-/** Refuses settings for which a world must decide about time and threads. */
+/** Rejects a version of the semantics that this release does not have. */
+export function refuseSemantics({ semantics }: SpecInput, mistakes: Mistakes): void {
+  const problem = semantics === undefined ? undefined : unsupportedSemantics(semantics);
+  if (problem !== undefined) mistakes.add(['semantics'], `semantics: ${problem}`);
+}
+
+/** Rejects settings for which a world must control time and threads. `mayTrace`: whether the run can have traced programs. */
 export function refuseRealTime(
   { branch, steering, switches, schedule }: SpecInput,
   world: WorldKind,
+  mayTrace: boolean,
   mistakes: Mistakes,
 ): void {
-  if (switches === 'instructions' && world !== 'virtual')
-    mistakes.add(['switches'], 'only the virtual world switches between instructions');
-  if (schedule === 'priorities' && world !== 'virtual')
-    mistakes.add(['schedule'], 'only the virtual world schedules threads by priorities');
+  const onlyTraced = `applies only to traced programs, and this test has none in the ${world} world`;
+  if (switches === 'instructions' && !mayTrace) mistakes.add(['switches'], `switches: ${onlyTraced}`);
+  if (schedule === 'priorities' && !mayTrace) mistakes.add(['schedule'], `schedule: ${onlyTraced}`);
   if (branch !== undefined && !isSimulated(world))
     mistakes.add(['branch'], 'branch: only runs in virtual time can be repeated up to a moment');
   if (steering !== undefined && !isSimulated(world))

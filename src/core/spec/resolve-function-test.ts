@@ -6,13 +6,14 @@ import {
   type TestWorld,
   testsToRun,
   usualTimeLimit,
-  worldOfTest,
 } from '../world/function-tests.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { Parameters } from '../world/parameters.ts';
 import type { Branch, Seed } from '../world/random.ts';
+import { NEWEST_SEMANTICS } from '../world/semantics.ts';
 import type { SystemModel } from '../world/system-model.ts';
-import type { WorldKind } from '../world/world.ts';
+import { AUTO, type WorldKind } from '../world/world.ts';
+import { chosenWorld } from './auto-world.ts';
 import type { Mistakes } from './mistakes.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
 import { refuseRealTime } from './refuse-machine.ts';
@@ -55,15 +56,24 @@ export function resolveFunctionTest(
   for (const [setting, instead] of CALLS)
     if (isGiven(setting === 'model' ? otherModel(input.model) : input[setting]))
       mistakes.add([setting], `${setting}: a test that is a function says this itself: ${instead}`);
-  const world = input.world ?? worldOfTest(test);
+  // A stored spec lists the programs that were traced, and replays that way even if the test now declares another world.
+  const isPinned = input.world === AUTO && input.traced !== undefined;
+  const chosen = isPinned ? 'sim' : (chosenWorld(input.world) ?? test?.world);
+  const world = chosen ?? 'sim';
+  const traced = input.traced ?? usualTracing(chosen);
   if (!TEST_WORLDS.includes(world as TestWorld))
     mistakes.add(
       ['world'],
-      `${input.system}: tests that are functions don't run in the ${world} world; they do in ${TEST_WORLDS.join(', ')}`,
+      `${input.system}: tests that are functions don't run in the ${world} world; they do in ${[AUTO, ...TEST_WORLDS].join(', ')}`,
     );
-  refuseRealTime(input, world, mistakes);
-  if (input.traced !== undefined && input.traced !== 'none' && world !== 'sim')
-    mistakes.add(['traced'], `traced: only in the sim world; in the ${world} world all programs are real`);
+  refuseRealTime(
+    input,
+    world,
+    world === 'virtual' || (world === 'sim' && (traced ?? 'none') !== 'none'),
+    mistakes,
+  );
+  if (traced !== undefined && traced !== 'none' && traced.length > 0 && world !== 'sim')
+    mistakes.add(['traced'], `traced: only in the auto world; in the ${world} world all programs are real`);
   if (input.timeLimit === 0) mistakes.add(['timeLimit'], 'no test ends within a time limit of 0');
   const script = input.script as Script | undefined;
   if (script !== undefined) refuseScript(script, null, 0, mistakes);
@@ -78,13 +88,17 @@ export function resolveFunctionTest(
     workload: name,
     seed: input.seed,
     timeLimit: input.timeLimit ?? test.timeLimit,
-    ...{ script, branch: input.branch, steering: input.steering, world },
+    script,
+    branch: input.branch,
+    steering: input.steering,
+    world,
+    semantics: input.semantics,
     images: input.images,
     variables: input.variables,
     failFast: input.failFast,
     ...choicesOf({
       ...input,
-      traced: input.traced ?? usualTracing(input.world ?? test.world),
+      traced: world === 'sim' ? traced : undefined,
       strict: input.strict ?? test.strict,
       fewSuccesses: input.fewSuccesses ?? test.fewSuccesses,
     }),
@@ -140,6 +154,7 @@ export function functionTestSpec({
   branch,
   steering,
   world,
+  semantics = NEWEST_SEMANTICS,
   images,
   variables,
   timeLimit = usualTimeLimit(world),
@@ -147,6 +162,7 @@ export function functionTestSpec({
   ...choices
 }: Pick<TestSpec, 'system' | 'workload' | 'seed' | 'world'> & {
   readonly systemParameters?: TestSpec['systemParameters'] | undefined;
+  readonly semantics?: number | undefined;
   readonly timeLimit?: Nanos | undefined;
   readonly script?: Script | undefined;
   readonly images?: TestSpec['images'] | undefined;
@@ -156,13 +172,25 @@ export function functionTestSpec({
   readonly failFast?: boolean | undefined;
 } & Partial<Choices>): TestSpec {
   return {
-    ...{ system, bugs: [], systemParameters, workload, workloadParameters: {}, nemeses: [] },
-    ...{ ...NO_SIZES, timeLimit, seed, model: MODEL, beyondModel: false, failFast },
+    system,
+    bugs: [],
+    systemParameters,
+    workload,
+    workloadParameters: {},
+    nemeses: [],
+    ...NO_SIZES,
+    timeLimit,
+    seed,
+    model: MODEL,
+    beyondModel: false,
+    failFast,
     ...(script === undefined ? {} : { script }),
     ...(branch === undefined ? {} : { branch }),
     ...(steering && { steering }),
     ...choicesInFunctions(choices),
-    ...{ written: true, world },
+    written: true,
+    world,
+    semantics,
     ...(images === undefined ? {} : { images }),
     ...(variables === undefined ? {} : { variables }),
   };

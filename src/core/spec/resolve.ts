@@ -1,5 +1,4 @@
 import type { Checker } from '../../../checkers/checker.ts';
-import type { Nemesis } from '../../../nemeses/nemesis.ts';
 import type { Workload, WorkloadOptions } from '../../../workloads/shared/workload.ts';
 import type { NodeId } from '../faults/fault.ts';
 import { type Deployed, deploy } from '../world/deploy.ts';
@@ -7,22 +6,29 @@ import { type Promised, promisesInTime } from '../world/liveness.ts';
 import { SECOND } from '../world/nanos.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
-import { randomOf, type Seed } from '../world/random.ts';
+import type { Seed } from '../world/random.ts';
+import { NEWEST_SEMANTICS } from '../world/semantics.ts';
 import { type Guarantee, type System, worldsOf } from '../world/system.ts';
-import { BENIGN, beyond, formatModel, type SystemModel, wilder } from '../world/system-model.ts';
+import { BENIGN, beyond, type SystemModel, wilder } from '../world/system-model.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
+import { autoWorld, chosenWorld } from './auto-world.ts';
 import { defaultNemeses } from './default-nemeses.ts';
-import { faultyNodes } from './faulty-nodes.ts';
 import type { DataPath } from './file/yaml-file.ts';
 import { refuseTooLong } from './longest-run.ts';
 import { Mistakes } from './mistakes.ts';
-import { readNemesisParameters, withPlaces } from './nemesis-parameters.ts';
-import type { NemesisSpec } from './nemesis-text.ts';
+import { withPlaces } from './nemesis-parameters.ts';
 import { plainParameters, readPlainParameters } from './plain-parameters.ts';
-import { refuseHosts, refuseLinuxSettings, refuseMachine, refuseRealTime } from './refuse-machine.ts';
+import {
+  refuseHosts,
+  refuseLinuxSettings,
+  refuseMachine,
+  refuseRealTime,
+  refuseSemantics,
+} from './refuse-machine.ts';
 import { refuseScript } from './refuse-script.ts';
 import type { Registry, TestRegistry } from './registry.ts';
 import { type FunctionTest, resolveFunctionTest } from './resolve-function-test.ts';
+import { type ResolvedNemesis, resolveNemeses, tooManyLiars } from './resolve-nemeses.ts';
 import type { SpecInput } from './schema.ts';
 import type { Script } from './script.ts';
 import {
@@ -35,11 +41,7 @@ import {
   type TestSpec,
 } from './test-spec.ts';
 
-/** A nemesis with its parameters read. */
-export interface ResolvedNemesis {
-  readonly nemesis: Nemesis;
-  readonly parameters: AnyParameterValues;
-}
+export type { ResolvedNemesis };
 
 /** A test with every default filled in: of a system, or a function. */
 export type ResolvedSpec = SystemTest | FunctionTest;
@@ -94,6 +96,7 @@ export function resolveSpec(
   locate: LocateSetting = () => undefined,
 ): ResolvedSpec {
   const mistakes = new Mistakes(locate);
+  refuseSemantics(input, mistakes);
   const file = own(registry.functionTests ?? {}, input.system);
   if (file !== undefined) return resolveFunctionTest(input, file, mistakes);
   const system = mistakes.named('system', input.system, registry.systems, ['system']);
@@ -123,7 +126,7 @@ export function resolveSpec(
   const assumes = (deployed && system.assumesWith?.(deployed.parameters)) ?? system.assumes;
   if (world === 'linux') refuseMachine(input, system, assumes, deployed, mistakes);
   else refuseLinuxSettings(input, deployed, mistakes);
-  refuseRealTime(input, world, mistakes);
+  refuseRealTime(input, world, world === 'virtual', mistakes);
   const model = { ...assumes, ...defined(input.model ?? {}) };
   const bears = bearable(deployed, settings.nodes);
   const promises = deployed && system.promises?.(deployed.parameters, workloadName(system, bugs, input));
@@ -161,6 +164,7 @@ export function resolveSpec(
     ...(input.branch === undefined ? {} : { branch: input.branch }),
     ...(input.steering && { steering: input.steering }),
     world,
+    semantics: input.semantics ?? NEWEST_SEMANTICS,
     ...choicesOf(input),
     ...(input.hosts && { hosts: input.hosts }),
     ...(input.images === undefined ? {} : { images: input.images }),
@@ -192,7 +196,7 @@ export function beyondAssumptions({ assumes, nemeses, spec, bears }: SystemTest)
 
 function resolveWorld(system: System, input: SpecInput, mistakes: Mistakes): WorldKind {
   const worlds = worldsOf(system);
-  const world = input.world ?? (input.hosts === undefined ? worlds[0] : 'running');
+  const world = chosenWorld(input.world) ?? autoWorld(system, input);
   if (!worlds.includes(world)) {
     const why = world === 'sim' ? ', which runs nothing but Node programs' : '';
     mistakes.add(
@@ -316,73 +320,6 @@ interface Tested {
 /** Number of faulty nodes that a system tolerates; undefined where it declares none. */
 function bearable(deployed: Deployed | undefined, nodes: number): number | undefined {
   return deployed?.kind === 'programs' ? deployed.deployment.bears?.(nodes) : undefined;
-}
-
-/** Part of an error, `2 Byzantine nodes among 4`, where a nemesis makes more nodes lie than the system tolerates; else empty. */
-function tooManyLiars(
-  nemesis: Nemesis,
-  parameters: AnyParameterValues,
-  bears: number | undefined,
-  nodes: number,
-): string[] {
-  const liars = bears === undefined ? 0 : (nemesis.liars?.(parameters, bears) ?? 0);
-  return liars > (bears ?? 0) ? [`${liars} Byzantine node${liars === 1 ? '' : 's'} among ${nodes}`] : [];
-}
-
-interface FaultBounds {
-  readonly system: System;
-  readonly bears: number | undefined;
-  readonly nodes: readonly NodeId[];
-  readonly model: SystemModel;
-  readonly beyondModel: boolean;
-}
-
-function resolveNemeses(
-  given: readonly NemesisSpec[],
-  bounds: FaultBounds,
-  registry: Registry,
-  mistakes: Mistakes,
-): ResolvedNemesis[] {
-  return given.flatMap((entry, i) => {
-    const nemesis = mistakes.named('nemesis', entry.name, registry.nemeses, ['nemeses', i, 'name']);
-    if (nemesis === undefined) return [];
-    const resolved = mistakes.attempt(['nemeses', i, 'parameters'], () => {
-      const parameters = readNemesisParameters(nemesis, entry.parameters);
-      // What a nemesis refuses, it refuses here: more targets than nodes, a pace of nothing.
-      const { nodes, model } = bounds;
-      const random = randomOf('');
-      const faulty = faultyNodes(nodes, bounds, random);
-      nemesis.generator({
-        ...{ nodes, ...faulty, model, parameters, random },
-        clients: true,
-        primaries: () => [],
-      });
-      return { nemesis, parameters };
-    });
-    if (resolved === undefined) return [];
-    const excess = beyond(bounds.model, nemesis.permits(resolved.parameters));
-    if (excess.length > 0 && !bounds.beyondModel)
-      mistakes.add(['nemeses', i, 'name'], outsideModel(nemesis.name, excess, bounds.model));
-    const [liars] = tooManyLiars(nemesis, resolved.parameters, bounds.bears, bounds.nodes.length);
-    if (liars !== undefined && !bounds.beyondModel)
-      mistakes.add(['nemeses', i, 'parameters'], moreThanBorne(nemesis.name, liars, bounds));
-    return [resolved];
-  });
-}
-
-function outsideModel(nemesis: string, excess: readonly string[], model: SystemModel): string {
-  const flags = excess.map((part) => `--${part.replace('nodes ', 'node-faults ')}`).join(' ');
-  return (
-    `nemesis ${nemesis} goes beyond the model of this test (${formatModel(model)}): it needs ${excess.join(', ')}; ` +
-    `widen the model (${flags}), or go on all the same with --beyond-model`
-  );
-}
-
-function moreThanBorne(nemesis: string, liars: string, { system, bears = 0 }: FaultBounds): string {
-  return (
-    `nemesis ${nemesis}: ${liars}, and ${system.name} tolerates ${bears === 0 ? 'none' : bears}; ` +
-    'go on all the same with --beyond-model'
-  );
 }
 
 /** The properties that have a value. */

@@ -1,6 +1,7 @@
 import { usualTimeLimit, worldOfTest } from '../world/function-tests.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues, Parameters } from '../world/parameters.ts';
+import { NEWEST_SEMANTICS } from '../world/semantics.ts';
 import { worldsOf } from '../world/system.ts';
 import { withPlaces } from './nemesis-parameters.ts';
 import { formatNemesis, formatPlain } from './nemesis-text.ts';
@@ -54,6 +55,7 @@ function functionArguments({ spec, declared }: FunctionTest): string[] {
       ...(sizesOf(spec) as RunSettings),
       model: spec.model,
       timeLimit,
+      semantics: NEWEST_SEMANTICS,
       ...(usualWorld && { world: usualWorld }),
     }),
   ];
@@ -66,7 +68,12 @@ function systemArguments(test: SystemTest): string[] {
     ...spec.bugs.flatMap((bug) => ['--bug', bug]),
     ...['--workload', shortWorkload(test), '--nemesis', shortNemeses(test)],
     ...parameters.flatMap(([name, value]) => ['--param', `${name}=${formatPlain(value)}`]),
-    ...flagsFor(spec, { ...defaults, model: assumes, world: worldsOf(system)[0] }),
+    ...flagsFor(spec, {
+      ...defaults,
+      model: assumes,
+      world: worldsOf(system)[0],
+      semantics: NEWEST_SEMANTICS,
+    }),
   ];
 }
 

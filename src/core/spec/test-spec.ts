@@ -37,6 +37,8 @@ export interface TestSpec extends RunSettings, Choices {
    */
   readonly written?: true;
   readonly world: WorldKind;
+  /** Version of the simulation's semantics; absent: the newest. `resolveSpec` always sets it. */
+  readonly semantics?: number;
   /** Addresses of the hosts on which servers are started; only in the running world. */
   readonly hosts?: readonly string[];
   /** Container images that the run uses; absent: those for which their names stand now. */

@@ -12,6 +12,9 @@ import type { Nanos } from './nanos.ts';
 export const WORLD_KINDS = ['sim', 'virtual', 'linux', 'stdio', 'running'] as const;
 export type WorldKind = (typeof WORLD_KINDS)[number];
 
+/** The default world: Momus chooses how to run the test. Resolving a spec replaces it with a `WorldKind`. */
+export const AUTO = 'auto';
+
 /** Whether time is virtual there, so that everything follows from the seed. */
 export function isSimulated(world: WorldKind): boolean {
   return world === 'sim' || world === 'virtual';

@@ -1,10 +1,12 @@
 import type { History } from '../../../histories/history.ts';
+import { worldName } from '../../core/spec/auto-world.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { shortNemeses, shortWorkload, testArguments } from '../../core/spec/short-form.ts';
 import { isChanged } from '../../core/spec/test-spec.ts';
 import { formatDuration } from '../../core/world/nanos.ts';
 import { formatModel } from '../../core/world/system-model.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import type { Command, Fact } from '../browser/format/header.ts';
 import { ofRun } from '../record/commands.ts';
 import type { Shown } from './page.ts';
@@ -41,7 +43,10 @@ export function shownRun(resolved: ResolvedSpec, outcome: Outcome, history: Hist
 function factsOf(resolved: ResolvedSpec): Fact[] {
   const { spec } = resolved;
   if (resolved.kind === 'function')
-    return [['seed', String(spec.seed)], ...(spec.world === 'sim' ? [] : [['world', spec.world] as const])];
+    return [
+      ['seed', String(spec.seed)],
+      ['world', worldName(spec)],
+    ];
   return [
     ['seed', String(spec.seed)],
     ['workload', shortWorkload(resolved)],
@@ -61,7 +66,7 @@ function commandsOf(resolved: ResolvedSpec, { valid }: Outcome, { momus, run }: 
   if (!isChanged(spec))
     commands.push(['Run it again, anywhere', [momus, ...testArguments(resolved)].join(' ')]);
   else if (run !== undefined) commands.push(['Run it again', ofRun('replay', { momus, run })]);
-  if (valid === false && run !== undefined && spec.world === 'sim')
+  if (valid === false && run !== undefined && isSimulated(spec.world))
     commands.push(
       ['Find the moment at which it became inevitable', ofRun('why', { momus, run })],
       ['Find the smallest test that still fails', ofRun('shrink', { momus, run })],

@@ -38,15 +38,15 @@ export interface Commands {
 }
 
 export function commandsFor(
-  { world, script }: TestSpec,
+  spec: TestSpec,
   valid: Validity,
   { momus, run, folder, store, replay }: Place,
 ): Commands {
   if (replay !== undefined || run === undefined || folder === undefined) return { replay: replay ?? momus };
   const of = (command: string) => ofRun(command, { momus, run, store });
-  const repeats = isSimulated(world);
+  const repeats = isSimulated(spec.world);
   // A script is of one seed.
-  const seeds = script === undefined ? ` --runs ${runsToConfirm(world)}` : '';
+  const seeds = spec.script === undefined ? ` --runs ${runsToConfirm(spec)}` : '';
   return {
     replay: of('replay'),
     ...(repeats ? { log: `${of('replay')} --log` } : {}),

@@ -1,3 +1,4 @@
+import { isAuto } from '../../core/spec/auto-world.ts';
 import { isFunctionTest, isUnderSwarm, type TestSpec } from '../../core/spec/test-spec.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { Branch, RandomStream, Seed } from '../../core/world/random.ts';
@@ -35,7 +36,7 @@ export type SteeredSpec = TestSpec & { readonly steering: Steering };
 /** A run of a new seed, steered in a way that is drawn. It has no more operations, time or kinds of faults than the test. */
 export function steered(test: ExploredTest, seed: Seed, random: RandomStream): SteeredSpec {
   const { spec, servers } = test;
-  const byPriorities = spec.world === 'virtual' && random.chance(SHARE_OF_PRIORITIES);
+  const byPriorities = drawsPriorities(spec, seed, random);
   const seeded = { ...spec, seed, ...(byPriorities && { schedule: 'priorities' as const }) };
   if (isFunctionTest(spec)) return { ...seeded, steering: steeringOf(spec, HASTES_OF_PROGRAMS, random) };
   const { share, least } = random.pick(LENGTHS);
@@ -45,6 +46,12 @@ export function steered(test: ExploredTest, seed: Seed, random: RandomStream): S
   const rate = Math.min(spec.rate, Math.max(LEAST_RATE, Math.round(spec.rate * random.pick(LOADS))));
   const steering = steeringOf(spec, servers ? HASTES_OF_PROGRAMS : HASTES, random);
   return { ...seeded, timeLimit, rate, steering };
+}
+
+function drawsPriorities(spec: TestSpec, seed: Seed, random: RandomStream): boolean {
+  if (spec.world === 'virtual') return random.chance(SHARE_OF_PRIORITIES);
+  // A stream of its own, so that the search is unaffected where no program is traced.
+  return isAuto(spec) && random.fork(`schedule/${seed}`).chance(SHARE_OF_PRIORITIES);
 }
 
 /** The test that is explored. */

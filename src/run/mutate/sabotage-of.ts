@@ -24,7 +24,5 @@ export function sabotageOf({ sabotage: text, world }: TestSpec): Sabotage | unde
 /** Throws a `UsageError` for a world that cannot be sabotaged. */
 export function refuseRealTime(flag: string, world: TestSpec['world']): void {
   if (!isSimulated(world))
-    throw new UsageError(
-      `${flag}: the ${world} world runs in real time and cannot be sabotaged; use --world sim or --world virtual`,
-    );
+    throw new UsageError(`${flag}: the ${world} world runs in real time and cannot be sabotaged`);
 }

@@ -35,6 +35,7 @@ export async function performFunctionTest(
   const task = {
     ...{ file: file.file, test, seed, world, parameters, script, switches, traced, images, failFast },
     ...{ schedule, variables, looks, shell, branch, steering, timeLimit, date, fileSystem },
+    semantics: spec.semantics,
     sabotage: sabotageOf(spec),
   };
   const result = await (isReal(world)

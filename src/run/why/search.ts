@@ -1,8 +1,8 @@
 import type { History } from '../../../histories/history.ts';
+import { tracesPrograms } from '../../core/spec/auto-world.ts';
 import type { Inevitability, Share } from '../../core/spec/inevitability.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { FailureRate } from '../../core/spec/past-failure.ts';
-import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { turnText } from '../../report/turn-text.ts';
 import type { RunPool } from '../pool/run-pool.ts';
@@ -62,7 +62,7 @@ export async function findTurn(
   const momentOf = (branch: number): Nanos => candidates[branch - 1]?.happening.time ?? last;
   const at = (branch: number) => results.get(branch) ?? { failed: 0, runs: 0 };
 
-  const isShort = hasServers(spec);
+  const isShort = tracesPrograms(spec);
   const most = isShort ? MAX_OF_SERVERS : MOST;
   const atOnce = isShort ? FEW : AT_ONCE;
   while ((futures.count + atOnce) * futures.cost <= most) {
@@ -97,11 +97,6 @@ export async function findTurn(
     shares: shares.sort((a, b) => a.at - b.at),
     runs: futures.count,
   };
-}
-
-/** Whether real programs run in it, traced. */
-function hasServers({ world, traced = [] }: TestSpec): boolean {
-  return world === 'virtual' || traced.length > 0;
 }
 
 /** Where the next futures branch off: on both sides of the likeliest moment, or wherever their results help most. Empty once enough is known. */

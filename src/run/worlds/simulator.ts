@@ -4,6 +4,7 @@ import { outsider } from '../../core/determinism/thread-state.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
+import { semanticsOf } from '../../core/world/semantics.ts';
 import { refuseMissing } from '../../worlds/local/npm-packages.ts';
 import type { ServersOptions } from '../../worlds/node/servers/servers-world.ts';
 import { simWorld } from '../../worlds/sim/world.ts';
@@ -15,7 +16,14 @@ export const simulatedPrograms: WorldMaker<'programs'> = (deployment, setting) =
   const { resolved, nodes, random, onHappening, halt, states = false, coverage } = setting;
   const steady = resolved.spec.script?.steady ?? false;
   return simWorld({
-    ...{ deployment, nodes, random, steady, coverage, states, halt },
+    deployment,
+    nodes,
+    random,
+    steady,
+    coverage,
+    states,
+    halt,
+    semantics: semanticsOf(resolved.spec),
     ...(onHappening === undefined ? {} : { onHappening: outsider(onHappening) }),
   });
 };
@@ -35,7 +43,11 @@ export function serversOptions(
   const { spec, system, systemParameters } = resolved;
   refuseMissing(system.name, deployment.npm);
   return {
-    ...{ deployment, nodes, random, changesMembers },
+    deployment,
+    nodes,
+    random,
+    changesMembers,
+    semantics: semanticsOf(spec),
     module: moduleOf(resolved),
     system: system.name,
     workload: spec.workload,

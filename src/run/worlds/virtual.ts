@@ -1,4 +1,5 @@
 import { outsider } from '../../core/determinism/thread-state.ts';
+import { semanticsOf } from '../../core/world/semantics.ts';
 import { refuseMissingPrograms } from '../../worlds/local/programs/missing.ts';
 import { schedulingOf } from '../../worlds/traced/schedule/scheduling.ts';
 import { refuseWithoutSupport } from '../../worlds/traced/support.ts';
@@ -21,7 +22,12 @@ export const virtualMessages: WorldMaker<'messages'> = async (deployment, settin
   await refuseWithoutSupport();
   const { virtualMessagesWorld } = await import('../../worlds/traced/messages-world.ts');
   return virtualMessagesWorld({
-    ...{ deployment, nodes, random, folder, halt },
+    deployment,
+    nodes,
+    random,
+    folder,
+    halt,
+    semantics: semanticsOf(resolved.spec),
     steady: script?.steady,
     scheduling: schedulingOf(resolved.spec),
     onHappening: onHappening && outsider(onHappening),

@@ -76,8 +76,13 @@ export async function runAsTest(
   showServers(performed);
   const file = `./${relative('', task.file)}`;
   const spec = functionTestSpec({
-    ...{ system: file, systemParameters, workload: task.test },
-    ...{ seed: task.seed, timeLimit, world },
+    system: file,
+    systemParameters,
+    workload: task.test,
+    seed: task.seed,
+    timeLimit,
+    world,
+    ...(traced && { traced }),
     ...((test.strict ?? isStrictByEnvironment()) && { strict: true }),
     ...(test.fewSuccesses && { fewSuccesses: true }),
   });

@@ -3,6 +3,7 @@ import type { ClockCorrection } from '../../core/faults/clock.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { HappeningListener } from '../../core/world/happening.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import type { Semantics } from '../../core/world/semantics.ts';
 import type { SimDeployment } from '../../core/world/system.ts';
 
 export interface SimulationOptions {
@@ -14,8 +15,8 @@ export interface SimulationOptions {
   readonly ntp?: ClockCorrection;
   /** Whether delay and loss of a message depend on its link and time alone, and not on earlier messages (`SteadyChance`). */
   readonly steady?: boolean;
-  /** Whether programs need time to print, and to look at a clock, as in the first releases; default: no (`free-looks.ts`). */
-  readonly looksTakeTime?: boolean;
+  /** Default: the newest. */
+  readonly semantics?: Semantics | undefined;
   /** Receives the features of `nodes` and of system calls, by which a search finds new behaviour. */
   readonly coverage?: Coverage | undefined;
   /** Called with everything that happens, at that moment. */

@@ -7,6 +7,7 @@ import { ConnectionError } from '../../core/world/client.ts';
 import { EPOCH, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { DiskError, type Effect, StoppedError } from '../../core/world/node-program.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
 import { type Chance, SteadyChance, streamOfChance } from './chance.ts';
 import { SimClient } from './client.ts';
@@ -64,7 +65,7 @@ export class Simulation {
   readonly machines: Map<NodeId, Machine>;
   readonly indexOf: ReadonlyMap<NodeId, number>;
   readonly random: RandomStream;
-  readonly looksTakeTime: boolean;
+  readonly semantics: Semantics;
   readonly network: Network;
   readonly clientLinks: Chance;
   /** Random numbers for the lies of Byzantine nodes. */
@@ -80,12 +81,11 @@ export class Simulation {
   readonly halts = new Stops();
 
   constructor(options: SimulationOptions) {
-    const { nodes = [], onHappening, states = false } = options;
+    const { nodes = [], onHappening, states = false, random } = options;
     this.options = options;
-    this.random = options.random;
-    this.looksTakeTime = options.looksTakeTime ?? false;
-    const { branch } = options.random;
-    for (const { at } of branch?.moments ?? []) this.branches.add(at, () => branch!.reach());
+    this.random = random;
+    this.semantics = options.semantics ?? NEWEST;
+    for (const { at } of random.branch?.moments ?? []) this.branches.add(at, () => random.branch!.reach());
     this.nodeIds = nodes;
     this.indexOf = new Map(nodes.map((id, i) => [id, i]));
     const chance = (random: RandomStream, lines: number): Chance =>

@@ -9,6 +9,7 @@ import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { formatDuration, MILLISECOND } from '../../core/world/nanos.ts';
 import type { NodeSite } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import type { Semantics } from '../../core/world/semantics.ts';
 import type { World } from '../../core/world/world.ts';
 import { BEGINNING } from '../node/machine/host.ts';
 import { lanIn } from '../node/machine/lan-in.ts';
@@ -29,6 +30,7 @@ export interface MessagesOptions {
   readonly deployment: MessageDeployment;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
+  readonly semantics: Semantics;
   /** Whether delay and loss of a message depend on its link and time alone, and not on earlier messages. */
   readonly steady?: boolean | undefined;
   readonly scheduling?: Scheduling;
@@ -43,11 +45,11 @@ const LOOK_EVERY = 10 * MILLISECOND;
 
 /** Programs in any language that talk over stdin and stdout, in virtual time: everything in a run follows from its seed. */
 export function virtualMessagesWorld(options: MessagesOptions): World {
-  const { deployment, random, steady = false, onHappening } = options;
+  const { deployment, random, semantics, steady = false, onHappening } = options;
   const folder = newRunFolder();
   ignoreStops();
   const leaveCore = stayOnCore();
-  const sim = new Simulation({ random, steady, looksTakeTime: true, ...(onHappening && { onHappening }) });
+  const sim = new Simulation({ random, steady, semantics, ...(onHappening && { onHappening }) });
   haltIn({ sim }, options.halt);
   const sites = options.nodes.map((id, i): NodeSite => {
     return { id, number: i + 1, address: '127.0.0.1', data: '/node/data', home: '/node/home' };

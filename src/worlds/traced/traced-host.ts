@@ -68,7 +68,7 @@ type OwnOptions = Pick<
 
 /**
  * A machine with two kinds of processes: simulated ones, which run on `host`, and traced programs, which run here. They have one network and one clock, and
- * faults hit them as one. With `isOne` nothing is left that tells the two kinds apart: they share files, process numbers, signals and the user.
+ * faults hit them as one. They also share files, process ids, signals and the user, except under `Semantics.separateKernels`.
  */
 export class TracedHost implements Machine {
   readonly running = new Set<Running>();
@@ -80,7 +80,6 @@ export class TracedHost implements Machine {
   private readonly sim: Simulation;
   private readonly host: Host;
   private readonly listener: HostListener;
-  private readonly isOne: boolean;
   /** Programs that faults have ended, to be started again. */
   private interrupted: TracedProgram[] = [];
   private lastPid = 0;
@@ -89,24 +88,19 @@ export class TracedHost implements Machine {
   /** The fault that ends its programs once they have made some more calls. */
   private awaited: (() => void) | null = null;
 
-  constructor(
-    sim: Simulation,
-    host: Host,
-    listener: HostListener,
-    own: OwnOptions,
-    /** Stored runs of `--world virtual` are without: there each kind has files and numbers of its own. */
-    isOne = false,
-  ) {
+  constructor(sim: Simulation, host: Host, listener: HostListener, own: OwnOptions) {
     this.sim = sim;
     this.host = host;
     this.listener = listener;
-    this.isOne = isOne;
     this.own = own;
     const { name, network, random } = host;
+    const { separateKernels } = sim.semantics;
     this.linux = new VirtualKernel(sim, {
-      ...{ name, network, random: random.fork('traced') },
+      name,
+      network,
+      random: random.fork('traced'),
       ...own,
-      ...(isOne && {
+      ...(!separateKernels && {
         pace: PACE,
         // Simulated programs would miss their modules in an image.
         sharesFiles: own.root === undefined,
@@ -119,7 +113,7 @@ export class TracedHost implements Machine {
     });
     this.machines = [this.linux];
     if (own.root === undefined) outside(() => mkdirSync(this.linux.files.real(HOME), { recursive: true }));
-    if (isOne) {
+    if (!separateKernels) {
       host.neighbours = {
         signal: (to, signal) => this.signalTraced(to, signal),
         called: () => this.linux.countCall()?.(),
@@ -135,11 +129,16 @@ export class TracedHost implements Machine {
 
   /** Adds a container with files and processes of its own that shares the network. Faults hit all of the host as one. */
   addContainer(name: string, root: MachineRoot): VirtualKernel {
-    const { host, isOne, linux, machines, own, sim } = this;
+    const { host, linux, machines, own, sim } = this;
     const added = new VirtualKernel(sim, {
-      ...{ ...own, name: host.name, root, folder: `${own.folder}-${machines.length}` },
-      ...{ network: host.network.shared(), random: host.random.fork(`container/${name}`), restart() {} },
-      ...(isOne && { pace: PACE }),
+      ...own,
+      name: host.name,
+      root,
+      folder: `${own.folder}-${machines.length}`,
+      network: host.network.shared(),
+      random: host.random.fork(`container/${name}`),
+      restart() {},
+      ...(!sim.semantics.separateKernels && { pace: PACE }),
     });
     added.clock = linux.clock;
     added.paused = linux.paused;
@@ -265,7 +264,8 @@ export class TracedHost implements Machine {
   }
 
   strikeAfter(calls: number, inject: () => void): boolean {
-    if (this.running.size + (this.isOne ? this.host.running.size : 0) === 0) return false;
+    const simulated = this.sim.semantics.separateKernels ? 0 : this.host.running.size;
+    if (this.running.size + simulated === 0) return false;
     this.awaited?.();
     const strike = () => {
       if (this.awaited !== strike) return;

@@ -93,7 +93,7 @@ test.each([
   ],
   ['nemeses:\n  - nam: kill\n    name: x', 't.yaml:2:5: no setting "nam" (did you mean "name"?)'],
   ['nemeses: [a=b]', 't.yaml:1:11: nemeses.0: nemesis "a=b": begins with a parameter; write name:a=b'],
-  ['world: mars', 't.yaml:1:8: world: no "mars"; choose from sim, virtual, linux, stdio, running'],
+  ['world: mars', 't.yaml:1:8: world: no "mars"; choose from auto, sim, virtual, linux, stdio, running'],
   ['- a\n- b', 't.yaml:1:1: expected settings (name: value), not a list'],
 ])('%j is refused with its place', (text, line) => {
   expect(mistakes(text)).toEqual([line]);

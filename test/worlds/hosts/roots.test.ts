@@ -58,5 +58,5 @@ test.runIf(support === true)('all runs begin after the first start of a program 
 
 test('a root is refused where all programs are simulated', async () => {
   const { thrown } = await written('', '')({});
-  expect(thrown?.message).toContain('take --world virtual');
+  expect(thrown?.message).toContain('leave out --world sim');
 });

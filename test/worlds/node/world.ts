@@ -4,6 +4,7 @@ import { type DiskPolicy, HEALTHY_DISK } from '../../../src/core/faults/disk.ts'
 import type { Nanos } from '../../../src/core/world/nanos.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import { type RandomStream, randomOf, type Seed } from '../../../src/core/world/random.ts';
+import { NEWEST } from '../../../src/core/world/semantics.ts';
 import { FileSystem } from '../../../src/worlds/node/files/file-system.ts';
 import { HostFolder } from '../../../src/worlds/node/files/host-folder.ts';
 import { layOut } from '../../../src/worlds/node/files/layout.ts';
@@ -107,7 +108,7 @@ export function runPrograms<Name extends string>(
       upcoming: Number.POSITIVE_INFINITY,
       step() {},
       isOver: false,
-      looksTakeTime: false,
+      semantics: NEWEST,
       stepWithin: next,
       spawn() {
         throw new Error('these machines start no children');

@@ -17,12 +17,12 @@ const can = canBuild && (await virtualSupport()) === true;
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 
-test('only the virtual world schedules by priorities, and specs leave out the default', () => {
+test('only traced programs are scheduled by priorities, and specs leave out the default', () => {
   const etcd = { system: 'etcd', world: 'virtual', seed: 1 } as const;
   expect(resolveSpec({ ...etcd, schedule: 'priorities' }, registry).spec.schedule).toBe('priorities');
   expect(resolveSpec({ ...etcd, schedule: 'uniform' }, registry).spec).not.toHaveProperty('schedule');
   expect(() => resolveSpec({ system: 'raft', seed: 1, schedule: 'priorities' }, registry)).toThrow(
-    'only the virtual world schedules threads by priorities',
+    'schedule: applies only to traced programs, and this test has none in the sim world',
   );
 });
 

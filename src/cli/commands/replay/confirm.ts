@@ -18,7 +18,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 
 /** How many other runs `--runs` asks for; 0 for none. */
 export function otherRunsAsked(runs: string | undefined, { spec }: ResolvedSpec): number {
-  if (runs === undefined) return runsToConfirm(spec.world);
+  if (runs === undefined) return runsToConfirm(spec);
   return runs === '0' ? 0 : readCount(runs, '--runs');
 }
 

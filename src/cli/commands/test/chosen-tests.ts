@@ -8,6 +8,7 @@ import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
 import { type DeclaredTest, type FunctionTests, testsToRun } from '../../../core/world/function-tests.ts';
 import { type Seed, seedsFrom } from '../../../core/world/random.ts';
+import { AUTO } from '../../../core/world/world.ts';
 import { readCount } from '../../flags/read-count.ts';
 import { type TestFlags, typedBehind } from '../../flags/test-flags.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -38,6 +39,8 @@ export function chosenTests(
     const seeds = seedsOf(one, seed === undefined ? undefined : spec.seed, runs);
     const asked = {
       ...Object.fromEntries(settings),
+      // Each test may declare its own world.
+      ...(flags.world === AUTO && { world: undefined }),
       system: spec.system,
       workload: one.name,
       systemParameters: parametersIn(param),

@@ -1,4 +1,5 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { autoWorld, chosenWorld } from '../../../core/spec/auto-world.ts';
 import { readSpecFile, readSpecFlags } from '../../../core/spec/file/read-spec.ts';
 import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
 import { ALL_SETTINGS, flagName, SETTINGS, type Setting } from '../../../core/spec/settings/settings.ts';
@@ -16,9 +17,13 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
   const registry = await registryWith(input);
   if (input.system === undefined)
     throw new UsageError(`name a system to test: ${Object.keys(registry.systems).join(', ')}`);
+  const named = own(registry.systems, input.system);
+  const needsVirtualTime = flags.explore || flags.mutate || flags.verifyDeterminism;
+  const isOpen = named !== undefined && chosenWorld(input.world) === undefined;
   return resolveSpec(
     {
       ...input,
+      ...(isOpen && needsVirtualTime && { world: autoWorld(named, input, true) }),
       ...(Object.keys(linux).length === 0 ? {} : { linux }),
       system: input.system,
       seed: input.seed ?? freshSeed(),

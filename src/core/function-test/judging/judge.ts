@@ -12,6 +12,7 @@ import type { History } from '../../../../histories/history.ts';
 import { activity } from '../../controller/activity.ts';
 import type { LedgerEvidence } from '../../ledger/ledger.ts';
 import { hostPlatform } from '../../runtime/platform.ts';
+import { isAuto } from '../../spec/auto-world.ts';
 import { withStrictVerdict } from '../../spec/blind-spots.ts';
 import type { LastOutput, Outcome } from '../../spec/outcome.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
@@ -118,12 +119,15 @@ export function judgeFunctionTest(
 
 /** The spec with which a run repeats: it names the programs that were traced, and the images and variables that were used. */
 function asPerformed(
-  { traced: _, ...spec }: TestSpec,
+  asked: TestSpec,
   { traced = [], images, variables }: Pick<Performed, 'traced' | 'images' | 'variables'>,
 ): TestSpec {
+  const { traced: _, schedule, ...spec } = asked;
   return {
     ...spec,
-    ...(traced.length > 0 && { traced }),
+    // Exploration draws a schedule before it is known whether the run traces a program.
+    ...(schedule !== undefined && (!isAuto(asked) || traced.length > 0) && { schedule }),
+    ...((isAuto(asked) || traced.length > 0) && { traced }),
     ...(images && { images }),
     ...(variables && { variables }),
   };

@@ -29,15 +29,15 @@ export interface TestTask {
   readonly traced?: TestSpec['traced'];
   /** Images that services of compose files use; default: those for which their names stand now. */
   readonly images?: TestSpec['images'] | undefined;
-  /** `ignored`: the test sees neither the shell's variables nor the order of its PATH, as up to 0.2.0. */
-  readonly shell?: 'ignored' | undefined;
   /** Variables that the test and its compose files read in place of those of this process. */
   readonly variables?: TestSpec['variables'] | undefined;
   /** Also switches threads of real programs between two system calls. */
   readonly switches?: 'instructions' | undefined;
   /** Threads of real programs go on by priorities. */
   readonly schedule?: 'priorities' | undefined;
-  /** Programs need time to print, as in the first releases. */
+  /** Version of the semantics; default: the newest. `looks` and `shell` belong to version 1 (`semantics.ts`). */
+  readonly semantics?: number | undefined;
+  readonly shell?: 'ignored' | undefined;
   readonly looks?: 'timed' | undefined;
   /** Ends the run as soon as a promise is broken or a program crashes. */
   readonly failFast?: boolean | undefined;

@@ -1,3 +1,4 @@
+import { chosenWorld } from '../../spec/auto-world.ts';
 import type { Counts, DeclaredTest, FileSystemName, Mark, TestWorld } from '../../world/function-tests.ts';
 import type { Seed } from '../../world/random.ts';
 import type { Backend } from '../tools/backend.ts';
@@ -16,9 +17,10 @@ export type TestFunction<P extends Counts = {}> = (tools: TestTools & { readonly
 /** Options of a test. */
 export interface TestOptions<P extends Counts = Counts> {
   /**
-   * The world of its hosts: `sim`, the simulator (default), or `virtual`, in virtual time too, but with real programs and servers. Command lines may name another one.
+   * The world of its hosts. `auto` (default) runs in virtual time: it simulates Node.js programs and traces all others. `sim` simulates every program, and
+   * `virtual` traces every program. `linux` and `running` use real time. `--world` overrides this option.
    */
-  readonly world?: TestWorld;
+  readonly world?: TestWorld | 'auto';
   /** The time zone of its hosts, as in `Europe/Berlin`; default: UTC. */
   readonly timeZone?: string;
   /** The date and time at which it begins: `2026-03-29T00:30Z`; default: 5 January 2026, 9:00 UTC. */
@@ -163,7 +165,7 @@ function readOptions(
         `test "${name}": parameter ${parameter} must be a whole number from 1 on; got ${value}`,
       );
   return {
-    world: world ?? (running === undefined ? undefined : 'running'),
+    world: chosenWorld(world) ?? (running === undefined ? undefined : 'running'),
     timeZone,
     fileSystem,
     date: begins,

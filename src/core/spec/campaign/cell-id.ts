@@ -1,19 +1,20 @@
 import { createHash } from 'node:crypto';
+import { NEWEST_SEMANTICS } from '../../world/semantics.ts';
 import { plainSpec } from '../file/format.ts';
 import type { Cell } from './campaign.ts';
 
 type Test = Pick<Cell, 'resolved' | 'explored'>;
 
 /** A test without its seed. */
-export function plainCell({ resolved, explored }: Test): object {
+export function plainCell({ resolved, explored }: Test): Readonly<Record<string, unknown>> {
   const { seed: _, ...spec } = plainSpec(resolved.spec);
   return explored ? { explored, ...spec } : spec;
 }
 
 /** A short name for a test without its seed: equal for equal tests, whichever process or machine asks. */
 export function cellId(test: Test): string {
-  return createHash('sha256')
-    .update(JSON.stringify(plainCell(test)))
-    .digest('hex')
-    .slice(0, 10);
+  const cell = plainCell(test);
+  // The cells of a campaign file keep their ids from release to release. Runs of another build are never resumed.
+  const hashed = cell.semantics === NEWEST_SEMANTICS ? { ...cell, semantics: undefined } : cell;
+  return createHash('sha256').update(JSON.stringify(hashed)).digest('hex').slice(0, 10);
 }

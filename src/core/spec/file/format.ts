@@ -2,6 +2,9 @@ import { Document, isCollection, isSeq, stringify } from 'yaml';
 import { STORED_VERSIONS } from '../../../../histories/stored-version.ts';
 import { withTimes } from '../../faults/times.ts';
 import { MICROSECOND, type Nanos, SECOND } from '../../world/nanos.ts';
+import { FIRST_SEMANTICS } from '../../world/semantics.ts';
+import { AUTO } from '../../world/world.ts';
+import { isAuto } from '../auto-world.ts';
 import type { PastFailure } from '../past-failure.ts';
 import type { Script, ScriptedFault } from '../script.ts';
 import { plainValue } from '../settings/settings.ts';
@@ -16,10 +19,23 @@ export function plainSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
     ...(steering && { steering: { ...steering, branches: steering.branches.map(timed) } }),
   };
   if (!isFunctionTest(spec)) return { ...plainSettings(spec), ...moves };
-  const { system, systemParameters, workload, seed, timeLimit, world, failFast, images, variables } = spec;
+  const {
+    system,
+    systemParameters,
+    workload,
+    seed,
+    timeLimit,
+    world,
+    semantics,
+    failFast,
+    images,
+    variables,
+  } = spec;
+  const { traced, ...choices } = choicesOf(spec);
   const parameters = Object.keys(systemParameters).length === 0 ? {} : { systemParameters };
   return {
-    ...plainSettings({ system, workload, ...parameters, seed, timeLimit, world, ...choicesOf(spec) }),
+    ...plainSettings({ system, workload, ...parameters, seed, timeLimit, world, semantics, ...choices }),
+    ...(traced !== undefined && traced.length > 0 && { traced }),
     ...(failFast && { failFast }),
     ...(images && { images }),
     ...(variables && { variables }),
@@ -65,7 +81,12 @@ function written(at: Nanos): string {
 export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }): string {
   const { anomalies, rate, faults } = past;
   const noted = anomalies.length === 0 ? {} : { anomalies };
-  const plain = stringify({ ...plainSpec(spec), ...noted }, { lineWidth: 0, aliasDuplicateObjects: false });
+  // JSON output keeps `world: sim` for these runs, since programs read it.
+  const auto = isAuto(spec) && { world: AUTO, traced: spec.traced };
+  const plain = stringify(
+    { ...plainSpec(spec), ...auto, ...noted },
+    { lineWidth: 0, aliasDuplicateObjects: false },
+  );
   const text = `${VERSION_LINE}${STORED_VERSIONS.spec}\n${plain}`;
   return rate === undefined && faults === undefined ? text : text + recordedBlock({ rate, faults });
 }
@@ -90,7 +111,12 @@ export function isSameSpec(one: string, other: string): boolean {
 function bare(text: string): string {
   const from = text.startsWith(VERSION_LINE) ? text.indexOf('\n') + 1 : 0;
   const to = text.indexOf(`\n${RECORDED}`);
-  return text.slice(from, to < 0 ? undefined : to + 1);
+  // Earlier releases recorded no version of the semantics, and called the `auto` world `sim`.
+  return text
+    .slice(from, to < 0 ? undefined : to + 1)
+    .replace(`\nsemantics: ${FIRST_SEMANTICS}\n`, '\n')
+    .replace(`\nworld: ${AUTO}\n`, '\nworld: sim\n')
+    .replace('\ntraced: []\n', '\n');
 }
 
 /** The block of recorded facts, with one line for each fault, since there may be hundreds. */

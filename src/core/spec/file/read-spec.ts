@@ -1,5 +1,6 @@
 import { whyTooNew } from '../../../../histories/stored-version.ts';
 import { UsageError } from '../../errors/usage-error.ts';
+import { NEWEST_SEMANTICS, unsupportedSemantics, withStoredSemantics } from '../../world/semantics.ts';
 import { type SpecInput, specSchema } from '../schema.ts';
 import { specVersion } from './format.ts';
 import { readText } from './read-text.ts';
@@ -10,7 +11,12 @@ export function readSpecFile(file: string): YamlFile<SpecInput> {
   const text = readText(file, 'spec file');
   const tooNew = whyTooNew('spec', { formatVersion: specVersion(text) });
   if (tooNew !== undefined) throw new UsageError(`${file}: ${tooNew}`);
-  return readYaml(specSchema, text, file);
+  // A newer release may also have written settings that the schema rejects, so the version is checked first.
+  const version = Number(/^semantics: (\d+)$/m.exec(text)?.[1]);
+  if (version > NEWEST_SEMANTICS)
+    throw new UsageError(`${file}: semantics: ${unsupportedSemantics(version)}`);
+  const yaml = readYaml(specSchema, text, file);
+  return { ...yaml, data: withStoredSemantics(yaml.data) };
 }
 
 /**

@@ -1,8 +1,9 @@
 import type * as zod from 'zod';
 import { formatDuration, SECOND } from '../../world/nanos.ts';
 import { own } from '../../world/own.ts';
+import { unsupportedSemantics } from '../../world/semantics.ts';
 import { NETWORK_MODELS, NODE_MODELS, TIMING_MODELS } from '../../world/system-model.ts';
-import { WORLD_KINDS } from '../../world/world.ts';
+import { AUTO, WORLD_KINDS } from '../../world/world.ts';
 import { parseNemeses, parseNemesis } from '../nemesis-text.ts';
 import type * as scripts from './script-values.ts';
 import { numberIn, parametersIn, seedIn } from './typed-text.ts';
@@ -251,10 +252,24 @@ export const SETTINGS = {
     inFunctions: true,
   },
   world: {
-    type: ({ oneOf }) => oneOf(WORLD_KINDS),
+    type: ({ oneOf }) => oneOf([AUTO, ...WORLD_KINDS]),
     inFunctions: true,
     flag: '--world <world>',
-    help: 'where nodes live: sim; virtual, as real programs in virtual time; linux, as real processes; or running, on hosts that you have',
+    help: 'where the test runs: auto (Momus chooses); sim (all simulated); virtual (all traced, in virtual time); linux (real time); running (your hosts)',
+    usually: 'auto',
+  },
+  /** Version of the simulation's semantics (`semantics.ts`). Every resolved spec has it. */
+  semantics: {
+    type: ({ z }) =>
+      z.number().refine((version) => unsupportedSemantics(version) === undefined, {
+        error: ({ input }) => unsupportedSemantics(input),
+      }),
+    inCampaigns: true,
+    inFunctions: true,
+    flag: '--semantics <n>',
+    help: "version of the simulation's semantics, to reproduce a seed from an earlier release",
+    usually: 'the newest',
+    read: numberIn,
   },
   /** Addresses of the hosts on which Momus starts a system of servers, one for each node. */
   hosts: {
@@ -264,27 +279,26 @@ export const SETTINGS = {
     help: 'running: a machine for a node, such as ssh://root@db1.test; may be repeated',
     repeated: true,
   },
-  /** Where threads of the virtual world are switched away: at their system calls alone, or between two instructions, too. */
+  /** Where threads of traced programs are switched away: at their system calls alone, or between two instructions, too. */
   switches: {
     type: ({ oneOf }) => oneOf(['calls', 'instructions']),
     default: 'calls',
     inFunctions: true,
     flag: '--switches <kind>',
-    help: 'virtual: switch threads at their system calls, or between instructions, too',
+    help: 'traced programs: switch threads at their system calls, or between instructions, too',
     usually: 'calls',
   },
-  /** Which thread of the virtual world goes on: any that can run, or that of the highest priority. */
+  /** Which thread of a traced program goes on: any that can run, or that of the highest priority. */
   schedule: {
     type: ({ oneOf }) => oneOf(['uniform', 'priorities']),
     default: 'uniform',
     inFunctions: true,
     flag: '--schedule <kind>',
-    help: 'virtual: threads take turns uniformly, or by random priorities (PCT)',
+    help: 'traced programs: threads take turns uniformly, or by random priorities (PCT)',
     usually: 'uniform',
   },
-  /** Whether the programs of a function test need time to print and to look at a clock. They did in the first releases, so the runs that those have stored still do. */
+  /** `looks` and `shell` distinguish the releases within version 1 of the semantics. Only `semantics.ts` reads them. */
   looks: { type: ({ oneOf }) => oneOf(['free', 'timed']), default: 'free', inFunctions: true },
-  /** Whether a function test in virtual time sees the shell's variables and the order of its PATH. Up to 0.2.0 it did not, so the runs of those releases still do not. */
   shell: { type: ({ oneOf }) => oneOf(['used', 'ignored']), default: 'used', inFunctions: true },
   /**
    * Programs of a test that is a function which run traced, beside those that the simulator runs: none, these, or as many as it takes to run each as

@@ -6,6 +6,7 @@ import { plainSpec } from '../../../core/spec/file/format.ts';
 import { specSchema } from '../../../core/spec/schema.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import type { Seed } from '../../../core/world/random.ts';
+import { withStoredSemantics } from '../../../core/world/semantics.ts';
 import type { Chunk, RunLine, RunReport, WholeRun } from '../chunk.ts';
 
 // Anybody who can write to the server can send anything, so both ends read messages by a schema and use nothing else of them.
@@ -100,7 +101,7 @@ export function readChunk(data: unknown): Chunk {
   const parsed = chunkSchema.safeParse(data);
   if (!parsed.success) throw new UsageError(`a job that is no chunk of runs: ${firstIssue(parsed.error)}`);
   // The schema has the shape of a spec; the thread that runs it resolves it again, and so finds what its names stand for.
-  return { ...parsed.data, spec: parsed.data.spec as unknown as TestSpec };
+  return { ...parsed.data, spec: withStoredSemantics(parsed.data.spec) as unknown as TestSpec };
 }
 
 /** The answer of a worker. Throws a `UsageError` for anything that no worker answers to this chunk. */
@@ -126,8 +127,8 @@ export function readWhole(data: unknown, line: RunLine, chunk: Chunk): WholeRun 
   // As it came, not as the schema gives it: keys keep their order, so that files are the same byte for byte.
   const { outcome, history } = data as WholeRun;
   const asked = JSON.parse(JSON.stringify({ ...chunk.spec, seed: line.seed }));
-  // A run adds to its spec what it found on its machine.
-  const found = { traced: undefined, images: undefined, variables: undefined };
+  // A run adds to its spec what it found on its machine, and drops the schedule if it traced nothing.
+  const found = { traced: undefined, schedule: undefined, images: undefined, variables: undefined };
   if (!isDeepStrictEqual({ ...outcome.spec, ...found }, { ...asked, ...found }))
     throw foreign('a run of another test');
   return { outcome, history };

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
+import { semanticsOf, worded } from '../../../core/world/semantics.ts';
 import { copiedAsPlain } from '../../node/bindings/threads/plain-proxies.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import { formerPathOfTests, pathOfTests } from '../installed-programs/test-path.ts';
@@ -9,7 +10,7 @@ import { TestEnvironment } from '../shell/test-environment.ts';
 import type { MakePrograms, Programs } from './programs.ts';
 import type { VirtualHostsOptions } from './virtual-hosts.ts';
 
-type Task = Pick<TestTask, 'file' | 'variables' | 'shell'>;
+type Task = Pick<TestTask, 'file' | 'variables' | 'semantics' | 'shell'>;
 
 /** Gives a run in virtual time the programs and the variables of the real machine, and records which of them it used. */
 export class MachineInputs {
@@ -27,7 +28,7 @@ export class MachineInputs {
 
   forHosts(makePrograms: MakePrograms): Pick<VirtualHostsOptions, 'programs' | 'onTester'> {
     const { started, environment, task } = this;
-    const ignoresShell = task.shell === 'ignored';
+    const { ignoresShell } = semanticsOf({ ...task, written: true });
     const path = ignoresShell ? formerPathOfTests() : pathOfTests(dirname(task.file));
     return {
       programs: (sim, run) => this.notingRefusals(makePrograms(sim, { ...run, path, started })),
@@ -54,7 +55,8 @@ export class MachineInputs {
     programs.start = (host, program, listener) =>
       start(host, program, {
         ...listener,
-        refused: (why) => {
+        refused: (reason) => {
+          const why = worded(reason, host.semantics);
           outside(() => this.started.cannotStart(why, program.cwd));
           listener.refused(why);
         },

@@ -8,6 +8,7 @@ import type { Done } from '../../../core/function-test/tools/backend.ts';
 import { type CommandEnd, neverBegun } from '../../../core/world/command-end.ts';
 import type { FileSystemName } from '../../../core/world/function-tests.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import { worded } from '../../../core/world/semantics.ts';
 import type { HostFolder } from '../../node/files/host-folder.ts';
 import { Host, type HostListener, type Running } from '../../node/machine/host.ts';
 import { lanIn } from '../../node/machine/lan-in.ts';
@@ -163,7 +164,10 @@ export class Machines {
       return known.folder === root.folder ? null : `${name} has another root already: ${known.folder}`;
     if (host.isUsed) return `${name} can't get a root any more: something has run there`;
     if (this.programs.setRoot === undefined)
-      return `${name} has a root of its own, so its programs are real ones, and here all are simulated: leave out --world sim, or take --world virtual`;
+      return worded(
+        `${name} has a root of its own, so its programs are real ones, and here all are simulated: leave out --world sim`,
+        this.sim.semantics,
+      );
     this.programs.setRoot(host, root, kept);
     this.roots.set(name, root);
     return null;

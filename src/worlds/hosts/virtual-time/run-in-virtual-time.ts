@@ -4,7 +4,7 @@ import type { TestListeners, TestResult, TestTask } from '../../../core/function
 import { TestRun } from '../../../core/function-test/run/test-run.ts';
 import type { DeclaredTest, TestWorld } from '../../../core/world/function-tests.ts';
 import { schedulingOf, type ThreadSettings } from '../../traced/schedule/scheduling.ts';
-import { refuseWithoutSupport } from '../../traced/support.ts';
+import { refuseWithoutSupport, virtualSupport } from '../../traced/support.ts';
 import { MachineInputs } from './machine-inputs.ts';
 import { runMixed } from './mixed/run-mixed.ts';
 import { performRun } from './perform-run.ts';
@@ -25,7 +25,11 @@ const PROGRAMS: Partial<Record<TestWorld, (task: ThreadSettings) => Promise<Make
 /** Runs a test with one seed. Only in a thread that sees Node's internals. */
 export async function runInVirtualTime(task: TestTask & TestListeners): Promise<TestResult> {
   const { world = 'sim', traced } = task;
-  if (world === 'sim' && traced !== undefined) return runMixed({ ...task, traced });
+  // A stored run that traced nothing needs the tracer only for a command at a halt.
+  const mayTrace =
+    traced !== undefined &&
+    (traced.length > 0 || (task.halt !== undefined && (await virtualSupport()) === true));
+  if (world === 'sim' && mayTrace) return runMixed({ ...task, traced });
   return performRun(task, await PROGRAMS[world]!(task));
 }
 

@@ -17,6 +17,7 @@ import type { CommandEnd } from '../../../core/world/command-end.ts';
 import { usualTimeLimit } from '../../../core/world/function-tests.ts';
 import { allOf } from '../../../core/world/happening.ts';
 import { formatDuration, type Nanos } from '../../../core/world/nanos.ts';
+import { semanticsOf } from '../../../core/world/semantics.ts';
 import type { Cancel, Observation, World } from '../../../core/world/world.ts';
 import { hostFoldersOf } from '../../node/files/project-folders.ts';
 import { BEGINNING } from '../../node/machine/host.ts';
@@ -79,14 +80,14 @@ export class VirtualHosts implements Hosts {
 
   constructor(run: TestRun, options: VirtualHostsOptions) {
     const { task, random, recording, coverage } = run;
-    const { file, date = BEGINNING, fileSystem, script, looks, halt } = task;
+    const { file, date = BEGINNING, fileSystem, script, halt } = task;
     const onHappening = allOf([task.onHappening, coverage && coverHappenings(coverage)]);
     this.run = run;
     this.options = options;
     this.sim = new Simulation({
       random: random.fork('world'),
       steady: script?.steady ?? false,
-      looksTakeTime: looks === 'timed',
+      semantics: semanticsOf({ ...task, written: true }),
       coverage,
       ...(onHappening && { onHappening }),
     });

@@ -1,8 +1,9 @@
+import { worded } from '../../../core/world/semantics.ts';
 import type { Binding } from '../realm/internals.ts';
 import type { Owner } from './owner.ts';
 
 /** The part of a process that it takes to refuse it something. */
-type Refusing = Pick<Owner, 'realm' | 'refused'>;
+type Refusing = Pick<Owner, 'realm' | 'refused' | 'kernel'>;
 
 /** For what many programs only try while they load: they miss it if they ask later, or fail. */
 export const ONLY_TRIED = () => true;
@@ -10,9 +11,8 @@ export const ONLY_TRIED = () => true;
 /** Error for a program that uses something which would reach outside the simulation. Reports it to its process; `isMissed`: see there. */
 export function refusal(owner: Refusing, what: string, isMissed?: () => boolean): Error {
   owner.refused(what, isMissed);
-  return new owner.realm.global.Error(
-    `${what} can't be used in a simulation; programs on hosts have it in the virtual world (--world virtual)`,
-  );
+  const message = `${what} can't be used in a simulation; programs on hosts have it when they are traced (on Linux, unless the world is sim)`;
+  return new owner.realm.global.Error(worded(message, owner.kernel.semantics));
 }
 
 /** Makes a class whose constructor throws. */

@@ -4,6 +4,7 @@ import { drawLatency, type Latency } from '../../../core/faults/latency.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { LINES_FILE } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
+import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
@@ -45,7 +46,7 @@ export interface HostSurroundings extends Steps {
   at(time: Nanos, act: () => void): Alarm;
   readonly upcoming: Nanos;
   needsHost: boolean;
-  readonly looksTakeTime: boolean;
+  readonly semantics: Semantics;
   /** Trace of the run, if it has one. */
   readonly tracer: Pick<Tracer, 'record'> | null;
 }
@@ -178,8 +179,8 @@ export class Host implements Machine, Kernel {
     return this.files;
   }
 
-  get looksTakeTime(): boolean {
-    return this.sim.looksTakeTime;
+  get semantics(): Semantics {
+    return this.sim.semantics;
   }
 
   get now(): Nanos {

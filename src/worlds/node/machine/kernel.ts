@@ -2,6 +2,7 @@ import type { ClockState } from '../../../core/faults/clock.ts';
 import type { Latency } from '../../../core/faults/latency.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
+import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { FileSystem } from '../files/file-system.ts';
@@ -19,8 +20,7 @@ export interface Kernel {
   /** True time. */
   readonly now: Nanos;
   readonly clock: ClockState;
-  /** Whether programs need time to print, and to look at a clock, as in the first releases. */
-  readonly looksTakeTime: boolean;
+  readonly semantics: Semantics;
   /** Date at which the wall clock is at 0, ms since 1970. */
   readonly date: number;
   readonly random: RandomStream;

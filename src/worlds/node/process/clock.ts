@@ -28,7 +28,7 @@ export class ProcessClock implements OwnerClock {
   monotonic(): Nanos {
     const reached = this.look();
     this.fine =
-      this.isRunning() && !this.kernel.looksTakeTime ? Math.max(this.fine + LOOK, reached) : reached;
+      this.isRunning() && !this.kernel.semantics.timedLogging ? Math.max(this.fine + LOOK, reached) : reached;
     return monotonicAt(this.kernel.clock, this.fine) - this.startedAt;
   }
 
@@ -51,7 +51,7 @@ export class ProcessClock implements OwnerClock {
   }
 
   isFreeLook(): boolean {
-    return !this.kernel.looksTakeTime && ++this.looks <= FREE_LOOKS;
+    return !this.kernel.semantics.timedLogging && ++this.looks <= FREE_LOOKS;
   }
 
   /** To be called after each event of the process. */

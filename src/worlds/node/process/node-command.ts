@@ -79,7 +79,7 @@ export function readNodeCommand(typed: readonly string[]): NodeCommand | string 
     const isTypeScript =
       name === '--experimental-loader' && RUNS_TYPESCRIPT.test(rest[0] ?? typed[i + 1] ?? '');
     if (!HONOURED.has(name) && !isTypeScript)
-      return `the simulator can't honour ${given}: leave it out, or take --world virtual, where node has all its flags`;
+      return `the simulator can't honour ${given}: leave it out; node has all its flags when it is traced (on Linux, unless the world is sim)`;
     if (type === kBoolean || name === '--expose-gc') {
       values[name] = isOn;
       values[`--no-${name.slice(2)}`] = !isOn;

@@ -11,6 +11,7 @@ import { nodeScript } from '../../../core/world/node-script.ts';
 import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import { lineFrom, PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
+import type { Semantics } from '../../../core/world/semantics.ts';
 import type { World } from '../../../core/world/world.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
@@ -34,6 +35,7 @@ export interface ServersOptions
   readonly deployment: ProcessDeployment;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
+  readonly semantics: Semantics;
   /** Whether nemeses may aim at leaders, so that nodes are polled for them; default: yes. */
   readonly watchesLeaders?: boolean | undefined;
   /** Whether nodes leave the cluster and join it again; default: no. */
@@ -81,8 +83,7 @@ class ServersRun {
       random,
       steady,
       coverage: options.coverage,
-      // Runs of servers are those of the first releases, so that seeds keep what they show.
-      looksTakeTime: true,
+      semantics: options.semantics,
       ...(onHappening && { onHappening }),
     });
     this.sim = sim;

@@ -1,5 +1,6 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
+import type { Semantics } from '../../../core/world/semantics.ts';
 import type { SimCoverage } from '../../sim/coverage/sim-coverage.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
@@ -24,7 +25,7 @@ export interface Surroundings {
   readonly epoch: Nanos;
   /** Set to let Momus's own process deal with its events, too. */
   needsHost: boolean;
-  readonly looksTakeTime: boolean;
+  readonly semantics: Semantics;
   /** Null or absent unless the run is steered. */
   readonly coverage?: SimCoverage | null;
   at(time: Nanos, act: () => void): Alarm;

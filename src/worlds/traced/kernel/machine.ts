@@ -248,7 +248,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   }
 
   answerLook(thread: Thread): Outcome | null {
-    return this.sim.looksTakeTime ? null : answerLook(thread);
+    return this.sim.semantics.timedLogging ? null : answerLook(thread);
   }
 
   /** Counts a system call. Gives the function that has waited for it, if there is one. */
@@ -258,7 +258,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   }
 
   showClock(): Nanos {
-    this.page.freeLooks = this.sim.looksTakeTime ? 0 : FREE_LOOKS;
+    this.page.freeLooks = this.sim.semantics.timedLogging ? 0 : FREE_LOOKS;
     return this.clocks.show(this.now);
   }
 

@@ -57,7 +57,7 @@ test.each([
 });
 
 test.each([
-  ['--watch main.js', /can't honour --watch: leave it out, or take --world virtual/],
+  ['--watch main.js', /can't honour --watch: leave it out; node has all its flags when it is traced/],
   ['--inspect=0.0.0.0:9229 main.js', /can't honour --inspect:/],
   ['--nonsense main.js', /can't honour --nonsense:/],
   ['--no-warnings', /needs a file/],

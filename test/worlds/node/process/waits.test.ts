@@ -37,7 +37,7 @@ test('a thread that waits goes on once it is woken', () => {
 test('a process is refused whose threads wait for each other by turns, and none goes on late', () => {
   const { code, stdout, stderr, endedAt } = withIdleThread('Atomics.wait(shared, 1, 0, 5_000);');
   expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
-  expect(stderr).toMatch(/^Atomics.wait that outlasts Atomics.wait of another thread .*--world virtual/);
+  expect(stderr).toMatch(/^Atomics.wait that outlasts Atomics.wait of another thread .*when they are traced/);
   expect(endedAt).toBeLessThan(1e9);
 });
 

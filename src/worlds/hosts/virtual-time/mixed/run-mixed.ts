@@ -1,13 +1,17 @@
 import type { TestListeners, TestResult, TestTask } from '../../../../core/function-test/run/task.ts';
 import type { Happening } from '../../../../core/world/happening.ts';
+import { schedulingOf } from '../../../traced/schedule/scheduling.ts';
 import { refuseWithoutSupport, virtualSupport } from '../../../traced/support.ts';
 import { performRun } from '../perform-run.ts';
 import type { MakePrograms } from '../programs.ts';
+import type { TracedOptions } from '../traced/traced-programs.ts';
 import { Choice } from './choice.ts';
 import { MixedPrograms } from './mixed-programs.ts';
 
+type MakeTraced = MakePrograms<TracedOptions>;
+
 /** Makes traced programs; null where this machine can't trace any, undefined until a run has asked for that. To find out takes longer than a small run. */
-let makeTraced: MakePrograms | null | undefined;
+let makeTraced: MakeTraced | null | undefined;
 
 /**
  * Runs a test whose programs are simulated, or traced where that is needed. What must be traced shows only once a program is refused something: then the
@@ -30,6 +34,7 @@ export async function runMixed(
     const { onHappening } = task;
     // Everything that happens is passed on once it is certain that this attempt counts.
     const held: Happening[] = [];
+    const make = makeTraced;
     let end = () => {};
     let isGivenUp = false;
     const support = makeTraced === null ? await virtualSupport() : true;
@@ -38,7 +43,9 @@ export async function runMixed(
       (sim, options) =>
         new MixedPrograms(sim, options, {
           choice,
-          makeTraced: makeTraced ?? undefined,
+          makeTraced: make
+            ? (sim, options) => make(sim, { ...options, scheduling: schedulingOf(task) })
+            : undefined,
           whyNone: support === true ? undefined : support,
           onNeedsTracing(name) {
             if (!isOpen || makeTraced === null || isGivenUp) return;
@@ -60,8 +67,8 @@ export async function runMixed(
   }
 }
 
-async function loadTraced(): Promise<MakePrograms | null> {
+async function loadTraced(): Promise<MakeTraced | null> {
   if ((await virtualSupport()) !== true) return null;
   const { TracedPrograms } = await import('../traced/traced-programs.ts');
-  return (sim, options) => new TracedPrograms(sim, { ...options, sharesHosts: true });
+  return (sim, options) => new TracedPrograms(sim, options);
 }

@@ -29,7 +29,7 @@ export function nodeProgram(program: ProgramToRun): ProgramToRun | string {
     if (command !== 'ENOENT' && !('refused' in command)) return { ...program, ...command };
   } else if (!isOther(name, file, cwd))
     return env.NODE_OPTIONS === undefined ? { ...program, file } : withFlags(program, ['--', file, ...args]);
-  return `${[name, ...args].join(' ')} runs no Node program, and the simulator runs only those; --world virtual runs any program of this machine`;
+  return `${[name, ...args].join(' ')} runs no Node program, and the simulator runs only those; other programs must be traced (on Linux, unless the world is sim)`;
 }
 
 /** Finds the command of an npm package, such as one in `node_modules/.bin`, if it is a Node program; null otherwise. */

@@ -1,6 +1,7 @@
 import { delimiter } from 'node:path';
 import { own } from '../../../../core/world/own.ts';
 import { LINE_VARIABLES, MESSAGES_TO } from '../../../../core/world/program-lines.ts';
+import type { Semantics } from '../../../../core/world/semantics.ts';
 import { howToGet } from '../../../local/programs/missing.ts';
 import { placeOf } from '../../../local/programs/required.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
@@ -16,11 +17,11 @@ import { SERVERS } from './servers.ts';
 export function programFor(
   asked: ProgramToRun,
   files: MachineFiles,
-  sharesHosts: boolean,
+  { separateKernels }: Semantics,
   path: readonly string[],
 ): TracedProgram | string {
   const { file, args, env, cwd } = asked;
-  const home = sharesHosts ? SHARED_HOME : HOME;
+  const home = separateKernels ? HOME : SHARED_HOME;
   const surroundings = {
     ...{ LANG: 'C.UTF-8', TZ: process.env.TZ ?? 'UTC', PYTHONDONTWRITEBYTECODE: '1' },
     ...{ PATH: path.join(delimiter), HOME: home, TMPDIR: '/tmp', [MESSAGES_TO]: '', ...env },
@@ -29,7 +30,7 @@ export function programFor(
   if (server !== undefined) {
     const binary = placeOf(server.program);
     if (binary === null) return howToGet([server.program]);
-    const settings = sharesHosts ? (server.settings ?? []) : [];
+    const settings = separateKernels ? [] : (server.settings ?? []);
     const started = server.prepare(binary, [...settings, ...args], env, files);
     return { file, args, cwd: home, env: surroundings, command: [binary, ...started], ready: server.ready };
   }

@@ -10,7 +10,7 @@ export interface Server {
   readonly program: ServerBinary;
   /** Text that it prints once it takes requests. */
   readonly ready: string;
-  /** Arguments that let it start with fewer system calls, and change nothing that clients can see. Runs of `--world virtual` are without them, as in the first releases. */
+  /** Arguments that let it start with fewer system calls, and change nothing that clients can see. They are left out under `Semantics.separateKernels`. */
   readonly settings?: readonly string[];
   /** Puts its files on a machine that hasn't them yet, and gives all its arguments, those of the test included. */
   prepare(

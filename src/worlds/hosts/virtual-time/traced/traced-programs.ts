@@ -23,8 +23,6 @@ const OWN = fileURLToPath(new URL('../../../../run/', import.meta.url));
 
 export interface TracedOptions extends ProgramsOptions {
   readonly scheduling?: Scheduling;
-  /** Whether the simulated and the traced programs of a host are on one machine. Those of `--world virtual` are as in the first releases, so that stored runs repeat. */
-  readonly sharesHosts?: boolean;
 }
 
 /** Starts any programs of this machine, traced, in virtual time. A host gets its machine when its first program starts. */
@@ -45,8 +43,7 @@ export class TracedPrograms implements Programs {
   }
 
   addHost(added: Host): void {
-    // With `--world virtual` only functions of the test run simulated, in one go.
-    if (!this.options.sharesHosts) added.waits = false;
+    if (this.sim.semantics.separateKernels) added.waits = false;
     for (const [host, machine] of this.machines) this.nameHosts(machine, host);
   }
 
@@ -69,7 +66,7 @@ export class TracedPrograms implements Programs {
       const root = this.roots.get(host);
       const found = outside(() =>
         root === undefined
-          ? programFor(program, files, this.options.sharesHosts ?? false, this.options.path)
+          ? programFor(program, files, this.sim.semantics, this.options.path)
           : programInRoot(program, files, root, this.surroundings.get(host)),
       );
       if (typeof found === 'string') listener.refused(found);
@@ -136,7 +133,7 @@ export class TracedPrograms implements Programs {
       onExecute: (path: string) => path.startsWith(this.folder) || options.started.add(path),
       ...reportOddities(sim, host.name, (oddity) => recording.observe(oddity)),
     };
-    const machine = new TracedHost(sim, host, withoutMessages(listener), own, options.sharesHosts);
+    const machine = new TracedHost(sim, host, withoutMessages(listener), own);
     this.machines.set(host, machine);
     this.sim.machines.set(host.name, machine);
     this.nameHosts(machine, host);

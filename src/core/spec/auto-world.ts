@@ -1,0 +1,44 @@
+import { type System, worldsOf } from '../world/system.ts';
+import { AUTO, isSimulated, type WorldKind } from '../world/world.ts';
+import type { SpecInput } from './schema.ts';
+import type { TestSpec } from './test-spec.ts';
+
+// `auto` is the default world. For a system it stands for one of the system's worlds. For a function test it is the simulator with traced programs
+// beside the simulated ones, which a resolved spec expresses as `world: 'sim'` with a `traced` setting.
+
+type Placed = Pick<TestSpec, 'world' | 'traced'>;
+
+/** The world that a setting chooses; undefined where it leaves the choice to Momus. */
+export function chosenWorld<World extends string>(world: World | typeof AUTO | undefined): World | undefined {
+  return world === AUTO ? undefined : world;
+}
+
+/** Whether a function test runs in the `auto` world. */
+export function isAuto({ world, traced }: Placed): boolean {
+  return world === 'sim' && traced !== undefined;
+}
+
+/** The name of a spec's world in spec files and reports. */
+export function worldName(spec: Placed): WorldKind | typeof AUTO {
+  return isAuto(spec) ? AUTO : spec.world;
+}
+
+/** Whether the runs of a spec are known to trace programs, and are therefore slow. */
+export function tracesPrograms({ world, traced }: Placed): boolean {
+  return world === 'virtual' || (typeof traced === 'object' && traced.length > 0);
+}
+
+/**
+ * The world that `auto` stands for: the first of the system's worlds that supports the other settings. `needsVirtualTime`: the command needs
+ * deterministic runs, as `--explore` does.
+ */
+export function autoWorld(system: System, input: SpecInput, needsVirtualTime = false): WorldKind {
+  const { hosts, switches, schedule, branch, steering, sabotage = 'none' } = input;
+  if (hosts !== undefined) return 'running';
+  const worlds = worldsOf(system);
+  if ((switches === 'instructions' || schedule === 'priorities') && worlds.includes('virtual'))
+    return 'virtual';
+  const isControlled =
+    needsVirtualTime || branch !== undefined || steering !== undefined || sabotage !== 'none';
+  return (isControlled ? worlds.find(isSimulated) : undefined) ?? worlds[0];
+}

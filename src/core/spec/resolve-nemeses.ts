@@ -1,0 +1,89 @@
+import type { Nemesis } from '../../../nemeses/nemesis.ts';
+import type { NodeId } from '../faults/fault.ts';
+import type { AnyParameterValues } from '../world/parameters.ts';
+import { randomOf } from '../world/random.ts';
+import type { System } from '../world/system.ts';
+import { beyond, formatModel, type SystemModel } from '../world/system-model.ts';
+import { faultyNodes } from './faulty-nodes.ts';
+import type { Mistakes } from './mistakes.ts';
+import { readNemesisParameters } from './nemesis-parameters.ts';
+import type { NemesisSpec } from './nemesis-text.ts';
+import type { Registry } from './registry.ts';
+
+/** A nemesis with its parameters read. */
+export interface ResolvedNemesis {
+  readonly nemesis: Nemesis;
+  readonly parameters: AnyParameterValues;
+}
+
+/** Part of an error, `2 Byzantine nodes among 4`, where a nemesis makes more nodes lie than the system tolerates; else empty. */
+export function tooManyLiars(
+  nemesis: Nemesis,
+  parameters: AnyParameterValues,
+  bears: number | undefined,
+  nodes: number,
+): string[] {
+  const liars = bears === undefined ? 0 : (nemesis.liars?.(parameters, bears) ?? 0);
+  return liars > (bears ?? 0) ? [`${liars} Byzantine node${liars === 1 ? '' : 's'} among ${nodes}`] : [];
+}
+
+interface FaultBounds {
+  readonly system: System;
+  readonly bears: number | undefined;
+  readonly nodes: readonly NodeId[];
+  readonly model: SystemModel;
+  readonly beyondModel: boolean;
+}
+
+/** Finds the nemeses that a spec names, and reports those that go beyond its model. */
+export function resolveNemeses(
+  given: readonly NemesisSpec[],
+  bounds: FaultBounds,
+  registry: Registry,
+  mistakes: Mistakes,
+): ResolvedNemesis[] {
+  return given.flatMap((entry, i) => {
+    const nemesis = mistakes.named('nemesis', entry.name, registry.nemeses, ['nemeses', i, 'name']);
+    if (nemesis === undefined) return [];
+    const resolved = mistakes.attempt(['nemeses', i, 'parameters'], () => {
+      const parameters = readNemesisParameters(nemesis, entry.parameters);
+      // What a nemesis refuses, it refuses here: more targets than nodes, a pace of nothing.
+      const { nodes, model } = bounds;
+      const random = randomOf('');
+      const faulty = faultyNodes(nodes, bounds, random);
+      nemesis.generator({
+        nodes,
+        ...faulty,
+        model,
+        parameters,
+        random,
+        clients: true,
+        primaries: () => [],
+      });
+      return { nemesis, parameters };
+    });
+    if (resolved === undefined) return [];
+    const excess = beyond(bounds.model, nemesis.permits(resolved.parameters));
+    if (excess.length > 0 && !bounds.beyondModel)
+      mistakes.add(['nemeses', i, 'name'], outsideModel(nemesis.name, excess, bounds.model));
+    const [liars] = tooManyLiars(nemesis, resolved.parameters, bounds.bears, bounds.nodes.length);
+    if (liars !== undefined && !bounds.beyondModel)
+      mistakes.add(['nemeses', i, 'parameters'], moreThanBorne(nemesis.name, liars, bounds));
+    return [resolved];
+  });
+}
+
+function outsideModel(nemesis: string, excess: readonly string[], model: SystemModel): string {
+  const flags = excess.map((part) => `--${part.replace('nodes ', 'node-faults ')}`).join(' ');
+  return (
+    `nemesis ${nemesis} goes beyond the model of this test (${formatModel(model)}): it needs ${excess.join(', ')}; ` +
+    `widen the model (${flags}), or go on all the same with --beyond-model`
+  );
+}
+
+function moreThanBorne(nemesis: string, liars: string, { system, bears = 0 }: FaultBounds): string {
+  return (
+    `nemesis ${nemesis}: ${liars}, and ${system.name} tolerates ${bears === 0 ? 'none' : bears}; ` +
+    'go on all the same with --beyond-model'
+  );
+}

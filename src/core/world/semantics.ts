@@ -1,0 +1,124 @@
+/**
+ * Versions of the simulation's semantics. A stored spec records the version that it ran under and replays under it; new runs use the newest.
+ *
+ * To change what a seed does in virtual time:
+ * 1. Add a field to `Semantics`, with the new behaviour in `NEWEST`.
+ * 2. Append an entry with the old behaviour to `OLDER`. That raises `NEWEST_SEMANTICS`.
+ * 3. Read the field where the behaviour is implemented (`sim.semantics`). No other module compares version numbers.
+ */
+
+/** The behaviour that differs between versions. */
+export interface Semantics {
+  /** Logging and clock reads always use virtual time. Otherwise they are free, up to a limit (`free-looks.ts`). */
+  readonly timedLogging: boolean;
+  /** A function test sees neither the shell's variables nor the order of its PATH. */
+  readonly ignoresShell: boolean;
+  /** The traced and the simulated processes of a host have separate files, process ids and users, and cannot signal each other. */
+  readonly separateKernels: boolean;
+  /** Parts of error messages that enter histories, each with the wording that this version used. */
+  readonly wording: readonly (readonly [current: string, former: string])[];
+}
+
+/** The settings of a spec that select its semantics. */
+export interface VersionedSpec {
+  /** Default: the newest. */
+  readonly semantics?: number | undefined;
+  readonly world?: string | undefined;
+  /** Set for a function test. */
+  readonly written?: true | undefined;
+  /** Version 1 spans several releases. `looks` and `shell` tell those apart, and mean nothing in later versions. */
+  readonly looks?: string | undefined;
+  readonly shell?: string | undefined;
+}
+
+export const NEWEST: Semantics = {
+  timedLogging: false,
+  ignoresShell: false,
+  separateKernels: false,
+  wording: [],
+};
+
+/** How each version differs from the next one, oldest first. */
+const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
+  // Version 1: all releases that recorded no version.
+  ({ world, written, looks, shell }) => ({
+    timedLogging: written !== true || looks === 'timed',
+    ignoresShell: shell === 'ignored',
+    separateKernels: world === 'virtual',
+    wording: [
+      [
+        'programs on hosts have it when they are traced (on Linux, unless the world is sim)',
+        'programs on hosts have it in the virtual world (--world virtual)',
+      ],
+      [
+        'leave it out; node has all its flags when it is traced (on Linux, unless the world is sim)',
+        'leave it out, or take --world virtual, where node has all its flags',
+      ],
+      [
+        'other programs must be traced (on Linux, unless the world is sim)',
+        '--world virtual runs any program of this machine',
+      ],
+      [
+        'here all are simulated: leave out --world sim',
+        'here all are simulated: leave out --world sim, or take --world virtual',
+      ],
+    ],
+  }),
+];
+
+/** The version of stored specs that record none. */
+export const FIRST_SEMANTICS = 1;
+
+/** The version of new runs. */
+export const NEWEST_SEMANTICS = OLDER.length + 1;
+
+/** The behaviour of the version that a spec names. */
+export function semanticsOf(spec: VersionedSpec): Semantics {
+  let semantics = NEWEST;
+  for (const older of OLDER.slice((spec.semantics ?? NEWEST_SEMANTICS) - 1).reverse()) {
+    const { wording = [], ...changes } = older(spec);
+    semantics = { ...semantics, ...changes, wording: [...semantics.wording, ...wording] };
+  }
+  return semantics;
+}
+
+/** An error message as the given semantics word it. Messages enter histories, so their text is part of a fingerprint. */
+export function worded(message: string, { wording }: Semantics): string {
+  return wording.reduce((text, [current, former]) => text.replaceAll(current, former), message);
+}
+
+/** The error message for a version that this release cannot run; undefined for a supported version. */
+export function unsupportedSemantics(version: unknown): string | undefined {
+  if (typeof version !== 'number' || !Number.isInteger(version) || version < FIRST_SEMANTICS)
+    return `expected a version from ${FIRST_SEMANTICS} to ${NEWEST_SEMANTICS}`;
+  if (version <= NEWEST_SEMANTICS) return undefined;
+  return `version ${version} needs a newer Momus; this release supports semantics up to version ${NEWEST_SEMANTICS}`;
+}
+
+/** Settings that every release has written into each spec file. */
+const ALWAYS_STORED = ['system', 'workload', 'seed', 'timeLimit', 'world'];
+
+/** Settings that only Momus writes. */
+const ONLY_STORED = ['anomalies', 'recorded', 'looks', 'shell'];
+
+/**
+ * Adds the version to the settings of a spec file that an earlier release wrote. Such a file describes one run completely, or says what that run
+ * found. Any other file without a version is hand-written, and gets the newest semantics.
+ */
+export function withStoredSemantics<Spec extends VersionedSpec>(spec: Spec): Spec {
+  if (spec.semantics !== undefined) return spec;
+  const isComplete = ALWAYS_STORED.every((name) => name in spec) && spec.world !== 'auto';
+  const isStored = isComplete || ONLY_STORED.some((name) => name in spec);
+  return isStored ? { ...spec, semantics: FIRST_SEMANTICS } : spec;
+}
+
+/** The settings that releases up to 0.2.0 implied for a function test in virtual time, from the manifest of its stored run. */
+export function impliedSettings(manifest: { readonly momus: string; readonly looks?: 'free' }): {
+  readonly looks?: 'timed';
+  readonly shell?: 'ignored';
+} {
+  return {
+    ...(manifest.looks !== 'free' && { looks: 'timed' }),
+    ...(/^0\.[12]\./.test(manifest.momus) && { shell: 'ignored' }),
+  };
+}
