@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { defineConfig } from 'vitest/config';
 import { compiledModules } from './test/compiled-modules.ts';
+import { CountReporter } from './test/skips/count-reporter.ts';
 import { SkipReporter } from './test/skips/skip-reporter.ts';
 import { LeftOut, quickTests, slowTests } from './test/slow-tests.ts';
 
@@ -23,8 +24,14 @@ const SHARED = {
   testTimeout: 180_000,
   hookTimeout: 180_000,
   expect: { poll: { timeout: 120_000 } },
-  // Tests name the registry that they ask, on this machine; nothing else is pulled by mistake.
-  env: { MOMUS_PULL: 'never' },
+  env: {
+    // Tests name a registry on this machine; nothing else is pulled by mistake.
+    MOMUS_PULL: 'never',
+    // Node parses this file at every start, which takes longer than the rest of its start. These tests download nothing.
+    NODE_EXTRA_CA_CERTS: '',
+    // Only this run adds to CI's counts, not the runs of vitest that tests start.
+    MOMUS_CI_COUNTS: '',
+  },
   server: { deps: { external: [/\/dist\//] } },
 } as const;
 
@@ -40,7 +47,12 @@ execFileSync(process.execPath, ['scripts/setup.mjs'], { cwd: import.meta.dirname
 
 export default defineConfig({
   test: {
-    reporters: ['default', new SkipReporter(), ...(isQuick ? [new LeftOut(LEFT_OUT)] : [])],
+    reporters: [
+      'default',
+      new SkipReporter(),
+      new CountReporter(),
+      ...(isQuick ? [new LeftOut(LEFT_OUT)] : []),
+    ],
     projects: [
       {
         plugins: [compiledModules],
@@ -48,7 +60,7 @@ export default defineConfig({
           ...SHARED,
           name: 'simulated',
           include: ['test/**/*.test.ts'],
-          exclude: [...REAL, ...PROGRAMS, ...LEFT_OUT],
+          exclude: ['test/e2e/**', ...REAL, ...PROGRAMS, ...LEFT_OUT],
           maxWorkers: '100%',
           sequence: { groupOrder: 0 },
         },

@@ -7,7 +7,7 @@ export interface Measure {
   readonly measured: string;
 }
 
-/** The words after `npm run bench:checkers --`: of the rows only those that contain one of them are measured. */
+/** The words after `npm run bench -- checkers`: of the rows only those that contain one of them are measured. */
 const WORDS = process.argv.slice(2);
 
 export function isWanted(row: string): boolean {

@@ -15,7 +15,7 @@ import { lanIn } from '../src/worlds/node/machine/lan-in.ts';
 import { Simulation } from '../src/worlds/sim/simulation.ts';
 import type { Measure } from './sim.ts';
 
-/** `npm run bench:programs [-- WORD ...]`: what unmodified Node programs cost in the simulator, in CPU time on one core. */
+/** `npm run bench -- programs [WORD ...]`: what unmodified Node programs cost in the simulator, in CPU time on one core. */
 
 /** Starts of which the median counts. */
 const STARTS = 100;

@@ -84,7 +84,7 @@ function spread(times: readonly number[], digits = 0): string {
   return `${at(0.5)} / ${at(0.95)}`;
 }
 
-/** `npm run bench:reports`: how large reports are, how soon they show something, and how smoothly they zoom. */
+/** `npm run bench -- reports`: how large reports are, how soon they show something, and how smoothly they zoom. */
 async function benchReports(): Promise<void> {
   const executablePath = ['/usr/bin/chromium', '/usr/bin/chromium-browser'].find((path) => existsSync(path));
   if (executablePath === undefined) throw new Error('no Chromium here: apt-get install chromium');

@@ -9,7 +9,7 @@ import { shrinkRun } from '../src/run/shrink/shrink-run.ts';
 import { firstFailing, MAX_SEEDS } from './first-failing.ts';
 
 /**
- * `npm run bench:shrink [-- SYSTEM ...]`: how small the first failing run of each bug becomes, and how long that takes. Each bug
+ * `npm run bench -- shrink [SYSTEM ...]`: how small the first failing run of each bug becomes, and how long that takes. Each bug
  * runs with the workload and nemeses that bring it out, for 10 s.
  */
 

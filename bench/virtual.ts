@@ -9,7 +9,7 @@ import { onMachine } from './virtual-time/on-machine.ts';
 import { schedules } from './virtual-time/schedules.ts';
 import { testWallet } from './wallet.ts';
 
-/** `npm run bench:virtual [-- WORD ...]`: what real servers cost in virtual time, in CPU time of Momus and the servers together. */
+/** `npm run bench -- virtual [WORD ...]`: what real servers cost in virtual time, in CPU time of Momus and the servers together. */
 
 const BYTES = 100_000;
 const STARTS = 200;

@@ -1,4 +1,4 @@
-// npm run found [-- NAME ...] [--of-the-day 5] [--runs 50] [--controls 500] [--threads 1] [--page]:
+// npm run found [-- NAME ...] [--runs 50] [--controls 500] [--threads 1] [--page]:
 // finds each bug anew, and shows that its control passes.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -19,7 +19,6 @@ const { values, positionals } = parseArgs({
     controls: { type: 'string', default: '50' },
     page: { type: 'boolean', default: false },
     threads: { type: 'string' },
-    'of-the-day': { type: 'string' },
   },
 });
 const all = readdirSync(HERE).filter(
@@ -31,11 +30,9 @@ if (unknown.length > 0) {
   process.exit(64);
 }
 
-const chosen = [...positionals, ...ofTheDay(values['of-the-day'])];
-
 install();
 let wrong = 0;
-for (const name of chosen.length > 0 ? new Set(chosen) : all) {
+for (const name of positionals.length > 0 ? new Set(positionals) : all) {
   const { description, cause, dependencies, found, program } = manifestOf(name);
   const version = program ?? `${found} ${dependencies[found]}`;
   let bug;
@@ -62,20 +59,6 @@ for (const name of chosen.length > 0 ? new Set(chosen) : all) {
     );
 }
 process.exitCode = wrong === 0 ? 0 : 1;
-
-/** Takes some of the cases that are marked `quick`, each day the next ones. They run in the simulator alone, where a seed repeats its run. */
-function ofTheDay(count) {
-  if (count === undefined) return [];
-  const quick = all.filter((name) => manifestOf(name).quick).sort();
-  if (!/^[1-9]\d*$/.test(count) || Number(count) > quick.length) {
-    console.error(`--of-the-day takes a number from 1 to ${quick.length}, not "${count}"`);
-    process.exit(64);
-  }
-  const first = Math.floor(Date.now() / 86_400_000) * Number(count);
-  const names = Array.from({ length: Number(count) }, (_, n) => quick[(first + n) % quick.length]);
-  console.log(`of the day: ${names.join(' ')}`);
-  return names;
-}
 
 /** Runs a file of tests with a few seeds after the others until one has a verdict that is looked for. */
 function firstSeed(name, file, upTo, isWanted) {

@@ -106,7 +106,7 @@ function isSlow(path: string): boolean {
 function testFiles(): string[] {
   return readdirSync(HERE, { recursive: true, encoding: 'utf8' })
     .map((path) => join('test', path).split(sep).join('/'))
-    .filter((path) => path.endsWith('.test.ts'));
+    .filter((path) => path.endsWith('.test.ts') && !path.startsWith('test/e2e/'));
 }
 
 /** Says at the end of a run which tests it left out. */

@@ -223,7 +223,9 @@ function isIn(path: string, ...places: readonly string[]): boolean {
 
 /** The sources of what package.json offers or runs, and what browsers run. */
 function entryPoints(): string[] {
-  const manifest = readFileSync(join(ROOT, 'package.json'), 'utf8');
+  const manifest = ['package.json', 'scripts/task.mjs']
+    .map((file) => readFileSync(join(ROOT, file), 'utf8'))
+    .join();
   const paths = [...manifest.matchAll(/dist\/([\w/-]+)\.js/g)].map(([, path]) => `${path}.ts`);
   return [...new Set([...paths, 'src/report/browser/main.tsx', 'src/report/browser/served.ts'])];
 }

@@ -10,7 +10,7 @@ import { BUGS, CORRECT, type Test } from './bugs.ts';
 import { type Median, type Method, medianOf, Start } from './start.ts';
 
 /**
- * `npm run bench:finding [-- WORD ...] [--starts 20] [--most 20] [--only blind|explored]`: CPU time until a bug is found, by blind seeds
+ * `npm run bench -- finding [WORD ...] [--starts 20] [--most 20] [--only blind|explored]`: CPU time until a bug is found, by blind seeds
  * and by the search, as the median of several starts of at most so many seconds each; and the features that both reach in correct
  * systems within that time. Words choose rows by their names or groups: seeded, found, servers, correct. The cases of `found/` need
  * their packages, which `npm run found` installs.

@@ -10,7 +10,7 @@ import { firstFailing, MAX_SEEDS } from '../first-failing.ts';
 import { CAUSES, type Cause } from './causes.ts';
 
 /**
- * `npm run bench:why [-- SYSTEM ...] [--threads 1]`: how often `momus why` names the cause of a seeded bug, by what was written down of it before (`causes.ts`).
+ * `npm run bench -- why [SYSTEM ...] [--threads 1]`: how often `momus why` names the cause of a seeded bug, by what was written down of it before (`causes.ts`).
  * Each bug runs with the workload and nemeses that bring it out, for 20 s, under the first seed that fails.
  */
 

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { refuseUnknownNode } from '../../src/worlds/node/realm/internals.ts';
+import { TESTED_NODES } from '../e2e/node-versions.ts';
 import { ROOT } from '../source-files.ts';
 
 const { NODE_VERSIONS, whyUnsupported } = await import(join(ROOT, 'bin/node-version.mjs'));
@@ -51,6 +52,6 @@ test.each(['README.md', 'docs/install.md', 'docs/test-your-service.md'])(
 );
 
 test('CI runs each of the major versions', () => {
-  const tested = [...textOf('.ci/run').matchAll(/\bwith_node (\d+)/g)].map(([, major]) => major);
+  const tested = [TESTED_NODES.oldest, ...TESTED_NODES.others].map((version) => version.split('.')[0]);
   expect([...new Set(tested)].sort()).toEqual(NODE_VERSIONS.match(/(?<![.\d])\d+/g));
 });

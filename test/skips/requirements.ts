@@ -53,6 +53,8 @@ export const PYTHON = program('python3');
 export const ETCD = program('etcd', 'etcd-server');
 export const REDIS = program('redis-server');
 export const POSTGRES = program('/usr/lib/postgresql/*/bin/postgres', 'postgresql');
+export const MICROMAMBA = provided('micromamba', () => succeeds('micromamba', '--version'));
+export const CHECKOUT = excused('a Git checkout', () => existsSync(join(ROOT, '.git')));
 export const CHROMIUM = program('/usr/bin/chromium', 'chromium');
 
 // The only reasons for which a test may skip in CI as root. Keep this list short.

@@ -4,7 +4,7 @@ import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { Branch, RandomStream, Seed } from '../../core/world/random.ts';
 import { NO_STEERING, type Steering } from '../../core/world/steering.ts';
 
-// The choices below are those with which `npm run bench:finding` found most for its CPU time. Each is drawn as often as it stands there.
+// The choices below are those with which `npm run bench -- finding` found most for its CPU time. Each is drawn as often as it stands there.
 
 /** Lengths of runs as shares of the time limit, and the least that each has. A seed that shows a bug mostly does so early. */
 const LENGTHS = [

@@ -1,0 +1,56 @@
+import { pathToFileURL } from 'node:url';
+import { execaSync } from 'execa';
+import { expect, test } from 'vitest';
+import { CHECKOUT } from '../skips/requirements.ts';
+import { ROOT } from '../source-files.ts';
+import { type Project, projects, TARBALL } from './project.ts';
+
+const { empty, installed } = projects();
+const isCheckout = CHECKOUT.isMet();
+
+/** Runs a test with the installed command, and checks that its record names the commit under test. */
+async function expectWorking(project: Project, command = 'momus'): Promise<void> {
+  await project.run(`${command} test raft --seed 1 --time-limit 5s --no-report`);
+  const commit = isCheckout ? execaSync('git', ['rev-parse', 'HEAD'], { cwd: ROOT }).stdout : '';
+  expect(project.read('.momus/runs/raft-1/run.json')).toContain(commit && `"commit": "${commit}`);
+}
+
+test('npx runs the command, and programs import the package', async () => {
+  const project = installed();
+  expect(await project.run('npx --no-install momus list systems')).toContain('raft');
+  const program = "import { runSpec } from 'momus'; console.log(typeof runSpec)";
+  expect(await project.run(['node', '--input-type=module', '-e', program])).toBe('function');
+});
+
+test('npm installs it globally', async () => {
+  const project = empty();
+  await project.run(['npm', 'install', '--global', '--prefix', '.', TARBALL]);
+  await expectWorking(project, 'bin/momus');
+});
+
+test.runIf(isCheckout)('npm installs it from a Git URL', async () => {
+  const project = empty();
+  await project.install(`git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`);
+  await expectWorking(project);
+});
+
+test('pnpm installs it', async () => {
+  const project = empty();
+  await project.run(['npx', '--yes', 'pnpm@12.30.1', 'add', '--store-dir', '.store', TARBALL]);
+  await expectWorking(project);
+});
+
+test('Yarn installs it', async () => {
+  const project = empty();
+  // Yarn 1 caches a local tarball by its path, and would install an earlier build.
+  await project.run(['npx', '--yes', 'yarn@1.22.22', 'add', '--cache-folder', '.cache', TARBALL]);
+  await expectWorking(project);
+});
+
+test('it installs beside older versions of its peer dependencies', async () => {
+  const project = empty();
+  await project.install('ioredis@5', 'pg@8.11', 'vitest@3.2');
+  await project.install(TARBALL);
+  project.copy('test/e2e/vitest/register.example.ts', 'register.test.ts');
+  expect(await project.run('vitest run --root .')).toMatch(/Tests +2 passed/);
+});

@@ -1,0 +1,24 @@
+// Searches over many seeds: deterministic, but too long for every commit.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'vitest';
+import { ROOT } from '../../source-files.ts';
+import { Project, projects } from '../project.ts';
+
+const { installed } = projects();
+
+/** The cases of found/ that need nothing but the simulator. */
+const QUICK = readdirSync(join(ROOT, 'found'), { withFileTypes: true })
+  .filter((entry) => entry.isDirectory() && /^(?!node_modules$)\w/.test(entry.name))
+  .map(({ name }) => name)
+  .filter((name) => JSON.parse(readFileSync(join(ROOT, 'found', name, 'package.json'), 'utf8')).quick);
+
+test('the built-in campaign passes every correct system and finds every seeded bug', {
+  timeout: 3_600_000,
+}, async () => {
+  await installed().momus('campaign --seeds 1');
+});
+
+test.each(QUICK)('found/%s is found again, and its control passes', async (name) => {
+  await new Project(ROOT).run(`node found/run.mjs ${name} --controls 5`);
+});

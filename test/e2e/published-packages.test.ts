@@ -1,0 +1,40 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { ROOT } from '../source-files.ts';
+import { Project, pinned, projects, TARBALL } from './project.ts';
+
+const { empty, installed } = projects();
+const files = readdirSync(join(import.meta.dirname, 'packages'));
+let project: Project;
+
+beforeAll(async () => {
+  project = empty();
+  project.copy('test/e2e/packages', '.');
+  await project.install(TARBALL);
+});
+
+test.each(files.filter((file) => file.endsWith('.test.mjs')))('%s passes in the simulator', async (file) => {
+  await project.momus(`test ./${file} --world sim --runs 1`);
+});
+
+test.each(files.filter((file) => file.endsWith('.fails.mjs')))('%s finds its bug', async (file) => {
+  await project.violation(`test ./${file} --world sim --runs 4`);
+});
+
+test('the simulated Redis responds as the real one does', async () => {
+  await project.run('node redis/compare.mjs');
+});
+
+test('a power loss undoes writes that antietcd has acknowledged', async () => {
+  const own = installed();
+  await own.install(pinned('antietcd'));
+  await own.violation(
+    'test antietcd --world sim --nodes 3 --nemesis disk:kinds=lose-unsynced,targets=all --time-limit 5s --seed 1 --runs 8',
+  );
+});
+
+test('bugs in found/ are found again, and their controls pass', async () => {
+  const printed = await new Project(ROOT).run('node found/run.mjs lowdb http-proxy --controls 2');
+  expect(printed.match(/^✓/gm)).toHaveLength(2);
+});

@@ -1,0 +1,102 @@
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { ROOT } from '../../source-files.ts';
+import { type Project, pinned, projects, TARBALL, wordsOf } from '../project.ts';
+import { addShop, ENGINE, hasLinuxWorld, script, useContainerEngine } from './setup.ts';
+
+const { empty, installed } = projects();
+
+describe.runIf(hasLinuxWorld)('with a container engine', () => {
+  useContainerEngine();
+  let project: Project;
+
+  beforeAll(async () => {
+    project = installed().with(ENGINE);
+    project.copy('test/worlds/compose/networks');
+    project.copy('test/worlds/compose/stacks');
+    await addShop(project);
+  });
+
+  test('a compose project with asynchronous commits loses writes, and the run replays', async () => {
+    const unsafe = project.with({ COMMIT: 'off' });
+    await unsafe.violation('test ./shop/commits.test.mjs --seed 1');
+    await unsafe.violation('replay commits.test-what_was_acknowledged_survives_the_death-1');
+    await project.momus('test ./shop/commits.test.mjs --seed 1');
+  });
+
+  test('the networks of a compose file are isolated', async () => {
+    await project.momus('test ./networks/networks.test.mjs');
+  });
+
+  test('a stale cache is found in real time', async () => {
+    await project.violation('test ./shop/cache.test.mjs --world linux');
+  });
+
+  test('SIGKILL during a compose run leaves nothing behind', async () => {
+    const shop = join(project.directory, 'shop/shop.mjs');
+    await project.run([
+      'node',
+      script('leftovers.mjs'),
+      shop,
+      ...wordsOf('--runs 1 --ends SIGKILL --within 12000 --seed 1'),
+    ]);
+  });
+
+  test.each(['wiki', 'queue', 'balancer', 'metrics', 'broker'])(
+    'the %s stack passes its test',
+    async (name) => {
+      await project.momus(`test ./stacks/${name}/${name}.test.mjs --no-report`);
+    },
+  );
+
+  test('the test that `momus init compose.yaml` writes passes on a correct stack', async () => {
+    const stack = project.subdirectory('stacks/balancer');
+    await stack.momus('init compose.yaml');
+    await stack.momus('test ./compose.test.mjs --no-report');
+  });
+
+  test('faults reach containers that already run', async () => {
+    const app = join(ROOT, 'test/worlds/remote/stand-ins/units');
+    for (const name of ['shop-a', 'shop-b'])
+      await project.run([
+        ...wordsOf(`docker run --detach --name ${name} --env SEATS=/tmp/seats`),
+        `--volume=${app}:/app`,
+        'node:20',
+        'node',
+        '/app/shop.mjs',
+      ]);
+    project.copy('test/worlds/remote/containers.test.mjs');
+    // The addresses of the containers exist only in the engine's network namespace.
+    await project.run('ip netns exec momus-engine momus test ./containers.test.mjs');
+    await project.run('docker rm --force shop-a shop-b');
+  });
+
+  test('Momus starts itself in a container, as on macOS, and SIGKILL leaves no container', async () => {
+    const wallet = empty().with({ ...ENGINE, MOMUS_CONTAINER: 'as-needed' });
+    wallet.copy('test/e2e/wallet', '.');
+    wallet.write('package.json', '{ "momus": { "container": { "image": "node-with-postgres:20" } } }');
+    // The engine has no network, and npm finds packages in its cache only through a lockfile with their URLs.
+    await wallet.install(
+      '--prefer-offline',
+      '--omit-lockfile-registry-resolved=false',
+      TARBALL,
+      pinned('pg'),
+    );
+    const printed = await wallet
+      .with({ npm_config_offline: 'true' })
+      .violation('test wallet.test.mjs --seed 1 --no-report');
+    expect(printed).toContain('db: PostgreSQL');
+    expect(printed).toMatch(/^✗ out-of-bounds$/m);
+
+    const containers = () => wallet.run('docker ps --all --format {{.Names}}');
+    const running = wallet.start('momus test wallet.test.mjs --runs 1000');
+    try {
+      await once(running.stdout, 'data');
+      expect(await containers()).toContain('momus-container-');
+    } finally {
+      running.kill('SIGKILL');
+    }
+    await expect.poll(containers, { interval: 500 }).not.toContain('momus-container-');
+  });
+});

@@ -1,0 +1,61 @@
+// In real time a seed does not determine the run, so these tests only expect results that hold under every timing.
+import { beforeAll, describe, expect, test } from 'vitest';
+import { type Project, projects, wordsOf } from '../project.ts';
+import { unprivileged } from '../unprivileged.ts';
+import { hasLinuxWorld, script, withSshHosts } from './setup.ts';
+
+const { installed } = projects();
+
+/** Opens /dev/net/tun and /dev/fuse to all users, as udev does, in a mount namespace of its own. */
+const OPEN_DEVICES = `
+  mount -t tmpfs tmpfs /mnt
+  mknod -m 666 /mnt/tun c 10 200 && mount --bind /mnt/tun /dev/net/tun
+  mknod -m 666 /mnt/fuse c 10 229 && mount --bind /mnt/fuse /dev/fuse
+  exec "$@"`;
+
+describe.runIf(hasLinuxWorld)('real servers', () => {
+  let project: Project;
+
+  beforeAll(async () => {
+    project = installed();
+    await project.run('momus doctor --install etcd redis-sentinel postgres');
+  });
+
+  test.each([
+    'etcd --nemesis partition,kill,clock --time-limit 15s --settle 5s',
+    'redis-sentinel --workload set --nemesis none --time-limit 5s --settle 1s',
+    'postgres --workload append --nemesis none --time-limit 5s --settle 1s',
+    'raft --world linux --nemesis partition,kill --time-limit 10s --settle 3s',
+  ])('momus test %s is valid', async (args) => {
+    await project.momus(`test ${args} --seed 1`);
+  });
+
+  test('etcd is linearizable for an unprivileged user', async () => {
+    const { home, momus } = unprivileged(project);
+    const args =
+      'test etcd --nodes 3 --nemesis partition,kill,clock,disk --time-limit 10s --settle 3s --seed 1';
+    await home.run([
+      ...wordsOf('unshare --mount --propagation private sh -ec'),
+      OPEN_DEVICES,
+      'sh',
+      ...momus,
+      ...wordsOf(args),
+    ]);
+  });
+
+  test('etcd is linearizable on hosts that ssh reaches', async () => {
+    const args =
+      'test etcd --host ssh://n1 --host ssh://n2 --host ssh://n3 --nemesis partition:kinds=one,interval=1s,duration=2s --time-limit 8s --settle 3s --seed 1';
+    await withSshHosts(project, async (prefix) => {
+      expect(await project.run([...prefix, 'momus', ...wordsOf(args)])).toMatch(/ [1-9]\d* faults /);
+    });
+  });
+
+  test('interrupted runs leave nothing behind', async () => {
+    await project.run([
+      'node',
+      script('leftovers.mjs'),
+      ...wordsOf('etcd --runs 2 --ends SIGKILL,twice --within 8000 --seed 1'),
+    ]);
+  });
+});
