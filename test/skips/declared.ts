@@ -76,7 +76,7 @@ export const DECLARED: readonly Declaration[] = [
     path: 'test/worlds/local/clock/clock.test.ts',
     needs: [program('/usr/bin/python3', 'python3'), REDIS, ETCD],
   },
-  { path: 'test/worlds/local/clock/x86-64.test.ts', needs: [X86_64, program('objdump', 'binutils')] },
+  { path: 'test/worlds/local/clock/x86-64.test.ts', needs: [X86_64, program('as', 'binutils')] },
   { path: 'test/worlds/local/disk/', needs: [FUSE, program('/usr/bin/python3', 'python3'), ETCD, POSTGRES] },
   { path: 'test/worlds/local/postgres-standby.test.ts', needs: [POSTGRES] },
   { path: 'test/worlds/local/report.test.ts', needs: [CHROMIUM] },

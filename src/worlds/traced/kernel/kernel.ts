@@ -15,7 +15,7 @@ import type { Scheduler } from '../schedule/scheduler.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
 import type { CodeMapping } from '../trace/instructions.ts';
 import type { Equipment, Provision } from '../trace/launch.ts';
-import type { MapCode } from '../trace/own-call-code.ts';
+import type { MapCode } from '../trace/fast-path-code.ts';
 import type { Stop, Tracee } from '../trace/tracee.ts';
 import type { MachineFiles } from './files/machine-files.ts';
 import type { ResourceLimits } from './resource-limits.ts';

@@ -9,7 +9,7 @@ import type { SharedPage } from '../trace/clock-page.ts';
 import { type CodeMapping, noteWait, replaceInstructions } from '../trace/instructions.ts';
 import type { Equipment } from '../trace/launch.ts';
 import { giveWay, kill as sendSignal } from '../trace/libc.ts';
-import { answerOwnCalls, type MapCode } from '../trace/own-call-code.ts';
+import { answerOwnCalls, type MapCode } from '../trace/fast-path-code.ts';
 import type { Stop, Tracee } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
 import { INIT } from './files/process-files.ts';

@@ -10,7 +10,7 @@ import { WRITABLE as MOST, NONE, OUTGOING_BYTES } from '../trace/syscall-fast-pa
 export const PLAIN = 8;
 
 /**
- * The time from one stop of a process to the next, in which the program may answer some system calls itself (`own-call-code.ts`). It gets the state of its descriptors at the
+ * The time from one stop of a process to the next, in which the program may answer some system calls itself (`fast-path-code.ts`). It gets the state of its descriptors at the
  * beginning, and its calls are carried out at the end. Nothing else happens in between, so the order makes no difference.
  */
 export class TimeSlice {

@@ -110,7 +110,7 @@ export class TracedThread {
     return this.tracee.inject(before.get(PLACES.counter) - PROCESSOR.instructions.call.length, call, ...args);
   }
 
-  /** Whether its program itself puts back the path of the call at which it stands (`x86-64/last-question-code.ts`): the real kernel may get another one. */
+  /** Whether its program itself puts back the path of the call at which it stands (`x86-64/stat-cache-code.ts`): the real kernel may get another one. */
   get restoresPath(): boolean {
     return !this.isMade && this.tracee.registers.get(PLACES.counter) === BEHIND_PLAIN;
   }

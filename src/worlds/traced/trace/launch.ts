@@ -10,7 +10,7 @@ import { type ClockPatch, clockPatch } from './clock-page.ts';
 import { callFilter } from './filter.ts';
 import { codeOf, type KnownWaits, replaceInstructions } from './instructions.ts';
 import { limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
-import { answerOwnCalls, type MapCode } from './own-call-code.ts';
+import { answerOwnCalls, type MapCode } from './fast-path-code.ts';
 import { SHARED_AT, SHARED_BYTES } from './shared-place.ts';
 import { Tracee } from './tracee.ts';
 
@@ -165,7 +165,7 @@ function gadgetIn(pid: number): number {
 export interface Equipment {
   /** Instructions that were taken over, by their addresses. */
   readonly instructions: Map<number, Instruction>;
-  /** Whether it answers some system calls itself (`own-call-code.ts`). */
+  /** Whether it answers some system calls itself (`fast-path-code.ts`). */
   readonly answersCalls: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Offset in the shared memory of the words by which programs answer system calls themselves (`own-call-code.ts`), and the place of each word. */
+/** Offset in the shared memory of the words by which programs answer system calls themselves (`fast-path-code.ts`), and the place of each word. */
 export const OWN_CALLS_AT = 16;
 export const WORDS = {
   ...{ idleRead: 0, idlePoll: 1, readable: 2, length: 3, taken: 4, written: 5, thread: 6, writable: 7 },

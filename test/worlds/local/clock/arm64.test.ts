@@ -9,7 +9,7 @@ import { patchFor } from '../../../../src/worlds/local/clock/routine.ts';
 import { BLOCK_BYTES } from '../../../../src/worlds/local/clock/skew.ts';
 import { answerListing } from '../../../../src/worlds/traced/processors/arm64/answer-code.ts';
 import { listing } from '../../../../src/worlds/traced/processors/arm64/clock-code.ts';
-import { siteListing } from '../../../../src/worlds/traced/processors/arm64/own-call-code.ts';
+import { siteListing } from '../../../../src/worlds/traced/processors/arm64/fast-path-code.ts';
 
 /** Debian's binutils-aarch64-linux-gnu. */
 const GNU = 'aarch64-linux-gnu-';

@@ -1,5 +1,5 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -9,25 +9,63 @@ import { assemble } from '../../../../src/worlds/local/clock/x86-64/assemble.ts'
 import {
   LISTING,
   movablePrologue,
+  SYSTEM_CALL,
   X86_64_SKEW,
 } from '../../../../src/worlds/local/clock/x86-64/skew-code.ts';
 
-const hasObjdump = process.arch === 'x64' && spawnSync('objdump', ['--version']).status === 0;
+import type { CallSite } from '../../../../src/worlds/traced/processors/x86-64/call-site.ts';
+import { listing as clockListing } from '../../../../src/worlds/traced/processors/x86-64/clock-code.ts';
+import { ATTRIBUTES, OPEN } from '../../../../src/worlds/traced/processors/x86-64/stat-cache-code.ts';
+import { PASSING, STOPPING } from '../../../../src/worlds/traced/processors/x86-64/fast-path-code.ts';
+import { listing as plainListing } from '../../../../src/worlds/traced/processors/x86-64/plain-call-code.ts';
+
+const hasAssembler = process.arch === 'x64' && spawnSync('as', ['--version']).status === 0;
 const FUNCTIONS = { clock_gettime: 0x100, gettimeofday: 0x200, time: 0x300 };
 const TAIL = 0x400;
 const block = new Uint8Array(BLOCK_BYTES).fill(7);
 
-test('labels become distances, of one byte or four', () => {
-  const { code, labels } = assemble(
-    'start:\n 90 | nop\n eb <start> | back\n e8 <<end>> | on\nend:\n e9 <<far>>',
-    {
-      far: -100,
-    },
-  );
-  expect([...code]).toEqual([0x90, 0xeb, 0xfd, 0xe8, 0, 0, 0, 0, 0xe9, ...[0x8f, 0xff, 0xff, 0xff]]);
-  expect(labels).toEqual({ far: -100, start: 0, end: 8 });
-  expect(() => assemble('eb <nowhere>')).toThrow('no label nowhere');
-  expect(() => assemble('eb <far>', { far: 200 })).toThrow('far is 198 bytes away');
+function byGnu(text: string): Buffer {
+  const folder = mkdtempSync(join(tmpdir(), 'momus-routine-'));
+  try {
+    execFileSync('as', ['--64', '-o', 'object'], { cwd: folder, input: `.intel_syntax noprefix\n${text}\n` });
+    execFileSync('objcopy', ['-O', 'binary', '-j', '.text', 'object', 'code'], { cwd: folder });
+    return readFileSync(join(folder, 'code'));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+const atSite = (listing: CallSite['listing'], behind: string) =>
+  `${listing({ at: 0, length: 8, before: 'mov eax, 281', behind, listing })}\nback:`;
+
+/** Every base register with every size of displacement: rsp, rbp, r12 and r13 have special encodings. */
+const ADDRESSES = ['rax', 'rsp', 'rbp', 'r8', 'r12', 'r13']
+  .flatMap((base) => ['', '+127', '+128', '-128', '-129', '+r9', '+rcx+4'].map((more) => `[${base}${more}]`))
+  .flatMap((address) => [`mov r10d, ${address}`, `add ${address}, rbx`, `cmp dword ptr ${address}, 128`]);
+
+test.skipIf(!hasAssembler).each([
+  ['skewed clocks', `${LISTING}${SYSTEM_CALL}\nactive:\n nop\nblocks:`],
+  ['virtual clocks', clockListing(100)],
+  ['the fast path', atSite(PASSING, 'cmp rax, -4095')],
+  ['the fast path outside images', atSite(STOPPING, 'cmp rax, -4096')],
+  ['cached openat', atSite(OPEN, 'cmp rax, -4096')],
+  ['cached newfstatat', atSite(ATTRIBUTES, 'cmp eax, -4096')],
+  ['close and dup', atSite(plainListing, 'xor eax, eax')],
+  ['addresses', ADDRESSES.join('\n')],
+])('the listing for %s gives the code that the GNU assembler makes of it', (_, text) => {
+  expect(Buffer.from(assemble(text).code).toString('hex')).toBe(byGnu(text).toString('hex'));
+});
+
+test.each([
+  ['jmp nowhere', 'no label nowhere'],
+  ['jmp away', '198 does not fit in 8 bits'],
+  ['add rax, 4294967296', '4294967296 does not fit in 32 bits'],
+  ['dec [rax]', 'the operand size must be dword or qword'],
+  ['mov rax, [eax]', 'eax cannot hold an address'],
+  ['mov [rax], [rbx]', 'no such form'],
+  ['cpuid', 'no such instruction'],
+])('%s is rejected', (line, why) => {
+  expect(() => assemble(line, { away: 200 })).toThrow(`${line}: ${why}`);
 });
 
 test('only prologues that mean the same anywhere are moved', () => {
@@ -68,34 +106,3 @@ test('where the prologue cannot be moved, the routine makes the system call', ()
   const { bytes } = patchFor(new Uint8Array(0x1000), { offsets: FUNCTIONS, tail: TAIL }, block, X86_64_SKEW);
   expect(Buffer.from(bytes).includes(Buffer.from([0xb8, 0xe4, 0, 0, 0, 0x0f, 0x05, 0xc3]))).toBe(true);
 });
-
-test.skipIf(!hasObjdump)('the words of the listing say what a disassembler reads in its bytes', () => {
-  const { code } = assemble(LISTING, { real: 0x160, active: 0x200, blocks: 0x210 });
-  const folder = mkdtempSync(join(tmpdir(), 'momus-routine-'));
-  writeFileSync(join(folder, 'code'), code);
-  const { stdout } = spawnSync(
-    'objdump',
-    ['-D', '-b', 'binary', '-m', 'i386:x86-64', '-M', 'intel', '--no-show-raw-insn', join(folder, 'code')],
-    { encoding: 'utf8' },
-  );
-  rmSync(folder, { recursive: true });
-  const read = [...stdout.matchAll(/^ +[0-9a-f]+:\t(.*)$/gm)].map(([, text]) => plain(text!));
-  const said = LISTING.split('\n')
-    .filter((line) => /^ /.test(line))
-    .map((line) => plain(line.split('|')[1]!));
-  expect(read).toEqual(said);
-});
-
-/** An instruction without what assemblers write differently: sizes, synonyms of jumps, and where those lead to. */
-function plain(text: string): string {
-  const [mnemonic, operands = ''] = text
-    .replace(/#.*/, '')
-    .trim()
-    .split(/\s+(.*)/);
-  const synonyms: Record<string, string> = { je: 'jz', jne: 'jnz', jb: 'jc', jae: 'jnc' };
-  const name = synonyms[mnemonic!] ?? mnemonic!;
-  if (/^j|^call$/.test(name)) return name;
-  const first = operands.split(/\s{2,}/)[0]!.replace(/qword (ptr )?|byte (ptr )?|QWORD PTR |BYTE PTR /g, '');
-  const numbers = first.replace(/0x[0-9a-f]+/g, (hex) => String(Number(hex)));
-  return `${name} ${numbers.replace(/\[rip\+\d+\]|\[(active|blocks)\]/, '[here]').replace(/,\s*/g, ', ')}`.trim();
-}

@@ -1,4 +1,4 @@
-import { assemble, littleEndian } from '../../../../src/worlds/local/clock/x86-64/assemble.ts';
+import { assemble, littleEndian } from './hex-listing.ts';
 
 /** Reads a counter (eventfd2(2)) that is 1 and doesn't wait, twice, by a function that makes any call; exits with the second error. */
 const READ_TWICE =

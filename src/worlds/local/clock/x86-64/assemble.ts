@@ -1,71 +1,79 @@
 import type { MachineCode } from '../machine-code.ts';
+import { ENCODINGS } from './encodings.ts';
+import { integer, parseOperand } from './operands.ts';
+
+const INSTRUCTION = /^(\{disp32\} )?((?:(?:lock|rep\w*) )?\S+) ?(.*)$/;
+
+/** Instructions that name no label. The same listing is assembled for every call site of a program. */
+const encoded = new Map<string, readonly number[]>();
 
 /**
- * Turns a listing into x86-64 machine code, for the few instructions that Momus writes into other programs. A line is hexadecimal bytes, a bar, and what they say in words:
+ * Turns a listing into x86-64 machine code, for the few instructions that Momus writes into other programs. It is written as for GNU as with
+ * `.intel_syntax noprefix`, one instruction per line:
  *
- *     loop:
- *       48 ff c8        | dec rax
- *       75 <loop>       | jnz loop         one byte: from the next instruction to the label
- *       e8 <<far>>      | call far         four bytes
+ *     again:
+ *       dec rax            # a comment
+ *       jnz again          # 8-bit displacement
+ *       {disp32} jmp away  # 32-bit displacement
  *
- * `outside` gives the places of labels that are not in the listing, counted from its beginning. Throws a `RangeError`
- * when a label is unknown or too far for one byte.
+ * `outside` gives the offsets of labels that are not in the listing, from its start. Throws a `RangeError` with the line that cannot be encoded.
  */
 export function assemble(listing: string, outside: Readonly<Record<string, number>> = {}): MachineCode {
   const labels: Record<string, number> = { ...outside };
-  const instructions: { readonly at: number; readonly tokens: readonly string[] }[] = [];
+  const instructions: { readonly text: string; readonly end: number }[] = [];
   let end = 0;
   for (const line of listing.split('\n')) {
-    const tokens = line
-      .split('|')[0]!
-      .split(/\s+/)
-      .filter((token) => token !== '');
-    if (tokens.length === 0) continue;
-    if (tokens[0]!.endsWith(':')) {
-      labels[tokens[0]!.slice(0, -1)] = end;
-      continue;
-    }
-    instructions.push({ at: end, tokens });
-    end += tokens.reduce((length, token) => length + width(token), 0);
-  }
-  const code = new Uint8Array(end);
-  const view = new DataView(code.buffer);
-  for (const { at, tokens } of instructions) {
-    const next = at + tokens.reduce((length, token) => length + width(token), 0);
-    let here = at;
-    for (const token of tokens) {
-      if (!token.startsWith('<')) code[here] = Number.parseInt(token, 16);
-      else {
-        const label = token.replaceAll(/[<>]/g, '');
-        const target = labels[label];
-        if (target === undefined) throw new RangeError(`no label ${label}`);
-        const distance = target - next;
-        if (width(token) === 4) view.setInt32(here, distance, true);
-        else if (distance < -128 || distance > 127)
-          throw new RangeError(`${label} is ${distance} bytes away`);
-        else view.setInt8(here, distance);
-      }
-      here += width(token);
+    const text = line.split('#')[0]!.trim();
+    if (text.endsWith(':')) labels[text.slice(0, -1)] = end;
+    else if (text !== '') {
+      // The length of an instruction does not depend on the distance to its label.
+      end += encode(text, () => 0).length;
+      instructions.push({ text, end });
     }
   }
-  return { code, labels };
+  const bytes = instructions.flatMap(({ text, end }) =>
+    encode(text, (label) => {
+      if (labels[label] === undefined) throw new RangeError(`no label ${label}`);
+      return labels[label] - end;
+    }),
+  );
+  return { code: Uint8Array.from(bytes), labels };
 }
 
-function width(token: string): number {
-  if (token.startsWith('<<')) return 4;
-  return 1;
+function encode(text: string, distanceTo: (label: string) => number): readonly number[] {
+  const known = encoded.get(text);
+  if (known !== undefined) return known;
+  const [, near, name = '', rest = ''] = INSTRUCTION.exec(text) ?? [];
+  const operands = rest === '' ? [] : rest.split(', ');
+  let hasLabel = false;
+  const resolve = (label: string): number => {
+    hasLabel = true;
+    return distanceTo(label);
+  };
+  try {
+    if (name === '.byte') return operands.map(integer);
+    const encoding = ENCODINGS.get(name);
+    if (encoding === undefined) throw new RangeError('no such instruction');
+    const bytes = encoding(
+      operands.map((operand) => parseOperand(operand, resolve)),
+      near !== undefined,
+    );
+    if (bytes === undefined) throw new RangeError('no such form');
+    if (!hasLabel) encoded.set(text, bytes);
+    return bytes;
+  } catch (error) {
+    throw new RangeError(`${text}: ${(error as Error).message}`, { cause: error });
+  }
 }
 
-/** A number as so many bytes of a listing, the lowest first. */
-export function littleEndian(value: number, bytes: number): string {
-  return Array.from({ length: bytes }, (_, i) =>
-    (Math.floor(value / 2 ** (8 * i)) % 256).toString(16).padStart(2, '0'),
-  ).join(' ');
+/** A line for instructions that are given as their bytes. */
+export function verbatim(bytes: Uint8Array): string {
+  return `.byte ${bytes.join(', ')}`;
 }
 
 export const JUMP_BYTES = 5;
 
-/** A jump that leads so far from its own beginning. */
+/** A jump to `distance` bytes from its own first byte. */
 export function jump(distance: number): Uint8Array {
-  return assemble('e9 <<to>>', { to: distance }).code;
+  return assemble('{disp32} jmp to', { to: distance }).code;
 }

@@ -1,6 +1,6 @@
 import { readlinkSync, statSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import type { MapCode } from '../../trace/own-call-code.ts';
+import type { MapCode } from '../../trace/fast-path-code.ts';
 import type { Answers } from '../handler.ts';
 
 /** Calls that map code, which Momus then changes. Other memory is mapped without a stop (`filter.ts`). */

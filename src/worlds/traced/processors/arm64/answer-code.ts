@@ -89,7 +89,7 @@ compare:
   b spend`;
 
 /**
- * A function that answers a system call within the program where it can (`own-calls.ts`). It takes the registers of the call, and changes none but x0, x16 and x30, as a call changes none but x0.
+ * A function that answers a system call within the program where it can (`syscall-fast-path.ts`). It takes the registers of the call, and changes none but x0, x16 and x30, as a call changes none but x0.
  * x16 is 0 where the call is still to be made.
  */
 export const answerListing = (isInImage: boolean) => `

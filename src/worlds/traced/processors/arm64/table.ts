@@ -6,7 +6,7 @@ import { clockCode } from './clock-code.ts';
 import { EXCLUSIVES } from './exclusives.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { LAYOUT, REGISTERS } from './layout.ts';
-import { ownCalls } from './own-call-code.ts';
+import { ownCalls } from './fast-path-code.ts';
 
 const DESCRIPTION = `${[
   'processor\t: 0\nBogoMIPS\t: 2000.00\nFeatures\t: fp asimd\nCPU implementer\t: 0x41\nCPU architecture: 8',

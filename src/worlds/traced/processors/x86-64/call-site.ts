@@ -1,7 +1,9 @@
+import { assemble } from '../../../local/clock/x86-64/assemble.ts';
+
 /** A place where a program makes system calls. */
 export interface CallSite {
   readonly at: number;
-  /** How much of its code makes room for a jump, and what of that comes before the `syscall` and behind it. */
+  /** The number of bytes that a jump replaces, and the replaced instructions before and after the `syscall`. */
   readonly length: number;
   readonly before: string;
   readonly behind: string;
@@ -23,13 +25,17 @@ function syscallsIn(code: Buffer): readonly number[] {
   return places;
 }
 
-/** Places of these bytes in a program, in hexadecimal, with a `syscall` among them. */
+/** The offsets at which a program has the instructions of `pattern`, which include a `syscall`. */
 export function placesOf(pattern: string, code: Buffer): number[] {
-  const bytes = Buffer.from(pattern.replaceAll(' ', ''), 'hex');
+  const bytes = Buffer.from(assemble(pattern).code);
   const before = bytes.indexOf(SYSCALL);
   return syscallsIn(code)
     .map((at) => at - before)
     .filter((at) => at >= 0 && code.subarray(at, at + bytes.length).equals(bytes));
+}
+
+export function lengthOf(listing: string): number {
+  return assemble(listing).code.length;
 }
 
 /** Whether anything near that looks like a jump leads to a place. Compilers let two calls share what stands behind them. */

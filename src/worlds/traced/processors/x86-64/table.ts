@@ -5,7 +5,7 @@ import { CALL } from './calls.ts';
 import { clockCode } from './clock-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { LAYOUT, REGISTERS, RFLAGS } from './layout.ts';
-import { ownCalls } from './own-call-code.ts';
+import { ownCalls } from './fast-path-code.ts';
 
 const DESCRIPTION = `${[
   'processor\t: 0\nvendor_id\t: GenuineIntel\ncpu family\t: 6\nmodel\t\t: 85\nmodel name\t: Momus\nstepping\t: 1',

@@ -1,0 +1,208 @@
+import { assemble, JUMP_BYTES } from '../../../local/clock/x86-64/assemble.ts';
+import { SHARED_AT } from '../../trace/shared-place.ts';
+import {
+  HEADER,
+  INCOMING_AT,
+  MAX_WRITTEN,
+  OUTGOING_AT,
+  OUTGOING_BYTES,
+  OWN_CALLS_AT,
+  TAKES,
+  WORDS,
+  WRITABLE,
+} from '../../trace/syscall-fast-path.ts';
+import { OWN_CODE_ROOM, type OwnCallPatcher } from '../processor.ts';
+import { type CallSite, isJumpedTo, lengthOf, placesOf } from './call-site.ts';
+import { CALL } from './calls.ts';
+import { questionSites } from './stat-cache-code.ts';
+import { PLAIN_CALLS, plainSites } from './plain-call-code.ts';
+
+/** Offset at which registers are saved meanwhile, from the beginning of `WORDS`. */
+const SAVED = 4 * (WORDS.writable + WRITABLE + 1);
+
+/** The offset from r11 of a word in the shared memory. */
+const word = (name: keyof typeof WORDS) => 4 * WORDS[name];
+
+/** A value that no file descriptor has. */
+const NONE = -(2 ** 31);
+
+/**
+ * Code in the place of a `syscall`, which answers the call within the program where it can (`syscall-fast-path.ts`). System V AMD64 ABI: a `syscall` overwrites rcx and r11. Only one thread of a machine runs at
+ * a time, so registers are saved in the shared memory.
+ */
+const listing =
+  (beforeCall: string) =>
+  ({ before, behind }: CallSite) =>
+    `
+  ${before}
+  movabs r11, ${SHARED_AT + OWN_CALLS_AT}
+  test eax, eax
+  jz read
+  cmp eax, ${CALL.write}
+  {disp32} je write
+  cmp eax, ${CALL.epoll_wait}
+  {disp32} je poll
+  cmp eax, ${CALL.epoll_pwait}
+  {disp32} je poll
+  mov rcx, r10
+  or rcx, r8
+  cmp eax, ${CALL.recvfrom}
+  je receive
+  cmp eax, ${CALL.sendto}
+  je send
+  cmp eax, ${CALL.gettid}
+  {disp32} jne call
+  mov eax, [r11+${word('thread')}]
+  {disp32} jmp spend
+send:                               # without flags and an address it is a write
+  test rcx, rcx
+  {disp32} jz write
+  {disp32} jmp call
+receive:                            # and this one a read
+  test rcx, rcx
+  {disp32} jnz call
+read:
+  cmp edi, [r11+${word('idleRead')}]
+  je nothing
+  cmp edi, [r11+${word('readable')}]
+  {disp32} jne call
+  mov dword ptr [r11+${word('readable')}], ${NONE}
+  mov ecx, [r11+${word('length')}]
+  cmp rdx, rcx
+  jb part
+  mov [r11+${word('idleRead')}], edi
+  jmp copy
+part:
+  mov ecx, edx
+copy:
+  mov [r11+${word('taken')}], ecx
+  mov [r11+${SAVED}], rsi
+  mov [r11+${SAVED + 8}], rdi
+  mov rdi, rsi
+  lea rsi, [r11+${INCOMING_AT - OWN_CALLS_AT}]
+  mov eax, ecx
+  rep movsb
+restore:
+  mov rsi, [r11+${SAVED}]
+  mov rdi, [r11+${SAVED + 8}]
+  {disp32} jmp spend
+nothing:
+  cmp rdx, 8                        # for less, counters have another error
+  {disp32} jb call
+  mov dword ptr [r11+${word('idleRead')}], ${NONE}
+  mov rax, -11                      # -EAGAIN
+  {disp32} jmp spend
+write:
+  cmp rdx, ${MAX_WRITTEN}
+  {disp32} ja call
+  cmp dword ptr [r11+${word('written')}], ${OUTGOING_BYTES - MAX_WRITTEN - HEADER} # room for one more write?
+  {disp32} ja call
+  mov [r11+${SAVED}], rsi
+  mov [r11+${SAVED + 8}], rdi
+  mov [r11+${SAVED + 16}], eax
+  mov eax, edi
+  lea rdi, [r11+${word('writable')}]
+  mov ecx, ${WRITABLE}
+  repne scasd
+  jne refused
+  mov ecx, [r11+${word('written')}]
+  lea rdi, [r11+rcx+${OUTGOING_AT - OWN_CALLS_AT}]
+  mov [rdi], eax
+  mov [rdi+4], edx
+  add rdi, ${HEADER}
+  mov ecx, edx
+  rep movsb
+  sub rdi, r11
+  sub edi, ${OUTGOING_AT - OWN_CALLS_AT}
+  mov [r11+${word('written')}], edi
+  mov eax, edx
+  {disp32} jmp restore
+refused:
+  mov rdi, [r11+${SAVED + 8}]
+  mov eax, [r11+${SAVED + 16}]
+  jmp call
+poll:
+  test r10d, r10d
+  jnz call
+  cmp edi, [r11+${word('idlePoll')}]
+  jne call
+  mov dword ptr [r11+${word('idlePoll')}], ${NONE}
+  xor eax, eax
+spend:
+  add qword ptr [r11-${OWN_CALLS_AT}], ${TAKES} # the monotonic clock
+  jmp end
+call:
+  ${beforeCall}
+  syscall
+end:
+  ${behind}
+  {disp32} jmp back
+`;
+
+/** For programs of the first releases, which stop at each call that nobody has answered. */
+export const STOPPING = listing('');
+export const PASSING = listing(PLAIN_CALLS);
+
+/** How the GNU C library makes the calls that matter, up to the `syscall`. */
+const MOVES = [
+  'xor eax, eax',
+  ...[CALL.write, CALL.epoll_wait, CALL.epoll_pwait, CALL.recvfrom, CALL.sendto].map(
+    (call) => `mov eax, ${call}`,
+  ),
+];
+
+/** Where the code of Go or of a C library makes such calls. */
+function ownCallSites(code: Buffer, listing: CallSite['listing']): CallSite[] {
+  const sites: CallSite[] = [];
+  // 0x89 begins the `mov` that stores the result.
+  const poll = `mov eax, ${CALL.epoll_pwait}`;
+  for (const at of placesOf(`${poll}\nsyscall\n.byte 0x89`, code))
+    sites.push({ at, length: 7, before: poll, behind: '', listing });
+  // A function that makes any system call, unless the number is set right before it.
+  for (const at of placesOf('syscall\ncmp rax, -4095', code))
+    if (code[at - 5] !== 0xb8 && code[at - 6] !== 0xc0)
+      sites.push({ at, length: 8, before: '', behind: 'cmp rax, -4095', listing });
+  for (const move of MOVES)
+    for (const found of placesOf(`${move}\nsyscall\ncmp rax, -4096`, code)) {
+      const at = found + lengthOf(move);
+      if (!isJumpedTo(code, at + 2))
+        sites.push({ at, length: 8, before: '', behind: 'cmp rax, -4096', listing });
+    }
+  return sites;
+}
+
+/** In images also where a program asks the same of a path again, or uses a real file; runs of the first releases stop there. */
+function sitesIn(code: Buffer, isInImage: boolean): CallSite[] {
+  if (!isInImage) return ownCallSites(code, STOPPING);
+  const calls = ownCallSites(code, PASSING);
+  const known = new Set(calls.map(({ at }) => at));
+  const more = [...questionSites(code), ...plainSites(code)];
+  return [...calls, ...more.filter(({ at }) => !known.has(at))];
+}
+
+/** A jump leads no farther. */
+const REACH = 2 ** 30;
+
+export function ownCalls(program: Buffer, isInImage: boolean): OwnCallPatcher | null {
+  const sites = sitesIn(program, isInImage);
+  return sites.length === 0 ? null : patcherOf(sites);
+}
+
+const patcherOf =
+  (sites: readonly CallSite[]): OwnCallPatcher =>
+  (distance) => {
+    if (Math.abs(distance) > REACH) return null;
+    const code: number[] = [];
+    const jumps = new Map<number, Uint8Array>();
+    for (const site of sites) {
+      const at = distance + code.length;
+      const own = assemble(site.listing(site), { back: site.at + site.length - at }).code;
+      if (code.length + own.length > OWN_CODE_ROOM) break;
+      code.push(...own);
+      jumps.set(
+        site.at,
+        assemble(`{disp32} jmp stub${'\nnop'.repeat(site.length - JUMP_BYTES)}`, { stub: at - site.at }).code,
+      );
+    }
+    return { code: Uint8Array.from(code), jumps };
+  };

@@ -1,0 +1,96 @@
+import { assemble } from '../../../local/clock/x86-64/assemble.ts';
+import { PLAIN_AT, PLAIN_PARTS } from '../../trace/plain-calls.ts';
+import { SHARED_AT } from '../../trace/shared-place.ts';
+import { PARTS, QUESTION_AT } from '../../trace/stat-cache.ts';
+import { TAKES } from '../../trace/syscall-fast-path.ts';
+import { type CallSite, isJumpedTo, lengthOf, placesOf } from './call-site.ts';
+import { CALL } from './calls.ts';
+import { LAYOUT } from './layout.ts';
+
+const ATTRIBUTES_BYTES = LAYOUT.stat.bytes;
+
+/** Offset at which registers are saved meanwhile. */
+const SAVED = PARTS.attributes + ATTRIBUTES_BYTES;
+
+/** Code in the place of a `syscall` that may ask for a file by its path, which answers the question if it is the last one again. `flags`: compares its flags with those of the last. */
+const listing =
+  (call: number, { flags, answer, ask }: { flags: string; answer: string; ask: string }) =>
+  ({ behind }: CallSite) =>
+    `
+  cmp eax, ${call}
+  {disp32} jne call
+  movabs r11, ${SHARED_AT + QUESTION_AT}
+  cmp [r11+${PARTS.call}], eax
+  jne call
+  ${flags}
+  jne call
+  cmp rsi, 4096                     # no address of a text
+  jb call
+  dec dword ptr [r11+${PARTS.times}]
+  js call
+  mov [r11+${SAVED + 8}], rsi
+  mov [r11+${SAVED}], rdi
+  lea rdi, [r11+${PARTS.path}]
+  mov ecx, [r11+${PARTS.length}]
+  repe cmpsb
+  jne other
+  ${answer}
+  mov rsi, [r11+${SAVED + 8}]
+  mov rdi, [r11+${SAVED}]
+  movsxd rax, dword ptr [r11+${PARTS.result}]
+  add qword ptr [r11-${QUESTION_AT}], ${TAKES} # the monotonic clock
+  jmp end
+other:
+  mov rsi, [r11+${SAVED + 8}]
+  mov rdi, [r11+${SAVED}]
+call:
+  ${ask}
+end:
+  ${behind}
+  {disp32} jmp back
+`;
+
+/** The kernel may be given another path: the program gets its own back by itself, so that it needn't stop again for that (`restoresPath`). */
+export const OPEN = listing(CALL.openat, {
+  flags: `cmp [r11+${PARTS.flags}], edx`,
+  answer: '',
+  ask: `
+  lea rsp, [rsp-128]                # the red zone
+  push rsi
+  movabs r11, ${SHARED_AT + PLAIN_AT + PLAIN_PARTS.code} # syscall; ret
+  call r11
+  pop rsi
+  lea rsp, [rsp+128]`,
+});
+
+export const ATTRIBUTES = listing(CALL.newfstatat, {
+  flags: `cmp [r11+${PARTS.flags}], r10d`,
+  answer: `cmp dword ptr [r11+${PARTS.result}], 0
+  jne restore
+  mov rdi, rdx
+  lea rsi, [r11+${PARTS.attributes}]
+  mov ecx, ${ATTRIBUTES_BYTES}
+  rep movsb
+restore:`,
+  ask: 'syscall',
+});
+
+/** How the GNU C library compares the answer, behind the `syscall`. */
+const QUESTIONS = [
+  [CALL.openat, 'cmp rax, -4096', OPEN],
+  [CALL.newfstatat, 'cmp eax, -4096', ATTRIBUTES],
+] as const;
+
+/** At most so many bytes before the `syscall` the number of the call is set. */
+const NEAR = 24;
+
+/** Where a program asks for a file by its path. */
+export function questionSites(code: Buffer): CallSite[] {
+  return QUESTIONS.flatMap(([call, behind, listing]) => {
+    const move = Buffer.from(assemble(`mov eax, ${call}`).code);
+    const length = lengthOf(`syscall\n${behind}`);
+    return placesOf(`syscall\n${behind}`, code)
+      .filter((at) => code.subarray(Math.max(0, at - NEAR), at).includes(move) && !isJumpedTo(code, at + 2))
+      .map((at) => ({ at, length, before: '', behind, listing }));
+  });
+}
