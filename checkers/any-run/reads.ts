@@ -20,3 +20,16 @@ export function writes({ f, argument }: Pick<Operation, 'f' | 'argument'>): bool
   if (f !== 'txn' || !Array.isArray(argument)) return false;
   return argument.some((micro) => Array.isArray(micro) && (micro[0] === 'w' || micro[0] === 'append'));
 }
+
+const READ_NAME =
+  /^(r|read|get|fetch|list|log|poll|scan|find|query|select|lookup|contains|has|exists|final)(?![a-z])(?!.?[aA]nd|.?[oO]r[A-Z_ -]|.?[aA]dd\b)/;
+
+/** Whether the name of an operation says that it only reads: `read`, `getBalance`, `GET /orders`, but not `getAndSet`. */
+export function isReadName(f: string): boolean {
+  return READ_NAME.test(f.replace(/^[A-Z_]+(?![a-z])|^[A-Z]/, (word) => word.toLowerCase()));
+}
+
+/** Whether an operation with this name shows which earlier writes survived. */
+export function isObservation(f: string): boolean {
+  return isReadName(f) || /^drain(?![a-z])/.test(f);
+}

@@ -1,3 +1,4 @@
+import { isReadName } from '../../../checkers/any-run/reads.ts';
 import { identity } from '../../../checkers/history/identity.ts';
 import { groupBy, type Operation, operationsOf } from '../../../checkers/history/operations.ts';
 import type { History } from '../../../histories/history.ts';
@@ -26,14 +27,6 @@ export interface OperationKind {
   readonly results: readonly string[];
   /** Whether two calls with the same key and argument returned different results. */
   readonly varies: boolean;
-}
-
-const READ_NAME =
-  /^(r|read|get|list|log|poll|scan|find|query|select|lookup|contains|has|exists|final)(?![a-z])(?!.?[aA]nd|.?[oO]r[A-Z_ -])/;
-
-/** Whether the name of an operation says that it only reads: `read`, `getBalance`, but not `getAndSet`. */
-export function isReadName(f: string): boolean {
-  return READ_NAME.test(f);
 }
 
 export function surveyOf(history: History, { hosts }: SabotageLog): Survey {

@@ -10,7 +10,8 @@ import {
 } from '../../core/faults/sabotage/sabotage.ts';
 import { readsInTransaction } from '../../core/faults/sabotage/saboteur.ts';
 import type { Performed } from '../judging/judge.ts';
-import { isReadName, operationKinds } from './survey.ts';
+import { isReadName } from '../../../checkers/any-run/reads.ts';
+import { operationKinds } from './survey.ts';
 
 /** Explains from the history of a passing run why its test missed a sabotage that took effect. `crash`: a crash that the test tolerated. */
 export function explainSurvival(

@@ -9,7 +9,8 @@ import { NEMESIS } from '../../../../histories/op.ts';
 import type { LedgerEvidence } from '../../ledger/ledger.ts';
 import { blindSpotVerdicts } from '../../spec/blind-spots.ts';
 import { TESTER } from '../run/tester.ts';
-import { isRead, unreadWrites } from './unread-writes.ts';
+import { isObservation } from '../../../../checkers/any-run/reads.ts';
+import { unreadWrites } from './unread-writes.ts';
 
 /** Judges whether a function test verified what it declared. Returns only the verdicts that have something to say. */
 export function evidenceVerdicts(
@@ -65,7 +66,7 @@ function evaluatedInvariants(history: History): Map<string, string> {
  */
 function finalReads(history: History): number[] {
   const operations = operationsOf(history);
-  const last = operations.findLastIndex(({ f }) => !isRead(f));
+  const last = operations.findLastIndex(({ f }) => !isObservation(f));
   if (last < 0) return [];
   const active = new Set(operations.slice(0, last + 1).map(({ node }) => node));
   const reads = operations.slice(last + 1);

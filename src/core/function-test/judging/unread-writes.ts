@@ -1,4 +1,4 @@
-import { writes } from '../../../../checkers/any-run/reads.ts';
+import { isObservation, writes } from '../../../../checkers/any-run/reads.ts';
 import { faultsOf } from '../../../../checkers/history/fault-spans.ts';
 import { operationsOf } from '../../../../checkers/history/operations.ts';
 import type { History } from '../../../../histories/history.ts';
@@ -6,18 +6,13 @@ import type { History } from '../../../../histories/history.ts';
 /** Faults after which only a read shows whether acknowledged data is still there. */
 const DESTROYING: readonly string[] = ['process/kill', 'disk/lose-unsynced'];
 
-/** Whether an operation with this name only reads. */
-export function isRead(f: string): boolean {
-  return /^(read|get|list|scan|query|select|drain|final)(\b|[A-Z_])|^r$/.test(f);
-}
-
 /**
  * Describes, as blind spots, acknowledged writes whose loss no checker could notice because nothing read after them. A mixed workload ends with a few
  * such writes, so they count only if they are at least half of all writes, or if nothing read after the last crash.
  */
 export function unreadWrites(history: History): string[] {
   const succeeded = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
-  const reads = succeeded.filter(({ f }) => isRead(f));
+  const reads = succeeded.filter(({ f }) => isObservation(f));
   const written = succeeded.filter(({ f, argument }) => f !== 'txn' && writes({ f, argument }));
   if (reads.length === 0 || written.length === 0) return [];
   const lastRead = new Map(reads.map(({ key, begin }) => [key, begin]));
