@@ -13,15 +13,15 @@ import { guarded, type Terminal } from './terminal/terminal.ts';
 
 const EXAMPLES = `
 Examples:
-  momus init service                             a first test, which runs at once; also library, algorithm
-  momus test raft --runs 100                     a correct algorithm under random faults
-  momus test raft --bug stale-leader-read        the same with a seeded bug
-  momus replay raft-stale-leader-read-4711       the very same run again
-  momus list bugs                                what can be found
-  momus explain raft                             what it is, what it promises, what can go wrong
+  momus init service                             create a starter test (also: library, algorithm)
+  momus test raft --runs 100                     test a correct algorithm under random faults
+  momus test raft --bug stale-leader-read        test it with a seeded bug
+  momus replay raft-stale-leader-read-4711       replay a stored run exactly
+  momus list bugs                                list the seeded bugs
+  momus explain raft                             describe a system, its guarantees and its bugs
   momus check history.jsonl                      check a history that another tool recorded
 
-Exit codes: 0 valid, 1 invalid, 2 unknown, 64 wrong usage, 70 crash, 130 interrupted.`;
+Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 crash, 130 interrupted.`;
 
 /** Ways to ask for the version, in this program and in others. */
 const VERSION_FLAGS: readonly string[] = ['-v', '-V', '--version', 'version'];
@@ -118,7 +118,7 @@ export async function programFor(
   finish: Finish,
 ): Promise<Command> {
   const program = new Command('momus')
-    .description('Finds consistency faults in distributed systems.')
+    .description('Tests distributed systems under faults and checks their histories for consistency.')
     .version(VERSION, '-v, --version', 'print the version')
     .helpOption('-h, --help', 'print help')
     .helpCommand('help [command]', 'print help for a command')

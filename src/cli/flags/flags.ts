@@ -3,20 +3,20 @@ import type { Typed } from './flag.ts';
 /** Sets the exit code of the process. */
 export type Finish = (code: number) => void;
 
-export const THREADS = 'worker threads (default: one for each core)';
+export const THREADS = 'worker threads (default: one per core)';
 const ONE_LINE = 'print one line of JSON';
 
-export const STORE = { '--store <dir>': { help: 'folder where runs are kept', default: '.momus' } } as const;
+export const STORE = { '--store <dir>': { help: 'directory where runs are stored', default: '.momus' } } as const;
 
 export const IN_CONTAINER_FLAG = '--in-container';
 export const IN_CONTAINER = {
-  [IN_CONTAINER_FLAG]: 'run it in a Linux container (default: on macOS and Windows, where it needs Linux)',
+  [IN_CONTAINER_FLAG]: 'run in a Linux container (default: on macOS and Windows, if the command needs Linux)',
 } as const;
 
 export const AT = {
-  '--host <host>': 'where the command runs (default: the only host)',
+  '--host <host>': 'host to run the command on (default: the only host)',
   '--eval [expression]':
-    'evaluate it in the simulated Node program of the host, among the variables of its files; without one, each line that you type',
+    "evaluate an expression in the host's simulated Node.js program, with its module variables in scope; without one, start a REPL",
   ...STORE,
   ...IN_CONTAINER,
 } as const;
@@ -25,38 +25,38 @@ export type AtFlags = Typed<typeof AT>;
 const STRICT = { '--strict': 'treat a pass with a blind spot as unknown (exit code 2)' } as const;
 
 export const CAMPAIGN = {
-  '--seeds <n>': 'without a file: runs of each correct system with each workload (default: 5)',
+  '--seeds <n>': 'without a file: runs per correct system and workload (default: 5)',
   '--threads <n>': THREADS,
-  '--queue <url>': 'let the workers at this Redis or Valkey server perform it: redis://host:6379',
-  '--fresh': 'begin anew though the last one was interrupted',
+  '--queue <url>': 'distribute the runs to workers through this Redis or Valkey server: redis://host:6379',
+  '--fresh': 'start over instead of resuming an interrupted campaign',
   ...STRICT,
   ...STORE,
-  '--no-report': 'write no page for failures; else the first of each kind gets one',
+  '--no-report': 'write no HTML reports (by default the first failure of each kind gets one)',
   '--json': 'print a line of JSON for each test, and one for each distinct failure',
   ...IN_CONTAINER,
 } as const;
 export type CampaignFlags = Typed<typeof CAMPAIGN>;
 
 export const CHECK = {
-  '--checker <name>': 'which checker; see momus list checkers',
+  '--checker <name>': 'checker to run; see momus list checkers',
   '--model <name>':
-    'linearizability of a register, queue, set, mutex ..., or snapshot-isolation, serializable ...',
+    'object to check for linearizability (register, queue, set, mutex ...) or transactional model (snapshot-isolation, serializable ...)',
   '--initial <json>': 'the initial value of every register or counter (default: null, or 0 for a counter)',
-  '--initial-keys <json>': 'what single registers of transactions hold at first: {"x":0,"1":4}',
-  '--format <name>': 'the format of the file, where its name and content do not show it',
+  '--initial-keys <json>': 'initial values of individual keys in transactions: {"x":0,"1":4}',
+  '--format <name>': 'format of the file (default: detected from its name and content)',
   '--tuples <answer>':
-    'yes or no: whether values are [key, value], each key an object of its own (default: found out)',
-  '--steps <n>': 'how much the checker may spend (default: 50000000)',
+    'yes or no: whether values are [key, value] tuples of independent keys (default: detected)',
+  '--steps <n>': "the checker's budget of search steps (default: 50000000)",
   '--concurrent-processes':
-    'take processes for clients that make several calls at once: each call gets a process of its own',
-  '--report [file.html]': 'write a page that shows it, for any browser (default: beside the history)',
+    'allow concurrent calls by one process, by treating each call as a separate process',
+  '--report [file.html]': 'write an HTML report (default: beside the history)',
   '--json': ONE_LINE,
 } as const;
 export type CheckFlags = Typed<typeof CHECK>;
 
 export const CONFIRM = {
-  '--times <n>': { help: 'how many runs in real time', default: '12' },
-  '--script <file.mjs>': 'write a script of plain Node that shows the failure without Momus, and run that',
+  '--times <n>': { help: 'number of runs in real time', default: '12' },
+  '--script <file.mjs>': 'write and run a plain Node.js script that reproduces the failure without Momus',
   '--json': ONE_LINE,
   ...STORE,
   ...IN_CONTAINER,
@@ -64,33 +64,33 @@ export const CONFIRM = {
 export type ConfirmFlags = Typed<typeof CONFIRM>;
 
 export const CONVERT = {
-  '--format <name>': 'the format of the first file, where its name and content do not show it',
-  '--force': 'replace the second file if it exists',
+  '--format <name>': 'format of the input file (default: detected from its name and content)',
+  '--force': 'overwrite the output file if it exists',
 } as const;
 export type ConvertFlags = Typed<typeof CONVERT>;
 
 export const DIFF = {
-  '--report [file.html]': 'write a page that shows both runs beside each other (default: RUN-OTHER.html)',
+  '--report [file.html]': 'write an HTML report with both runs side by side (default: RUN-OTHER.html)',
   '--json': ONE_LINE,
   ...STORE,
 } as const;
 export type DiffFlags = Typed<typeof DIFF>;
 
 export const DOCTOR = {
-  '--install': 'install what is missing: Debian packages (root), and packages of npm beside Momus',
+  '--install': 'install missing Debian packages (needs root) and npm packages',
   '--clean': {
-    help: 'only take away what runs left behind whose controller was killed (root)',
+    help: 'only clean up after runs whose controller was killed (needs root)',
     conflicts: 'install',
   },
   '--host <address>': {
-    help: 'look at this host instead, such as ssh://root@db1.test; may be repeated',
+    help: 'check this host instead, such as ssh://root@db1.test; may be repeated',
     repeated: true,
     conflicts: 'clean',
   },
-  '--production': 'with --host: though it looks like production',
+  '--production': 'with --host: proceed even if the host looks like production',
   '--json': ONE_LINE,
   [IN_CONTAINER_FLAG]: {
-    help: 'look at the container in which Momus can run; --install makes it, --clean removes its images and volumes (default: on macOS and Windows)',
+    help: 'check the container that Momus runs in; --install builds it, --clean removes its images and volumes (default: on macOS and Windows)',
     conflicts: 'host',
   },
 } as const;
@@ -99,14 +99,14 @@ export type DoctorFlags = Typed<typeof DOCTOR>;
 export const EXPLAIN = { '--json': 'print one JSON array' } as const;
 export type ExplainFlags = Typed<typeof EXPLAIN>;
 
-export const INIT = { '--dir <dir>': { help: 'where to write it', default: '.' } } as const;
+export const INIT = { '--dir <dir>': { help: 'directory to write the files to', default: '.' } } as const;
 export type InitFlags = Typed<typeof INIT>;
 
 export const IMAGES = { '--json': ONE_LINE } as const;
 export type ImagesFlags = Typed<typeof IMAGES>;
 
 export const LOAD_IMAGES = {
-  '--name <name>': 'how compose files call the image, where the archive has no name for it, or another one',
+  '--name <name>': 'name that compose files use for the image, if the archive has no name or a different one',
 } as const;
 export type LoadImagesFlags = Typed<typeof LOAD_IMAGES>;
 
@@ -114,37 +114,36 @@ export const LIST = { '--json': 'print one JSON array', ...STORE } as const;
 export type ListFlags = Typed<typeof LIST>;
 
 export const MAELSTROM = {
-  '--bin <file>': { help: 'the program of a node', required: true },
+  '--bin <file>': { help: 'executable that implements a node', required: true },
   '-w, --workload <name>': {
     help: 'echo, unique-ids, broadcast, g-set, g-counter, pn-counter, lin-kv, txn-list-append, txn-rw-register or kafka',
     default: 'lin-kv',
   },
-  '--node-count <n>': 'how many nodes (default: 5)',
-  '--concurrency <n>': { help: 'clients; 4n: four for each node', default: '1n' },
-  '--rate <n>': { help: 'operations a second, all clients together', default: '5' },
-  '--time-limit <seconds>': { help: 'how long clients and faults go on', default: '60' },
+  '--node-count <n>': 'number of nodes (default: 5)',
+  '--concurrency <n>': { help: 'number of clients; 4n means four per node', default: '1n' },
+  '--rate <n>': { help: 'total operations per second', default: '5' },
+  '--time-limit <seconds>': { help: 'duration of the workload and the faults', default: '60' },
   '--nemesis <faults>': { help: 'partition, kill, pause ... (default: none)', repeated: true },
-  '--nemesis-interval <seconds>': 'about how long between two faults',
-  '--latency <ms>': { help: 'how long a message between nodes takes, on the average', default: '0' },
+  '--nemesis-interval <seconds>': 'approximate time between faults',
+  '--latency <ms>': { help: 'mean latency of messages between nodes', default: '0' },
   '--latency-dist <kind>': { help: 'constant, uniform or exponential', default: 'constant' },
   '--topology <shape>': {
-    help: 'the neighbours that each node gets: grid, line, tree, tree3, tree4, total',
+    help: 'network topology offered to the nodes: grid, line, tree, tree3, tree4, total',
     default: 'grid',
   },
   '--availability <share>': 'total: every request must succeed',
-  '--consistency-models <model>': { help: 'what transactions must keep', default: 'strict-serializable' },
-  '--key-count <n>': 'keys in use at a time',
-  '--max-txn-length <n>': 'operations of the longest transaction',
-  '--max-writes-per-key <n>': 'writes to a key before another takes its place',
+  '--consistency-models <model>': { help: 'consistency model that transactions must satisfy', default: 'strict-serializable' },
+  '--key-count <n>': 'number of keys in use at a time',
+  '--max-txn-length <n>': 'maximum number of operations in a transaction',
+  '--max-writes-per-key <n>': 'maximum number of writes to a key before it is retired',
   '--log-stderr': 'print what the nodes wrote to stderr',
-  '--log-net-send': 'keep all messages, in messages.jsonl',
-  '--log-net-recv': 'the same',
-  '--world <world>':
-    'auto or stdio: in real time; virtual: in virtual time, so that a seed gives the same run',
-  '--seed <seed>': 'a number or a text (default: a fresh one, which is printed)',
-  '--runs <n>': 'how many runs, each with the next seed (default: 1)',
+  '--log-net-send': 'record all messages in messages.jsonl',
+  '--log-net-recv': 'same as --log-net-send',
+  '--world <world>': 'auto or stdio: in real time; virtual: in virtual time, so that a seed gives the same run',
+  '--seed <seed>': 'a number or a string (default: a random seed, which is printed)',
+  '--runs <n>': 'number of runs, with consecutive seeds (default: 1)',
   ...STORE,
-  '--no-report': 'write no page of a failure',
+  '--no-report': 'write no HTML report for a failure',
   '--json': 'print a line of JSON for each run',
   ...IN_CONTAINER,
 } as const;
@@ -154,14 +153,14 @@ export const MCP = STORE;
 export type McpFlags = Typed<typeof MCP>;
 
 export const REGRESS = {
-  '--fixed': 'each must pass (default)',
-  '--known': 'each must still fail; names those that no longer do',
+  '--fixed': 'expect every spec to pass (default)',
+  '--known': 'expect every spec to fail, and list the specs that no longer do',
   '--runs <n>':
-    'under how many other seeds a test is tried that no longer fails (default: 100; with traced programs: 5)',
+    'number of other seeds to try for a test that no longer fails (default: 100; with traced programs: 5)',
   '--threads <n>': THREADS,
   ...STRICT,
-  '--junit <file.xml>': 'write a report as JUnit XML',
-  '--sarif <file.sarif>': 'write what failed as SARIF 2.1.0, for code scanning',
+  '--junit <file.xml>': 'write a JUnit XML report',
+  '--sarif <file.sarif>': 'write the failures as SARIF 2.1.0, for code scanning',
   '--json': 'print a line of JSON for each spec',
   ...STORE,
   ...IN_CONTAINER,
@@ -170,21 +169,21 @@ export type RegressFlags = Typed<typeof REGRESS>;
 
 export const REPLAY = {
   '--runs <n>':
-    'after a fix: how many other runs confirm it, half with the recorded faults (default: 100; with traced programs: 5)',
+    'after a fix: number of extra runs that confirm the fix, half with the recorded faults (default: 100; with traced programs: 5)',
   ...STORE,
   '--json': ONE_LINE,
   '--report [file.html]':
-    'write a page that shows all that happened, for any browser (default: report.html beside the run)',
+    'write an HTML report with the full trace (default: report.html beside the run)',
   '--diagram <file.svg>': 'draw the space-time diagram of the first violation, or of the first operations',
-  '--log': 'print all that happens: messages, timers, disk calls, faults, output, changes of state',
+  '--log': 'print the full trace: messages, timers, disk calls, faults, output, state changes',
   '--inspect [host:port]': {
-    help: "wait for a debugger of Node's, which steps through simulated programs while time stands still (default: 127.0.0.1:9229)",
+    help: 'wait for a Node.js debugger; virtual time stops while you step through simulated programs (default: 127.0.0.1:9229)',
     joined: true,
   },
-  '--at <time>': 'of the debugger: where it stops first, as in 21.3s, or violation',
-  '--node <node>': 'of the log: only what concerns this node; of the debugger: whose code it stops in first',
-  '--from <time>': 'of the log: only what happens from this time on, as in 21.3s',
-  '--to <time>': 'of the log: only what happens until this time',
+  '--at <time>': 'with --inspect: when to pause first, such as 21.3s or violation',
+  '--node <node>': 'with --log: show only this node; with --inspect: pause first in this node',
+  '--from <time>': 'with --log: start at this time, such as 21.3s',
+  '--to <time>': 'with --log: stop at this time',
   '--bisect': 'for git bisect run: exit code 0 valid, 1 invalid, 125 for anything else',
   ...IN_CONTAINER,
 } as const;
@@ -192,7 +191,7 @@ export type ReplayFlags = Typed<typeof REPLAY>;
 
 export const SAVE = {
   '--runs <n>':
-    'how many other runs measure how often it fails, for the time after a fix (default: 100; with traced programs: 5)',
+    'number of extra runs that measure the failure rate, used later to judge a fix (default: 100; with traced programs: 5)',
   '--json': ONE_LINE,
   ...STORE,
   ...IN_CONTAINER,
@@ -202,22 +201,22 @@ export type SaveFlags = Typed<typeof SAVE>;
 export const SERVE = {
   '--port <n>': 'port to listen on (default: 4747, or a free one)',
   ...STORE,
-  [IN_CONTAINER_FLAG]: 'run it in a Linux container; it needs none, since the store lies outside',
+  [IN_CONTAINER_FLAG]: 'run in a Linux container (not needed: the store is outside the container)',
 } as const;
 export type ServeFlags = Typed<typeof SERVE>;
 
 export const SHOW = {
-  '--json': 'print its record as JSON; docs/for-agents.md says what it holds',
+  '--json': 'print the run record as JSON; see docs/for-agents.md',
   ...STORE,
 } as const;
 export type ShowFlags = Typed<typeof SHOW>;
 
 export const SHRINK = {
-  '--to <file.yaml>': 'where the small test is written (default: RUN-small.yaml)',
+  '--to <file.yaml>': 'file to write the shrunk test to (default: RUN-small.yaml)',
   '--threads <n>': THREADS,
   '--report [file.html]':
-    'write a page that shows it beside the same test without its last fault (default: RUN-small.html)',
-  '--json': 'print the record of the small test as one line of JSON',
+    'write an HTML report that compares the shrunk test with and without its last fault (default: RUN-small.html)',
+  '--json': 'print the record of the shrunk test as one line of JSON',
   ...STORE,
   ...IN_CONTAINER,
 } as const;
@@ -225,7 +224,7 @@ export type ShrinkFlags = Typed<typeof SHRINK>;
 
 export const WHY = {
   '--threads <n>': THREADS,
-  '--no-report': 'leave the page of the run as it is; else it shows the answer and opens at that moment',
+  '--no-report': 'do not add the result to the HTML report of the run',
   '--json': ONE_LINE,
   ...STORE,
   ...IN_CONTAINER,
@@ -235,6 +234,6 @@ export type WhyFlags = Typed<typeof WHY>;
 export const WORKER = {
   '--queue <url>': { help: 'the Redis or Valkey server: redis://host:6379', required: true },
   '--threads <n>': THREADS,
-  '--systems <dir>': 'also run systems of your own, from files in this folder (default: built-in ones only)',
+  '--systems <dir>': 'also run your own systems from this directory (default: only built-in systems)',
 } as const;
 export type WorkerFlags = Typed<typeof WORKER>;

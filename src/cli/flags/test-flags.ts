@@ -18,19 +18,19 @@ type SettingFlags = {
 
 /** Flags of `momus test`: settings of the test, and how it is run. */
 export const TEST = {
-  '-t, --test <name>': 'of a file of tests: only those with this in their name',
+  '-t, --test <name>': 'in a test file, run only the tests whose name contains this text',
   ...settingFlags(),
-  '--runs <n>': 'how many runs, each with the next seed (default: 1)',
-  '--explore': 'search for bugs: steer the faults of each run, and enter rare moments again',
+  '--runs <n>': 'number of runs, with consecutive seeds (default: 1)',
+  '--explore': 'guided search: steer the faults of each run, and branch from rare states',
   '--mutate': 'rerun a passing test in sabotaged worlds, and report which sabotage it notices',
   '--threads <n>': THREADS,
-  '--spec <file>': 'read the test from a YAML file; flags win over it',
+  '--spec <file>': 'read the test from a YAML file; flags override it',
   ...STORE,
-  '--production': 'running: inject faults though a host looks like production',
-  '--dry-run': 'running: print every command for the hosts, and run none',
-  '--no-report': 'write no page for failures; else the first of each kind gets one',
+  '--production': 'running world: inject faults even if a host looks like production',
+  '--dry-run': 'running world: print the commands for the hosts without running them',
+  '--no-report': 'write no HTML reports (by default the first failure of each kind gets one)',
   '--json': 'print a line of JSON for each run',
-  '--verify-determinism': 'run it again, in another process too, and name the first event that differs',
+  '--verify-determinism': 'repeat the run, also in another process, and report the first event that differs',
   ...IN_CONTAINER,
 } as const;
 export type TestFlags = Typed<typeof TEST>;

@@ -4,8 +4,8 @@ import { CAMPAIGN, type CampaignFlags, type Finish } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const HELP = `
-Without a file: every built-in system, right and with each of its bugs; ends with 0 when every bug was found and no right
-system accused, else with 1. An interrupted campaign goes on where it stopped when it is started again.
+Without a file, tests every built-in system with and without each of its seeded bugs. Exits with 0 if every bug was found
+and no correct system failed, otherwise with 1. An interrupted campaign resumes when you start it again.
 
 A campaign file:
   systems: [raft, { system: abd, bugs: [no-write-back] }]
@@ -16,7 +16,7 @@ A campaign file:
 /** Adds `momus campaign`. */
 export function campaignCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('campaign'), CAMPAIGN)
-    .description('Run many tests: those of a campaign file, or of every built-in system')
+    .description('Run many tests, from a campaign file or for every built-in system')
     .argument('[file]', 'a campaign file (YAML); see docs/campaigns.md')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: CampaignFlags) => {

@@ -4,9 +4,9 @@ import { CHECK, type CheckFlags, type Finish } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const EXAMPLES = `
-Without --checker and --model, the functions in the history decide: registers, sets, counters, queues, stacks, locks,
-accounts, ids, logs, decisions and transactions are known. --model is an object's, and then it is about linearizability, or
-one of transactions. A run that Momus stored is checked by the checkers of its test.
+Without --checker and --model, Momus picks checkers from the functions in the history. It recognizes registers, sets,
+counters, queues, stacks, locks, accounts, ids, logs, decisions and transactions. --model names either an object to check
+for linearizability or a transactional consistency model. A stored run is checked with the checkers of its test.
 
 Examples:
   momus check history.jsonl
@@ -19,10 +19,10 @@ Examples:
 /** Adds `momus check`. */
 export function checkCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('check'), CHECK)
-    .description('Check a recorded history, whichever tool recorded it')
+    .description('Check a history recorded by Momus, Jepsen or another tool')
     .argument(
       '<file>',
-      'JSON Lines, EDN, logs of Jepsen, what other checkers read; .gz too; or the folder of a run; - for standard input',
+      'a history (JSON Lines, EDN, Jepsen log and more; may be gzipped), a run directory, or - for stdin',
     )
     .addHelpText('after', EXAMPLES)
     .action(async (file: string, flags: CheckFlags) => {

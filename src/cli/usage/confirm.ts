@@ -6,8 +6,8 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus confirm`. */
 export function confirmCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('confirm'), CONFIRM)
-    .description('Stage a failed run in real time, and count how often it fails there')
-    .argument('<run>', "a run's id or folder, or a spec file with a seed")
+    .description('Reproduce a failed run in real time, and count how often it fails')
+    .argument('<run>', "a run's id or directory, or a spec file with a seed")
     .action(async (run: string, flags: ConfirmFlags) => {
       const { confirm } = await import('../commands/confirm/confirm.ts');
       finish(await confirm(run, flags, terminal));

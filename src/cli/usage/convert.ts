@@ -6,9 +6,9 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus convert`. */
 export function convertCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('convert'), CONVERT)
-    .description('Write a history in another format')
-    .argument('<from>', 'JSON Lines, Jepsen EDN, Porcupine or etcd logs; .gz too')
-    .argument('<to>', 'a new file: .jsonl or .edn, and .gz if you like')
+    .description('Convert a history to another format')
+    .argument('<from>', 'input file: JSON Lines, Jepsen EDN, Porcupine or etcd log; may be gzipped')
+    .argument('<to>', 'output file: .jsonl or .edn, optionally followed by .gz')
     .action(async (from: string, to: string, flags: ConvertFlags) => {
       const { convert } = await import('../commands/convert.ts');
       finish(await convert(from, to, flags, terminal));

@@ -6,8 +6,8 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus doctor`. */
 export function doctorCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('doctor'), DOCTOR)
-    .description('Say what this machine can do in the linux world, and mend it')
-    .argument('[systems...]', 'only these systems of real servers')
+    .description('Check what this machine supports in the linux world, and fix what is missing')
+    .argument('[systems...]', 'check only these real servers')
     .action(async (systems: readonly string[], flags: DoctorFlags) => {
       if (flags.clean) {
         const { cleanUp } = await import('../commands/doctor/clean.ts');

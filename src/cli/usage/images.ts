@@ -5,18 +5,18 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 /** Adds `momus images`. */
 export function imagesCommand(program: Command, terminal: Terminal, finish: Finish): void {
-  const images = program.command('images').description('Manage the images of compose files that Momus keeps');
+  const images = program.command('images').description('Manage cached container images');
   withFlags(images.command('list', { isDefault: true }), IMAGES)
-    .description('List them')
+    .description('List the cached images')
     .action(async (flags: ImagesFlags) => {
       const { listImages } = await import('../commands/images.ts');
       finish(listImages(flags, terminal));
     });
   withFlags(images.command('load'), LOAD_IMAGES)
-    .description('Load those of an archive')
+    .description('Load images from an archive')
     .argument(
       '<file>',
-      'what docker save, podman save or docker export has written, or an OCI layout: a folder, .tar, .tar.gz',
+      'output of docker save, podman save or docker export, or an OCI layout (directory, .tar, .tar.gz)',
     )
     .action(async (file: string, flags: LoadImagesFlags) => {
       const { load } = await import('../commands/images.ts');
@@ -24,8 +24,8 @@ export function imagesCommand(program: Command, terminal: Terminal, finish: Fini
     });
   images
     .command('pull')
-    .description('Ask a registry for the newest image of a name')
-    .argument('<names...>', 'as in a compose file: postgres:15')
+    .description('Pull the latest version of images from their registry')
+    .argument('<names...>', 'image names, such as postgres:15')
     .action(async (names: readonly string[]) => {
       const { pull } = await import('../commands/images.ts');
       finish(await pull(names, terminal));

@@ -6,10 +6,10 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus init`. */
 export function initCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('init'), INIT)
-    .description('Write a first test, which runs at once and finds something')
+    .description('Create a starter test that runs as it is and finds a bug')
     .argument(
       '[kind]',
-      'what is to be tested: service, library, algorithm, or a compose file by its path',
+      'what to test: service, library, algorithm, or the path of a compose file',
       'service',
     )
     .action(async (kind: string, flags: InitFlags) => {

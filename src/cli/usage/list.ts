@@ -7,8 +7,8 @@ import type { Terminal } from '../terminal/terminal.ts';
 export function listCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('list'), LIST)
     .description('List systems, bugs, workloads, nemeses, checkers, or the stored runs')
-    .argument('[what]', 'systems, bugs, workloads, nemeses, checkers, runs, or a file with tests')
-    .argument('[system]', 'with bugs: only those of this system')
+    .argument('[what]', 'systems, bugs, workloads, nemeses, checkers, runs, or a test file')
+    .argument('[system]', 'with "bugs": list only the bugs of this system')
     .action(async (what: string | undefined, system: string | undefined, flags: ListFlags) => {
       const { list } = await import('../commands/list/list.ts');
       finish(await list(what, system, flags, terminal));

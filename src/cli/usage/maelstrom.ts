@@ -4,8 +4,8 @@ import { type Finish, MAELSTROM, type MaelstromFlags } from '../flags/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const EXAMPLES = `
-The flags are Maelstrom's, so a line from its tutorial runs as it is. What stands after -- goes to the program. Nemeses may
-be Momus's as well: --nemesis partition,kill,pause,packet:kinds=loss.
+The flags are Maelstrom's, so commands from its tutorial run unchanged. Arguments after -- go to the program.
+Momus's nemeses work too: --nemesis partition,kill,pause,packet:kinds=loss.
 
 Examples:
   momus maelstrom test -w echo --bin ./echo.py --node-count 1 --time-limit 10
@@ -18,7 +18,7 @@ export function maelstromCommand(program: Command, terminal: Terminal, finish: F
     .command('maelstrom')
     .description("Test nodes in any language that speak Maelstrom's protocol");
   withFlags(maelstrom.command('test'), MAELSTROM)
-    .description('Run a workload against them and check what happened')
+    .description('Run a workload against the nodes and check the history')
     .argument('[args...]', 'arguments for the program')
     .addHelpText('after', EXAMPLES)
     .action(async (args: readonly string[], flags: MaelstromFlags) => {

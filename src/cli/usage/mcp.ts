@@ -6,7 +6,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus mcp`. */
 export function mcpCommand(program: Command, _: Terminal, finish: Finish): void {
   withFlags(program.command('mcp'), MCP)
-    .description('Offer these commands to a coding agent, as tools of the Model Context Protocol over stdio')
+    .description('Serve these commands to a coding agent as Model Context Protocol tools over stdio')
     .action(async (flags: McpFlags) => {
       const { serveTools } = await import('../commands/mcp/serve-tools.ts');
       finish(await serveTools(flags));

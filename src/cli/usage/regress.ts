@@ -5,18 +5,18 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 const EXAMPLES = `
 Examples:
-  momus save raft-stale-leader-read-4711 regressions   keep what failed
-  momus regress regressions                            does it pass by now, and does it stay so?
-  momus regress known-bugs --known                     is each of them still there?
+  momus save raft-stale-leader-read-4711 regressions   save a failed run as a regression test
+  momus regress regressions                            check that every saved test now passes
+  momus regress known-bugs --known                     check that every known bug still reproduces
 
-Exit codes: 0 all as it should be, 1 one is not, 70 a run crashed, 64 a file is broken, 2 unknown; the first of these that
-holds for any spec.`;
+Exit codes: 1 unexpected result, 70 a run crashed, 64 invalid spec file, 2 unknown. The first of these that applies to
+any spec is used; otherwise 0.`;
 
 /** Adds `momus regress`. */
 export function regressCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('regress'), REGRESS)
-    .description('Run every spec that was saved in a folder')
-    .argument('<dir>', 'folder with spec files; momus save puts them there')
+    .description('Run every saved spec in a directory')
+    .argument('<dir>', 'directory of spec files written by momus save')
     .addHelpText('after', EXAMPLES)
     .action(async (dir: string, flags: RegressFlags) => {
       const { regress } = await import('../commands/regress.ts');

@@ -6,8 +6,8 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus replay`. */
 export function replayCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('replay'), REPLAY)
-    .description('Run a stored run again; after a fix, also under other seeds')
-    .argument('<run>', "a run's id or folder, or a spec file")
+    .description('Replay a stored run; after a fix, also try other seeds')
+    .argument('<run>', "a run's id or directory, or a spec file")
     .action(async (run: string, flags: ReplayFlags) => {
       if (flags.bisect) {
         const { bisect } = await import('../commands/replay/bisect.ts');

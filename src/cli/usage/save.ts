@@ -6,9 +6,9 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus save`. */
 export function saveCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('save'), SAVE)
-    .description('Keep the spec of a run in a folder of regressions')
-    .argument('<run>', "a run's id or folder, or a spec file with a seed")
-    .argument('<dir>', 'folder of regressions, for momus regress')
+    .description('Save the spec of a run as a regression test')
+    .argument('<run>', "a run's id or directory, or a spec file with a seed")
+    .argument('<dir>', 'directory of regression tests, for momus regress')
     .action(async (run: string, dir: string, flags: SaveFlags) => {
       const { save } = await import('../commands/save.ts');
       finish(await save(run, dir, flags, terminal));

@@ -7,15 +7,15 @@ import type { Terminal } from '../terminal/terminal.ts';
 const FILES = ['spec', 'campaign'] as const;
 
 const EXAMPLE = `
-Editors that know YAML check and complete a file that begins with a line like
+To get validation and completion in a YAML editor, begin the file with
   # yaml-language-server: $schema=campaign.schema.json
-once this has been done: momus schema campaign > campaign.schema.json`;
+and write the schema beside it: momus schema campaign > campaign.schema.json`;
 
 /** Adds `momus schema`. */
 export function schemaCommand(program: Command, terminal: Terminal, finish: Finish): void {
   program
     .command('schema')
-    .description('Print the JSON Schema of a kind of file, for editors')
+    .description('Print the JSON Schema of spec or campaign files, for editors')
     .argument('<file>', FILES.join(' or '))
     .addHelpText('after', EXAMPLE)
     .action(async (file: string) => {

@@ -6,7 +6,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus serve`. */
 export function serveCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('serve'), SERVE)
-    .description('Show stored runs and campaigns in the browser, on this machine only')
+    .description('Browse stored runs and campaigns on a local web server')
     .action(async (flags: ServeFlags) => {
       const { serve } = await import('../commands/serve.ts');
       finish(await serve(flags, terminal));

@@ -6,8 +6,8 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus show`. */
 export function showCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('show'), SHOW)
-    .description('Say what came of a stored run: what failed, why, and what to do next')
-    .argument('[run]', "a run's id or folder (default: the newest)")
+    .description('Show the result of a stored run: what failed, why, and what to do next')
+    .argument('[run]', "a run's id or directory (default: the newest)")
     .action(async (run: string | undefined, flags: ShowFlags) => {
       const { show } = await import('../commands/show.ts');
       finish(await show(run, flags, terminal));

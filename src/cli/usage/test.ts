@@ -5,8 +5,8 @@ import { TEST, type TestFlags } from '../flags/test-flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 const EXAMPLES = `
-Without --workload and --nemesis, a test of a bug takes those that bring it out; any other takes the system's first
-workload, and \`swarm\`, which draws faults anew for each seed from all that the model permits.
+Without --workload and --nemesis, a test with --bug uses the workload and nemeses that expose the bug. Other tests use the
+system's first workload and \`swarm\`, which picks a different mix of the faults that the model permits for each seed.
 
 Examples:
   momus test raft
@@ -22,8 +22,8 @@ const SOURCE_FILE = /\.[cm]?[jt]s$/;
 /** Adds `momus test`. */
 export function testCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('test'), TEST)
-    .description('Run a test, once or under many seeds, and check what happened')
-    .argument('[system]', 'the system under test (see momus list systems), or a file of tests')
+    .description('Run a test with one or many seeds, and check the histories')
+    .argument('[system]', 'the system under test (see momus list systems), or a test file')
     .addHelpText('after', EXAMPLES)
     .action(async (system: string | undefined, flags: TestFlags) => {
       // The process for a file of tests starts while the command is loaded.

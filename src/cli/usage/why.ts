@@ -7,7 +7,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 export function whyCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('why'), WHY)
     .description('Find the moment at which the failure of a run became inevitable')
-    .argument('<run>', "a run's id or folder, or a spec file with a seed")
+    .argument('<run>', "a run's id or directory, or a spec file with a seed")
     .action(async (run: string, flags: WhyFlags) => {
       const { why } = await import('../commands/why.ts');
       finish(await why(run, flags, terminal));

@@ -6,7 +6,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** Adds `momus worker`. */
 export function workerCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('worker'), WORKER)
-    .description('Perform runs for campaigns that are started with --queue, on any number of machines')
+    .description('Execute runs for campaigns started with --queue; start workers on any number of machines')
     .action(async (flags: WorkerFlags) => {
       const { worker } = await import('../commands/worker.ts');
       finish(await worker(flags, terminal));

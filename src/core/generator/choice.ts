@@ -2,7 +2,10 @@ import type { Generator } from './generator.ts';
 import { observeAll } from './observe.ts';
 import { askInTurn } from './step.ts';
 
-/** A generator drawn at random for each operation; done when all are. Waits for the one drawn if that has nothing yet. */
+/**
+ * Picks one of the generators at random for each operation, and waits for it if it has no operation yet. Ends
+ * when all generators are exhausted.
+ */
 export function mix(...generators: readonly Generator[]): Generator {
   const left = generators.slice();
   let drawn: number | undefined;
@@ -24,7 +27,10 @@ export function mix(...generators: readonly Generator[]): Generator {
   };
 }
 
-/** Whichever generator has an operation first; among several, one drawn at random. Done when all are. */
+/**
+ * Takes each operation from whichever generator is ready first; ties are broken at random. Ends when all
+ * generators are exhausted.
+ */
 export function any(...generators: readonly Generator[]): Generator {
   return {
     next(context) {
@@ -35,7 +41,7 @@ export function any(...generators: readonly Generator[]): Generator {
   };
 }
 
-/** An operation of each generator in turn; done as soon as the one whose turn it is, is done. */
+/** Takes one operation from each generator in turn. Ends as soon as it reaches an exhausted generator. */
 export function flipFlop(...generators: readonly Generator[]): Generator {
   let turn = 0;
   return {
@@ -49,8 +55,8 @@ export function flipFlop(...generators: readonly Generator[]): Generator {
 }
 
 /**
- * A mix of some of the generators: each is in with probability one half, at least one of them, drawn when first asked.
- * A feature that is absent lets the others go further (Groce et al., Swarm Testing, 2012).
+ * Mixes a random subset of the generators: each is included with probability 1/2, and at least one is.
+ * Leaving out some kinds of operation lets the rest reach deeper states (Groce et al., Swarm Testing, 2012).
  */
 export function swarm(...generators: readonly Generator[]): Generator {
   let drawn: Generator | undefined;

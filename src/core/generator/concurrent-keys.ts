@@ -5,9 +5,9 @@ import { type Team, teams } from './threads.ts';
 import { map } from './transform.ts';
 
 /**
- * Many independent keys, some of them at a time: the threads form teams of `threadsPerKey` (the last of what remains),
- * and each team works on one key until that key's generator is done, then takes the next. `make` gives the operations
- * of one key, which get it as their `key`. Jepsen's `independent/concurrent-generator`.
+ * Tests many independent keys, several at a time. Splits the threads into groups of `threadsPerKey` (the last
+ * group may be smaller). Each group runs `make(key)` until it is exhausted, then takes the next key.
+ * Operations get their `key` automatically. Jepsen's `independent/concurrent-generator`.
  */
 export function concurrentKeys(
   threadsPerKey: number,

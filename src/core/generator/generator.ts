@@ -7,41 +7,48 @@ import type { RandomStream } from '../world/random.ts';
 /** A source of concurrency: client threads are 0, 1, 2 ...; a thread runs one process after another. */
 export type Thread = number | 'nemesis';
 
-/** State of the test that a generator sees when it is asked for an operation. */
+/** The state of the test that a generator sees when it is asked for an operation. */
 export interface GeneratorContext {
+  /** Nanoseconds since the run began. */
   readonly time: Nanos;
+  /** Seeded random numbers. Use no other source, or the run will not replay. */
   readonly random: RandomStream;
+  /** The nodes of the cluster. */
   readonly nodes: readonly NodeId[];
-  /** Client threads of the whole test; process `p` runs on thread `p % concurrency`. */
+  /** Number of client threads in the test; process `p` runs on thread `p % concurrency`. */
   readonly concurrency: number;
   /** The threads this generator may use, busy or not, in order. */
   readonly threads: readonly Thread[];
-  /** Threads among them that have no operation open. */
+  /** The subset of `threads` with no operation in progress. */
   readonly free: readonly Thread[];
 }
 
-/** An operation that is to begin now. */
+/** An operation that a generator has assigned to a thread, to be invoked now. */
 export interface Planned extends Invocation {
+  /** The thread that invokes the operation: a client thread's number, or `nemesis`. */
   readonly thread: Thread;
   /** Overrides the node that the thread is bound to. */
   readonly node?: NodeId | undefined;
 }
 
-/** Answer of a generator that has no operation now: ask again after the next event, or at `until` if that comes first. */
+/** The generator has no operation yet: ask again after the next event, or at `until` if that is earlier. */
 export interface Pending {
   readonly until?: Nanos;
 }
 
-/** Answer of a generator that has no more operations. */
+/** The generator is exhausted. */
 export type Done = 'done';
 
+/** The result of `Generator.next`: an operation to invoke now, `pending` to wait, or `'done'`. */
 export type Step = { readonly op: Planned } | { readonly pending: Pending } | Done;
 
 /**
- * A source of operations, pulled by the controller. A generator has state and is used up: every operation that `next`
- * returns is performed. `observe` receives each event of the history, of its own operations and all others.
+ * A source of operations for clients or the nemesis. Unlike Jepsen's generators it is stateful and can be
+ * used only once: every operation that `next` returns is invoked.
  */
 export interface Generator {
+  /** Returns the next operation for a free thread, asks to wait, or reports that it is exhausted. */
   next(context: GeneratorContext): Step;
+  /** Receives each event of the history, including the events of other generators. */
   observe?: ((event: Op, context: GeneratorContext) => void) | undefined;
 }

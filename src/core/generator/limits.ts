@@ -2,7 +2,7 @@ import type { Nanos } from '../world/nanos.ts';
 import type { Generator } from './generator.ts';
 import { sooner } from './step.ts';
 
-/** The first `count` operations of a generator. */
+/** Emits at most `count` operations of a generator. */
 export function limit(count: number, generator: Generator): Generator {
   let left = count;
   return {
@@ -16,7 +16,7 @@ export function limit(count: number, generator: Generator): Generator {
   };
 }
 
-/** The operations that a generator gives within `duration` of its first. */
+/** Emits the operations of a generator for `duration` nanoseconds, counted from when it is first asked. */
 export function timeLimit(duration: Nanos, generator: Generator): Generator {
   let end: Nanos | undefined;
   return {

@@ -1,6 +1,6 @@
 import type { Generator } from './generator.ts';
 
-/** Gives `message` to `write` when its turn comes, and no operation. */
+/** Calls `write(message)` once when it is reached, and emits no operation. */
 export function log(message: string, write: (message: string) => void): Generator {
   let written = false;
   return {

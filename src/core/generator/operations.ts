@@ -12,7 +12,10 @@ export interface Draft {
   readonly node?: NodeId | undefined;
 }
 
-/** Operations without end, each made by `make` for a free thread drawn at random. */
+/**
+ * Emits operations forever, calling `make` for each with a randomly chosen free thread: `operations(({ random
+ * }) => ({ f: 'write', value: random.int(5) }))`.
+ */
 export function operations(make: (context: GeneratorContext, thread: Thread) => Draft): Generator {
   return {
     next(context) {
@@ -22,12 +25,12 @@ export function operations(make: (context: GeneratorContext, thread: Thread) => 
   };
 }
 
-/** One operation, repeated without end. */
+/** Emits the same operation forever: `repeat({ f: 'read', value: null })`. */
 export function repeat(draft: Draft): Generator {
   return operations(() => draft);
 }
 
-/** One operation. */
+/** Emits one operation, on a randomly chosen free thread. */
 export function once(draft: Draft): Generator {
   let given = false;
   return {

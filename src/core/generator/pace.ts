@@ -2,20 +2,20 @@ import type { Nanos } from '../world/nanos.ts';
 import type { Generator, GeneratorContext } from './generator.ts';
 
 /**
- * Operations at random times: the pause after each is uniform in [0, 2·`mean`), whichever thread it runs on, so that
- * `stagger(SECOND / rate, ...)` makes `rate` operations a second in all. As in Jepsen, what could not begin in time (all
- * threads were busy) is not made up for.
+ * Spaces operations by random delays, uniform in [0, 2 × `mean`) nanoseconds. The delay applies across all
+ * threads, so `stagger(1e9 / rate, generator)` emits `rate` operations per second in total. As in Jepsen, it
+ * does not catch up after all threads were busy.
  */
 export function stagger(mean: Nanos, generator: Generator): Generator {
   return spaced(generator, (context) => Math.floor(context.random.float() * 2 * mean));
 }
 
-/** Operations at least `interval` apart, whichever thread they run on. */
+/** Spaces operations at least `interval` nanoseconds apart, across all threads. */
 export function delay(interval: Nanos, generator: Generator): Generator {
   return spaced(generator, () => interval);
 }
 
-/** No operation, for `duration` from being asked for the first time. */
+/** Emits nothing for `duration` nanoseconds, counted from when it is first asked, and then ends. */
 export function sleep(duration: Nanos): Generator {
   let end: Nanos | undefined;
   return {

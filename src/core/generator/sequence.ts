@@ -3,8 +3,8 @@ import { observeAll } from './observe.ts';
 import { WAIT } from './step.ts';
 
 /**
- * One generator after another, without waiting for what is still open. Those whose turn is yet to come observe the
- * history too.
+ * Runs generators one after another, without waiting for operations in progress (`phases` waits). All of the
+ * generators observe the history from the start.
  */
 export function sequence(...generators: readonly Generator[]): Generator {
   let current = 0;
@@ -38,8 +38,8 @@ export function chain(following: () => Generator | null): Generator {
 }
 
 /**
- * Begins with a new generator from `make` whenever the last is done: `times` of them, or without end. Ends early with one
- * that is done before it gave or waited for anything, since that would go on for ever.
+ * Repeats a generator `times` times (default: forever), calling `make` for a fresh one each time. Ends early
+ * if a fresh generator is exhausted immediately, which would otherwise loop forever.
  */
 export function cycle(make: () => Generator, times = Number.POSITIVE_INFINITY): Generator {
   let begun = 0;
@@ -59,7 +59,7 @@ export function cycle(make: () => Generator, times = Number.POSITIVE_INFINITY): 
   });
 }
 
-/** Begins only once every thread is free. */
+/** Waits until every thread is free, then runs the generator. */
 export function synchronize(generator: Generator): Generator {
   let begun = false;
   return {
@@ -71,12 +71,15 @@ export function synchronize(generator: Generator): Generator {
   };
 }
 
-/** One generator after another, each begun only once the operations of those before it are complete. */
+/** Runs generators one after another. Each starts only when all earlier operations have completed. */
 export function phases(...generators: readonly Generator[]): Generator {
   return sequence(...generators.map(synchronize));
 }
 
-/** `second` once `first` is done and its operations complete: Jepsen's `then`, whose name would make a module a promise. */
+/**
+ * Runs `first`, waits for its operations to complete, then runs `second`. This is Jepsen's `then`; a
+ * JavaScript module that exports `then` would be treated as a promise.
+ */
 export function andThen(first: Generator, second: Generator): Generator {
   return sequence(first, synchronize(second));
 }

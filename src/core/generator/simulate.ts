@@ -30,8 +30,8 @@ interface Running {
 const OK_AFTER_10_MS: SimulatedCompletion = { type: 'ok', after: 10 * MILLISECOND };
 
 /**
- * The history that a generator would make if each operation took as long, and ended, as `complete` says: for testing
- * generators without a world. Throws when the generator can never go on.
+ * Runs a generator without a system and returns the history, for testing generators. `options.complete`
+ * decides the latency and outcome of each operation. Throws if the generator waits and can never continue.
  */
 export function simulateGenerator(generator: Generator, options: SimulateOptions = {}): Op[] {
   const { concurrency = 3, nodes = ['n1', 'n2', 'n3'], random = new RandomStream('simulate') } = options;

@@ -2,7 +2,7 @@ import { restriction, threadOf } from './context.ts';
 import type { Generator, Thread } from './generator.ts';
 import { askInTurn } from './step.ts';
 
-/** Only the threads that `keep` admits: the generator sees, uses and observes no others. */
+/** Restricts a generator to the threads for which `keep` returns true. It uses and observes no others. */
 export function onThreads(keep: (thread: Thread) => boolean, generator: Generator): Generator {
   const restrict = restriction(keep);
   const observe = generator.observe?.bind(generator);
@@ -16,24 +16,24 @@ export function onThreads(keep: (thread: Thread) => boolean, generator: Generato
   };
 }
 
-/** Only client threads. */
+/** Restricts a generator to the client threads. */
 export function onClients(generator: Generator): Generator {
   return onThreads((thread) => thread !== 'nemesis', generator);
 }
 
-/** Only the nemesis. */
+/** Restricts a generator to the nemesis thread. */
 export function onNemesis(generator: Generator): Generator {
   return onThreads((thread) => thread === 'nemesis', generator);
 }
 
-/** A generator of its own for each thread; done when all are. */
+/** Gives each thread its own generator, created by `make`. Ends when all of them are exhausted. */
 export function eachThread(make: (thread: Thread) => Generator): Generator {
   return teams((threads) => threads.map((thread) => ({ threads: [thread], generator: make(thread) })));
 }
 
 /**
- * The first so many threads for one generator, the next so many for another, and the rest for the last:
- * `reserve([[5, writes], [2, cas]], reads)`. Done when all are.
+ * Dedicates threads to generators. `reserve([[5, writes], [2, cas]], reads)` runs `writes` on the first five
+ * threads, `cas` on the next two and `reads` on the rest. Ends when all generators are exhausted.
  */
 export function reserve(
   shares: readonly (readonly [count: number, generator: Generator])[],

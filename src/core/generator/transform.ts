@@ -1,7 +1,7 @@
 import type { RandomStream } from '../world/random.ts';
 import type { Generator, GeneratorContext, Planned } from './generator.ts';
 
-/** Each operation as `change` makes it. */
+/** Transforms each operation of a generator with `change`. */
 export function map(change: (op: Planned) => Planned, generator: Generator): Generator {
   return {
     next(context) {
@@ -12,7 +12,10 @@ export function map(change: (op: Planned) => Planned, generator: Generator): Gen
   };
 }
 
-/** The operations that `keep` admits; the others are thrown away. Never ends asking if none of infinitely many is. */
+/**
+ * Emits only the operations for which `keep` returns true. Loops forever if the generator is infinite and
+ * `keep` rejects every operation.
+ */
 export function filter(keep: (op: Planned) => boolean, generator: Generator): Generator {
   return {
     next(context) {

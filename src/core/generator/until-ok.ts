@@ -2,7 +2,10 @@ import type { NodeId } from '../faults/fault.ts';
 import { threadOf } from './context.ts';
 import type { Generator, Thread } from './generator.ts';
 
-/** A generator's operations until one of them is ok, and that on the node it was meant for where it names one. */
+/**
+ * Emits the operations of a generator until one completes with `ok`. An operation that names a node counts
+ * only if that node served it.
+ */
 export function untilOk(generator: Generator): Generator {
   const open = new Map<Thread, NodeId | undefined>();
   let ok = false;

@@ -2,33 +2,45 @@ import type { Checker } from '../../../../checkers/checker.ts';
 import type { Key } from '../../../../histories/op.ts';
 import type { UnsyncedFate } from '../../faults/fault.ts';
 
-/** A time: `'500 ms'`, `'10 s'`, `'2 min'`, `'1 h'`, `'3 days'`, or a number of milliseconds. All time in a test is virtual. */
+/**
+ * A duration: `'500 ms'`, `'10 s'`, `'2 min'`, `'1 h'`, `'3 days'`, or a number of milliseconds. It is
+ * virtual time unless the test runs in a real-time world.
+ */
 export type Time = string | number;
 
-/** The tools that a test function gets. */
+/** The tools passed to a test function. `momus/test` also exports each of them by name. */
 export interface TestTools {
-  /** The host with this name, which comes into being when it is first named. Others reach it by this name. */
+  /**
+   * Returns the host with this name, creating it on first use. The name is also its host name on the network.
+   */
   host(name: string, options?: HostOptions): TestHost;
   /**
-   * Starts the services of a compose file, or of several, each over those before it, and answers their hosts by their names; resolves when all
-   * are ready. Paths begin in the folder of the test.
+   * Starts the services of one or more compose files; later files override earlier files. Resolves to the
+   * hosts by service name once all services are ready. Paths are relative to the test file.
    */
   compose(files: string | readonly string[], options?: ComposeOptions): Promise<ComposedHosts>;
+  /** Injects network faults manually. */
   readonly network: TestNetwork;
   /**
-   * Injects faults by chance for a while, then undoes all of them. Nemeses by their names, as on the command line, each with the hosts
-   * that it is aimed at: `faults({ for: '10 s', reconnect: ['ann', 'bob'], kill: ['api'] })`.
+   * Injects random faults for a while, then heals them. Each key names a nemesis, as on the command line, and
+   * its value lists the target hosts: `faults({ for: '10 s', reconnect: ['ann', 'bob'], kill: ['api'] })`.
    */
   faults(plan: FaultPlan): Promise<void>;
+  /** Waits for the given duration. */
   sleep(time: Time): Promise<void>;
-  /** A number in [0, 1); an integer in [0, below); or one of several things. From the seed, like all chance. */
+  /** Returns a random number in [0, 1), determined by the seed. */
   random(): number;
+  /** Returns a random integer in [0, `below`), determined by the seed. */
   random(below: number): number;
+  /** Returns a random element of `among`, determined by the seed. */
   random<T>(among: readonly T[]): T;
   /**
-   * Does something, and records it in the history as an operation `f` of the program or client that calls. The answer of `act` is its result; without an
-   * answer that is `value`. An error leaves open whether it took effect, and is not thrown on: the answer is undefined then. A failed assertion, a checker's
-   * violation and a programming error (`TypeError`, `ReferenceError`) are thrown on, and fail the test even if it catches them.
+   * Calls `act(value)` and records it in the history as operation `f` of the calling client or program. The
+   * operation's result is what `act` returns, or `value` if it returns nothing.
+   *
+   * If `act` throws, the outcome is indeterminate (`info`) unless `options.fails` says otherwise, and
+   * `record` resolves to undefined. Failed assertions, checker violations and programming errors
+   * (`TypeError`, `ReferenceError`) are rethrown, and fail the test even if it catches them.
    */
   record<V, R>(
     f: string,
@@ -37,153 +49,195 @@ export interface TestTools {
     options?: RecordOptions,
   ): Promise<Awaited<R> | undefined>;
   /**
-   * Runs so many clients, each of which does one operation after another, drawn from the seed: `clients(10, { rate: 100 }, async ({ random, record }) => ...)`.
-   * Resolves when their time is over and the last operation has ended, or has had no answer for too long.
+   * Runs `count` concurrent clients, each calling `act` in a loop: `clients(10, { rate: 100 }, async ({
+   * random, record }) => ...)`. Resolves when the time is up and the last operation has completed or timed
+   * out.
    */
   clients(count: number, options: ClientsOptions, act: (client: Client) => unknown): Promise<void>;
   /**
-   * A promise that must hold whenever it is asked: now, or for a function again and again until the test ends. An error of the function says
-   * nothing, but for a failed assertion or a programming error. `details` are shown where it is broken. The test goes on, and fails.
+   * Asserts an invariant now. If `holds` is false, the test continues but fails, and the report shows
+   * `details`.
    */
   always(name: string, holds: boolean, details?: unknown): void;
+  /**
+   * Asserts an invariant by evaluating `holds` repeatedly until the test ends. Errors thrown by `holds` are
+   * ignored, except for failed assertions and programming errors.
+   */
   always(name: string, holds: () => boolean | Promise<boolean>): void;
-  /** A promise that must come true once all `faults(...)` are over, by default within 10 s. */
+  /**
+   * Asserts a liveness property: `holds` must become true after all `faults(...)` have ended, by default
+   * within 10 s.
+   */
   eventually(
     name: string,
     holds: () => boolean | Promise<boolean>,
     options?: EventuallyOptions,
   ): Promise<void>;
   /**
-   * An event that some run of the test should see, so that a pass means something: where none of many did, Momus says so. `closeness`
-   * is a number that grows as the event comes closer, such as the length of a queue that should overflow; `--explore` goes on from the
-   * runs that came closest.
+   * Declares an event that should happen in at least one run; Momus reports it if none of many runs reached
+   * it. `closeness` is a number that grows as the event gets nearer, such as the length of a queue that
+   * should overflow. `--explore` branches from the runs that came closest.
    */
   sometimes(name: string, happened?: boolean, closeness?: number): void;
-  /** Runs checkers of `momus/checkers` on the history so far; throws if one finds a violation, or has no verdict. That result counts even if the test catches the error. */
+  /**
+   * Runs checkers from `momus/checkers` on the history so far. Throws if a checker finds a violation or
+   * cannot decide. The result counts even if the test catches the error.
+   */
   check(...checkers: readonly Checker[]): Promise<void>;
 }
 
+/** Options of `host`. */
 export interface HostOptions {
   /**
-   * Folder with an unpacked container image, seen from that of the test: its programs, libraries and files are all that programs of the host see. What they change there is
-   * gone after the run. In virtual time alone.
+   * Directory with an unpacked container image, relative to the test file. Programs on the host see only the
+   * image's files, and their changes are discarded after the run. Requires virtual time.
    */
   readonly root?: string;
   /**
-   * Folders of the image in which the first program of the host finds what its first start makes, such as the data folder of a database. That start is made once, on a machine that
-   * is alone, and kept for all runs.
+   * Directories in the image that the host's first program initializes on its first start, such as a
+   * database's data directory. That start runs once, on an isolated host, and its result is cached for all
+   * runs.
    */
   readonly keep?: string | readonly string[];
 }
 
+/** Options of `compose`. */
 export interface ComposeOptions {
-  /** Profiles whose services run too. Default: those that COMPOSE_PROFILES names. */
+  /** Compose profiles to enable. Default: the value of `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[];
-  /** These services and what they depend on. Default: all. */
+  /** Services to start, along with their dependencies. Default: all. */
   readonly services?: readonly string[];
-  /** Variables that the files may name, before those of this process and `.env`. */
+  /** Variables for interpolation in the files. They override the environment and `.env`. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** The host of each service by its name. */
+/** The hosts that `compose` started, by service name. */
 export type ComposedHosts = Readonly<Record<string, TestHost>>;
 
+/**
+ * The argument of `faults`: a duration, and the targets of each nemesis by its name. A target is a list of
+ * hosts, a link between two hosts (`'api/db'`), or `true` for all hosts.
+ */
 export interface FaultPlan {
-  /** How long; default: 10 s. */
+  /** How long to inject faults. Default: 10 s. */
   readonly for?: Time;
   /** A nemesis with the hosts that it is aimed at, the link between two (`'api/db'`), or `true` for all hosts. */
   readonly [nemesis: string]: readonly string[] | string | true | Time | undefined;
 }
 
+/** Options of `clients`. */
 export interface ClientsOptions extends Pick<RecordOptions, 'fails' | 'timeout'> {
-  /** Operations a second of all of them together; default: 100. A client that waits for an answer begins no other operation. */
+  /** Total operations per second. Default: 100. Each client has at most one operation in progress. */
   readonly rate?: number;
-  /** Time after which they end; default: 10 s. */
+  /** How long the clients run. Default: 10 s. */
   readonly for?: Time;
-  /** Operations in all, in place of a time. */
+  /** Total number of operations to run, instead of a duration. */
   readonly operations?: number;
-  /** The host on which they run, or several among which they are shared out; default: each has one of its own, `client1`, `client2` ... */
+  /**
+   * Host or hosts to distribute the clients over. Default: one host per client, named `client1`, `client2`
+   * ...
+   */
   readonly on?: string | readonly string[];
 }
 
-/** The tools that the function of a client gets: those of the test, with draws of its own. */
+/** The tools passed to each client of `clients`: the test's tools, with a separate random stream. */
 export interface Client extends Omit<TestTools, 'clients'> {
-  /** Its name: `client1`, `client2` ... */
+  /** The client's name: `client1`, `client2` ... */
   readonly client: string;
 }
 
+/** Options of `eventually`. */
 export interface EventuallyOptions {
+  /** Deadline, counted from the end of the faults. Default: 10 s. */
   readonly within?: Time;
 }
 
+/** Options of `record`. */
 export interface RecordOptions {
-  /** The object that the operation is about, where there are several alike. */
+  /** The key that the operation acts on, if the test has several independent objects. */
   readonly key?: Key;
-  /** Whether this error proves that there was no effect; default: the connection was refused, and its machine has sent nothing meanwhile. */
+  /**
+   * Returns true if the error proves that the operation had no effect (`fail` rather than `info`). Default:
+   * the connection was refused, and the caller's host sent nothing during the operation.
+   */
   readonly fails?: (error: unknown) => boolean | Promise<boolean>;
-  /** Time after which the caller goes on without an answer, so that the outcome is unknown; default: never, for `clients` 5 s. */
+  /**
+   * How long to wait before recording the outcome as indeterminate (`info`) and continuing. Default: no
+   * limit, or 5 s within `clients`.
+   */
   readonly timeout?: Time;
 }
 
-/** Output of a command, and how it ended. */
+/** The output and exit code of a command started with `TestHost.run`. */
 export interface CommandResult {
   readonly stdout: string;
   readonly stderr: string;
-  /** 0, except in the error of a command that has failed: null where a fault has ended it. */
+  /** 0 on success. On the error of a failed command: its exit code, or null if a fault killed it. */
   readonly exitCode: number | null;
 }
 
+/** Options of `TestHost.start` and `TestHost.run`. */
 export interface StartOptions {
+  /** Command-line arguments. */
   readonly args?: readonly (string | number)[];
+  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
 /**
- * A machine of the test, with a network, a disk and a clock of its own. Faults happen at once in the simulator; their promises are for worlds
- * in real time, where they may take a while.
+ * A machine in a test, with its own network address, disk and clock. Faults take effect immediately in the
+ * simulator. Await them anyway: in real-time worlds they take time.
  */
 export interface TestHost {
+  /** The host name. */
   readonly name: string;
-  /** IPv4. */
+  /** The IPv4 address. */
   readonly address: string;
-  /** Everything that its programs have printed so far. */
+  /** Everything that programs on this host have printed so far. */
   readonly output: string;
   /**
-   * Starts a program: a file beside the test, also by `node` and its flags, or a server by its name (`postgres`, `redis`, `mqtt`). Resolves once it listens, or when its
-   * file has been run to the end and it has not begun to listen a second later. Rejects if it fails before that.
+   * Starts a program: a file relative to the test (optionally after `node` and its flags), or a server by
+   * name (`postgres`, `redis`, `mqtt`). Resolves when the program listens on a port, or one second after its
+   * main file has finished if it does not listen. Rejects if the program fails before then.
    */
   start(program: string, ...args: readonly (string | number | StartOptions)[]): Promise<void>;
   /**
-   * Calls a function of the test as if it ran on this machine: its connections, files, name and the time of day are this machine's. When the machine is killed
-   * the function goes no further than its next `record` or `sleep`, and its promise resolves without a value.
+   * Calls a function as if it ran on this host, with the host's network, files, name and clock. If the host
+   * is killed, the function stops at its next `record` or `sleep` and its promise resolves to undefined.
    */
   run<A extends readonly unknown[], R>(act: (...args: A) => R, ...args: A): R;
   /**
-   * Runs a command there to its end, beside what was started: `run('python3', 'buy.py')`. Rejects if it ends with another exit code than 0, or a fault ends its machine; that error also
-   * has what it has printed, and its `exitCode`. The command isn't started again.
+   * Runs a command on this host to completion: `run('python3', 'buy.py')`. Rejects if it exits with a
+   * non-zero code or a fault kills the host; the error carries the output and `exitCode`. The command is not
+   * restarted.
    */
   run(program: string, ...args: readonly (string | number | StartOptions)[]): Promise<CommandResult>;
-  /** Ends its programs at once (SIGKILL). Its files stay, synced or not. */
+  /** Kills the host's programs with SIGKILL. Files are kept, including unsynced writes. */
   kill(): Promise<void>;
-  /** Ends its programs and starts them again, or starts what was killed; resolves as `start` does. */
+  /** Restarts the host's programs, whether they are running or were killed. Resolves as `start` does. */
   restart(): Promise<void>;
   /**
-   * Resolves once others can count on its programs, as now seen: a service of a compose file once its health check passes. Rejects if one has ended with an error, or
-   * isn't ready after 2 min.
+   * Resolves when the host's programs are ready; for a compose service, when its health check passes. Rejects
+   * if a program has exited with an error or is not ready after 2 minutes.
    */
   ready(): Promise<void>;
-  /** Stops its programs until `resume`. */
+  /** Suspends the host's programs until `resume` is called. */
   pause(): Promise<void>;
+  /** Resumes programs suspended by `pause`. */
   resume(): Promise<void>;
-  /** The machine goes dark: its programs end, and what was not synced is lost, or there in part. `restart` brings it back. */
+  /**
+   * Simulates a power failure: programs are killed, and unsynced writes are lost in whole or in part, as
+   * `fate` selects. Call `restart` to boot the host again.
+   */
   losePower(fate?: UnsyncedFate): Promise<void>;
 }
 
-/** Faults of the network by hand. Hosts by their names; without a second one, all others are meant. */
+/** Manual network faults between named hosts. If `other` is omitted, a fault applies to all other hosts. */
 export interface TestNetwork {
-  /** Cuts hosts off from each other. `way`: only what the first one sends (`out`) is lost, or only what it would receive (`in`). */
+  /** Partitions `host` from `other`. With `way`, drops only what `host` sends (`out`) or receives (`in`). */
   cut(host: string, other?: string, way?: 'out' | 'in'): Promise<void>;
+  /** Undoes `cut`. Without arguments, heals the whole network. */
   heal(host?: string, other?: string): Promise<void>;
-  /** Breaks every connection at once; both ends notice. */
+  /** Resets every connection between the hosts; both ends notice. */
   reset(host: string, other?: string): Promise<void>;
 }

@@ -24,22 +24,35 @@ function ofRun<K extends keyof TestTools>(name: K): TestTools[K] {
   }) as TestTools[K];
 }
 
-/** Tools of a test, for programs and functions that it runs. */
+/** Returns the host with this name in the running test, creating it on first use. See `TestTools.host`. */
 export const host = ofRun('host');
+/** Starts the services of compose files in the running test. See `TestTools.compose`. */
 export const compose = ofRun('compose');
+/** Injects network faults manually in the running test. See `TestNetwork`. */
 export const network = ofRun('network');
+/** Injects random faults for a while, then heals them. See `TestTools.faults`. */
 export const faults = ofRun('faults');
+/** Waits for the given duration. See `TestTools.sleep`. */
 export const sleep = ofRun('sleep');
+/** Returns a random number or array element, determined by the seed. See `TestTools.random`. */
 export const random = ofRun('random');
+/** Calls a function and records it in the history as an operation. See `TestTools.record`. */
 export const record = ofRun('record');
+/** Runs checkers on the history so far. See `TestTools.check`. */
 export const check = ofRun('check');
+/** Runs concurrent clients. See `TestTools.clients`. */
 export const clients = ofRun('clients');
 
-/** Promises that programs make about themselves matter only in a test: elsewhere these calls do nothing. */
+/**
+ * Asserts an invariant. Does nothing outside a test, so it can stay in production code. See
+ * `TestTools.always`.
+ */
 export const always: TestTools['always'] = (...said: unknown[]) =>
   (toolsNow() ?? specInvariants())?.always(...(said as Parameters<TestTools['always']>));
+/** Declares an event that some run should reach. Does nothing outside a test. See `TestTools.sometimes`. */
 export const sometimes: TestTools['sometimes'] = (...said) =>
   (toolsNow() ?? specInvariants())?.sometimes(...said);
+/** Asserts a liveness property. Does nothing outside a test. See `TestTools.eventually`. */
 export const eventually: TestTools['eventually'] = async (...said) => toolsNow()?.eventually(...said);
 
 /** Finds the tools of the run to which the calling code belongs, or of the program that this process is. */
