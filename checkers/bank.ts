@@ -15,8 +15,9 @@ import { type Operation, operationsByKey } from './history/operations.ts';
 import { type Phrase, phrase, type Words } from './history/phrase.ts';
 import { Rechecking } from './online.ts';
 
+/** Options of `bank`. */
 export interface BankOptions {
-  /** The money in all accounts together. By default what the first reads show, or most. */
+  /** The sum of all balances. Default: inferred from the reads. */
   readonly total?: number;
   /** Whether an account may be overdrawn. Default false. */
   readonly negativeBalances?: boolean;
@@ -25,12 +26,13 @@ export interface BankOptions {
 const FUNCTIONS = ['transfer', 'read'];
 
 /**
- * Accounts between which money is moved (Jepsen's `bank`): a read in one transaction must see every transfer whole or
- * not at all. Operations: `transfer` (value: `{ from, to, amount }` or `[from, to, amount]`) and `read` (completion value: an object with the
- * balance of every account, or an array of balances). The key says which bank.
+ * Checks transfers between bank accounts (Jepsen's `bank`): a read in one transaction must see every transfer
+ * whole or not at all. Operations: `transfer` (value: `{ from, to, amount }` or `[from, to, amount]`) and
+ * `read` (completion value: an object with the balance of every account, or an array of balances). The key
+ * identifies the bank.
  *
- * *wrong-total*: a read shows more or less money than there is; *negative-balance*: an overdrawn account; *no-balance*: an
- * account whose balance isn't a number.
+ * *wrong-total*: a read shows more or less money than there is; *negative-balance*: an overdrawn account;
+ * *no-balance*: an account whose balance isn't a number.
  */
 export function bank(options: BankOptions = {}): Checker {
   return {

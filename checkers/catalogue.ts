@@ -56,7 +56,7 @@ import { listAppend } from './transactions/list-append.ts';
 import { rwRegister } from './transactions/rw-register.ts';
 import { uniqueIds } from './unique-ids.ts';
 
-/** A checker that can be asked for by name. */
+/** A checker that can be selected by name. */
 export interface CatalogueEntry {
   /** The property that it decides, in a line. */
   readonly about: string;
@@ -131,7 +131,7 @@ const CREATORS: Readonly<Record<string, () => Checker>> = {
   'rw-register': () => rwRegister(),
 };
 
-/** Every checker by the name that the command line knows it by. */
+/** The built-in checkers, by their command-line names. */
 export const CATALOGUE: Readonly<Record<string, CatalogueEntry>> = Object.fromEntries(
   Object.entries(CREATORS).map(([name, create]) => [name, { about: create().about, create }]),
 );

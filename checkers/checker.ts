@@ -2,21 +2,21 @@ import type { History } from '../histories/history.ts';
 import type { Key, Op } from '../histories/op.ts';
 import type { Part } from './history/phrase.ts';
 
-/** `unknown`: the budget ran out, or the checker itself failed. */
+/** A checker's result: true (valid), false (invalid), or `unknown` if it could not decide. */
 export type Validity = true | false | 'unknown';
 
-/** Why one operation of a proof must come before another. */
+/** A dependency in a cycle: the reason why one operation must precede another. */
 export interface Edge<Text = string> {
   /** The events that stand for the two operations in `ops`. */
   readonly from: number;
   readonly to: number;
   /**
-   * The field's name for the dependency (Adya 1999, section 3.1): `ww`: `to` replaced what `from` wrote; `wr`: `to` read it; `rw`:
-   * `from` read what `to` replaced. `process`: one process did them in this order; `realtime`: `from` was over before `to` began;
-   * `causal`: `to` followed from `from` through others.
+   * The type of dependency (Adya 1999, section 3.1). `ww`: `to` overwrote what `from` wrote. `wr`: `to` read
+   * it. `rw`: `from` read what `to` overwrote. `process`: one process ran them in this order. `realtime`:
+   * `from` completed before `to` began. `causal`: `to` depends on `from` transitively.
    */
   readonly kind: 'ww' | 'wr' | 'rw' | 'process' | 'realtime' | 'causal';
-  /** How that shows, in a sentence. */
+  /** The evidence for the dependency, in a sentence. */
   readonly text: Text;
 }
 
@@ -28,30 +28,35 @@ export interface LogEntry {
   readonly place: number;
 }
 
-/** One proof that a history breaks its promise. */
+/** One violation, with a counterexample from the history. */
 export interface Anomaly {
-  /** The field's name for it: `G1c`, `stale-read`, `lost`, `nonlinearizable` ... */
+  /** The name of the anomaly: `G1c`, `stale-read`, `lost`, `nonlinearizable` ... */
   readonly kind: string;
-  /** A sentence or a few for a person who has never read the code. */
+  /** An explanation in one or a few sentences. */
   readonly message: string;
-  /** The message in parts, where it names operations: with them a report links the words to what they speak of. */
+  /** The message split into text and references to operations, which reports turn into links. */
   readonly parts?: readonly Part[] | undefined;
-  /** Positions of the events that prove it in the whole history, the fewest that do. */
+  /** The counterexample: a minimal set of events, as indices into the whole history. */
   readonly ops: readonly number[];
   readonly key?: Key | undefined;
-  /** All objects that the proof is about, where its operations may have touched others too. */
+  /** The keys involved in the violation. The operations may have touched other keys too. */
   readonly keys?: readonly Key[] | undefined;
-  /** Where the proof is a cycle, its edges: each begins where the one before it ends, the first where the last ends. */
+  /** If the counterexample is a cycle, its edges in order. */
   readonly edges?: readonly Edge[] | undefined;
-  /** The ones among `ops` that only show how the others are related. They may have happened long before or after them. */
+  /**
+   * The subset of `ops` that only establishes how the rest are ordered. They may be much earlier or later.
+   */
   readonly witnesses?: readonly number[] | undefined;
-  /** Where the proof is in nodes' logs, the entries that it is about. */
+  /** If the counterexample is in the nodes' logs, the entries involved. */
   readonly entries?: readonly LogEntry[] | undefined;
-  /** Of a broken promise: the last moment at which it is known to have held, ns; 0: it never did. `ops` also has the last operations from then on. */
+  /**
+   * For a violated invariant: the last time it was known to hold, in ns, or 0 if it never held. `ops` then
+   * includes the most recent operations after that time.
+   */
   readonly since?: number | undefined;
-  /** The values that it speaks of, by which its operations and the lines of logs about them can be found. */
+  /** Values involved in the violation, used to find related operations and log lines. */
   readonly values?: readonly string[] | undefined;
-  /** Of a program that went wrong: the lines of its code, or of its log, that say where. Of a broken promise: its details, where they are long. */
+  /** For a crash: the stack trace or log lines. For a violated invariant: its details, if they are long. */
   readonly stack?: readonly string[] | undefined;
 }
 
@@ -61,14 +66,14 @@ export interface Verdict {
   readonly valid: Validity;
   /** The class of property that was checked, where it is not safety. */
   readonly property?: 'liveness' | undefined;
-  /** Smallest proof first. */
+  /** The violations, smallest counterexample first. */
   readonly anomalies: readonly Anomaly[];
   readonly counts: Readonly<Record<string, number>>;
   /** Blind spots, which are the reasons why a pass may mean little: no read saw a value, a function never succeeded ... */
   readonly vacuous: readonly string[];
   /**
-   * Goals that some run of a test should reach: for each the sentence that is true as long as none has, and whether this run did. A pass of many
-   * means little where none did.
+   * Coverage goals of the test. Each key is the message to show if no run reaches the goal; its value says
+   * whether this run did.
    */
   readonly reached?: Readonly<Record<string, boolean>> | undefined;
   /** When `unknown`: what stopped the checker, and how far it had come. */
@@ -79,34 +84,38 @@ export interface Verdict {
   readonly details?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** How much a checker may spend. Steps, not seconds, so that `unknown` is reproducible. */
+/** A checker's resource limits. Work is counted in steps, not seconds, so that `unknown` is reproducible. */
 export interface Budget {
   readonly steps: number;
   /** Bytes of memo tables and the like, estimated by the checker. */
   readonly bytes: number;
 }
 
+/** The default limits of a checker: 50 million steps and 1 GiB. */
 export const DEFAULT_BUDGET: Budget = { steps: 50_000_000, bytes: 1 << 30 };
 
+/** Options of `Checker.check`. */
 export interface CheckOptions {
   readonly budget: Budget;
 }
 
-/** A pure function of a history. */
+/** Decides whether a history satisfies a property. It must be a pure function of the history. */
 export interface Checker {
   readonly name: string;
+  /** A one-line description of the property. */
   readonly about: string;
-  /** The functions whose operations it needs to see. A history of clients that did none of them can't be judged. Absent: any will do. */
+  /** The functions that it needs. A history with none of them cannot be checked. Default: any function. */
   readonly looksAt?: readonly string[] | undefined;
   /** The functions whose operations it verifies, if these differ from `looksAt`; `*` stands for all. Any other operation is a blind spot. */
   readonly covers?: readonly string[] | undefined;
+  /** Checks a complete history. */
   check(history: History, options: CheckOptions): Verdict;
-  /** Judges a test while it runs. Absent where it takes the whole history with its final reads. */
+  /** Creates a checker that runs during the test. Absent if the check needs the complete history. */
   online?(): OnlineChecker;
 }
 
-/** Judges a history while it comes into being. */
+/** Checks a history incrementally, while it is being recorded. */
 export interface OnlineChecker {
-  /** Takes the next event; an anomaly as soon as one is found, after which no more events are wanted. */
+  /** Takes the next event. Returns an anomaly as soon as it finds one, and is then not called again. */
   observe(op: Op): Anomaly | null;
 }

@@ -6,7 +6,10 @@ import type { Checker, CheckOptions, Validity, Verdict } from './checker.ts';
 import { formatValue, list } from './history/describe.ts';
 import type { Part } from './history/phrase.ts';
 
-/** Invalid beats unknown beats valid; nothing at all is valid. */
+/**
+ * Combines results: false if any is false, otherwise `unknown` if any is, otherwise true (also for an empty
+ * list).
+ */
 export function together(validities: Iterable<Validity>): Validity {
   let all: Validity = true;
   for (const valid of validities) {
@@ -16,7 +19,10 @@ export function together(validities: Iterable<Validity>): Validity {
   return all;
 }
 
-/** The checker's verdict; `unknown` when it throws, the error as its reason and where it was thrown in `details`. */
+/**
+ * Runs one checker. If it throws, the verdict is `unknown`, with the error as `reason` and its location in
+ * `details`.
+ */
 export function runChecker(checker: Checker, history: History, options: CheckOptions): Verdict {
   return inPrint(withoutUnsupportedEffects(verdictOf(checker, history, options), history));
 }
@@ -74,7 +80,7 @@ function partInPrint(part: Part): Part {
   return { ...part, text: printable(text), ...(node !== undefined && { node: printable(node) }) };
 }
 
-/** Every checker's own verdict, in their order. Each may spend the whole budget; none is kept from its turn by another. */
+/** Runs checkers in order and returns their verdicts. Each gets the full budget. */
 export function runCheckers(
   checkers: readonly Checker[],
   history: History,
@@ -84,8 +90,8 @@ export function runCheckers(
 }
 
 /**
- * Several checkers as one: valid when all are. Anomalies and warnings are those of all, counts are named
- * `checker: count`, and `details.verdicts` holds each one's own verdict.
+ * Combines checkers into one that is valid if all of them are. It merges their anomalies and warnings, names
+ * counts `checker: count`, and keeps the individual verdicts in `details.verdicts`.
  */
 export function compose(name: string, checkers: readonly Checker[]): Checker {
   return {

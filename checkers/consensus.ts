@@ -11,11 +11,9 @@ import { groupBy, type Operation, operationsByKey } from './history/operations.t
 import { listed, type Phrase, phrase } from './history/phrase.ts';
 import { Rechecking } from './online.ts';
 
+/** Options of `consensus`. */
 export interface ConsensusOptions {
-  /**
-   * By when a node must answer. Default never, as no finite history proves that it never would have: then what stayed
-   * undecided is only a warning.
-   */
+  /** Deadline for a decision. By default there is none, and an undecided proposal is only a warning. */
   readonly termination?: Deadline;
 }
 

@@ -7,8 +7,9 @@ import { operationsOf } from './history/operations.ts';
 import { phrase } from './history/phrase.ts';
 
 /**
- * Whatever is sent comes back (Maelstrom's `echo`). Operations: `echo` (value: anything; completion value: what came back). Each
- * answer that is another value is one *altered*. Maelstrom records the whole message, `{ echo, type, ... }`.
+ * Checks that each response equals its request (Maelstrom's `echo`). Operations: `echo` (value: anything;
+ * completion value: the response). A different response is *altered*. Maelstrom records the whole message, `{
+ * echo, type, ... }`.
  */
 export function echo(): Checker {
   return { name: 'echo', about: 'what is sent comes back unchanged', looksAt: ['echo'], check: checkEcho };

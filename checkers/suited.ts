@@ -9,7 +9,7 @@ import { only, type Vocabulary, vocabularyOf } from './suited/vocabulary.ts';
 
 export { type Suited, vocabularyOf };
 
-/** The checkers that the functions of the clients call for; undefined where they say nothing. */
+/** Picks suitable checkers from the functions in a history. Returns undefined if it recognizes none. */
 export function suitedTo(history: History): Suited | undefined {
   const vocabulary = vocabularyOf(history);
   const rule = RULES.find(({ when }) => when(vocabulary, history));

@@ -8,8 +8,8 @@ import { phrase } from './history/phrase.ts';
 import { Rechecking } from './online.ts';
 
 /**
- * Generated ids are all different (Jepsen's `unique-ids`). Operations: `generate` (completion value: the id). Each id that
- * was given out more than once is one *duplicated*.
+ * Checks that generated ids are unique (Jepsen's `unique-ids`). Operations: `generate` (completion value: the
+ * id). An id that was returned more than once is *duplicated*.
  */
 export function uniqueIds(): Checker {
   return {

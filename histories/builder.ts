@@ -1,7 +1,7 @@
 import { type Columns, History } from './history.ts';
 import { INVOKE, type Key, type Marks, NEMESIS, type Op, type OpEvent, TYPE_CODE } from './op.ts';
 
-/** Collects events into columns, pairing completions with their invocations as they come. */
+/** Builds a `History` event by event, pairing each completion with its invocation. */
 export class HistoryBuilder {
   private size = 0;
   private time = new Float64Array(1024);
@@ -27,7 +27,7 @@ export class HistoryBuilder {
     return this.size;
   }
 
-  /** Adds an event at the end and returns its position; `number` is what its file numbers it with. */
+  /** Appends an event and returns its position. `number` is the event's index in its source file. */
   append(op: OpEvent, number = this.size): number {
     const i = this.size;
     if (i === this.time.length) this.grow();
@@ -99,7 +99,7 @@ export class HistoryBuilder {
   }
 }
 
-/** A history of these events, numbered anew. Completions find their invocations by their processes. */
+/** Builds a history from events, renumbering them and pairing invocations with completions by process. */
 export function historyOf(ops: Iterable<OpEvent | Op>): History {
   const builder = new HistoryBuilder();
   for (const op of ops) builder.append(op);

@@ -1,8 +1,8 @@
 import type { History } from './history.ts';
 
-/** Something about a history file that was mended or guessed. */
+/** A repair or guess that was made while reading a history file. */
 export interface ReadWarning {
-  /** From 1; absent when it is about the whole file. */
+  /** The line number, starting at 1. Absent if the warning is about the whole file. */
   readonly line?: number | undefined;
   readonly message: string;
 }

@@ -3,15 +3,14 @@ import { type Key, type Marks, NEMESIS, OP_TYPES, type Op, type Process } from '
 import { STORED_VERSIONS } from './stored-version.ts';
 
 /**
- * An event as the one line of JSON that stands for it in files and fingerprints, without the line break. The fields
- * always come in the same order, so equal events have equal bytes; a missing value is null, as `JSON.parse` can't give
- * undefined back.
+ * Encodes an event as one line of JSON, without the line break, as used in files and fingerprints. Fields
+ * have a fixed order, so equal events have equal bytes. A missing value is written as null.
  */
 export function encodeOp(op: Op): string {
   return line(op.index, op.time, op.process, op.type, op.f, op.key, op.value, op.node, op.error, op.marks);
 }
 
-/** `encodeOp(history.op(i))`, without making the object. */
+/** Encodes event `i` as one line of JSON. Equivalent to `encodeOp(history.op(i))`, but faster. */
 export function encodeEvent(history: History, i: number): string {
   const process = history.process[i]!;
   return line(

@@ -23,8 +23,8 @@ function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
 }
 
 /**
- * 16 hexadecimal digits (the first 64 bits of SHA-256) over the events of a history: the same before and after it went
- * through a file, and on every machine. Two runs with the same fingerprint had the same history.
+ * Hashes a history to 16 hexadecimal digits (the first 64 bits of SHA-256). The hash is the same on every
+ * machine and survives a round trip through a file. Runs with the same fingerprint had the same history.
  */
 export function fingerprint(history: History): string {
   return hashOf(history, comparableEvent);

@@ -1,16 +1,16 @@
 import { withoutColours } from './text/printable.ts';
 
 /**
- * How a history can stand in a file:
- * `jsonl`: Momus's own, one JSON event a line;
- * `edn`: Jepsen's `history.edn`, one map or record an operation, alone or in a vector or list;
- * `porcupine-kv`: Porcupine's key-value logs, which are EDN maps with a `:key`;
- * `porcupine`: Porcupine's operations or events as Go writes them in JSON, in a list or one a line;
- * `etcd-log`: lines of a Jepsen or Maelstrom log, `INFO  jepsen.util - 0  :invoke  :read  nil`, or of a `history.txt`;
- * `json`: the events of `jsonl` in one list, as elle-cli has them, or in a field of an object;
- * `plume`: Plume's and PolySI's lines `r(key,value,session,transaction)`;
- * `awdit`: AWDIT's lines `r key value` with dashes between transactions;
- * `dbcop`: dbcop's JSON, and `dbcop-text` its text: `[x:=1 y==2]`.
+ * The supported history file formats:
+ * - `jsonl`: Momus's own format, one JSON event per line.
+ * - `edn`: Jepsen's `history.edn`, one map or record per operation, optionally inside a vector or list.
+ * - `porcupine-kv`: Porcupine's key-value logs, which are EDN maps with a `:key`.
+ * - `porcupine`: Porcupine's operations or events as Go's JSON, in a list or one per line.
+ * - `etcd-log`: a Jepsen or Maelstrom log (`INFO  jepsen.util - 0  :invoke  :read  nil`) or a `history.txt`.
+ * - `json`: the events of `jsonl` in one list, as in elle-cli, or in a field of an object.
+ * - `plume`: Plume's and PolySI's lines `r(key,value,session,transaction)`.
+ * - `awdit`: AWDIT's lines `r key value`, with dashes between transactions.
+ * - `dbcop` and `dbcop-text`: dbcop's JSON, and its text format `[x:=1 y==2]`.
  */
 export const HISTORY_FORMATS = [
   'jsonl',
@@ -25,6 +25,7 @@ export const HISTORY_FORMATS = [
   'dbcop-text',
 ] as const;
 
+/** The name of one of the `HISTORY_FORMATS`. */
 export type HistoryFormat = (typeof HISTORY_FORMATS)[number];
 
 /** The format for a file name, `.gz` aside; undefined where the name is of no known format. */

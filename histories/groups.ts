@@ -2,10 +2,9 @@ import type { History } from './history.ts';
 import { type Key, NEMESIS, type Process } from './op.ts';
 
 /**
- * The events of a history in groups, in order within each, as one array of indices cut into slices: one counting sort,
- * no copies of events, 8 bytes an event however many groups there are. A checker of independent keys runs over
- * `eventsOf(groups, g)` and reads the columns of the whole history at those indices, so its anomalies name the right
- * events and `pair` leads to the right completions as they are.
+ * A partition of a history's events, stored as slices of one index array without copying events. Iterate over
+ * `eventsOf(groups, g)` and read the whole history's columns at those indices; `pair` and the indices in
+ * anomalies then need no translation.
  */
 export interface Groups<Name> {
   /** Names of the groups, in the order of their first events; no group is empty. */
@@ -15,14 +14,14 @@ export interface Groups<Name> {
   readonly events: Int32Array;
 }
 
-/** The indices of the events of group `g`, ascending; a window on `groups.events`, not a copy. */
+/** The indices of the events in group `g`, ascending. Returns a view of `groups.events`, not a copy. */
 export function eventsOf(groups: Groups<unknown>, g: number): Int32Array {
   return groups.events.subarray(groups.start[g], groups.start[g + 1]);
 }
 
 /**
- * Clients' events by key. A completion belongs to its invocation's key, even when it names none. Events about no key
- * form a group called `undefined`; those of the nemesis are in no group.
+ * Groups client events by key. A completion belongs to the key of its invocation. Events without a key form
+ * the group `undefined`; nemesis events are left out.
  */
 export function byKey(history: History): Groups<Key | undefined> {
   const { key, pair, process, keyNames } = history.columns;
@@ -37,7 +36,7 @@ export function byKey(history: History): Groups<Key | undefined> {
   );
 }
 
-/** All events by process. */
+/** Groups all events by process. */
 export function byProcess(history: History): Groups<Process> {
   const { process } = history.columns;
   return grouped(
@@ -47,7 +46,7 @@ export function byProcess(history: History): Groups<Process> {
   );
 }
 
-/** All events by function. */
+/** Groups all events by function. */
 export function byF(history: History): Groups<string> {
   const { f, fNames } = history.columns;
   return grouped(

@@ -4,9 +4,9 @@ import { printable } from './text/printable.ts';
 export class HistoryFileError extends Error {
   override readonly name = 'HistoryFileError';
   readonly path: string;
-  /** From 1; absent when the fault is not in a line. */
+  /** The line number, starting at 1. Absent if the problem is not in a particular line. */
   readonly line: number | undefined;
-  /** The problem without its place. */
+  /** The message without the file and line. */
   readonly problem: string;
 
   constructor(path: string, line: number | undefined, problem: string, options?: ErrorOptions) {
@@ -17,7 +17,7 @@ export class HistoryFileError extends Error {
   }
 }
 
-/** A history that is too large for the memory of this process: nothing can be said about it here. */
+/** Thrown when a history does not fit in the memory of this process. */
 export class HistoryTooLarge extends HistoryFileError {
   constructor(path: string, megabytes: number) {
     super(

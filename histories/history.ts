@@ -1,6 +1,6 @@
 import { INVOKE, type Key, type Marks, NEMESIS, OP_TYPES, type Op } from './op.ts';
 
-/** The columns of a history: numbers in typed arrays, whatever else beside them. */
+/** The columnar storage of a history: one array per field, indexed by event. */
 export interface Columns {
   readonly time: Float64Array;
   /** Process number; `NEMESIS` (-1) is the nemesis. */
@@ -9,7 +9,7 @@ export interface Columns {
   readonly type: Uint8Array;
   /** Index into `fNames`. */
   readonly f: Uint16Array;
-  /** Of an invocation, the index of its completion and the other way round; -1 where there is none. */
+  /** For an invocation, the index of its completion, and vice versa; -1 if there is none. */
   readonly pair: Int32Array;
   /** Index into `keyNames`, or -1. */
   readonly key: Int32Array;
@@ -30,10 +30,11 @@ export interface Columns {
 }
 
 /**
- * The events of a run in the order in which the controller saw them. Immutable.
- * Columnar, so that a million events fit in a few hundred MB and a pass over them costs milliseconds.
+ * An immutable sequence of invocations and completions, stored in columns. Iterate over it to get plain `Op`
+ * objects, or read the columns by event index for speed.
  */
 export class History {
+  /** The number of events. */
   readonly length: number;
   readonly columns: Columns;
 
@@ -61,6 +62,7 @@ export class History {
     return this.columns.pair;
   }
 
+  /** The value of event `i`. */
   value(i: number): unknown {
     return this.columns.values[i];
   }
@@ -68,14 +70,17 @@ export class History {
   fName(i: number): string {
     return this.columns.fNames[this.columns.f[i]!]!;
   }
+  /** The key of event `i`, if it has one. */
   key(i: number): Key | undefined {
     const id = this.columns.key[i]!;
     return id < 0 ? undefined : this.columns.keyNames[id];
   }
+  /** The node of event `i`, if it has one. */
   node(i: number): string | undefined {
     const id = this.columns.node[i]!;
     return id < 0 ? undefined : this.columns.nodeNames[id];
   }
+  /** The error of event `i`, if it has one. */
   error(i: number): string | undefined {
     return this.columns.errors.get(i);
   }
@@ -96,14 +101,14 @@ export class History {
   }
 
   /**
-   * The number by which people know event `i`: the `index` that its file gives it, which may begin anywhere and leave gaps,
-   * or else its position in the whole. For messages and files only; no event is found by it.
+   * The number to display for event `i`: its `index` in the source file, which may have gaps, or else its
+   * position in the whole history. Do not use it to look up events.
    */
   number(i: number): number {
     return this.columns.numbers === undefined ? this.origin(i) : this.columns.numbers[i]!;
   }
 
-  /** The part of the history for whose events `keep` holds; see `pick`. */
+  /** The sub-history of the events for which `keep` returns true. See `pick`. */
   select(keep: (i: number) => boolean): History {
     const events = new Int32Array(this.length);
     let size = 0;
@@ -112,9 +117,9 @@ export class History {
   }
 
   /**
-   * The part of the history with these events (indices into this history, ascending), numbered anew. An invocation and
-   * its completion stay a pair when both are in it; `origin` leads back. Names are shared with the whole, so that a part
-   * costs no more than its events; for passes over the parts by key, `byKey` needs no copies at all.
+   * The sub-history of the given events (ascending indices), renumbered. An invocation and its completion
+   * stay paired if both are included, and `origin` maps indices back. To iterate by key without copying, use
+   * `byKey`.
    */
   pick(events: Int32Array): History {
     const whole = this.columns;
@@ -157,7 +162,10 @@ export class History {
     return new History({ ...columns, origin, numbers, marks: whole.marks && marks });
   }
 
-  /** Event `i` as a plain object, its `index` the `number` that it has; for messages and reports, not for passes over many events. */
+  /**
+   * Event `i` as a plain object, with its display `number` as `index`. Allocates, so avoid it in loops over
+   * many events.
+   */
   op(i: number): Op {
     const process = this.columns.process[i]!;
     const key = this.key(i);

@@ -1,32 +1,34 @@
 /** Nanoseconds since the run began: an integer, exact in a JS number for 104 days. */
 export type Nanos = number;
 
-/** A logical client: numbered, or the one that injects faults. A process has at most one open operation. */
+/** A client's process number, or `nemesis`. A process has at most one operation in progress. */
 export type Process = number | 'nemesis';
 
 /**
- * State of an operation, with Jepsen's meaning: `ok` took effect, `fail` surely had no effect,
- * `info` may or may not have had one, now or at any later time.
+ * The type of an event, as in Jepsen. `invoke` begins an operation. `ok`: it took effect. `fail`: it
+ * definitely did not. `info`: it may take effect, now or at any later time.
  */
 export type OpType = 'invoke' | 'ok' | 'fail' | 'info';
 
-/** Which of many independent objects an operation is about; absent when there is just one. */
+/** Identifies one of several independent objects, such as a register. */
 export type Key = string | number;
 
-/** One event of a history. */
+/** One event of a history: an invocation or a completion, with the same fields as in Jepsen. */
 export interface Op {
   readonly index: number;
   readonly time: Nanos;
   readonly process: Process;
   readonly type: OpType;
+  /** The function, such as `read` or `write`. */
   readonly f: string;
+  /** The argument of an invocation, or the result of a completion. */
   readonly value: unknown;
   readonly key?: Key | undefined;
   /** The node that the client talked to. */
   readonly node?: string | undefined;
   /** Why a completion is `fail` or `info`: a short code. */
   readonly error?: string | undefined;
-  /** Further fields that the tool that recorded the event gave it. */
+  /** Extra fields added by the tool that recorded the event. */
   readonly marks?: Marks | undefined;
 }
 
@@ -42,14 +44,19 @@ export interface Marks {
 /** An event before the history gives it its index. */
 export type OpEvent = Omit<Op, 'index'>;
 
+/** The code of an invocation in the `type` column. */
 export const INVOKE = 0;
+/** The code of an `ok` completion in the `type` column. */
 export const OK = 1;
+/** The code of a `fail` completion in the `type` column. */
 export const FAIL = 2;
+/** The code of an `info` (indeterminate) completion in the `type` column. */
 export const INFO = 3;
 
 /** Names of the numeric codes in the `type` column. */
 export const OP_TYPES: readonly OpType[] = ['invoke', 'ok', 'fail', 'info'];
 
+/** The code in the `type` column for each event type. */
 export const TYPE_CODE: Readonly<Record<OpType, number>> = { invoke: INVOKE, ok: OK, fail: FAIL, info: INFO };
 
 /** The nemesis in the `process` column. */

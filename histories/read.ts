@@ -18,23 +18,25 @@ import { parsePlume } from './sessions/plume.ts';
 import { withMeaning } from './shapes/meaning.ts';
 import { readText } from './text/file-text.ts';
 
+/** Options of `readHistory`. */
 export interface ReadOptions {
-  /** Default: what the file's name says, or else what its beginning looks like. */
+  /** The file format. Default: detected from the file's name, or else from its first bytes. */
   readonly format?: HistoryFormat | undefined;
   /**
-   * Whether values are tuples `[key value]`, as of Jepsen's `independent`. Default: found out, when the whole history looks
-   * so.
+   * Whether values are `[key value]` tuples, as in Jepsen's `independent`. Default: true if the whole history
+   * looks like it.
    */
   readonly tuples?: boolean | undefined;
   /**
-   * `any` takes processes as they are, for copying and comparing histories. Default: `sequential`, so that a file in which
-   * a process has two open calls, or completes what it never called, is an error.
+   * With `sequential` (default), it is an error if a process has two calls in progress or completes a call
+   * that it never invoked. `any` accepts such files, for converting and comparing.
    */
   readonly processes?: 'sequential' | 'any' | undefined;
   /** Name of the file in messages. Default: its path. */
   readonly name?: string | undefined;
 }
 
+/** The result of `readHistory`. */
 export interface ReadHistory {
   readonly history: History;
   readonly format: HistoryFormat;
@@ -43,8 +45,8 @@ export interface ReadHistory {
 }
 
 /**
- * Reads a history file of any format, zipped or not, piece by piece. Throws a `HistoryFileError` that names file and
- * line when it can't, a `HistoryTooLarge` before it exhausts the memory of the process.
+ * Reads a history file in any supported format, gzipped or not. Throws a `HistoryFileError` with the file and
+ * line if it cannot be read, or `HistoryTooLarge` before memory runs out.
  */
 export async function readHistory(path: string, options: ReadOptions = {}): Promise<ReadHistory> {
   const { name = path, tuples } = options;

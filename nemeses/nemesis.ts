@@ -5,25 +5,23 @@ import type { AnyParameterValues, Parameters } from '../src/core/world/parameter
 import type { RandomStream } from '../src/core/world/random.ts';
 import type { SystemModel } from '../src/core/world/system-model.ts';
 
+/** The argument of `Nemesis.generator`. */
 export interface NemesisOptions {
   readonly nodes: readonly NodeId[];
   /**
-   * The nodes that may go wrong by themselves: die, stop, lie, lose their disk or the time. All, but where the model is
-   * byzantine and the system bears so many faulty nodes and no more: then these, whatever goes wrong with them.
+   * The nodes that may crash, pause, lie, or suffer disk and clock faults. All nodes, except in a Byzantine
+   * model, where only as many may be faulty as the system tolerates.
    */
   readonly mayFail: readonly NodeId[];
-  /** Nodes of `mayFail` that may lie; none but in a byzantine model. */
+  /** The subset of `mayFail` that may lie. Empty unless the model is Byzantine. */
   readonly mayLie: readonly NodeId[];
-  /**
-   * The nodes that faults are aimed at, as when a phone loses its network and the server stands fast: only these fail, are
-   * cut off from the others, and have bad links. Absent: all.
-   */
+  /** The target nodes: only they fail, are partitioned or get bad links. Default: all nodes. */
   readonly aim?: readonly NodeId[] | undefined;
-  /** Whether there are clients besides the nodes, whose connections may be cut and broken by the name `clients`. */
+  /** Whether there are separate clients, whose connections a fault can target under the name `clients`. */
   readonly clients?: boolean | undefined;
-  /** The nodes that now lead, asked at the moment of a fault. */
+  /** Returns the current leaders. */
   readonly primaries: () => readonly NodeId[];
-  /** A stream of this nemesis alone. */
+  /** This nemesis's own random stream. */
   readonly random: RandomStream;
   /** The model that faults must keep within. */
   readonly model: SystemModel;
@@ -31,8 +29,8 @@ export interface NemesisOptions {
 }
 
 /**
- * Decides faults and never performs them. Its operations run on the thread `nemesis`; the function is the kind of the
- * fault, the value the rest of it.
+ * Chooses faults; the world injects them. Its operations run on the `nemesis` thread, with the fault's kind
+ * as `f` and its parameters as `value`.
  */
 export interface Nemesis {
   readonly name: string;
@@ -42,10 +40,10 @@ export interface Nemesis {
   permits(parameters: AnyParameterValues): SystemModel;
   /** Every kind of fault that it may use with these parameters, within the model if one is given. */
   uses(parameters: AnyParameterValues, model?: SystemModel): ReadonlySet<FaultKind>;
-  /** Everything that its faults may do to packets on links; absent: nothing. */
+  /** The effects that its faults may have on packets. Default: none. */
   shapes?(parameters: AnyParameterValues): Partial<LinkPolicy>;
-  /** How many nodes it makes lie; absent: none. `bears`: how many the system bears. */
+  /** How many nodes it makes Byzantine, given that the system tolerates `bears`. Default: none. */
   liars?(parameters: AnyParameterValues, bears: number): number;
-  /** Faults and their repair, on and on; the caller ends it and heals everything. */
+  /** An endless generator of faults and repairs. The caller stops it and heals everything. */
   generator(options: NemesisOptions): Generator;
 }

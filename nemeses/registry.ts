@@ -10,7 +10,7 @@ import { pause } from './pause.ts';
 import { reconnect } from './reconnect.ts';
 import { swarm } from './swarm.ts';
 
-/** Every nemesis by its name. */
+/** The built-in nemeses, by name. */
 export const nemeses: Readonly<Record<string, Nemesis>> = {
   partition,
   packet,

@@ -15,15 +15,16 @@ import type { EpisodicNemesis } from './shared/episodes.ts';
 import { logScale } from './shared/log-scale.ts';
 import { nodesForTarget, TARGETS } from './shared/targets.ts';
 
-/** One seed's draw: which nemeses take part, how intense their faults are, and how storms and lulls alternate. */
+/** The swarm for one seed: its nemeses, their intensity, and the lengths of the faulty and quiet periods. */
 export interface SwarmDraw {
   readonly members: readonly SwarmMember[];
-  /** How long the members inject faults at a stretch, on average. */
+  /** Mean length of a period with faults. */
   readonly storm: Nanos;
-  /** How long they then begin none; longer than any fault lasts. */
+  /** Length of the quiet period that follows. It is longer than any fault lasts. */
   readonly lull: Nanos;
 }
 
+/** One nemesis of a swarm, with its randomly chosen parameters. */
 export interface SwarmMember {
   readonly nemesis: EpisodicNemesis;
   readonly parameters: AnyParameterValues;
@@ -139,9 +140,9 @@ const FEATURES: readonly Feature[] = [
 export const SWARM_NEMESES: readonly EpisodicNemesis[] = FEATURES.map(([nemesis]) => nemesis);
 
 /**
- * Draws a swarm from the nemeses named, within the model: each is in with a chance that is itself drawn, from calm to
- * brutal, and its strengths and times come from a roughly logarithmic scale. At least one is in, unless no nemesis is
- * possible. What one fault never does lets the others go further (Groce et al., Swarm Testing, 2012).
+ * Picks a random subset of the named nemeses that the model permits, at least one if any is possible. The
+ * inclusion probability is itself random, and strengths and times come from a roughly logarithmic scale
+ * (Groce et al., Swarm Testing, 2012).
  */
 export function drawSwarm(names: readonly string[], setting: Setting): SwarmDraw {
   const { random, model } = setting;

@@ -28,7 +28,7 @@ import { uniqueIds } from './unique-ids.ts';
 
 export type { Workload, WorkloadOptions } from './shared/workload.ts';
 
-/** Every workload by its name. */
+/** The built-in workloads, by name. */
 export const workloads: Readonly<Record<string, Workload>> = {
   register,
   set,

@@ -8,18 +8,21 @@ import { goneForGood } from '../history/faulty-nodes.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
 
+/** Options of `availability`. */
 export interface AvailabilityOptions {
   /** Whether every operation on a node that is up must succeed; otherwise availability is only measured. */
   readonly demanded?: boolean;
 }
 
 /**
- * Availability as the CAP theorem has it (Gilbert and Lynch 2002): every request that a node which has not failed gets
- * is answered, whatever the network does. Where that is demanded, an operation that didn't succeed is *unavailable*,
- * unless its node was dead, paused or had trouble with its disk, or the clients' own connections to it were broken.
+ * Checks availability in the sense of the CAP theorem (Gilbert and Lynch 2002): a non-failing node responds
+ * to every request, whatever the network does. With `demanded`, an unsuccessful operation is reported as
+ * *unavailable*, unless its node was dead, paused or had trouble with its disk, or the clients' own
+ * connections to it were broken.
  *
- * Measures the share of operations that succeeded, on each side of partitions: an operation is on the majority's side
- * when its node and the nodes that it can exchange messages with, both ways, are more than half of all.
+ * Measures the share of operations that succeeded, on each side of partitions: an operation is on the
+ * majority's side when its node and the nodes that it can exchange messages with, both ways, are more than
+ * half of all.
  */
 export function availability({ demanded = false }: AvailabilityOptions = {}): Checker {
   return {

@@ -29,9 +29,9 @@ export interface Ends {
 }
 
 /**
- * Finds programs that an exception ended, and servers that exited by themselves: `crashed`, one anomaly for each mistake, the
- * most frequent first. Programs that stopped on purpose are named in the notes; those that an injected fault ended are only counted.
- * A program that died of a feature that Momus does not support makes the verdict `unknown`.
+ * Reports uncaught exceptions and unexpected server exits as `crashed`, one anomaly per cause, most frequent
+ * first. Deliberate stops are listed in the notes, and exits caused by injected faults are only counted. A
+ * crash on a feature that Momus does not support makes the verdict `unknown`.
  */
 export function crashes({ stop }: CrashesOptions = {}): Checker {
   return {

@@ -2,9 +2,9 @@ import type { History } from '../../histories/history.ts';
 import { FAIL, INVOKE, NEMESIS } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 
-/** Errors that are the same but for the numbers in them. */
+/** Errors that differ only in the numbers they contain. */
 export interface ErrorGroup {
-  /** The first such error, as it stands in the history. */
+  /** The first such error, as recorded in the history. */
   readonly error: string;
   /** Functions of the operations that ended with it, in order of appearance. */
   readonly functions: readonly string[];
@@ -23,8 +23,8 @@ export interface ErrorGroup {
 const CODE = /^[\w./-]+$/;
 
 /**
- * Groups the errors of the clients' operations, most frequent first, those that no client classified apart. Always
- * valid: an error is an answer too. `details.groups` is an array of `ErrorGroup`.
+ * Groups the errors of client operations, most frequent first, with unclassified errors listed separately.
+ * Always valid. `details.groups` is an array of `ErrorGroup`.
  */
 export function errors(): Checker {
   return {

@@ -6,8 +6,12 @@ import { type Explanation, explained } from './explained.ts';
 /** The function that records the exception of a function test. */
 const FAILED = 'test/failed';
 
+/** Options of `failures`. */
 export interface FailuresOptions {
-  /** Whether to report also what was thrown because a checker had found a violation; false where its verdict stands beside. */
+  /**
+   * Whether to also report exceptions thrown by `check`. Set it to false if that checker's verdict is shown
+   * too.
+   */
   readonly ofCheckers?: boolean;
 }
 
@@ -31,7 +35,7 @@ export function lastOutput(history: History): Readonly<Record<string, readonly s
   return ((history.value(last) ?? {}) as FailedValue).output ?? {};
 }
 
-/** Finds a test that threw: `failed`, with its message and its place. */
+/** Reports a test function that threw as `failed`, with the message and location. */
 export function failures({ ofCheckers = true }: FailuresOptions = {}): Checker {
   return {
     name: 'failures',

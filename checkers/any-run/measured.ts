@@ -1,7 +1,10 @@
 import type { Checker } from '../checker.ts';
 import { list } from '../history/describe.ts';
 
-/** A checker for a property that the system does not promise: notes whether it held, and is always valid. */
+/**
+ * Wraps a checker for a property that the system does not guarantee. Notes whether it held, and is always
+ * valid.
+ */
 export function measured(checker: Checker): Checker {
   const name = `${checker.name} (measured)`;
   return {

@@ -19,7 +19,9 @@ export interface Performance {
   /** Operations a second, by function and outcome. */
   readonly rate: Readonly<Record<string, Readonly<Record<Outcome, number>>>>;
   readonly timeline: Timeline;
-  /** By the faults at work when operations began, in the order in which such a time first came. */
+  /**
+   * Statistics grouped by the faults that were active when operations began, in order of first occurrence.
+   */
   readonly phases: readonly PhaseSummary[];
   readonly recoveries: readonly Recovery[];
 }
@@ -34,23 +36,24 @@ export interface Timeline {
   readonly info: readonly number[];
 }
 
+/** Statistics of the operations that began while one combination of faults was active. */
 export interface PhaseSummary {
-  /** Kinds of faults at work; empty when all was well. */
+  /** The kinds of active faults; empty for healthy periods. */
   readonly faults: readonly string[];
-  /** How long that lasted, all stretches together. */
+  /** The total duration of these periods. */
   readonly time: Nanos;
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /** The share of operations that succeeded, null when there were none. A definite no counts against it as well. */
+  /** The fraction of operations that were `ok`, or null if there were no operations. */
   readonly availability: number | null;
-  /** Of those that succeeded. */
+  /** Latency of the successful operations. */
   readonly latency: Quantiles | null;
 }
 
 /**
- * How fast and how available the system was. Always valid: what is too slow is for people to say. An operation counts
- * where it began, as `info` when it was never answered.
+ * Measures latency, throughput and availability. Always valid. An operation is counted at the time it began,
+ * and as `info` if it never completed.
  */
 export function performance(): Checker {
   return {

@@ -43,8 +43,9 @@ const MAX_VALUES = 8;
 const MAX_OPERATIONS = 8;
 
 /**
- * Promises that a test or its programs have made in their own words, by `always`, `eventually` and `sometimes`. A broken one is an anomaly
- * called by its name. What `sometimes` hopes for breaks nothing: `reached` says whether it came about.
+ * Checks the invariants declared with `always`, `eventually` and `sometimes`. A violated invariant is
+ * reported as an anomaly under its own name. `sometimes` never causes a violation; `reached` records whether
+ * the event happened.
  */
 export function promises(): Checker {
   return {

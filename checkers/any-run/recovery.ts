@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS, OK } from '../../histories/op.ts';
 import { type Phase, phaseAt } from '../history/phases.ts';
 
-/** How the system came back after a stretch of faults, one or several at a time. */
+/** How quickly the system recovered after a period of faults. */
 export interface Recovery {
   /** Kinds of the faults, sorted. */
   readonly faults: readonly string[];

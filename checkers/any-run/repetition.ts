@@ -10,7 +10,10 @@ const REFUSED = 'process/refused';
 const THREADS = 'threads: ';
 const UNSUPPORTED = 'unsupported: ';
 
-/** Reports as blind spots the programs because of which a run in virtual time may not replay, or may differ from a real machine. Always valid. */
+/**
+ * Reports programs that may make a virtual-time run nondeterministic or unfaithful, as blind spots. Always
+ * valid.
+ */
 export function repetition(): Checker {
   return {
     name: 'repetition',

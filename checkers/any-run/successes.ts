@@ -6,18 +6,20 @@ import { CommonErrors } from './common-errors.ts';
 import { isSomething, valuesRead, writes } from './reads.ts';
 
 /**
- * The share of operations that must succeed for a pass to mean anything. Of the correct built-in systems under swarms of
- * faults none came below 0.27 (a lock that ten clients want, and Byzantine generals) in some 500 runs.
+ * The fraction of operations that must succeed for a pass to be meaningful. In about 500 swarm runs, no
+ * correct built-in system fell below 0.27 (a contended lock, and Byzantine generals).
  */
 export const LEAST_SHARE = 0.15;
 
-/** The least share for real servers: they take seconds to come back after a fault, and on a busy machine etcd came down to 0.11. */
+/**
+ * The minimum fraction for real servers, which take seconds to recover. etcd fell to 0.11 on a busy machine.
+ */
 export const LEAST_SHARE_OF_SERVERS = 0.05;
 
 /**
- * Answers `unknown` where hardly any operation succeeded, or no read ever saw a write: whatever other checkers find
- * in the rest, a pass proves nothing. A share between `least` and `LEAST_SHARE` is a blind spot.
- * What fails after a node was killed for ever does not count: nobody can say how much the others may still serve.
+ * Returns `unknown` if hardly any operation succeeded or no read ever saw a write, since a pass would prove
+ * nothing. A fraction between `least` and `LEAST_SHARE` is a blind spot. Failures after a node was killed
+ * permanently are not counted.
  */
 export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOptions = {}): Checker {
   return {
@@ -33,8 +35,12 @@ export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOpt
   };
 }
 
+/** Options of `successes`. */
 export interface SuccessesOptions {
-  /** The share of operations that must succeed, from 0 to 1; one must in any case. With 0 there may be no operation at all. */
+  /**
+   * The fraction of operations that must succeed, from 0 to 1. At least one must succeed, but 0 also accepts
+   * a run without operations.
+   */
   readonly least?: number;
   /** Reports a blind spot in place of `unknown`. */
   readonly lenient?: boolean;

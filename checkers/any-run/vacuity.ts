@@ -6,13 +6,13 @@ import { healingOf } from '../history/final-reads.ts';
 import { setUpNotes } from './setup.ts';
 
 /**
- * Says in `vacuous` why a pass of whatever other checkers means little, in order of weight; always valid itself:
- * - no client performed an operation, or some function never once succeeded;
- * - reads succeeded, but none saw a value: each was null or empty;
- * - a kind of fault was refused each time, or was never at work while an operation was under way;
- * - nobody sent anything over links while they were cut, or wrote anything to disks that lost power, where the world reports it;
- * - keys were changed, but after the healing nobody read them: a loss would go unseen. Only where there were reads
- *   before, and where the history has a healing (`heal`), which ends every run of Momus.
+ * Lists in `vacuous` the reasons why a pass may mean little, most important first. Always valid.
+ * - No client performed an operation, or some function never succeeded.
+ * - Reads succeeded, but all returned null or were empty.
+ * - A kind of fault was always rejected, or never overlapped an operation.
+ * - Nothing was sent over the cut links, or written to the disks that lost power (if the world reports this).
+ * - Keys were changed but not read after healing, so a loss would go unnoticed. This applies only to
+ * histories with earlier reads and a `heal` event.
  */
 export function vacuity({ hasCheckers = true }: VacuityOptions = {}): Checker {
   return {

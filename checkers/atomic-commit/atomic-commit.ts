@@ -20,6 +20,7 @@ import {
   type Transaction,
 } from './transactions.ts';
 
+/** Options of `atomicCommit`. */
 export interface AtomicCommitOptions {
   /**
    * By when a node that has voted yes must know the decision: if nobody has crashed for good (`tolerates: 0`), or always
@@ -29,22 +30,23 @@ export interface AtomicCommitOptions {
 }
 
 /**
- * Atomic commitment (Bernstein, Hadzilacos and Goodman, Concurrency control and recovery in database systems, 1987,
- * section 7.3). Operations:
- * - any whose value is an object with `txn` (a name for the transaction that nobody else uses) and `participants` (an
- *   array of the nodes that must vote), and whatever else it needs, as in a bank over shards `{ f: 'transfer', value:
- *   { txn: 7, participants: ['n1', 'n2'], from: 'a', to: 'b', amount: 5 } }`. `ok`: committed; `fail`: aborted.
- * - `log` on each node (completion value: all votes and decisions that the node ever made, in order, as `["yes", txn,
- *   time]`, and so on with `"no"`, `"commit"` and `"abort"`; the time in ns by the node's clock may be left out). The
- *   last log from each node counts.
+ * Atomic commitment (Bernstein, Hadzilacos and Goodman, Concurrency control and recovery in database systems,
+ * 1987, section 7.3). Operations:
+ * - any whose value is an object with `txn` (a name for the transaction that is unique) and `participants`
+ * (an   array of the nodes that must vote), and whatever else it needs, as in a bank over shards `{ f:
+ * 'transfer', value:   { txn: 7, participants: ['n1', 'n2'], from: 'a', to: 'b', amount: 5 } }`. `ok`:
+ * committed; `fail`: aborted.
+ * - `log` on each node (completion value: all votes and decisions that the node ever made, in order, as
+ * `["yes", txn,   time]`, and so on with `"no"`, `"commit"` and `"abort"`; the time in ns by the node's clock
+ * may be left out). The   last log from each node counts.
  *
- * *agreement*: somebody committed and somebody else aborted, the answer to the client counted as well. *reversed*: one node
- * decided first one and then the other. *commit-without-yes*: committed though a participant had not voted yes.
- * *validity*: a node committed a transaction that no client requested.
- * *in-doubt* (as `termination` demands): a node voted yes and never learnt the decision, though every fault was over.
+ * *agreement*: one node committed and another aborted; the response to the client counts as a decision.
+ * *reversed*: one node changed its decision. *commit-without-yes*: committed though a participant had not
+ * voted yes. *validity*: a node committed a transaction that no client requested. *in-doubt* (as
+ * `termination` demands): a node voted yes and never learnt the decision, though every fault was over.
  *
- * `details.blockingTime` has how long nodes waited between their yes and the decision. `needlessAborts` counts what
- * was aborted though every participant had voted yes, which a timeout may do.
+ * `details.blockingTime` has how long nodes waited between their yes and the decision. `needlessAborts`
+ * counts what was aborted though every participant had voted yes, which a timeout may do.
  */
 export function atomicCommit(options: AtomicCommitOptions = {}): Checker {
   return {

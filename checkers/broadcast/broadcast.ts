@@ -19,28 +19,31 @@ import { type Message, type Run, readRun } from './logs.ts';
 import { checkCausal, checkFifo, checkTotal } from './orders.ts';
 import type { Report } from './report.ts';
 
+/** Options of `broadcast`. */
 export interface BroadcastOptions {
-  /** The level of broadcast that is promised. Default `reliable`. */
+  /** The level of broadcast to check. Default `reliable`. */
   readonly level?: BroadcastLevel;
-  /** By when messages must have come. Default: by the last logs. */
+  /** Deadline for delivery. Default: the time of the last logs. */
   readonly deadline?: Deadline;
 }
 
 /**
- * Broadcast among nodes (Hadzilacos and Toueg, A modular approach to fault-tolerant broadcasts and related problems,
- * 1994). Operations: `broadcast` (value: the message, which nobody else ever broadcasts; ok: the node has broadcast it)
- * on the node that is to broadcast it, and `log` (completion value: all that the node has done so far, in its own order,
- * as `["broadcast", m]` and `["deliver", m]`); the last log from each node counts. The key says which group of nodes.
+ * Broadcast among nodes (Hadzilacos and Toueg, A modular approach to fault-tolerant broadcasts and related
+ * problems, 1994). Operations: `broadcast` (value: a unique message; ok: the node has broadcast it) on the
+ * node that is to broadcast it, and `log` (completion value: all that the node has done so far, in its own
+ * order, as `["broadcast", m]` and `["deliver", m]`); the last log from each node counts. The key identifies the
+ * group of nodes.
  *
- * Best-effort: *self-delivery* (a node delivers what it acknowledged; also called validity), *delivery* (and so do all
- * others, if it lives), no *duplication*, no *creation*. Reliable: *delivery-agreement* (what one node delivers, all do, which implies
- * *delivery*). And *fifo-order* (of one sender), *causal-order* (of what the sender had delivered; with FIFO order),
- * *total-order* (the same everywhere). What must be delivered is of liveness, and judges the nodes whose log was read after every
- * broadcast and every fault were over; a node that crashed for good gives none and is blamed for nothing. At every level, earlier
- * logs must be free of duplication and creation too, and the logs must be true accounts (*inconsistent-log*).
+ * Best-effort: *self-delivery* (a node delivers what it acknowledged; also called validity), *delivery* (and
+ * so do all others, if it lives), no *duplication*, no *creation*. Reliable: *delivery-agreement* (what one
+ * node delivers, all do, which implies *delivery*). And *fifo-order* (of one sender), *causal-order* (of what
+ * the sender had delivered; with FIFO order), *total-order* (the same everywhere). The delivery properties
+ * are liveness properties, checked on the nodes whose log was read after every broadcast and every fault were
+ * over; a permanently crashed node has no log and is exempt. At every level, earlier logs must be free of
+ * duplication and creation too, and the logs must be consistent with the history (*inconsistent-log*).
  *
- * `details.broken` counts what was broken of all properties, promised or not, and `details.levels` lists the levels that
- * the history allows.
+ * `details.broken` counts the violations of all properties, required or not, and `details.levels` lists the
+ * levels that the history allows.
  */
 export function broadcast(options: BroadcastOptions = {}): Checker {
   const level = options.level ?? 'reliable';

@@ -15,12 +15,13 @@ export const LEVELS = {
   ],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
+/** The name of a broadcast guarantee, such as `reliable`. */
 export type BroadcastLevel = keyof typeof LEVELS;
 
-/** The levels, in an order in which no level comes before a weaker one. */
+/** The broadcast levels, weaker levels first. */
 export const BROADCAST_LEVELS = Object.keys(LEVELS) as readonly BroadcastLevel[];
 
-/** One step of the ladder: what is right at the stronger level is right at the weaker one, and not the other way round. */
+/** One edge of the hierarchy: the stronger level implies the weaker level, but not the reverse. */
 export interface Rung {
   readonly weaker: BroadcastLevel;
   readonly stronger: BroadcastLevel;
@@ -29,8 +30,9 @@ export interface Rung {
 }
 
 /**
- * The ladder of broadcast models (Hadzilacos and Toueg 1994; Kleppmann's lecture notes, 4.2). It holds where the whole
- * log of every node is known: a node that crashed may hide why something was ordered as it was.
+ * The hierarchy of broadcast models (Hadzilacos and Toueg 1994; Kleppmann's lecture notes, 4.2). It holds
+ * where the whole log of every node is known: a node that crashed may hide why something was ordered as it
+ * was.
  */
 export const BROADCAST_LADDER: readonly Rung[] = [
   {

@@ -36,7 +36,7 @@ const ABOUT: Readonly<Record<CausalLevel, string>> = {
 /**
  * Causal consistency of keyed registers, by the bad patterns of Bouajjani, Enea, Guerraoui and Hamza ("On verifying causal
  * consistency", POPL 2017). Operations: `write` (value, unique for each key), `read` (completion value: what it saw, null
- * at first), `cas` (value: `[old, new]`); the key says which register; each process is a session.
+ * at first), `cas` (value: `[old, new]`); the key identifies the register; each process is a session.
  */
 export function causal(options: { readonly level?: CausalLevel } = {}): Checker {
   const level = options.level ?? 'causal';

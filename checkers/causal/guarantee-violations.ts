@@ -3,7 +3,7 @@ import { INITIAL, type Sessions } from './sessions.ts';
 import { type Contradiction, NONE, VisibleWrites } from './visible-writes.ts';
 import { type WritesByKey, writesByKey } from './writes-by-key.ts';
 
-/** The four guarantees of Terry, Demers, Petersen, Spreitzer, Theimer and Welch (1994). */
+/** One of the four session guarantees of Terry, Demers, Petersen, Spreitzer, Theimer and Welch (1994). */
 export type SessionGuarantee =
   | 'read-your-writes'
   | 'monotonic-reads'

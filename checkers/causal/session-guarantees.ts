@@ -28,17 +28,19 @@ const ABOUT: Readonly<Record<SessionGuarantee, string>> = {
 };
 
 /**
- * One session guarantee, or all four, each reported on its own, for keyed registers. Operations as for `causal`.
+ * One session guarantee, or all four, each reported on its own, for keyed registers. Operations as for
+ * `causal`.
  *
- * A guarantee says which writes a read must see: *read-your-writes*: those of its session before it; *monotonic-reads*:
- * those whose values its session had read before it; *monotonic-writes*: what was written before, in one session with,
- * a write that the reading session has read by then; *writes-follow-reads*: what a session had read before it wrote
- * something that the reading session has read by then, and that something too if both are of one key.
+ * Each guarantee defines the writes that a read must see. *read-your-writes*: the session's earlier writes.
+ * *monotonic-reads*: the writes that the session has already read. *monotonic-writes*: for each write that
+ * the session has read, the writer's earlier writes. *writes-follow-reads*: for each write that the session
+ * has read, the writes that the writer had read before, and that write itself if both have the same key.
  *
- * It holds if for each session the writes to a key can be ordered so that a read returns the last of what it must see or
- * something after that, and the initial value only if it must see nothing. The order keeps, for one key, what each session
- * wrote in turn, and what the session read before what it then wrote (in writes-follow-reads: what any session did).
- * PRAM implies the first three, causal convergence and causal memory all four.
+ * A guarantee holds if each session can order the writes to a key so that every read returns the last write
+ * it must see or a later one, and returns the initial value only if it must see none. For each key, the order
+ * must respect every session's write order, and put a write after the writes that the session read before it
+ * (for writes-follow-reads: in every session). PRAM implies the first three, causal convergence and causal
+ * memory all four.
  */
 export function sessionGuarantees(guarantees: readonly SessionGuarantee[] = SESSION_GUARANTEES): Checker {
   const [only] = guarantees;

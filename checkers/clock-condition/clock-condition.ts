@@ -6,22 +6,23 @@ import { describeEvent, entriesOf, type LoggedEvent, loggedEvents } from './even
 import { checkLogEntries } from './log-entries.ts';
 import { isLess } from './stamps.ts';
 
+/** Options of `clockCondition`. */
 export interface ClockConditionOptions {
-  /** Whether the converse is asked for too: a smaller timestamp only for an event that led to the other. Default false. */
+  /** Whether to also check the converse: a smaller timestamp implies happened-before. Default false. */
   readonly strong?: boolean;
 }
 
 /**
- * The clock condition (Lamport 1978): if event a happened before b, a has the smaller timestamp. Strong (Mattern 1989):
- * if and only if. Operation `log`, on each node: → its events so far as `[event, message, timestamp]`, where the event is
- * `local`, `send` or `receive`. A timestamp is a number, or a list of numbers, which is less than another if it differs
- * and no number in it is greater. The operations `local` and `send` may return their timestamp, which must then be in
- * the log (*inconsistent-log*).
+ * The clock condition (Lamport 1978): if event a happened before b, a has the smaller timestamp. Strong
+ * (Mattern 1989): if and only if. Operation `log`, on each node: → its events so far as `[event, message,
+ * timestamp]`, where the event is `local`, `send` or `receive`. A timestamp is a number, or a list of
+ * numbers, which is less than another if it differs and no number in it is greater. The operations `local`
+ * and `send` may return their timestamp, which must then be in the log (*inconsistent-log*).
  *
- * *clock-condition*: of two events that follow each other on a node, or of a sending and its receipt, the second has not
- * the greater timestamp; all other cases follow from these. *false-causality*: an event has the smaller timestamp than
- * another that it did not lead to. Where the sending of a message is in no log, as that of a node that died may be, nobody
- * can say what led to its receipt: nothing is said of it and all that follows from it.
+ * *clock-condition*: of two events that follow each other on a node, or of a sending and its receipt, the
+ * second has not the greater timestamp; all other cases follow from these. *false-causality*: an event has
+ * the smaller timestamp than another that it did not lead to. If a send appears in no log, for example
+ * because the sender crashed, its receipt and all causally later events are not checked.
  */
 export function clockCondition(options: ClockConditionOptions = {}): Checker {
   const strong = options.strong ?? false;

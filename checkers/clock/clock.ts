@@ -11,14 +11,14 @@ import { type ClockRules, NTP_RULES } from './rules.ts';
 import { checkSteps } from './steps.ts';
 
 /**
- * Physical clocks, held against the times in the history, which are taken for true. Operations: `read` (completion value:
- * `{ time, error, life, steps }`, the clock's time, how far from true time it may be or null, which life of its process,
- * and how often the clock was stepped in that life), `elapsed` (value: for how long to wait; completion value: how long
- * that took, by the node). All in ns.
+ * Checks physical clocks against the history's timestamps, which count as true time. Operations: `read`
+ * (completion value: `{ time, error, life, steps }`, the clock's time, how far from true time it may be or
+ * null, which life of its process, and how often the clock was stepped in that life), `elapsed` (value: for
+ * how long to wait; completion value: how long that took, by the node). All in ns.
  *
- * *clock-bound*: two readings whose errors can't both be within their bounds. *clock-jump*: a clock that was not stepped
- * went back, or too fast, or too slow. *needless-step*: a clock was stepped by less than `step`. *elapsed-time*: a node
- * measured less than it waited, or more than the operation took.
+ * *clock-bound*: two readings whose errors can't both be within their bounds. *clock-jump*: a clock that was
+ * not stepped went back, or too fast, or too slow. *needless-step*: a clock was stepped by less than `step`.
+ * *elapsed-time*: a node measured less than it waited, or more than the operation took.
  */
 export function clock(rules: ClockRules = NTP_RULES): Checker {
   return {

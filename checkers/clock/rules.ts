@@ -10,5 +10,7 @@ export interface ClockRules {
   readonly step: Nanos;
 }
 
-/** Oscillators of 200 ppm, slewed by 500 ppm, stepped from 125 ms on. */
+/**
+ * NTP's limits: 200 ppm of oscillator drift, 500 ppm of slew, and steps only for offsets of at least 125 ms.
+ */
 export const NTP_RULES: ClockRules = { ratePpm: 700, driftPpm: 200, step: 125_000_000 };

@@ -22,8 +22,8 @@ export interface CounterOptions {
 
 /**
  * A counter, by bounds (Jepsen's `counter`). Operations: `add` (value: by how much, may be negative), or `inc` and `dec`, and `read` (completion
- * value: the sum); the key says which counter. A read must show every add that was acknowledged before it began, none that
- * surely failed or began after it ended, and may show any of the others: *out-of-bounds* if no choice of these explains
+ * value: the sum); the key identifies the counter. A read must show every add that was acknowledged before it began, none that
+ * definitely failed or began after it ended, and may show any of the others: *out-of-bounds* if no choice of these explains
  * the value's size. A read of null is a read of a counter that does not exist yet, and so of its initial value.
  */
 export function counter({ initial = 0 }: CounterOptions = {}): Checker {

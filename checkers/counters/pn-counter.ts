@@ -14,8 +14,8 @@ const FUNCTIONS = [...CHANGES, 'read'];
 
 /**
  * An eventually consistent counter (Maelstrom's `pn-counter`). Operations: `add` (value: by how much, may be negative) and
- * `read` (completion value: the sum); the key says which counter. Only the last read of each node counts, and only if it
- * began after the last add had its answer and the nemesis had healed everything (`heal`).
+ * `read` (completion value: the sum); the key identifies the counter. Only the last read of each node counts, and only if it
+ * began after the last add completed and the nemesis had healed everything (`heal`).
  *
  * Where some reads are marked as final, all these count, and no others.
  *

@@ -15,14 +15,15 @@ import { type Decisions, decisionsAbout, decisionsOf } from './decisions.ts';
 const DEFAULT = 'retreat';
 
 /**
- * Interactive consistency among the honest (Lamport, Shostak and Pease 1982, IC1 and IC2). Operations: `command` (value:
- * the order; completion value: `{ council }`, which names the decision), `log` (completion value: the node's decisions so
- * far, as `[council, decision]`); a council of which a node received nothing, it decided on with `retreat`. A node that ever
- * lied, died or lost its disk is not judged, nor are the orders that it gave. A node that has still not decided
- * `within` (ns) after the last fault and order has received nothing.
+ * Interactive consistency among honest nodes (Lamport, Shostak and Pease 1982, IC1 and IC2). Operations:
+ * `command` (value: the order; completion value: `{ council }`, which names the decision), `log` (completion
+ * value: the node's decisions so far, as `[council, decision]`); a node that received nothing for a council
+ * counts as deciding `retreat`. A node that ever lied, died or lost its disk is not judged, nor are the
+ * orders that it gave. A node that has still not decided `within` (ns) after the last fault and order has
+ * received nothing.
  *
- * *agreement*: two honest nodes decided differently. *validity*: an honest node decided otherwise than an honest
- * commander had ordered.
+ * *agreement*: two honest nodes decided differently. *validity*: an honest node decided otherwise than an
+ * honest commander had ordered.
  */
 export function byzantineAgreement({ within }: Deadline = AT_ONCE): Checker {
   return {

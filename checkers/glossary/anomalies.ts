@@ -188,10 +188,10 @@ export function propertyOf(anomaly: string): 'safety' | 'liveness' {
   return LIVENESS.has(anomaly) ? 'liveness' : 'safety';
 }
 
-/** An anomaly that one of our checkers may find. */
+/** The name of an anomaly that a built-in checker can report. */
 export type AnomalyName = AnomalyKind | keyof typeof OTHERS;
 
-/** Every anomaly that our checkers may find, with what it means, in a clause. */
+/** A short definition of every anomaly that the built-in checkers report, by name. */
 export const ANOMALIES: Readonly<Record<AnomalyName, string>> = {
   ...(Object.fromEntries(ANOMALY_KINDS.map((kind) => [kind, aboutTransactions(kind)])) as Record<
     AnomalyKind,

@@ -2,7 +2,7 @@
 export interface ObjectModel {
   /** The guarantee in a clause. */
   readonly about: string;
-  /** The models that it implies directly: every history that it allows, these allow. */
+  /** The weaker models that it directly implies. */
   readonly implies: readonly string[];
   readonly source: string;
   /** The checker that decides it. */
@@ -80,4 +80,5 @@ export const OBJECT_MODELS = {
   },
 } as const satisfies Readonly<Record<string, ObjectModel>>;
 
+/** The name of one of the `OBJECT_MODELS`. */
 export type ObjectModelName = keyof typeof OBJECT_MODELS;

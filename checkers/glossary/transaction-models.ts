@@ -1,6 +1,6 @@
 import type { ConsistencyModel } from '../transactions/models.ts';
 
-/** The guarantee of each consistency model of transactions, in a clause. Which model implies which stands in `models.ts`. */
+/** A short definition of each transactional consistency model, by name. */
 export const TRANSACTION_MODELS: Readonly<Record<ConsistencyModel, string>> = {
   'strict-serializable':
     'transactions take effect one by one, each at an instant between its call and its answer',

@@ -24,7 +24,7 @@ export interface Operation<A = unknown, R = unknown> {
   readonly startTime: Nanos;
   /** Time of the completion; infinite when there is none. */
   readonly endTime: Nanos;
-  /** The event to show as proof: the completion where one was recorded, else the invocation. */
+  /** The event to cite in a counterexample: the completion if there is one, otherwise the invocation. */
   readonly event: number;
 }
 

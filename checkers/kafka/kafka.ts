@@ -14,21 +14,23 @@ import { reportPollOrder, reportSendOrder } from './order-anomalies.ts';
 import { readLogs } from './partitions.ts';
 import { reportCycles } from './transaction-cycles.ts';
 
+/** Options of `kafka`. */
 export interface KafkaOptions {
   /** Whether the writes of transactions must not interleave. Default false: Kafka lets them. */
   readonly isolatedWrites?: boolean;
 }
 
 /**
- * Append-only logs like Kafka's (Jepsen's `kafka`, also Maelstrom's). Operations: `send`, `poll` and `txn`, whose value is a
- * list of `["send", key, value]`, completed as `["send", key, [offset, value]]` (offset null when it isn't known), and
- * `["poll"]`, or `["poll", { key: offset }]` with where to begin, completed as `["poll", { key: [[offset, value], ...] }]`;
- * `assign` and `subscribe` (value: keys). The key names a log, values are unique. Somebody must poll each log from its
- * beginning.
+ * Append-only logs like Kafka's (Jepsen's `kafka`, also Maelstrom's). Operations: `send`, `poll` and `txn`,
+ * whose value is a list of `["send", key, value]`, completed as `["send", key, [offset, value]]` (offset null
+ * when it isn't known), and `["poll"]`, or `["poll", { key: offset }]` with where to begin, completed as
+ * `["poll", { key: [[offset, value], ...] }]`; `assign` and `subscribe` (value: keys). The key names a log,
+ * values are unique. Some client must poll each log from its beginning.
  *
- * Reports *lost-write*, *duplicate*, *inconsistent-offsets*, *aborted-read*, *precommitted-read*, *unexpected*, *poll-skip*,
- * *nonmonotonic-poll*, *nonmonotonic-send* (these three also as `int-...` within one operation), *G1c* and, with
- * `isolatedWrites`, *G0*. Acknowledged messages that nobody has polled yet, without a later one polled, are counted as unseen.
+ * Reports *lost-write*, *duplicate*, *inconsistent-offsets*, *aborted-read*, *precommitted-read*,
+ * *unexpected*, *poll-skip*, *nonmonotonic-poll*, *nonmonotonic-send* (these three also as `int-...` within
+ * one operation), *G1c* and, with `isolatedWrites`, *G0*. Acknowledged messages that nobody has polled yet,
+ * without a later one polled, are counted as unseen.
  */
 export function kafka(options: KafkaOptions = {}): Checker {
   const isolatedWrites = options.isolatedWrites ?? false;

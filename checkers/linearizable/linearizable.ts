@@ -10,21 +10,22 @@ import { screenRegisters } from './register/screen.ts';
 import type { Screened } from './screened.ts';
 import { searchAll } from './search/schedule.ts';
 
+/** Options of `linearizable`. */
 export interface LinearizableOptions<S = unknown> {
   /**
    * The model of each object in the history: a known one, `register` by default, or your own: `{ init, step }`. A history without
    * keys is one object.
    */
   readonly model?: ModelName | OwnModel<S>;
-  /** The first value of a register, `null` by default, or of a counter, 0 by default. */
+  /** The initial value of a register (default `null`) or counter (default 0). */
   readonly initial?: unknown;
-  /** The first values of single registers of a `multi-register`, by name. */
+  /** The initial values of individual registers of a `multi-register`, by name. */
   readonly initialKeys?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /**
- * Linearizability (Herlihy and Wing 1990): every operation seems to take effect at one instant between its
- * invocation and its completion, and what clients saw is what the model then says. Objects are independent of
+ * Linearizability (Herlihy and Wing 1990): every operation appears to take effect at one instant between its
+ * invocation and its completion, and the results match the model in that order. Objects are independent of
  * each other.
  *
  * Registers, queues, stacks and sets whose values are written once are decided in about linear time; the rest

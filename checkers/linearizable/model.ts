@@ -8,22 +8,24 @@ export interface ModelOperation<A = unknown, R = unknown> {
   /** The value of the completion; undefined when there is none. */
   readonly result: R;
   /**
-   * `info`: nobody knows the result, so any will do. `fail` only for failures that `refuses` says are
-   * answers.
+   * `info`: the result is unknown, so any result is acceptable. `fail` occurs only for errors that `refuses`
+   * selects.
    */
   readonly outcome: 'ok' | 'fail' | 'info';
   readonly process: number;
 }
 
 /**
- * The behaviour of an object when operations come one at a time; deterministic. States are values that nobody
- * changes. `partition`, `hash`, `effect`, `rulesOut` and `additive` make checking faster and decide nothing.
+ * A deterministic sequential specification of an object. States are immutable. `partition`, `hash`, `effect`,
+ * `rulesOut` and `additive` only speed up checking.
  */
 export interface Model<S> {
   readonly name: string;
+  /** Returns the initial state. */
   init(): S;
   /** The state after `op` in `state`, or undefined when `op` can't happen there with this result. */
   step(state: S, op: ModelOperation): S | undefined;
+  /** Whether two states are equal. */
   equal(a: S, b: S): boolean;
   /**
    * The part of the object that `op` is about, if parts are independent of each other; undefined: all of it.
@@ -48,8 +50,7 @@ export interface Model<S> {
    */
   readonly additive?: boolean | undefined;
   /**
-   * Whether a failure with this error is an answer of the object, which the model must allow; else it says
-   * nothing.
+   * Whether a failure with this error is a result that the model must explain. Other failures are ignored.
    */
   refuses?(f: string, error: string | undefined): boolean;
 }

@@ -5,9 +5,10 @@ import { identity } from '../history/identity.ts';
 import type { AnyModel, Model, ModelOperation } from './model.ts';
 
 /**
- * A model that says no more than it must: what the object is at first, and what each operation makes of it; as in Porcupine. States are any
- * data, Maps and Sets too, which `step` must not change: it returns a new one, or undefined where the object can't have given this result.
- * Of an operation whose outcome is unknown `step` sees results that others of its kind had.
+ * A user-defined model, as in Porcupine; only `init` and `step` are required. States may be any data,
+ * including Maps and Sets. `step` must not mutate the state: it returns a new state, or undefined if the
+ * result is impossible. For an indeterminate operation, `step` is tried with results that similar operations
+ * returned.
  */
 export type OwnModel<S> = Pick<Model<S>, 'init' | 'step'> & Partial<Model<S>>;
 

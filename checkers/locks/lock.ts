@@ -8,6 +8,7 @@ import { phrase } from '../history/phrase.ts';
 import { Rechecking } from '../online.ts';
 import { checkFences, checkTokens } from './lock-tokens.ts';
 
+/** Options of `lock`. */
 export interface LockOptions {
   /**
    * Whether grants carry fencing tokens that the resource checks. Then a lease may expire unnoticed, so that two
@@ -19,23 +20,24 @@ export interface LockOptions {
 }
 
 /**
- * A lock, free at first. Operations: `acquire` (completion value, with fencing: the token, a number) and `release`; with
- * fencing also `write` (value: `{ token, ... }`), a write to the resource that the lock protects, which is `ok` when the
- * resource let it pass and `fail` when it was refused. The key says which lock. An acquire that finds the lock taken fails.
- * A grant for a time has the completion value `{ token, lease }`: the holder may count on the lock for `lease` ns from
- * the invocation on. A write's completion value may be `{ after }`: the token that the resource had seen last.
+ * Checks mutual exclusion of a lock that is initially free. Operations: `acquire` (completion value, with
+ * fencing: the token, a number) and `release`; with fencing also `write` (value: `{ token, ... }`), a write
+ * to the resource that the lock protects, which is `ok` when the resource let it pass and `fail` when it was
+ * refused. The key identifies the lock. An acquire that finds the lock taken fails. A grant for a time has the
+ * completion value `{ token, lease }`: the holder may count on the lock for `lease` ns from the invocation
+ * on. A write's completion value may be `{ after }`: the token that the resource had seen last.
  *
- * A process surely holds the lock from the end of its acquire to the beginning of its release or the end of its lease.
- * *mutual-exclusion*: a grant while another process, or the same, surely held it; *not-held*: a release was acknowledged
- * to a process that held nothing. Without these two there is an order of all grants and releases that explains a history
- * without leases.
+ * A process definitely holds the lock from the end of its acquire to the beginning of its release or the end
+ * of its lease. *mutual-exclusion*: a grant while another process, or the same process, definitely held it;
+ * *not-held*: a release was acknowledged to a process that held nothing. Without these two there is an order
+ * of all grants and releases that explains a history without leases.
  *
- * Where answers have a `fence`, as Hazelcast's locks do, these must grow, too (*token-order*, *repeated-token*), but for a process that gets the lock again
- * while it holds it. 0 is none.
+ * Where answers have a `fence`, as Hazelcast's locks do, these must grow, too (*token-order*,
+ * *repeated-token*), but for a process that gets the lock again while it holds it. 0 is none.
  *
- * With fencing neither is a violation, and both are only counted. Instead (Kleppmann, How to do distributed locking,
- * 2016): *repeated-token*: two grants have the same one; *token-order*: a later grant has a lower one; *stale-write*: the
- * resource let a write pass though a write with a higher token had passed before.
+ * With fencing neither is a violation, and both are only counted. Instead (Kleppmann, How to do distributed
+ * locking, 2016): *repeated-token*: two grants have the same one; *token-order*: a later grant has a lower
+ * one; *stale-write*: the resource let a write pass though a write with a higher token had passed before.
  */
 export function lock(options: LockOptions = {}): Checker {
   const kind = options.fencing ? 'lock-fencing' : options.reentrant ? 'lock-reentrant' : 'lock';

@@ -4,8 +4,8 @@ import { count } from '../history/describe.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
 
 /**
- * A checker of your own: a function of all operations, in the order in which they began. It answers whether the promise held, or the
- * operations that break it; a failed assertion breaks it as well.
+ * Creates a checker from a function of all operations, in invocation order. The function returns whether the
+ * invariant holds, or the operations that violate it. A failed assertion also counts as a violation.
  */
 export function invariant<A, R>(
   name: string,

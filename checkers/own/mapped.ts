@@ -14,14 +14,18 @@ export interface MappedOperation {
   readonly outcome?: Operation['outcome'];
 }
 
-/** Maps each of your operations, by its name, to the one that the checker sees; undefined: it sees none. */
+/**
+ * Maps each of your operations, by function name, to the operation that the checker sees. Return undefined to
+ * omit it.
+ */
 export type Mapping<A = unknown, R = unknown> = Readonly<
   Record<string, (operation: Operation<A, R>) => MappedOperation | undefined>
 >;
 
 /**
- * Has a checker judge operations that have other names: a reserved seat as a lock, what is put into a cart as a set's element. Operations without
- * an entry are left out. Verdicts name events of the history as it was recorded.
+ * Adapts a checker to operations with other names, for example to check seat reservations as a lock or a cart
+ * as a set. Operations without an entry in `mapping` are omitted. Verdicts refer to the events of the
+ * original history.
  */
 export function mapped<A, R>(checker: Checker, mapping: Mapping<A, R>): Checker {
   return {

@@ -9,12 +9,13 @@ import { Rechecking } from '../online.ts';
 import { QUEUE_FUNCTIONS, type QueueElement, queueElements } from './queue-elements.ts';
 
 /**
- * Whatever leaves a queue went into it (Jepsen's `queue` with an unordered queue). Operations: `enqueue` (value: the
- * element), `dequeue` (completion value: the element, null when there was none) and `drain` (completion value: the array of
- * all that was left); the key says which queue. Nothing is said of the order; `linearizable` does that.
+ * Checks that every dequeued element was enqueued (Jepsen's `queue` with an unordered queue). Operations:
+ * `enqueue` (value: the element), `dequeue` (completion value: the element, null when there was none) and
+ * `drain` (completion value: the array of all that was left); the key identifies the queue. Order is not checked;
+ * use `linearizable` for that.
  *
- * *unexpected*: an element that nobody enqueued, or only an enqueue that surely failed or began later; *duplicated*: an
- * element that was dequeued more often than it can have been enqueued.
+ * *unexpected*: an element that nobody enqueued, or only an enqueue that definitely failed or began later;
+ * *duplicated*: an element that was dequeued more often than it can have been enqueued.
  */
 export function queue(): Checker {
   return {

@@ -9,20 +9,21 @@ import { phrase } from '../history/phrase.ts';
 import { reportDuplicated, reportUnexpected } from './queue.ts';
 import { QUEUE_FUNCTIONS, type QueueElement, queueElements, taken } from './queue-elements.ts';
 
+/** Options of `totalQueue`. */
 export interface TotalQueueOptions {
   /** Whether an element may be delivered more than once. Default true, as in Jepsen: at-least-once delivery. */
   readonly duplicates?: boolean;
 }
 
 /**
- * Every element that goes into a queue comes out (Jepsen's `total-queue`). Operations as for `queue`. The queue must be seen empty at the
- * end: by a `drain`, a `dequeue` that returned null, or one that failed with the error or value `empty` or `exhausted`, which began after the last
- * enqueue had its answer.
+ * Checks that every enqueued element is eventually dequeued (Jepsen's `total-queue`). Operations as for
+ * `queue`. The queue must be seen empty at the end: by a `drain`, a `dequeue` that returned null, or one that
+ * failed with the error or value `empty` or `exhausted`, which began after the last enqueue completed.
  *
- * *lost*: an acknowledged element that never came out, though the queue was empty in the end; as a dequeue of unknown outcome
- * may have taken one, as many are forgiven as there were of these, and all when a drain's outcome is unknown. *unexpected* as
- * for `queue`; *duplicated* only if `duplicates` is false. Counts what was *recovered*: it came out though the outcome of its
- * enqueue was unknown.
+ * *lost*: an acknowledged element that never came out, though the queue was empty in the end; each
+ * indeterminate dequeue excuses one missing element, and an indeterminate drain excuses all of them.
+ * *unexpected* as for `queue`; *duplicated* only if `duplicates` is false. Counts what was *recovered*: it
+ * came out though the outcome of its enqueue was unknown.
  */
 export function totalQueue(options: TotalQueueOptions = {}): Checker {
   const duplicates = options.duplicates ?? true;
@@ -65,7 +66,7 @@ function recoveredOf({ dequeues, enqueues }: QueueElement, acknowledged: number)
   return Math.max(0, Math.min(dequeues.length, enqueues.length) - acknowledged);
 }
 
-/** An operation that found or left the queue empty, and began after every enqueue had its answer. */
+/** An operation that found or left the queue empty, and began after every enqueue completed. */
 function seenEmpty(history: History, ops: readonly Operation[]): Operation | undefined {
   let lastEnqueue = -1;
   for (const op of ops) {

@@ -10,7 +10,7 @@ const FUNCTIONS = ['read-init', 'read', 'write'];
 
 /**
  * Registers that one session after another reads and writes, each operation caused by the one before it (Jepsen's `causal`). Operations:
- * `read-init`, `write` and `read`; the key says which register, which holds 0 or nothing at first. Marks of the completions: `position` in the
+ * `read-init`, `write` and `read`; the key identifies the register, which holds 0 or nothing at first. Marks of the completions: `position` in the
  * order of the system, and `link`, the position of the operation before it, `init` for the first.
  *
  * *WriteCORead*: a read returned what the session knew to be replaced; *WriteCOInitRead*: it found nothing, or 0, after a write;

@@ -13,10 +13,10 @@ const FUNCTIONS = ['write', 'read'];
 /**
  * Causal reverses, which strict serializability forbids and serializability allows (Jepsen's `causal-reverse`): a write
  * that began after another was acknowledged shows without it. Operations: `write` (value: what is inserted, unique) and
- * `read` (completion value: the array of all that was inserted, read in one transaction). The key says which table.
+ * `read` (completion value: the array of all that was inserted, read in one transaction). The key identifies the table.
  *
  * *causal-reverse*: a read holds a write, and lacks one that had been acknowledged before that one began; *unexpected*: it holds what
- * nobody wrote, or only a write that surely failed.
+ * nobody wrote, or only a write that definitely failed.
  */
 export function causalReverse(): Checker {
   return {

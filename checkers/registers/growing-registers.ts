@@ -10,12 +10,12 @@ import { cyclicComponents, type Digraph, Edges, shortCycle } from '../structures
 const FUNCTIONS = ['inc', 'read'];
 
 /**
- * Registers that only grow, several of which a transaction reads at once (Jepsen's `monotonic` for TiDB). Operations: `inc` (value: the key;
- * completion value: `{ key: value }` as written, or `{}`) and `read` (completion value: `{ key: value }` of some keys, below 0 or null
- * where there is none yet).
+ * Registers that only grow, several of which a transaction reads at once (Jepsen's `monotonic` for TiDB).
+ * Operations: `inc` (value: the key; completion value: `{ key: value }` as written, or `{}`) and `read`
+ * (completion value: `{ key: value }` of some keys, below 0 or null where there is none yet).
  *
- * *monotonic-cycle*: operations come before each other in a circle, by the values of one register or another, and by real time;
- * *lost-update*: two increments wrote the same value.
+ * *monotonic-cycle*: register values and real time order the operations in a cycle; *lost-update*: two
+ * increments wrote the same value.
  */
 export function growingRegisters(): Checker {
   return {

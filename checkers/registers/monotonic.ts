@@ -9,14 +9,15 @@ import { joined, phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['add', 'read'];
 
 /**
- * Growing numbers (Jepsen's `monotonic`): each transaction reads the greatest number in a table and inserts the next,
- * together with the time that the database gives the transaction; so numbers and times must grow together. Operations:
- * `add` (completion value: `[number, time]`, what was inserted) and `read` (completion value: an array of all
- * `[number, time]`); rows may also be Jepsen's own, `{ val, sts }`. The key says which table.
+ * Growing numbers (Jepsen's `monotonic`): each transaction reads the greatest number in a table and inserts
+ * the next, together with the time that the database gives the transaction; so numbers and times must grow
+ * together. Operations: `add` (completion value: `[number, time]`, what was inserted) and `read` (completion
+ * value: an array of all `[number, time]`); rows may also be Jepsen's own, `{ val, sts }`. The key identifies the
+ * table.
  *
- * *duplicate*: a number stands twice in a read; *time-order*: of two numbers in a read the greater has the lesser time;
- * *session-order*: a process inserted a number that isn't greater than its last; *lost*: the last read lacks a number
- * whose insertion had been acknowledged before it began.
+ * *duplicate*: a number appears twice in a read; *time-order*: of two numbers in a read the greater has the
+ * lesser time; *session-order*: a process inserted a number that isn't greater than its last; *lost*: the
+ * last read lacks a number whose insertion had been acknowledged before it began.
  */
 export function monotonic(): Checker {
   return {

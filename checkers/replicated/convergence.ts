@@ -13,14 +13,16 @@ import { type CausalStep, overwrittenBy, written } from '../history/overwritten.
 import { phrase } from '../history/phrase.ts';
 
 /**
- * Eventual consistency of keyed registers (last writer wins) and sets. Operations: `write` (value; unique), `cas`
- * (value: `[old, new]`), `delete` (a write of null) and `read` (completion value: the value, null at first) for registers; `add` (value: the element)
- * and `read` (completion value: the array of elements) for sets; the key says which object.
+ * Eventual consistency of keyed registers (last writer wins) and sets. Operations: `write` (value; unique),
+ * `cas` (value: `[old, new]`), `delete` (a write of null) and `read` (completion value: the value, null at
+ * first) for registers; `add` (value: the element) and `read` (completion value: the array of elements) for
+ * sets; the key identifies the object.
  *
- * Once the nemesis has healed everything (function `heal`) and the last update has its answer, the last read from each
- * node must agree (*unconverged*); the value must have been written (*thin-air*); a value must be there, and each
- * acknowledged element, if any update was acknowledged (*missing*); and the write that won must not be causally before
- * an acknowledged one (*lost-update*). The time from the healing to the moment after which all reads agree is reported.
+ * Once the nemesis has healed everything (function `heal`) and the last update has completed, the last read
+ * from each node must agree (*unconverged*); the value must have been written (*thin-air*); a value must be
+ * there, and each acknowledged element, if any update was acknowledged (*missing*); and the write that won
+ * must not be causally before an acknowledged one (*lost-update*). The time from the healing to the moment
+ * after which all reads agree is reported.
  */
 export function convergence(deadline: Deadline = AT_ONCE): Checker {
   return {

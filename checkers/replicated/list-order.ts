@@ -5,9 +5,10 @@ import type { Case } from './judge.ts';
 import { elementsOf, type Sight } from './sights.ts';
 
 /**
- * `strong`: one order of all elements ever inserted, deleted ones too, explains every state. `weak`: two elements that are
- * seen together stand in the same order wherever they are seen together. (Attiya, Burckhardt, Gotsman, Morrison, Yang and
- * Zawirski, Specification and complexity of collaborative text editing, 2016: the strong and weak list specification.)
+ * The list specification to check. `strong`: one order of all elements ever inserted, deleted ones too,
+ * explains every state. `weak`: two elements that are seen together have the same order wherever they are
+ * seen together. (Attiya, Burckhardt, Gotsman, Morrison, Yang and Zawirski, Specification and complexity of
+ * collaborative text editing, 2016: the strong and weak list specification.)
  */
 export type ListLevel = 'weak' | 'strong';
 

@@ -42,9 +42,10 @@ export function replicatedSet(): Checker {
 }
 
 /**
- * A replicated map: `put` (value; unique) and `delete`, each with a key, and `read` of a key, whose state is the sorted
- * array of the values that nobody who knew of them has replaced or deleted: more than one where puts were concurrent
- * (multi-value register; DeCandia et al. 2007, §4.4; Shapiro et al. 2011). Anomalies as for sets.
+ * A replicated map: `put` (value; unique) and `delete`, each with a key, and `read` of a key, whose state is
+ * the sorted array of the values that no causally later update has replaced or deleted: more than one where
+ * puts were concurrent (multi-value register; DeCandia et al. 2007, §4.4; Shapiro et al. 2011). Anomalies as
+ * for sets.
  */
 export function replicatedMap(): Checker {
   return replicatedType(

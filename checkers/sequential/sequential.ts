@@ -15,16 +15,18 @@ import { findInterleaving } from './interleaving.ts';
 import { type Must, mustPrecede } from './must-precede.ts';
 import { checkWithModel } from './with-model.ts';
 
+/** Options of `sequential`. */
 export interface SequentialOptions<S = unknown> {
   /** The model of each object in the history; default: a register. */
   readonly model?: ModelName | OwnModel<S>;
 }
 
 /**
- * Sequential consistency (Lamport 1979) of keyed registers, or of objects with another model: one sequence of all operations that keeps each process's order
- * explains every read. Operations as for `causal`; a `cas` is atomic. NP-complete also for unique values (Gibbons and Korach
- * 1997): what must precede what decides most histories, a bounded search the rest; over the budget the answer is unknown.
- * The proof of a violation is a part of the history that can't be made smaller.
+ * Sequential consistency (Lamport 1979) of keyed registers, or of objects with another model: one sequence of
+ * all operations that keeps each process's order explains every read. Operations as for `causal`; a `cas` is
+ * atomic. NP-complete also for unique values (Gibbons and Korach 1997): ordering constraints decide most
+ * histories, and a bounded search decides the rest. If the budget runs out, the verdict is unknown. A
+ * violation comes with a minimal counterexample.
  */
 export function sequential<S = unknown>({ model = 'register' }: SequentialOptions<S> = {}): Checker {
   const chosen = typeof model === 'string' ? namedModel(model, null) : model;

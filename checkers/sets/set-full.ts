@@ -9,24 +9,30 @@ import { type Phrase, phrase } from '../history/phrase.ts';
 import { quantiles } from '../structures/quantiles.ts';
 import { ADDS, type Element, fateOf, followElements, knownBy, staleLatency } from './set-elements.ts';
 
+/** Options of `setFull`. */
 export interface SetFullOptions {
-  /** Whether an element must show from the moment that it is known; then stale reads are violations. Default false. */
+  /**
+   * Whether an element must be visible as soon as it is known, so that stale reads are violations. Default
+   * false.
+   */
   readonly linearizable?: boolean;
   /**
-   * Whether of two reads at the same time the one that began later says whether an element is there, as in Jepsen: so it is lost
-   * where the last reads of two nodes differ. Default false: what any of them saw is not lost.
+   * Whether the later-invoked of two concurrent reads decides if an element is present, as in Jepsen. An
+   * element may then be lost when two nodes' final reads differ. Default false: an element that either read
+   * saw is not lost.
    */
   readonly lastCallDecides?: boolean;
 }
 
 /**
- * Follows every element of a set (Jepsen's `set-full`). Operations: `add` or `broadcast` (value: the element; key: which set, if there
- * are several) and `read` (completion value: the array of all elements).
+ * Tracks every element of a set (Jepsen's `set-full`). Operations: `add` or `broadcast` (value: the element;
+ * key: which set, if there are several) and `read` (completion value: the array of all elements).
  *
- * An element is known once its add was acknowledged or a read that saw it has completed. It is *lost* when a read that
- * began after that did not see it and no read that completed after that one's beginning did; *stale* when such a read
- * did see it again; *never-read* when no read decides. *duplicated*: twice in one read. *unexpected*: read though nobody
- * added it, its add surely failed, or its add had not begun. Staleness is a violation only when `linearizable`.
+ * An element is known once its add was acknowledged or a read that saw it has completed. It is *lost* when a
+ * read that began after that did not see it and no read that completed after that one's beginning did;
+ * *stale* when such a read did see it again; *never-read* when no read decides. *duplicated*: twice in one
+ * read. *unexpected*: read though nobody added it, its add definitely failed, or its add had not begun. Staleness
+ * is a violation only when `linearizable`.
  *
  * An element that was taken out again (`remove`) may be missing at any time, so it is not followed.
  */

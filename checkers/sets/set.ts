@@ -10,14 +10,16 @@ import { phrase } from '../history/phrase.ts';
 import { ADDS } from './set-elements.ts';
 
 /**
- * Elements that go into a set must be there at the end (Jepsen's `set`). Operations: `add` or `broadcast` (value: the element; key: which
- * set) and `read` (completion value: the array of all elements), of which only the last that succeeded counts.
+ * Checks that every element added to a set is present at the end (Jepsen's `set`). Operations: `add` or
+ * `broadcast` (value: the element; key: which set) and `read` (completion value: the array of all elements),
+ * of which only the last that succeeded counts.
  *
- * *lost*: the add was acknowledged before the read began, and the read lacks the element; *unexpected*: the read holds what
- * nobody added, or only an add that surely failed or began later. Elements whose adds have unknown outcome may be there.
+ * *lost*: the add was acknowledged before the read began, and the read lacks the element; *unexpected*: the
+ * read holds what nobody added, or only an add that definitely failed or began later. Elements whose adds have
+ * unknown outcome may be there.
  *
- * Where elements are taken out again (`remove`), one whose removal may have come after its add need not be there; it is
- * *resurrected* if it is although the removal was acknowledged after every add and before the read.
+ * With `remove` operations, an element may be absent if its removal may have followed its add. It is
+ * *resurrected* if it is present although a removal was acknowledged after every add and before the read.
  */
 export function set(): Checker {
   return {

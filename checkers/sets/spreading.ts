@@ -6,8 +6,8 @@ import { quantiles } from '../structures/quantiles.ts';
 import { fateOf, followElements, staleLatency } from './set-elements.ts';
 
 /**
- * How long reads could miss an element of a set after it was known (the stable latencies of Jepsen's `set-full`). Always valid:
- * what is too slow is for people to say.
+ * Measures how long reads could miss a known element of a set (the stable latencies of Jepsen's `set-full`).
+ * Always valid.
  */
 export function spreading(): Checker {
   return {

@@ -11,9 +11,9 @@ const FUNCTIONS = ['write', 'read'];
 
 /**
  * Rows that each transaction sets to one value, all of them (Jepsen's `dirty-reads`). Operations: `write` (value: the new value of every row,
- * unique) and `read` (completion value: the array of all rows). The key says which table.
+ * unique) and `read` (completion value: the array of all rows). The key identifies the table.
  *
- * *failed-write-read*: a read holds the value of a write that surely failed. Reads whose rows differ are counted, as
+ * *failed-write-read*: a read holds the value of a write that definitely failed. Reads whose rows differ are counted, as
  * `inconsistent`: weak isolation permits them.
  */
 export function dirtyReads(): Checker {

@@ -11,10 +11,10 @@ const FUNCTIONS = ['add', 'read'];
 
 /**
  * Elements that are added in groups, each in one transaction (Jepsen's `pages`). Operations: `add` (value: the array of the group's elements,
- * each unique) and `read` (completion value: the array of all elements). The key says which set.
+ * each unique) and `read` (completion value: the array of all elements). The key identifies the set.
  *
  * *fractured-read*: a read holds some elements of a group and not the others; *duplicated*: it holds one twice; *unexpected*: it holds
- * one that nobody added, or whose add surely failed.
+ * one that nobody added, or whose add definitely failed.
  */
 export function groups(): Checker {
   return {

@@ -10,11 +10,11 @@ import { phrase } from '../history/phrase.ts';
 const FUNCTIONS = ['transfer'];
 
 /**
- * Accounts that money is put into and taken out of, if there is enough (Jepsen's `ledger` for Stolon). Operation: `transfer` (value:
- * `[account, amount]`, the amount negative where it is taken out).
+ * Checks that withdrawals never overdraw an account (Jepsen's `ledger` for Stolon). Operation: `transfer`
+ * (value: `[account, amount]`, the amount negative where it is taken out).
  *
- * *negative-balance*: more was taken out of an account than can ever have been in it, even if all that was put in with an unknown outcome
- * is there.
+ * *negative-balance*: more was taken out of an account than can ever have been in it, even if all that was
+ * put in with an unknown outcome is there.
  */
 export function ledger(): Checker {
   return {

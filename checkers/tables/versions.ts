@@ -11,7 +11,7 @@ const FUNCTIONS = ['write', 'read'];
 
 /**
  * Rows that are read with their version (Jepsen's `version-divergence` for Crate). Operations: `write` (value: the new value) and `read`
- * (completion value: `{ value, _version }`). The key says which row.
+ * (completion value: `{ value, _version }`). The key identifies the row.
  *
  * *version-divergence*: one version of a row has two values.
  */

@@ -17,8 +17,9 @@ import type { ConsistencyModel } from './models.ts';
 import { listGuarantee } from './weak/list-guarantees.ts';
 import { listViews } from './weak/list-views.ts';
 
+/** Options of `listAppend`. */
 export interface ListAppendOptions {
-  /** The model to hold the history against. Default `strict-serializable`. */
+  /** The consistency model to check. Default `strict-serializable`. */
   readonly model?: ConsistencyModel | undefined;
 }
 

@@ -62,10 +62,10 @@ const IMPLIES = {
 /** A consistency model of transactions. */
 export type ConsistencyModel = keyof typeof IMPLIES;
 
-/** Every model, stronger ones first. */
+/** The names of all transactional consistency models, strongest first. */
 export const CONSISTENCY_MODELS = Object.keys(IMPLIES) as readonly ConsistencyModel[];
 
-/** Other names of the same models. */
+/** Alternative names of the transactional consistency models. */
 export const MODEL_ALIASES: Readonly<Record<string, ConsistencyModel>> = {
   // A transaction is the operation; the whole store is the object (Herlihy and Wing 1990, section 3.3).
   linearizable: 'strict-serializable',

@@ -18,8 +18,9 @@ import { type KeyAssumptions, registerOrder } from './registers/versions.ts';
 import { registerGuarantee } from './weak/register-guarantees.ts';
 import { registerViews } from './weak/register-views.ts';
 
+/** Options of `rwRegister`. */
 export interface RwRegisterOptions extends KeyAssumptions, InitialValues {
-  /** The model to hold the history against. Default `strict-serializable`. */
+  /** The consistency model to check. Default `strict-serializable`. */
   readonly model?: ConsistencyModel | undefined;
 }
 

@@ -6,12 +6,13 @@ import { listAppend } from './list-append.ts';
 import type { ConsistencyModel } from './models.ts';
 import { rwRegister } from './rw-register.ts';
 
+/** Options of `serializable`. */
 export interface SerializableOptions extends InitialValues {
-  /** The model to hold the history against. Default `strict-serializable`. */
+  /** The consistency model to check. Default `strict-serializable`. */
   readonly model?: ConsistencyModel | undefined;
 }
 
-/** Transactions, whether they append to lists or write registers: the first write of the history decides which. */
+/** Checks transactions with `listAppend` or `rwRegister`, depending on the first write in the history. */
 export function serializable(options: SerializableOptions = {}): Checker {
   const checkers = { append: listAppend(options), w: rwRegister(options) };
   return {

@@ -2,7 +2,7 @@ import { encodeOp, withVersion } from '../encode.ts';
 import type { Op } from '../op.ts';
 import { LineWriter } from '../text/line-writer.ts';
 
-/** Writes a history to a JSON Lines file while it happens. */
+/** Streams events to a JSON Lines file as they happen. */
 export class JsonlWriter extends LineWriter {
   private hasBegun = false;
 

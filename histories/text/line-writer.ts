@@ -2,8 +2,9 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { fileError } from '../history-file-error.ts';
 
+/** Options of `JsonlWriter`. */
 export interface LineWriterOptions {
-  /** Write once this many characters of lines have gathered; 0 writes each line at once. */
+  /** Number of characters to buffer before writing. 0 writes each line immediately. */
   readonly batch?: number;
 }
 

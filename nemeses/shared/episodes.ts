@@ -11,9 +11,9 @@ import { around, type PACE, requirePace } from './pace.ts';
 import { placesOf } from './places.ts';
 import { type Script, scripted } from './script.ts';
 
-/** A run's supply of faults, each with its repair. */
+/** Produces the episodes of a nemesis for one run. */
 export interface Episodes {
-  /** One fault, its time, its repair. */
+  /** Returns the next episode: inject a fault, wait, repair it. */
   episode(): Script;
   /** Receives every event of the history. */
   observe?(event: Op): void;
@@ -37,7 +37,9 @@ export interface EpisodicDefinition<P extends Parameters & typeof PACE> {
   episodes(options: NemesisOptions, parameters: ParameterValues<P>): Episodes;
 }
 
-/** Makes a nemesis of episodes: healthy for about `interval`, then an episode, on and on. */
+/**
+ * Creates a nemesis that alternates between a healthy period of about `interval` and an episode of faults.
+ */
 export function episodic<const P extends Parameters & typeof PACE>(
   definition: EpisodicDefinition<P>,
 ): EpisodicNemesis {

@@ -19,12 +19,12 @@ export const PACE = {
   },
 } as const satisfies Parameters;
 
-/** A time between half and one and a half of `mean`: evenly drawn, so that no two schedules run in lockstep. */
+/** A uniformly random time between 0.5 and 1.5 times `mean`, so that schedules do not run in lockstep. */
 export function around(random: RandomStream, mean: Nanos): Nanos {
   return Math.floor(mean / 2 + random.float() * mean);
 }
 
-/** How long a fault lasts this time; the same goes for strengths that are times. */
+/** Picks a random duration for one fault. Also used for fault strengths that are times. */
 export function lasting(
   random: RandomStream,
   { duration, spread }: { readonly duration: Nanos; readonly spread: number },

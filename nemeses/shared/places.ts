@@ -45,8 +45,8 @@ function between(link: string, ends: readonly NodeId[], where: string): Place[] 
 }
 
 /**
- * The hosts that a name means: the one that is called so; those that share a role, as `api` means api1 and api2; or those that a pattern
- * fits, as `api*` does. Throws a `UsageError` when there is none.
+ * Resolves a name to hosts: an exact name, a role (`api` means api1 and api2), or a pattern (`api*`). Throws
+ * a `UsageError` if no host matches.
  */
 export function hostsCalled(name: string, hosts: readonly NodeId[], where: string): NodeId[] {
   if (hosts.includes(name)) return [name];

@@ -6,7 +6,10 @@ import type { Nanos } from '../../src/core/world/nanos.ts';
 /** Next step of a script: a fault or a repair to inject, or time to let pass. */
 export type Move = Fault | { readonly wait: Nanos };
 
-/** A schedule of faults, written as a function* that yields moves and gets back the time at which it goes on. */
+/**
+ * A fault schedule written as a `function*`. It yields moves, and each `yield` returns the time at which it
+ * resumes.
+ */
 export type Script = IterableIterator<Move, void, Nanos>;
 
 /**

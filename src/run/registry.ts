@@ -4,7 +4,7 @@ import { workloads } from '../../workloads/index.ts';
 import type { Registry } from '../core/spec/registry.ts';
 import { systems } from '../systems/index.ts';
 
-/** Everything built in that a spec can name. This is the only place where names are joined to what they stand for. */
+/** The built-in systems, workloads, nemeses and checkers, by name. */
 export const registry: Registry = {
   systems,
   workloads,

@@ -4,14 +4,15 @@ import type { Promised } from '../../src/core/world/liveness.ts';
 import type { AnyParameterValues, Parameters } from '../../src/core/world/parameters.ts';
 import type { Guarantee } from '../../src/core/world/system.ts';
 
+/** The argument of a workload's methods. */
 export interface WorkloadOptions {
   readonly nodes: readonly string[];
   readonly concurrency: number;
   /** The functions that the system serves in this workload. */
   readonly functions: readonly string[];
-  /** Safety properties that the system promises. */
+  /** The safety properties that the system guarantees. */
   readonly guarantees: readonly Guarantee[];
-  /** Liveness properties that it promises, each with its bound. */
+  /** The liveness properties that the system guarantees, each with its time bound. */
   readonly inTime: readonly Promised[];
   readonly parameters: AnyParameterValues;
 }
@@ -21,11 +22,12 @@ export interface Workload {
   readonly name: string;
   readonly about: string;
   readonly parameters: Parameters;
-  /** Operations without end, one after another as fast as they are pulled: the caller sets the pace and the end. */
+  /** An endless, unpaced generator of operations. The caller sets the rate and the time limit. */
   generator(options: WorkloadOptions): Generator;
-  /** Replaces operations that clients still perform after all faults were healed, where those would cover up the harm done. */
+  /** Transforms operations invoked after healing, if they could otherwise hide damage from the faults. */
   afterHealing?(options: WorkloadOptions): ((operation: Planned) => Planned) | undefined;
   /** Final reads, once everything is healed and settled. */
   finale(options: WorkloadOptions): Generator;
+  /** The checkers for the resulting history. */
   checkers(options: WorkloadOptions): readonly Checker[];
 }

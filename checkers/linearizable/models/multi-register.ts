@@ -9,8 +9,9 @@ type Registers = Readonly<Record<string, unknown>>;
 const FUNCTIONS = ['txn', 'read', 'write'];
 
 /**
- * Many registers under one roof: `txn`, or `read` and `write`, with a list of `["read", name, value]` and `["write", name, value]`
- * (or `r` and `w`), all done at one instant. Registers never written hold their value in `initialKeys`, or else `initial`.
+ * A map of registers with atomic multi-key operations: `txn`, or `read` and `write`, with a list of `["read",
+ * name, value]` and `["write", name, value]` (or `r` and `w`), all done at one instant. Registers never
+ * written hold their value in `initialKeys`, or else `initial`.
  */
 export function multiRegisterModel(initial: unknown = null, initialKeys: Registers = {}): Model<Registers> {
   return {

@@ -8,7 +8,10 @@ import { mutexModel, ownedSemaphoreModel } from './lock.ts';
 import { multiRegisterModel } from './multi-register.ts';
 import { setModel } from './set.ts';
 
-/** The models known by name. `register` and `cas-register` are one: `read`, `write`, `cas`. */
+/**
+ * The names of the built-in models. `register` and `cas-register` are the same model, with `read`, `write`
+ * and `cas`.
+ */
 export const MODEL_NAMES = [
   'register',
   'cas-register',
@@ -23,6 +26,7 @@ export const MODEL_NAMES = [
   'semaphore',
 ] as const;
 
+/** The name of a built-in model. */
 export type ModelName = (typeof MODEL_NAMES)[number];
 
 /**

@@ -15,32 +15,34 @@ import { branching } from './branching.ts';
 import { type EventListener, HEAL, Interpreter } from './interpreter.ts';
 import type { Steerer } from './steering/steerer.ts';
 
-/** One test, with everything concrete already made. */
+/** The input of `runTest`: a world, generators and the timing of each phase. */
 export interface TestPlan {
+  /** The world that runs the system and injects the faults. */
   readonly world: World;
+  /** Generator of the clients' operations. */
   readonly workload: Generator;
-  /** Final reads; observes the whole run before its turn comes. */
+  /** Generator of the final reads. It observes the whole run. */
   readonly finale: Generator;
-  /** Null: no faults. */
+  /** Generator of faults, or null for none. */
   readonly nemesis: Generator | null;
-  /** Times the faults of the nemesis; absent: they come as it draws them. */
+  /** Adjusts the timing of the nemesis's faults during a guided search. */
   readonly steerer?: Steerer | undefined;
-  /** Client threads. */
+  /** Number of client threads. */
   readonly concurrency: number;
-  /** Operations a second, of all clients together; null: the workload itself says when. */
+  /** Total operations per second, or null if the workload paces itself. */
   readonly rate: number | null;
-  /** How long the workload and the nemesis go on. */
+  /** How long the workload and the nemesis run. */
   readonly timeLimit: Nanos;
-  /** How long clients go on after the healing, while nothing is wrong any more. */
+  /** How long the workload continues after all faults are healed. */
   readonly recovery: Nanos;
-  /** Changes each operation after the healing; absent: they stay as they are. */
+  /** Transforms each operation that is invoked after healing. */
   readonly afterHealing?: ((operation: Planned) => Planned) | undefined;
   /** Quiet time before the final reads. */
   readonly settle: Nanos;
-  /** After how long without an answer an operation's outcome counts as unknown. */
+  /** How long to wait for a response before recording an operation as `info`. */
   readonly timeout: Nanos;
   readonly random: RandomStream;
-  /** Receives each event. If it returns `stop`, the run skips what is left but for healing the world. */
+  /** Receives each event. If it returns `stop`, the run heals the world and skips the remaining phases. */
   readonly onEvent?: EventListener | undefined;
 }
 
@@ -50,9 +52,9 @@ interface TestRun {
 }
 
 /**
- * Runs one test: faults while the workload goes on, then heal everything, see the system recover, settle, final reads.
- * Rejects with what the world, a generator or `onEvent` threw; what systems and clients do wrong stands in the history
- * instead.
+ * Runs one test in phases: workload under faults, healing, recovery, a quiet period, final reads. Rejects if
+ * the world, a generator or `onEvent` throws. Errors of the system and its clients are recorded in the
+ * history instead.
  */
 export async function runTest(plan: TestPlan): Promise<TestRun> {
   const { world } = plan;

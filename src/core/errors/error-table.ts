@@ -2,15 +2,15 @@ import type { Completion } from '../world/client.ts';
 
 /** An error that a client library may throw, and its meaning for the outcome of the operation. */
 export interface KnownError {
-  /** Its code, or a part of its message. */
+  /** The error's code, or a part of its message. */
   readonly match: string | RegExp;
-  /** Its name in the history. */
+  /** The name under which the history records the error. */
   readonly name: string;
-  /** Whether the operation surely had no effect. */
+  /** Whether the operation definitely had no effect (`fail` rather than `info`). */
   readonly definite: boolean;
 }
 
-/** Errors of sockets and of Node's `fetch`; a system adds its own errors before these. */
+/** Known errors of sockets and Node's `fetch`, for `failedBy`. List a system's own errors before them. */
 export const CONNECTION_ERRORS: readonly KnownError[] = [
   { match: 'ECONNREFUSED', name: 'connection-refused', definite: true },
   { match: 'UND_ERR_CONNECT_TIMEOUT', name: 'connect-timeout', definite: true },
@@ -23,8 +23,9 @@ export const CONNECTION_ERRORS: readonly KnownError[] = [
 ];
 
 /**
- * The completion of an operation that threw: by the first entry of the table that the error, or one of its causes, matches;
- * an unknown error leaves the outcome open. An operation that only reads has no effect, whatever happened.
+ * Converts a thrown error to a completion, using the first table entry that matches the error or one of its
+ * causes. An unrecognized error gives `info`. A read-only operation always gives `fail`, since it has no
+ * effect.
  */
 export function failedBy(
   error: unknown,

@@ -4,8 +4,8 @@ import { printable } from '../../../histories/text/printable.ts';
 const MAX_LINES = 20;
 
 /**
- * The user asked for something that can't be: the message is all they need to see. Exit code 64. Of several mistakes each is a
- * line of its own, given as a list; within a line, names and paths that hold line breaks or control characters are escaped.
+ * An error in the user's input. The CLI prints only its message and exits with code 64. Pass a list to report
+ * several mistakes, one per line; line breaks and control characters within a line are escaped.
  */
 export class UsageError extends Error {
   override readonly name: string = 'UsageError';

@@ -4,7 +4,7 @@ import type { LinkPolicy } from './link.ts';
 
 export type { FaultKind } from './kinds.ts';
 
-/** A node's name, `n1`, `n2` ...; a client's address in the simulated network is of the same type. */
+/** The name of a node: `n1`, `n2` ... Clients' addresses in the simulated network have this type too. */
 export type NodeId = string;
 
 /**
@@ -55,7 +55,7 @@ export type FaultOf<Kind extends FaultKind> = {
   [K in Kind]: WithFields<K, (typeof KINDS)[K]['fields']>;
 }[Kind];
 
-/** Everything that can be done to a world, as plain data; `KINDS` says what each does. Times in nanoseconds. */
+/** A fault or a repair as plain data: a `kind` and its parameters. Times are in nanoseconds. */
 export type Fault = FaultOf<FaultKind>;
 
 /** Kinds that end other faults. */

@@ -235,6 +235,7 @@ export const KINDS = declare({
   },
 });
 
+/** The name of a kind of fault or repair, such as `disk/lose-unsynced`. */
 export type FaultKind = keyof typeof KINDS;
 
 /** Every kind of fault and repair. */

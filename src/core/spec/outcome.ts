@@ -25,25 +25,31 @@ export type Servers = Readonly<Record<string, string>>;
 /** Result of a run, without its history. Plain data. */
 export interface Outcome {
   readonly spec: TestSpec;
-  /** All verdicts together: invalid beats unknown beats valid. */
+  /** The combined verdict: invalid if any checker says so, otherwise unknown if any does, otherwise valid. */
   readonly valid: Validity;
   readonly verdicts: readonly Verdict[];
-  /** Parts of the model that the nemeses could break though the system relies on them; empty: within its model. */
+  /**
+   * Assumptions of the system that the nemeses were allowed to break. Empty if the run stayed within its
+   * model.
+   */
   readonly beyond: readonly string[];
-  /** The violation that ended the run before its time. */
+  /** The violation that stopped the run early. */
   readonly endedBy?: EarlyEnd | undefined;
-  /** Last output of the hosts, where they print anything that the history lacks. */
+  /** The last lines that each host printed. */
   readonly output?: LastOutput | undefined;
-  /** Servers of a test that is a function, where their names could mean several. */
+  /** The server that each host of a function test ran, where the server's name was ambiguous. */
   readonly servers?: Servers | undefined;
-  /** Versions of servers and kernel, and the processor, on which a run of real programs in virtual time depends besides its spec. */
+  /**
+   * Server versions, kernel and CPU. A run of real programs in virtual time depends on them as well as on its
+   * spec.
+   */
   readonly platform?: Readonly<Record<string, string>> | undefined;
-  /** The programs of this machine that the run started. */
+  /** The installed programs that the run started. */
   readonly programs?: readonly UsedProgram[] | undefined;
-  /** Faults that were drawn for a test that is a function; its history also holds those that it injected itself. */
+  /** The random faults of a function test. Its history also contains the faults that it injected manually. */
   readonly faults?: readonly ScriptedFault[] | undefined;
   /** A hash over the history. */
   readonly fingerprint: string;
-  /** How much happened: events, messages ... */
+  /** Statistics of the run: numbers of events, messages and so on. */
   readonly counts: Readonly<Record<string, number>>;
 }

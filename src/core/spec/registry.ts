@@ -4,7 +4,7 @@ import type { Workload } from '../../../workloads/shared/workload.ts';
 import type { FunctionTests } from '../world/function-tests.ts';
 import type { System } from '../world/system.ts';
 
-/** Everything that a spec can name, by name. */
+/** The systems, workloads, nemeses and checkers that a spec can refer to by name. */
 export interface Registry {
   readonly systems: Readonly<Record<string, System>>;
   readonly workloads: Readonly<Record<string, Workload>>;

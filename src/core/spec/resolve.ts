@@ -43,7 +43,7 @@ import {
 
 export type { ResolvedNemesis };
 
-/** A test with every default filled in: of a system, or a function. */
+/** A system test or function test with all defaults filled in and all names resolved. */
 export type ResolvedSpec = SystemTest | FunctionTest;
 
 /** The test of a system, with the things that its spec names. */
@@ -85,8 +85,8 @@ type NamedInput = SpecInput & { readonly system: string; readonly seed: Seed };
 type LocateSetting = (path: DataPath) => string | undefined;
 
 /**
- * Fills in a spec and finds what it names. Throws a `UsageError` with one line for each mistake; `locate` gives
- * the place of a setting in a file.
+ * Fills in a spec's defaults and resolves its names. Throws a `UsageError` with one line for each mistake;
+ * `locate` gives the place of a setting in a file.
  */
 export function resolveSpec(input: NamedInput, registry: TestRegistry, locate?: LocateSetting): ResolvedSpec;
 export function resolveSpec(input: NamedInput, registry: Registry, locate?: LocateSetting): SystemTest;

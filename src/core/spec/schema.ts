@@ -19,7 +19,7 @@ const PARTS: SchemaParts = {
   ...scripts,
 };
 
-/** Settings that a user names; the rest has defaults. */
+/** The settings that a user specifies. Omitted settings get defaults. */
 export type SpecInput = z.output<typeof specSchema>;
 
 /** Settings of a group, `model.` or `linux.`, by their names in it; with '' those that stand in none. */

@@ -8,7 +8,9 @@ import type { PlainParameters } from './plain-parameters.ts';
 import type { Script } from './script.ts';
 import { ALL_SETTINGS, type SchemaOf, type Settings } from './settings/settings.ts';
 
-/** Everything about one run, as plain data: in the simulator the same spec gives the same history. */
+/**
+ * The complete description of one run, as plain data. In virtual time the same spec gives the same history.
+ */
 export interface TestSpec extends RunSettings, Choices {
   readonly system: string;
   readonly bugs: readonly string[];
@@ -17,19 +19,19 @@ export interface TestSpec extends RunSettings, Choices {
   readonly workloadParameters: PlainParameters;
   readonly nemeses: readonly NemesisSpec[];
   readonly seed: Seed;
-  /** Faults that nemeses may inject. */
+  /** The system model, which limits the faults that nemeses may inject. */
   readonly model: SystemModel;
-  /** Whether nemeses may go beyond the model all the same. */
+  /** Whether nemeses may inject faults outside the model. */
   readonly beyondModel: boolean;
-  /** Whether the run ends at the first violation that its checkers can detect while it goes on. */
+  /** Whether the run stops at the first violation that an online checker detects. */
   readonly failFast: boolean;
   /** Names or paths of checkers besides those of the workload. */
   readonly checkers?: readonly string[];
-  /** Operations and faults with their times, where the workload and the nemeses are not to draw them. */
+  /** A fixed schedule of operations and faults, used instead of generating them. */
   readonly script?: Script;
-  /** The moment from which on the run has other chance than its seed gives it: one of its possible futures. Only in virtual time. */
+  /** The point at which the run switches to different random numbers. Only in virtual time. */
   readonly branch?: Branch;
-  /** How a search steers the run; absent: it is that of its seed. Only in virtual time. */
+  /** The decisions of a guided search for this run. Only in virtual time. */
   readonly steering?: Steering;
   /**
    * Whether the workload is a function test; ask `isFunctionTest`. Its code decides what happens, so that only the settings with
@@ -41,7 +43,7 @@ export interface TestSpec extends RunSettings, Choices {
   readonly semantics?: number;
   /** Addresses of the hosts on which servers are started; only in the running world. */
   readonly hosts?: readonly string[];
-  /** Container images that the run uses; absent: those for which their names stand now. */
+  /** The container images to use. Default: the images that their names currently refer to. */
   readonly images?: UsedImages;
   /** Variables that a function test and its compose files read from the shell; absent: those that are set now. */
   readonly variables?: UsedVariables;

@@ -1,30 +1,40 @@
 import type { Key } from '../../../histories/op.ts';
 import type { NodeId } from '../faults/fault.ts';
 
-/** An operation that a client is to perform. */
+/** An operation for a client to perform. */
 export interface Invocation {
+  /** The function, such as `read`, `write` or `cas`. */
   readonly f: string;
+  /** The argument. */
   readonly value: unknown;
+  /** The key that the operation acts on, if there are several independent objects. */
   readonly key?: Key | undefined;
 }
 
 /** Outcome of an operation; `value` defaults to the invocation's. */
 export interface Completion {
-  /** `fail` = surely had no effect; `info` = unknown, so its process is retired. */
+  /**
+   * `ok`: took effect. `fail`: definitely had no effect. `info`: indeterminate, so the process is retired.
+   */
   readonly type: 'ok' | 'fail' | 'info';
+  /** The result of the operation. */
   readonly value?: unknown;
+  /** A short error code, for `fail` and `info`. */
   readonly error?: string | undefined;
-  /** The node that answered, where the client turned to another than the one it was opened for. */
+  /** The node that responded, if it is not the node that the client was opened for. */
   readonly node?: NodeId | undefined;
 }
 
-/**
- * A connection of one process to the system. `invoke` should not reject: an error it can't classify is `info`, and the
- * controller takes a rejection for that.
- */
+/** One process's connection to the system under test. */
 export interface Client {
+  /** Connects to a node. */
   open(node: NodeId): Promise<void>;
+  /**
+   * Performs an operation. Return `info` for an error that cannot be classified; a rejection also counts as
+   * `info`.
+   */
   invoke(operation: Invocation): Promise<Completion>;
+  /** Closes the connection. */
   close(): Promise<void>;
 }
 

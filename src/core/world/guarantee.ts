@@ -37,5 +37,5 @@ export const GUARANTEES = {
   'fifo-total-order-broadcast': "total order, and each sender's messages keep the sender's order in it",
 } as const satisfies Readonly<Record<string, string>>;
 
-/** Name of a safety property that a system promises. */
+/** The name of a safety property that a system guarantees, such as `linearizable`. */
 export type Guarantee = keyof typeof GUARANTEES;

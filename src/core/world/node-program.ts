@@ -2,7 +2,7 @@ import type { NodeId } from '../faults/fault.ts';
 import type { Nanos } from './nanos.ts';
 import type { RandomStream } from './random.ts';
 
-/** A request that waits for its answer: plain data, so that a program may keep or forward it. */
+/** Identifies a pending client request. It is plain data, so an actor may store or forward it. */
 export interface RequestId {
   readonly client: NodeId;
   readonly id: number;
@@ -12,53 +12,64 @@ export interface RequestId {
 export type Effect = void | Promise<void>;
 
 /**
- * One node of a distributed algorithm: a state machine that is called and has effects only through its context. Its
- * timers and syncs have names, not closures, so that its state stays plain data. `M` are messages between nodes, `Q`
- * requests of clients: plain JSON data, or `Uint8Array` where the system declares byte messages. Messages are frozen.
+ * An actor: one node of a distributed algorithm, written as a state machine whose only effects go through its
+ * `NodeContext`. Timers and syncs use names instead of closures, so that its state stays plain data. `M` is
+ * the type of messages between nodes and `Q` the type of client requests: JSON data, or `Uint8Array` if the
+ * system declares byte messages. Messages are frozen.
  */
 export interface NodeProgram<M, Q = unknown> {
-  /** Called once, before anything else, with whatever is on the disk. */
+  /** Called first each time the process starts. Recover state from the disk here. */
   onStart?(): Effect;
+  /** Handles a message from another node. */
   onMessage(from: NodeId, message: M): Effect;
+  /** Handles a client's request. Respond with `context.reply`, now or later. */
   onRequest?(request: RequestId, query: Q): Effect;
+  /** Called when the timer with this name fires. */
   onTimer?(name: string): Effect;
-  /** The sync with this tag is done, or failed: then nothing is known about what reached the disk. */
+  /** Called when the sync with this tag completes. After an `error`, it is unknown what reached the disk. */
   onSynced?(tag: string, error?: DiskError): Effect;
-  /** An operator asks for this node, which may be itself, to be a member of the cluster or not. Called on every node that runs. */
+  /** Called on every running node when an operator adds `node` to the cluster (`isWanted`) or removes it. */
   onMember?(node: NodeId, isWanted: boolean): Effect;
   /** Whether the node believes itself leader or primary. */
   leads?(): boolean;
   /**
-   * The node's memory, by name, for traces and pages: plain data. An object that is returned again counts as unchanged.
-   * Absent: the program's plain fields are shown.
+   * The state to show in traces and reports, as plain data. Returning the same object again means that it is
+   * unchanged. Default: the actor's plain fields.
    */
   state?(): Readonly<Record<string, unknown>>;
 }
 
 /**
- * Everything that a node program can see or do. An exception that leaves a handler ends the node's process, as in real life, and
- * the run is invalid: `crashed`. Only an injected disk error may go uncaught, since dying of one is what the model permits.
+ * An actor's only interface to the world: network, clocks, timers, disk and randomness. An exception that
+ * escapes a handler kills the process and makes the run invalid (`crashed`), unless it is an injected disk
+ * error.
  */
 export interface NodeContext<M> {
+  /** This node's name. */
   readonly id: NodeId;
   /** Every other node. */
   readonly peers: readonly NodeId[];
+  /** Seeded random numbers. */
   readonly random: RandomStream;
   /** Time of day by this node's clock, ns since an arbitrary epoch: may be wrong, and may jump. */
   wallClock(): Nanos;
-  /** Elapsed time by this node's clock, ns: never goes back, may drift; starts anew with the process. */
+  /** This node's monotonic clock, in ns. It may drift, never goes back, and restarts with the process. */
   monotonic(): Nanos;
+  /** Sends a message to another node. */
   send(to: NodeId, message: M): void;
+  /** Responds to a client's request. */
   reply(to: RequestId, answer: unknown): void;
-  /** Arms the timer called `name`, anew if it was armed. */
+  /** Calls `onTimer(name)` after `delay` ns, replacing any pending timer with that name. */
   setTimer(name: string, delay: Nanos): void;
+  /** Cancels the pending timer with this name. */
   cancelTimer(name: string): void;
   readonly disk: Disk;
   /** Adds an event to the trace; no effect on the node. */
   trace(event: unknown): void;
   /**
-   * Ends the node's process on purpose, because of what it can't mend: damaged files, say. The history keeps the reason, and
-   * nobody takes it for a mistake. A supervisor starts the process again, as after a crash. Throws to leave the handler.
+   * Exits the process deliberately, for example because its files are corrupt. The history records the
+   * reason, and it does not count as a bug. The process is restarted as after a crash. Throws to leave the
+   * handler.
    */
   stop(reason: string): never;
 }
@@ -82,24 +93,26 @@ export class DiskError extends Error {
 }
 
 /**
- * A node's files: flat names, text content. Writes go to a cache that the node's own reads see; only `sync` makes them
- * last through a power loss. A process that is merely killed loses nothing it wrote; but what its successor reads may
- * still be unsynced, so sync before relying on it. Operations throw `DiskError`.
+ * An actor's disk: text files in a flat namespace. Writes go to a cache that the node's own reads see, and
+ * survive a power failure only after `sync`. Killing the process loses no writes, but data read after a
+ * restart may still be unsynced, so sync before relying on it. Methods throw `DiskError`.
  */
 export interface Disk {
   /** The whole content, or null when there is no such file. */
   read(file: string): string | null;
-  /** Adds to the end, making the file if needed. */
+  /** Appends to a file, creating it if needed. */
   append(file: string, data: string): void;
   /** Replaces the content. */
   write(file: string, data: string): void;
-  /** Atomic, and replaces `to`; lasting only once synced, like the content. */
+  /** Atomically renames a file, replacing `to`. Durable only after a sync. */
   rename(from: string, to: string): void;
+  /** Deletes a file. Durable only after a sync. */
   remove(file: string): void;
+  /** The names of all files. */
   list(): string[];
   /**
-   * Begins to make everything done so far to all files last (content, renames and removals); the program's
-   * `onSynced(tag)` follows. Syncs finish in the order they began.
+   * Starts making all writes, renames and removals so far durable, then calls the actor's `onSynced(tag)`.
+   * Syncs complete in the order in which they started.
    */
   sync(tag: string): void;
 }

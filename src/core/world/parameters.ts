@@ -5,8 +5,8 @@ import { formatDuration, type Nanos, parseDuration } from './nanos.ts';
 import { own } from './own.ts';
 
 /**
- * One setting of a nemesis, workload or system: how it is read, checked and explained. The greatest value of a number
- * without a `max` is a million, or its default where that is more: a machine can hold so many of anything.
+ * Declares a parameter of a nemesis, workload or system: its type, default and description. A number without
+ * a `max` is limited to one million, or to its default if that is larger.
  */
 export type Parameter =
   | { readonly type: 'duration'; readonly default: Nanos; readonly about: string }
@@ -40,6 +40,7 @@ export type Parameter =
       readonly about: string;
     };
 
+/** Parameter declarations by name. */
 export type Parameters = Readonly<Record<string, Parameter>>;
 
 const MOST = 1_000_000;
@@ -52,7 +53,7 @@ type ValueOf<P extends Parameter> = P extends { type: 'choices' }
       ? string
       : number;
 
-/** Result of `readParameters` for a declaration: every name, with its type. */
+/** The typed values of the parameters that `P` declares. */
 export type ParameterValues<P extends Parameters> = { readonly [K in keyof P]: ValueOf<P[K]> };
 
 /** The values of parameters whose declaration isn't known to the types. */

@@ -6,15 +6,18 @@ import type { RandomStream } from './random.ts';
 import type { Observation } from './world.ts';
 
 /**
- * How a cluster of real servers is started, watched and asked. A system says what; the world that carries it out does
- * the rest: networks, users, folders, logs, restarts and clean-up. Every function may be called again after a crash.
+ * Describes how to start, monitor and query a cluster of real servers, like Jepsen's `DB`. The world handles
+ * networks, users, directories, logs, restarts and cleanup. Any method may be called again after a crash.
  */
 export interface ProcessDeployment {
   /** Programs that must be on the machine; default: none. */
   readonly requires?: readonly ServerBinary[];
-  /** Packages of npm that must stand beside Momus, mostly for its client. A system of your own imports what it likes. */
+  /**
+   * npm packages that must be installed beside Momus, usually the client. Your own system can simply import
+   * them.
+   */
   readonly npm?: readonly NpmPackage[];
-  /** How many nodes make sense. */
+  /** The supported numbers of nodes. */
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
   /** Settings that fit this system better than the defaults of every test. */
   readonly defaults?: {
@@ -25,13 +28,13 @@ export interface ProcessDeployment {
     readonly settle?: Nanos;
     readonly timeout?: Nanos;
   };
-  /** The Unix user of the servers; they run as root without. */
+  /** The Unix user that runs the servers. Default: root. */
   readonly user?: string;
   /** How long a node may take from its start until it is ready, and a cluster to its first readiness. */
   readonly startsWithin: Nanos;
   /**
-   * Whether power losses spare what was written until the cluster was ready. Else a set-up that syncs nothing may be lost, and with it
-   * everything that was to be tested.
+   * Whether data written before the cluster was ready is exempt from power failures. Otherwise a setup that
+   * never syncs may be lost.
    */
   readonly keepsSetUp?: boolean;
   /** Files written once before the first start: paths below the node's home, with their content. */
@@ -41,83 +44,90 @@ export interface ProcessDeployment {
    * members of the cluster at this time, with this node.
    */
   processes(node: NodeSite, nodes: readonly NodeSite[], start: StartOptions): readonly ServerProcess[];
-  /** Brings an empty cluster up; without it all nodes are started at once and waited for. */
+  /** Brings up an empty cluster. Default: start all nodes at once and wait until they are ready. */
   bootstrap?(cluster: Cluster): Promise<void>;
-  /** Brings dead nodes back once everything is healed; without it each is started. Nodes that run are left alone. */
+  /** Restarts dead nodes after healing, leaving running nodes alone. Default: start each dead node. */
   recover?(cluster: Cluster): Promise<void>;
-  /** How nodes leave the cluster and join it again while it goes on; absent where its members are fixed. */
+  /** How to remove nodes from the running cluster and add them again. Omit it if membership is fixed. */
   readonly members?: MemberChanges;
-  /** Has nodes leave and join in a way of its own, in the place of `members`. */
+  /** A custom implementation of membership changes, used instead of `members`. */
   readonly operator?: MemberOperator;
-  /** Whether the node serves clients. Asked again and again; a rejection means no. The cluster runs a command on the node, where it takes one. */
+  /** Whether the node can serve clients. Polled repeatedly; a rejection counts as false. */
   ready(node: NodeSite, cluster: Pick<Cluster, 'run'>): Promise<boolean>;
   /** Whether the node believes itself leader or primary; absent where there is none. A rejection means no. */
   leads?(node: NodeSite): Promise<boolean>;
-  /** Asks the server for its time of day, which proves that a skewed clock reaches it. Absent where it can't be asked. */
+  /**
+   * Reads the server's wall clock, to verify that clock faults reach it. Omit it if the server cannot report
+   * its time.
+   */
   readonly wallClock?: {
-    /** ns since 1970. The cluster runs a command on the node, where it takes one. */
+    /** Returns the time in ns since 1970. Use `cluster.run` if that takes a command on the node. */
     ask(node: NodeSite, cluster: Pick<Cluster, 'run'>): Promise<Nanos>;
     /** How exact the answer is, ns. */
     readonly granularity: Nanos;
   };
-  /** When the servers may end by themselves though nobody made a mistake; any other end counts as a crash. */
+  /** Exits that are expected by design. Any other exit counts as a crash. */
   readonly mayEnd?: readonly PermittedEnd[];
   /**
-   * Record of its own end that the node's program kept, for the history; null where there is none. Absent for servers, whose logs
-   * say why they ended.
+   * The program's own record of why it last exited, or null. Not needed for servers, whose logs give the
+   * reason.
    */
   lastEnd?(node: NodeSite): Observation | null;
   /** Calls `listener` with each event that the node's program traces; absent where nothing can be traced. */
   onTrace?(listener: (node: NodeId, event: unknown) => void): void;
   /**
-   * From now on, also when it is started anew, the node lies to its peers in this way; null: it says what its program
-   * says. Absent where nothing lies at a command, as servers don't.
+   * Makes the node Byzantine with this policy, also across restarts; null makes it honest again. Only for
+   * actors.
    */
   lie?(node: NodeSite, policy: LiePolicy | null): Promise<void>;
-  /** Remarks for users on the cluster that was brought up, a line each: they stand in the history, and beside a pass. */
+  /** One-line remarks about the running cluster. They are recorded in the history and shown with a pass. */
   notes?(): readonly string[];
-  /** Container images that the cluster uses, by their names, each as the spec of the run is to name it; undefined: the cluster never came up. */
+  /**
+   * The container images in use, by name, as the stored spec should pin them. Undefined if the cluster never
+   * started.
+   */
   images?(): Readonly<Record<string, string>> | undefined;
-  /** An unopened client on the controller's side. */
+  /** Creates an unopened client, which runs in the controller's process. */
   newClient(context: ServerClientContext): Client;
   /** Log files besides the output of the processes, which is kept anyway: absolute paths. */
   logs?(node: NodeSite): readonly string[];
 }
 
-/** A node of a cluster of servers: where it lives. */
+/** The address and directories of one node in a cluster of real servers. */
 export interface NodeSite {
   readonly id: NodeId;
-  /** 1, 2, 3 ... */
+  /** The node's number, starting at 1. */
   readonly number: number;
-  /** Its IPv4 address, by which its peers and clients reach it; every port is its own. */
+  /** The IPv4 address at which peers and clients reach the node. It may use any port. */
   readonly address: string;
-  /** Folder of its data, on the disk that faults hit. Empty at first; belongs to the deployment's user. */
+  /** Data directory, subject to disk faults. Initially empty, and owned by the deployment's user. */
   readonly data: string;
-  /** Folder for all else (configuration, sockets, scripts), which no fault hits; belongs to the same user. */
+  /** Directory for configuration, sockets and scripts, exempt from disk faults. Owned by the same user. */
   readonly home: string;
 }
 
 /** One process of a node. */
 export interface ServerProcess {
-  /** Names its log: `etcd`, `sentinel`. */
+  /** The name of its log file: `etcd`, `sentinel`. */
   readonly name: string;
   readonly command: readonly [program: string, ...args: string[]];
-  /** Added to a small environment of its own: PATH, HOME, TMPDIR, LANG. */
+  /** Variables added to a minimal environment of PATH, HOME, TMPDIR and LANG. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Default: the node's home. */
+  /** Working directory. Default: the node's home. */
   readonly folder?: string;
 }
 
-/** An end that is a server's own design, as when it is started while nobody else can be reached. */
+/** An exit that is expected by design, such as a server quitting when it cannot reach any peer at startup. */
 export interface PermittedEnd {
-  /** Output of the server in this case. */
+  /** Matches the server's output when it exits for this reason. */
   readonly says: RegExp;
-  /** For the history. */
+  /** The reason, as recorded in the history. */
   readonly because: string;
 }
 
+/** Options for starting a node's processes. */
 export interface StartOptions {
-  /** Whether this start makes a new cluster, as given to `Cluster.start`. */
+  /** Whether this start creates a new cluster, as passed to `Cluster.start`. */
   readonly bootstrap: boolean;
 }
 
@@ -151,13 +161,13 @@ export interface MemberStep {
 
 /** A program that a server needs, and how to get it. */
 export interface ServerBinary {
-  /** Its name on the PATH, or the absolute path of a file that is no program. */
+  /** The executable's name on the PATH, or the absolute path of a required file. */
   readonly binary: string;
-  /** Programs that come with it and are used too, by their paths from its folder: theirs is then the same version. */
+  /** Companion executables, relative to its directory, so that they have the same version. */
   readonly beside?: readonly string[];
-  /** The program that needs this file. Where that is not Debian's, it has brought its own. */
+  /** The program that needs this file. The file is required only with Debian's build of that program. */
   readonly neededBy?: string;
-  /** The Debian package that brings it. */
+  /** The Debian package that provides it. */
   readonly package: string;
   /** The command that prints its version; absent where there is none, so that the version of its package is shown. */
   readonly version?: readonly [program: string, ...args: string[]];
@@ -171,7 +181,7 @@ export interface NpmPackage {
   readonly oldest?: string;
 }
 
-/** A cluster in the hands of the steps that bring it up. */
+/** Controls the nodes of a cluster, for a deployment's `bootstrap` and `recover` steps. */
 export interface Cluster {
   readonly nodes: readonly NodeSite[];
   /** Whether the node's processes run. */
@@ -180,7 +190,7 @@ export interface Cluster {
   start(node: NodeId, options?: StartOptions): Promise<void>;
   /** Waits until the node is ready; rejects once `startsWithin` is over. */
   ready(node: NodeId): Promise<void>;
-  /** Ends the node's processes, gently if they heed SIGTERM. */
+  /** Stops the node's processes, gracefully if they handle SIGTERM. */
   stop(node: NodeId): Promise<void>;
   /**
    * Runs a command on the node, as the deployment's user unless `options` say otherwise, and returns its output. Rejects,
@@ -193,17 +203,20 @@ export interface Cluster {
       readonly user?: string;
       readonly env?: Readonly<Record<string, string>>;
       readonly input?: string;
-      /** The folder of the node's data that the command makes, in the same way each time: in virtual time it is made once and kept for later runs. */
+      /**
+       * The data directory that the command creates deterministically. In virtual time it is created once and
+       * cached.
+       */
       readonly makes?: string;
     },
   ): Promise<string>;
 }
 
-/** All that a client of servers needs to know. */
+/** The argument of `ProcessDeployment.newClient`. */
 export interface ServerClientContext {
   readonly process: number;
   readonly nodes: readonly NodeSite[];
   readonly random: RandomStream;
-  /** When the controller gives an operation up by itself, ns: the client needs no time-out of its own. */
+  /** The controller's operation timeout, in ns. The client needs no timeout of its own. */
   readonly timeout: Nanos;
 }

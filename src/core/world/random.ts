@@ -50,7 +50,7 @@ export class BranchPoints {
  * never shifts the numbers of another. sfc32 (Chris Doty-Humphrey's PractRand), seeded by `seedrandom`.
  */
 export class RandomStream implements Dice {
-  /** Where the run of this stream branches; null: nowhere. */
+  /** The points at which the run branches to other random numbers, or null. */
   readonly branch: BranchPoints | null;
   /** The seed of the run, and the names of the streams down to this one. */
   readonly path: string;
@@ -76,11 +76,12 @@ export class RandomStream implements Dice {
     for (let i = 0; i < 12; i++) this.uint32();
   }
 
-  /** The stream called `name` below this one; asking twice gives two equal streams. */
+  /** Returns the child stream called `name`. Forking the same name twice gives two identical streams. */
   fork(name: string): RandomStream {
     return new RandomStream(`${this.path}/${name}`, this.branch);
   }
 
+  /** A uniform unsigned 32-bit integer. */
   uint32(): number {
     const t = (this.a + this.b + this.counter) | 0;
     this.counter = (this.counter + 1) | 0;
@@ -106,10 +107,12 @@ export class RandomStream implements Dice {
     return from + Math.floor(this.float() * (to - from + 1));
   }
 
+  /** Returns true with the given probability. */
   chance(probability: number): boolean {
     return this.float() < probability;
   }
 
+  /** A uniformly chosen element. */
   pick<T>(items: readonly T[]): T {
     if (items.length === 0) throw new RangeError('pick from an empty list');
     return items[this.between(0, items.length - 1)]!;
@@ -129,8 +132,8 @@ export class RandomStream implements Dice {
 }
 
 /**
- * The root of all randomness of a run. The number 7 and the string "7" are the same seed. `future`: the branch from which on it is a
- * future of another run; `others`: branches that a search has made.
+ * Creates the root random stream of a run. The number 7 and the string "7" are the same seed. `future` is the
+ * point at which the run branches from another run; `others` are branch points added by a guided search.
  */
 export function randomOf(seed: Seed, future?: Branch, others: readonly Branch[] = []): RandomStream {
   const hasBranches = future !== undefined || others.length > 0;

@@ -1,6 +1,6 @@
 import { formatDuration, type Nanos } from './nanos.ts';
 
-/** The triple of the theory, each from benign to wild. */
+/** The assumptions that a system makes about the network, node failures and timing. */
 export interface SystemModel {
   /** `reliable`: what is sent arrives; `fair-loss`: may be lost, repeated, reordered; `arbitrary`: may be forged. */
   readonly network: 'reliable' | 'fair-loss' | 'arbitrary';
@@ -9,8 +9,9 @@ export interface SystemModel {
   /** `synchronous`: known bounds always hold; `partially-synchronous`: after some time; `asynchronous`: never. */
   readonly timing: 'synchronous' | 'partially-synchronous' | 'asynchronous';
   /**
-   * No wall clock is ever further than this from true time, ns. Left out, there is no such bound in an asynchronous
-   * model, and in any other no clock jumps at all. Of a nemesis: how far from it the clocks get that it sets.
+   * Maximum offset of any wall clock from true time, in ns. If omitted, the offset is unbounded in an
+   * asynchronous model, and clocks never jump in the other models. For a nemesis: the largest offset that it
+   * causes.
    */
   readonly clockError?: Nanos | undefined;
 }

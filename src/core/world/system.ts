@@ -18,9 +18,9 @@ export type { LivenessGuarantee } from './liveness.ts';
 export interface Bug {
   /** The mistake, in a sentence. */
   readonly about: string;
-  /** Workload that shows it. */
+  /** The workload that exposes it. */
   readonly workload: string;
-  /** Nemeses under which it shows, as on the command line: `partition:kinds=halves+ring`. */
+  /** The nemeses that expose it, as on the command line: `partition:kinds=halves+ring`. */
   readonly nemeses: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export const LECTURES = [
 
 export type Lecture = (typeof LECTURES)[number];
 
-/** A system under test. Plain data but for `deploy`. */
+/** A system under test: its assumptions, guarantees and seeded bugs, and how to deploy it. */
 export interface System {
   readonly name: string;
   readonly about: string;
@@ -53,11 +53,11 @@ export interface System {
   assumesWith?(parameters: AnyParameterValues): SystemModel;
   readonly guarantees: {
     readonly safety: readonly Guarantee[];
-    /** A sentence stands for a promise that no checker judges. */
+    /** A string describes a guarantee that is not checked. */
     readonly liveness: readonly (LivenessGuarantee | string)[];
   };
   readonly bugs: Readonly<Record<string, Bug>>;
-  /** The functions that each workload may use, by the names of workloads. */
+  /** The supported workloads by name, each with the functions that it may use. */
   readonly serves: Readonly<Record<string, readonly string[]>>;
   readonly parameters: Parameters;
   /** Further experiments: flags of `momus test`, with what they show. */
@@ -69,15 +69,15 @@ export interface System {
    * loaded a second time. Not needed for a system in a file of its own.
    */
   readonly module?: string;
-  /** Its guarantees for the clients of a workload with these parameters, where these are not always `guarantees.safety`. */
+  /** The safety guarantees for these parameters and this workload. Default: `guarantees.safety`. */
   promises?(parameters: AnyParameterValues, workload: string): readonly Guarantee[];
-  /** The promises in time that it gives with these parameters besides `guarantees.liveness`. */
+  /** Liveness guarantees for these parameters, in addition to `guarantees.liveness`. */
   promisesInTime?(parameters: AnyParameterValues): readonly LivenessGuarantee[];
-  /** The number of its first node, where programs count on another than 1. */
+  /** The number of the first node. Default: 1. */
   readonly firstNode?: number;
-  /** The names of its nodes, where each has a part of its own. */
+  /** Names for the nodes, if they have different roles. */
   readonly nodeNames?: readonly NodeId[];
-  /** Throws a `UsageError` for parameters that exclude each other. */
+  /** Creates the deployment. Throws a `UsageError` for conflicting parameters. */
   deploy(options: DeployOptions): Deployment;
 }
 
@@ -89,32 +89,34 @@ export function worldsOf({ worlds = ['sim', 'linux'] }: System): readonly [World
   return worlds;
 }
 
+/** The argument of `System.deploy`. */
 export interface DeployOptions {
-  /** The workload that it will serve, because `read` means one thing for a set and another for accounts. */
+  /** The workload to serve. It matters because `read` means one thing for a set and another for accounts. */
   readonly workload: string;
   readonly bugs: ReadonlySet<string>;
   readonly parameters: AnyParameterValues;
-  /** Whether nodes will leave the cluster and join it again, for which some servers must be set up. */
+  /** Whether the test changes the cluster's membership, which some servers must be configured for. */
   readonly changesMembers?: boolean | undefined;
-  /** Container images that an earlier run used, and this one is to use as well, by their names. */
+  /** Container images pinned by an earlier run, by name. */
   readonly images?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Node programs for the simulator, and their client. They run wherever a host gives them their contexts. */
+/** A system deployed as actors, together with its client. */
 export interface SimDeployment {
   /** Numbers of nodes on which it runs; absent: any, with 5 as the default. */
   readonly nodes?: { readonly default: number; readonly min: number; readonly max: number };
-  /** Number of Byzantine nodes that it tolerates among so many; only where its model has them. */
+  /** How many Byzantine nodes a cluster of this size tolerates. Only for Byzantine models. */
   bears?(nodes: number): number;
   /** Makes the program of a node, at its first start and after each crash. */
   // biome-ignore lint/suspicious/noExplicitAny: each system has a message type of its own
   program(context: NodeContext<any>): NodeProgram<any, any>;
+  /** Creates a client. */
   client(context: ClientContext): Client;
-  /** Whether nodes can join and leave while the cluster goes on: its programs have `onMember`. */
+  /** Whether the actors implement `onMember`, so that nodes can join and leave the running cluster. */
   readonly changesMembers?: boolean;
 }
 
-/** Everything that a client can see or do. */
+/** A simulated client's interface to the world. */
 export interface ClientContext {
   /** Unique among all clients of the run, also those of earlier processes of the same thread. */
   readonly id: NodeId;
@@ -122,8 +124,8 @@ export interface ClientContext {
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
   /**
-   * Sends a request and waits for the answer, which may never come; the controller has a time-out. Rejects with a `ConnectionError` when the
-   * node's process is dead or dies meanwhile.
+   * Sends a request and waits for the response, which may never come; the controller applies a timeout.
+   * Rejects with a `ConnectionError` if the node's process is dead or dies meanwhile.
    */
   request(node: NodeId, query: unknown): Promise<unknown>;
   sleep(delay: Nanos): Promise<void>;

@@ -24,13 +24,13 @@ export type Cancel = () => void;
 
 /** Results of a run besides the history. */
 export interface Artifacts {
-  /** How much happened, for the curious and for benchmarks. */
+  /** Statistics of the run, such as the number of messages. */
   readonly counts: Readonly<Record<string, number>>;
-  /** Hashes of small abstractions of what happened, where a simulated world was to note them. */
+  /** Coverage features as hashes, if the simulated world collected them. */
   readonly features?: ReadonlySet<number> | undefined;
   /** Container images that the nodes used, by their names. */
   readonly images?: Readonly<Record<string, string>> | undefined;
-  /** How programs ended that threw, and what they traced, where a simulated world was to keep that. */
+  /** Uncaught exceptions and traced events of the programs, if the simulated world kept them. */
   readonly trace?: readonly TraceEvent[] | undefined;
 }
 
@@ -46,15 +46,18 @@ export interface Observation {
   readonly error?: string | undefined;
 }
 
-/** Environment in which nodes run. It alone injects faults. */
+/** The environment in which nodes run. Nemeses choose faults; the world injects them. */
 export interface World {
   readonly kind: WorldKind;
   readonly nodes: readonly NodeId[];
   /** The simulated disks, for mutation tests; absent in real time. */
   readonly disks?: Disks;
-  /** Whether this world can do such a fault, or why it can't and what would make it possible. */
+  /** Returns true if this world supports the kind of fault, or a message that says why not. */
   can(fault: FaultKind): true | string;
-  /** Whether links can have such a policy, where that is not the same for all; absent: whichever. */
+  /**
+   * Returns true if links support this policy, or a message that says why not. Default: all policies are
+   * supported.
+   */
   canShape?(policy: Partial<LinkPolicy>): true | string;
   now(): Nanos;
   /** Calls `wake` once `delay` has passed. */
@@ -63,7 +66,7 @@ export interface World {
   client(process: number): Client;
   /** The nodes that now believe themselves leader or primary; empty where the system has none or doesn't report them. */
   primaries(): readonly NodeId[];
-  /** Injects a fault; the result stands in the history as the value of its completion. */
+  /** Injects a fault. The result becomes the value of its completion in the history. */
   inject(fault: Fault): Promise<unknown>;
   /** Undoes every fault: heals the network, clocks and disks, resumes and restarts every process. */
   healAll(): Promise<unknown>;

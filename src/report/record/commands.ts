@@ -23,9 +23,9 @@ export interface Place {
   readonly output?: LastOutput | undefined;
 }
 
-/** Commands to go on with. Each ends with the exit code of its verdict: 0 valid, 1 invalid, 2 unknown. */
+/** Suggested follow-up commands. Each exits with the code of its verdict: 0 valid, 1 invalid, 2 unknown. */
 export interface Commands {
-  /** Runs the very same test again and compares; of real servers another run of the same test. */
+  /** Replays the run and compares the histories. In real time, it runs the same test again. */
   readonly replay: string;
   /** Replays the run and prints its whole trace: messages, timers, disks, faults, output. */
   readonly log?: string | undefined;
@@ -33,7 +33,7 @@ export interface Commands {
   readonly why?: string | undefined;
   /** Finds the smallest test that fails as this run did. */
   readonly shrink?: string | undefined;
-  /** After a fix: the same test as it is now, with this seed and more. */
+  /** After a fix: runs the current version of the test with this seed and more. */
   readonly confirm?: string | undefined;
 }
 

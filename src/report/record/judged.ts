@@ -13,17 +13,22 @@ import { own } from '../../core/world/own.ts';
 import { describeFault } from '../fault-table.ts';
 import { type Proof, type ProofFault, proofOf } from '../proof.ts';
 
-/** The findings of checkers in a history, with all that it takes to understand them. Plain data; times in ns since the run began. */
+/**
+ * The checkers' results for a history, with their context. Plain data; times are in ns since the run began.
+ */
 export interface Judged {
-  /** All checkers together: invalid beats unknown beats valid. */
+  /** The combined verdict: invalid if any checker says so, otherwise unknown if any does, otherwise valid. */
   readonly valid: Validity;
-  /** The smallest proof of each checker that found something. What a program's crash may have caused comes after it. */
+  /**
+   * The smallest counterexample from each checker. Crashes come before the violations that they may have
+   * caused.
+   */
   readonly findings: readonly Finding[];
   /** Descriptions of what the run did not verify; empty if it found a violation. */
   readonly blindSpots: readonly string[];
   /** Each checker's verdict. */
   readonly checks: readonly Check[];
-  /** Programs that ended though nobody had ended them, once for each cause, the most frequent first. */
+  /** Programs that exited without being killed, grouped by cause, most frequent first. */
   readonly crashes: readonly Crash[];
   /** The last lines that each host has printed, where they were kept. */
   readonly output: LastOutput;
@@ -31,13 +36,13 @@ export interface Judged {
   readonly injected: Readonly<Record<string, number>>;
 }
 
-/** A violation, the operations that prove it, and the faults meanwhile. */
+/** A violation, with its counterexample and the faults that were active. */
 export interface Finding extends Proof {
-  /** The last faults that were at work meanwhile, each in words too: `n1 n2 | n3`. */
+  /** The most recent active faults, each with a description such as `n1 n2 | n3`. */
   readonly faults: readonly (ProofFault & { readonly text: string })[];
   /** Which of `checks` found it. */
   readonly checker: string;
-  /** The field's name for it: `stale-read`, `G1c`, `crashed` ... */
+  /** The name of the anomaly: `stale-read`, `G1c`, `crashed` ... */
   readonly kind: string;
   /** The meaning of the kind, in a clause; absent where a checker of your own gave it. */
   readonly meaning?: string | undefined;
@@ -45,17 +50,25 @@ export interface Finding extends Proof {
   readonly property: 'safety' | 'liveness';
   /** The violation in sentences. */
   readonly message: string;
-  /** All objects concerned, where the operations may have touched others too. */
+  /** The keys involved in the violation. The operations may have touched other keys too. */
   readonly keys?: readonly Key[] | undefined;
-  /** Where the proof is a cycle, why each operation comes before the next; `from` and `to` are places in `operations`. */
+  /**
+   * If the counterexample is a cycle, its dependency edges. `from` and `to` are indices into `operations`.
+   */
   readonly edges?: readonly Edge[] | undefined;
-  /** Places in `operations` of those that only show how the others are related. */
+  /** Indices into `operations` of the operations that only establish how the rest are ordered. */
   readonly witnesses?: readonly number[] | undefined;
-  /** Of a broken promise: the last moment at which it is known to have held; 0: it never did. `operations` are the last ones from then on. */
+  /**
+   * For a violated invariant: the last time it was known to hold, or 0 if it never held. `operations` lists
+   * the most recent operations after that time.
+   */
   readonly since?: Nanos | undefined;
-  /** The values that it speaks of, such as the name of an order: search for them in the log. */
+  /** Values involved in the violation, such as an order id, to search for in the log. */
   readonly values?: readonly string[] | undefined;
-  /** Of a program or a test that failed: the lines of its code, or of its log, that say where. Of a broken promise: its details, where they are long. */
+  /**
+   * For a crash or failed test: the stack trace or log lines. For a violated invariant: its details, if they
+   * are long.
+   */
   readonly stack?: readonly string[] | undefined;
 }
 
@@ -66,7 +79,7 @@ export interface Check {
   readonly property?: 'liveness' | undefined;
   /** How often it found each kind of anomaly, the most frequent first. */
   readonly found: Readonly<Record<string, number>>;
-  /** Why a pass may mean little. */
+  /** Blind spots: reasons why a pass may mean little. */
   readonly vacuous: readonly string[];
   /** When unknown: what stopped it. */
   readonly reason?: string | undefined;
@@ -74,16 +87,19 @@ export interface Check {
   readonly notes?: readonly string[] | undefined;
 }
 
-/** A cause for which programs ended. */
+/** A group of program exits with the same cause. */
 export interface Crash {
-  /** `mistake`: an exception, or an exit by itself; `purpose`: the program stopped itself; `fault`: an injected one explains it. */
+  /**
+   * `mistake`: an exception or unexpected exit. `purpose`: a deliberate stop. `fault`: caused by an injected
+   * fault.
+   */
   readonly why: Ends['why'];
   readonly error: string;
-  /** The lines of the program, or of its log, that say where. */
+  /** The stack trace or log lines that locate it. */
   readonly stack: readonly string[];
   /** When it happened first. */
   readonly time: Nanos;
-  /** How often on which host. */
+  /** The number of occurrences per host. */
   readonly hosts: Readonly<Record<string, number>>;
 }
 

@@ -21,32 +21,35 @@ export interface RunRecord extends Judged {
   readonly seed: Seed;
   /** Why there is no verdict, where the run was cut short. */
   readonly reason?: string | undefined;
-  /** The system model of the test; absent of a test that is a function. */
+  /** The system model of the test. Absent for a function test. */
   readonly model?: string | undefined;
-  /** Parts of the model that the nemeses could break though the system relies on them; empty: within its model. */
+  /**
+   * Assumptions of the system that the nemeses were allowed to break. Empty if the run stayed within its
+   * model.
+   */
   readonly beyond: readonly string[];
   /** When its failure became inevitable, once `momus why` has found that. */
   readonly why?: Inevitability | undefined;
-  /** The violation that ended the run before its time. */
+  /** The violation that stopped the run early. */
   readonly endedBy?: (EarlyEnd & { readonly timeLimit: Nanos }) | undefined;
-  /** How much happened: operations, ok, fail, info, faults, nanos of simulated time ... */
+  /** Statistics: operations, ok, fail, info, faults, nanoseconds of simulated time ... */
   readonly counts: Readonly<Record<string, number>>;
-  /** Programs that ran where a test that is a function named a server, by host: `PostgreSQL 15.18`. */
+  /** The server that each host of a function test ran: `PostgreSQL 15.18`. */
   readonly servers?: Outcome['servers'];
   /** The programs of this machine that the run started, each with its path, and its version or hash. */
   readonly programs?: Outcome['programs'];
-  /** A hash over the history: the same run has the same. */
+  /** A hash of the history. A faithful replay has the same fingerprint. */
   readonly fingerprint?: string | undefined;
   /** Its id in the store, where it was kept. */
   readonly run?: string | undefined;
-  /** Its folder: `history.jsonl` has every operation, `verdict.json` all that the checkers found, `spec.yaml` the whole test. */
+  /** The run's directory, with `history.jsonl`, `verdict.json` and `spec.yaml`. */
   readonly folder?: string | undefined;
-  /** The page that shows it, where there is one. */
+  /** The path of the HTML report, if one was written. */
   readonly report?: string | undefined;
   readonly commands: Commands;
   /** Versions of Momus, Node and the platform. */
   readonly versions?: Place['versions'];
-  /** All that the run was made of, as a spec file has it. */
+  /** The complete spec of the run, in the form of a spec file. */
   readonly spec: Readonly<Record<string, unknown>>;
 }
 

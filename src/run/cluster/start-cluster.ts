@@ -15,19 +15,22 @@ import { simSystems } from '../../systems/algorithms/registry.ts';
 import { nodeProgramsDeployment } from '../../worlds/local/nodes/deployment.ts';
 import { nodeCommand } from '../perform/node-command.ts';
 
+/** Options of `startCluster`. */
 export interface ClusterOptions {
-  /** The workload that it serves; default: the first of the system. */
+  /** The workload to serve. Default: the system's first workload. */
   readonly workload?: string;
-  /** Seeded bugs that are switched on. */
+  /** Seeded bugs to enable. */
   readonly bugs?: readonly string[];
+  /** Parameters of the system, as with `--param`. */
   readonly parameters?: Readonly<Record<string, unknown>>;
 }
 
-/** A built-in system on hosts of a test. */
+/** A built-in system running on the hosts of a function test. */
 export interface TestCluster {
   /**
-   * Invokes an operation of the workload and records it in the history, as `record` does. `node`: the node that serves it; default: the first.
-   * Resolves to the result, or to undefined where it failed or is unknown.
+   * Invokes an operation of the workload and records it in the history, like the `record` tool.
+   * `options.node` selects the node (default: the first). Resolves to the result, or to undefined if the
+   * outcome is `fail` or `info`.
    */
   record(
     f: string,
@@ -61,8 +64,9 @@ function makeFolders(): void {
 class Refused extends Error {}
 
 /**
- * Starts a built-in system, such as `raft`, on these hosts of a test, beside whatever else runs there. The programs are those of the
- * simulator, unchanged; each node is a process of its own. Only in a test of `momus/test`.
+ * Starts a built-in system, such as `raft`, on the given hosts of a function test, alongside any other
+ * programs there. Each node runs the simulator's actor, unchanged, in its own process. Works only inside a
+ * `momus/test` test.
  */
 export async function startCluster(
   name: string,

@@ -6,9 +6,13 @@ import { allOf } from '../../core/world/happening.ts';
 import { judge } from '../judging/judge.ts';
 import { type PerformListeners, performTest } from './perform-test.ts';
 
+/** Callbacks through which `runSpec` reports a run in progress. */
 export type RunListeners = PerformListeners & EarlierListeners;
 
-/** Performs one test and judges it, in this thread. Throws a `UsageError` for a fault that the world can't do. */
+/**
+ * Runs one test in this thread and checks its history. Throws a `UsageError` if the world does not support a
+ * fault.
+ */
 export async function runSpec(
   resolved: ResolvedSpec,
   { onStep, onTravel, ...listeners }: RunListeners = {},

@@ -22,7 +22,7 @@ export interface Named {
   readonly variables?: UsedVariables | undefined;
 }
 
-/** A workload as a user writes it, for a system that serves the functions of a built-in workload. */
+/** A user-defined workload, for a system that serves the functions of a built-in workload. */
 export type UserWorkload = Pick<Workload, 'generator' | 'checkers'> &
   Partial<Pick<Workload, 'about' | 'parameters' | 'afterHealing' | 'finale'>> & {
     /** The workload whose functions it uses, as `register` with read, write and cas; default: the first that the system serves. */

@@ -6,7 +6,7 @@ import type { DeployOptions, SimDeployment, System } from '../../core/world/syst
 import { worldsFor } from '../worlds/table.ts';
 import { checkedDeploy } from './checked-deploy.ts';
 
-/** A system as a user writes it: the fields that only explain it may be missing. */
+/** A user-defined system: a `System` whose descriptive fields are optional. */
 export type UserSystem = Omit<System, 'lecture' | 'how' | 'sources' | 'bugs' | 'parameters' | 'deploy'> &
   Partial<Pick<System, 'lecture' | 'how' | 'sources' | 'bugs' | 'parameters'>> & {
     deploy(options: DeployOptions): UserDeployment;

@@ -11,9 +11,9 @@ export interface Declare {
   <P extends Counts = {}>(name: string, options: TestOptions<P>, act: TestFunction<P>): void;
 }
 
-/** Declares tests; some may be the only ones to run, or be left out. */
+/** The type of `test`: declares function tests, with `each`, `only`, `skip` and `todo`. */
 export interface Test extends DeclareEach {
-  /** Declares a test so that only such tests of this file run. */
+  /** Declares a test and skips all tests in the file that are not marked `only`. */
   readonly only: DeclareEach;
   /** Declares a test that is not run. */
   readonly skip: DeclareEach;
@@ -22,6 +22,9 @@ export interface Test extends DeclareEach {
 }
 
 export interface DeclareEach extends Declare {
-  /** Runs a test with so many seeds, or with these: each gives other delays, faults and draws. */
+  /**
+   * Runs a test with this many seeds, or with the listed seeds. Each seed gives different delays, faults and
+   * random numbers.
+   */
   each(seeds: number | readonly Seed[]): Declare;
 }

@@ -15,16 +15,22 @@ import { harmless } from '../../report/harmless.ts';
 import { judgement } from '../../report/judgement.ts';
 import { judgedOf } from '../../report/record/judged.ts';
 
-/** Matchers for `expect(history)`: a history, or the events of one. The message of a failure is the explanation. */
+/**
+ * Matchers for `expect(history)`, where `history` is a `History` or a list of events. A failure explains the
+ * violation.
+ */
 export interface HistoryMatchers<R = unknown> {
-  /** Without a model, the functions in the history say what its objects are. */
+  /** Checks linearizability. Without a model, it is inferred from the functions in the history. */
   toBeLinearizable(options?: LinearizableOptions): R;
+  /** Checks sequential consistency. */
   toBeSequential(): R;
-  /** Transactions; `model` names another level than `serializable`: `snapshot-isolation`, `strict-serializable` ... */
+  /** Checks transactions for serializability, or for another `model` such as `snapshot-isolation`. */
   toBeSerializable(options?: { readonly model?: ConsistencyModel }): R;
+  /** Checks causal consistency. */
   toBeCausal(): R;
+  /** Checks PRAM consistency. */
   toBePram(): R;
-  /** All final reads find the same, and every acknowledged update in it. */
+  /** Checks that all final reads agree and reflect every acknowledged update. */
   toConverge(): R;
   /** Any checker of `momus/checkers`, or one of your own. */
   toSatisfyChecker(checker: Checker): R;

@@ -24,7 +24,7 @@ import { keepFailure } from '../../run/stored-runs/keep-failure.ts';
 import { registryWith, withSystem } from '../../run/user-files/registry-with.ts';
 import type { UserSystem } from '../../run/user-files/system-file.ts';
 
-/** A test as a spec file has it, but for its seed; the system may be one of your own. */
+/** The settings of a spec file, without the seed. `system` is a built-in name or your own system. */
 export type SimulationSpec = Omit<z.input<typeof specSchema>, 'seed' | 'system'> & {
   readonly system: string | UserSystem;
 };
@@ -79,6 +79,11 @@ async function run(spec: SimulationSpec | string, seed: Seed): Promise<Simulated
   return runSpec(await resolve(spec, seed));
 }
 
+/**
+ * Runs simulated systems from vitest. `simulation.test.each(seeds)(name, spec)` declares one test per seed,
+ * which fails unless the run is valid. `simulation.run(spec, seed)` runs a spec once and resolves to its
+ * history and outcome.
+ */
 export const simulation = { test: { each }, run };
 
 async function resolve(spec: SimulationSpec | string, seed: Seed): Promise<ResolvedSpec> {

@@ -15,23 +15,26 @@ import type { ComposeProject } from './project.ts';
 import { type ComposeOptions, readCompose } from './read/read-compose.ts';
 import { STARTS_WITHIN, startInOrder, withNotes } from './stack.ts';
 
+/** The argument of `ComposeSystem.newClient`. */
 export interface ComposeClientContext extends ServerClientContext {
   /** Each service's host by its name. */
   readonly services: Readonly<Record<string, NodeSite>>;
 }
 
-/** Facts that a compose file does not contain: its clients, and the promises made to them. */
+/** The parts of a system that a compose file does not describe: its client and its guarantees. */
 export interface ComposeSystem extends ComposeOptions {
   /** Workloads that the client can do, with their functions: `{ register: ['read', 'write'] }`. */
   readonly serves: System['serves'];
-  /** Promises to clients: `['linearizable']`. */
+  /** The guarantees to check: `['linearizable']`. */
   readonly guarantees: System['guarantees']['safety'];
+  /** Creates an unopened client. */
   newClient(context: ComposeClientContext): Client;
 }
 
 /**
- * The services of compose files as a system of the linux world: `export const system = composeSystem(...)` in a module that `momus test` is
- * given. Paths begin in the current folder. Throws a `UsageError` with a line for each thing in them that can't be.
+ * Defines a system for the linux world from compose files. Write `export const system = composeSystem(...)`
+ * in a module and pass that module to `momus test`. Paths are relative to the current directory. Throws a
+ * `UsageError` with one line for each problem in the files.
  */
 export function composeSystem(files: string | URL | readonly (string | URL)[], asked: ComposeSystem) {
   const { serves, guarantees, newClient } = asked;

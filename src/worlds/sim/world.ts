@@ -15,6 +15,7 @@ import { runSimulation } from './run.ts';
 import { Simulation } from './simulation.ts';
 import type { SimulationOptions } from './simulation-options.ts';
 
+/** Options of `simWorld`. */
 export interface SimOptions extends Omit<SimulationOptions, 'coverage'>, EarlierListeners {
   readonly deployment: SimDeployment;
   readonly nodes: readonly NodeId[];
@@ -30,7 +31,7 @@ export interface SimWorld extends World {
   stop(): Promise<TracedArtifacts>;
 }
 
-/** World of programs that are written for the simulator: time is virtual, and everything follows from the seed. */
+/** Creates a simulated world for actors. Time is virtual, and the seed determines everything. */
 export function simWorld(options: SimOptions): SimWorld {
   const { deployment, nodes } = options;
   const trace: TraceEvent[] = [];

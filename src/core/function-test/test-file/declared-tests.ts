@@ -11,6 +11,7 @@ import { timeOf } from '../tools/time.ts';
 import type { RunningOptions } from './running-options.ts';
 import type { Suites } from './suites.ts';
 
+/** The body of a function test. It receives the tools and the test's parameters. */
 // biome-ignore lint/complexity/noBannedTypes: a test without parameters has none
 export type TestFunction<P extends Counts = {}> = (tools: TestTools & { readonly parameters: P }) => unknown;
 
@@ -25,21 +26,21 @@ export interface TestOptions<P extends Counts = Counts> {
   readonly timeZone?: string;
   /** The date and time at which it begins: `2026-03-29T00:30Z`; default: 5 January 2026, 9:00 UTC. */
   readonly date?: string | Date;
-  /** Virtual time after which it has failed if it still runs; default: 1 h. */
+  /** The test fails if it is still running after this much virtual time. Default: 1 h. */
   readonly timeLimit?: Time;
   /**
-   * The file system of its hosts, which decides what a power failure takes; default: each seed gives a host ext4 or XFS. `posix` keeps only what POSIX
-   * promises: what was synced itself, its name in a directory that was synced too.
+   * The hosts' file system, which determines what a power failure loses. Default: ext4 or XFS, chosen per
+   * host by the seed. `posix` keeps only what POSIX guarantees: synced data, and names in synced directories.
    */
   readonly fileSystem?: FileSystemName;
   /**
-   * Amounts of what the test does: `{ customers: 3, deposits: 20 }`. Whole numbers from 1 on, which the function gets as `parameters`. `momus shrink`
-   * looks for the smallest that still fail; `--param customers=1` gives others for a run.
+   * Sizes of the test as positive integers, such as `{ customers: 3, deposits: 20 }`. The function receives
+   * them as `parameters`. `momus shrink` minimizes them, and `--param customers=1` overrides them.
    */
   readonly parameters?: P;
   /**
-   * Allows a simulated PostgreSQL that runs transactions one after another: the test doesn't ask what they do to each other.
-   * Otherwise a pass is `unknown` where one has read what another one changed meanwhile.
+   * Accepts a simulated PostgreSQL that runs transactions serially, because the test is not about isolation.
+   * Otherwise a pass becomes `unknown` if a transaction read data that a concurrent transaction changed.
    */
   readonly serialTransactions?: boolean;
   /** Makes a pass with a blind spot `unknown`, as `--strict` does. */

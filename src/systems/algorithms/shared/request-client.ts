@@ -6,7 +6,7 @@ import {
 } from '../../../core/world/client.ts';
 import type { ClientContext } from '../../../core/world/system.ts';
 
-/** A client's request to its node: the invocation as it stands. */
+/** The request that `requestClient` sends to a node: the unchanged invocation. */
 export interface Query {
   readonly f: string;
   readonly key?: string | number | undefined;
@@ -14,8 +14,9 @@ export interface Query {
 }
 
 /**
- * A client that hands each operation to its node as it is and takes the node's answer for the completion. A read that
- * gets no answer surely had no effect; anything else may have had one, unless the connection was refused.
+ * Creates a client that sends each operation to its node as a `Query` and uses the response as the
+ * completion. A read without a response is `fail`. Any other such operation is `info`, unless the connection
+ * was refused.
  */
 export function requestClient(context: ClientContext): Client {
   let node = '';

@@ -17,12 +17,13 @@ import { Settings } from './settings.ts';
 /** Names as compose permits them. They also name folders, so none may lead out of those of a run. */
 const NAME = /^(?!\.+$)[\w.-]+$/;
 
+/** Options for reading compose files. */
 export interface ComposeOptions {
-  /** Profiles whose services run too. Default: those that COMPOSE_PROFILES names. */
+  /** Compose profiles to enable. Default: the value of `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[] | undefined;
   /** These services and what they depend on, as in `docker compose up api`. Default: all. */
   readonly services?: readonly string[] | undefined;
-  /** Variables that the file may name. Default: those of this process. */
+  /** Variables for interpolation in the files. Default: the environment of this process. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
