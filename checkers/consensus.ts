@@ -31,7 +31,7 @@ export function consensus(options: ConsensusOptions = {}): Checker {
   const { termination } = options;
   return {
     name: 'consensus',
-    about: 'consensus: one decision for each key, the same everywhere, and somebody proposed it',
+    about: 'consensus: all nodes decide the same proposed value for each key',
     looksAt: FUNCTIONS,
     covers: ['*'],
     check: (history) => checkConsensus(history, termination),

@@ -47,7 +47,7 @@ export class CopiedText {
       if (text.slice(0, text.length - rest.length).trim() === '') return text;
       this.isFenced = lines.slice(0, before).some((above) => above.trim().startsWith('```'));
       const what = before === 1 ? 'the first line is' : `the first ${before} lines are`;
-      this.warnings.push({ message: `${what} no part of a history, and left out` });
+      this.warnings.push({ message: `${what} not part of a history, and left out` });
       return '\n'.repeat(before) + this.cleaned(rest);
     }
     return text;

@@ -126,6 +126,6 @@ function unknownFormat(path: string): HistoryFileError {
   return new HistoryFileError(
     path,
     undefined,
-    `this looks like no history format that is known; say which it is: ${HISTORY_FORMATS.join(', ')}`,
+    `unrecognized history format; specify one of: ${HISTORY_FORMATS.join(', ')}`,
   );
 }

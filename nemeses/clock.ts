@@ -28,14 +28,14 @@ const parameters = {
     of: Object.keys(KINDS),
     default: Object.keys(KINDS).filter((kind) => kind !== 'hours'),
     about:
-      'a jump of the wall clock, a wall clock that jumps forth and back, clocks and timers that run fast or slow, a wall ' +
+      'a jump of the wall clock, a wall clock that jumps back and forth, clocks and timers that run fast or slow, a wall ' +
       'clock that is wrong by whole hours or days',
   },
   targets: {
     type: 'choices',
     of: TARGETS,
     default: TARGETS,
-    about: 'whose clocks; each is hit with another strength',
+    about: "which nodes' clocks; each gets a different strength",
   },
   ...PACE,
   bump: {
@@ -53,7 +53,7 @@ const parameters = {
     default: 50_000,
     min: 1,
     max: 500_000,
-    about: 'the largest drift, fast or slow, in parts per million; up to 200 a sound clock may do',
+    about: 'the largest drift, fast or slow, in parts per million; a healthy clock drifts by up to 200',
   },
 } as const satisfies Parameters;
 

@@ -82,7 +82,7 @@ const parameters = {
     of: Object.keys(TROUBLES),
     default: Object.keys(TROUBLES).filter((kind) => kind !== 'bit-flip'),
     about:
-      'a power loss that takes what was not synced, whole or from some write on; one that tears a write; errors; a ' +
+      'a power failure that loses all unsynced writes, or the latest ones; a torn write; I/O errors; a ' +
       'full disk; slow syncs; a flipped bit of synced data, found at the restart that follows',
   },
   targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'whose disks' },

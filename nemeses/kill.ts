@@ -8,7 +8,7 @@ import { trackProcesses } from './shared/processes.ts';
 import { drawTargets, feasible, minority, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 const parameters = {
-  targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'whom to kill' },
+  targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'which nodes to kill' },
   ...PACE,
   restart: {
     type: 'boolean',
@@ -23,7 +23,7 @@ const parameters = {
  */
 export const kill = episodic({
   name: 'kill',
-  about: 'kills processes and starts them again, or never',
+  about: 'kills processes, and optionally restarts them',
   parameters,
   permits: ({ restart }) => (restart ? { ...BENIGN, nodes: 'crash-recovery' } : BENIGN),
   uses: ({ restart }): FaultKind[] => (restart ? ['process/kill', 'process/start'] : ['process/kill']),

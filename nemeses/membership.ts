@@ -20,7 +20,7 @@ const parameters = {
  */
 export const membership = episodic({
   name: 'membership',
-  about: 'has nodes leave the cluster and join it again',
+  about: 'removes nodes from the cluster and adds them again',
   parameters,
   permits: () => BENIGN,
   uses: () => ['members/leave', 'members/join'],

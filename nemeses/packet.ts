@@ -23,20 +23,20 @@ const parameters = {
     type: 'choices',
     of: Object.keys(NEEDS),
     default: Object.keys(NEEDS),
-    about: 'what may become of packets; each fault draws some of these at once',
+    about: 'the possible effects on packets; each fault combines a random subset',
   },
   targets: {
     type: 'choices',
     of: ['all', 'one', 'minority'],
     default: ['all', 'one', 'minority'],
-    about: 'whose links, both ways: those of all nodes, of one, of a minority',
+    about: 'which links, in both directions: those of all nodes, one node or a minority',
   },
   ...PACE,
   delay: {
     type: 'duration',
     default: 100 * MILLISECOND,
     about:
-      'a delayed packet takes this long on average: half of it always, the rest exponentially distributed',
+      'mean delay of a delayed packet: half is fixed, half exponentially distributed',
   },
   loss: { type: 'probability', default: 0.2, about: 'probability that a packet is lost' },
   duplicate: { type: 'probability', default: 0.2, about: 'probability that a packet arrives twice' },

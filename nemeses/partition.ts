@@ -74,20 +74,20 @@ const parameters = {
     of: Object.keys(CUTS),
     default: Object.keys(CUTS),
     about:
-      'which cuts: the nodes in order or at random in two halves, one node or the leader alone, two halves with a ' +
-      'bridge, a ring in which each node sees another majority, packets lost one way, halves that come and go',
+      'partition shapes: two fixed or random halves, one isolated node or the leader, two halves with a ' +
+      'bridge, a ring in which each node sees another majority, one-way loss, flapping halves',
   },
   ...PACE,
   mode: {
     type: 'choice',
     of: ['drop', 'reset'],
     default: 'drop',
-    about: 'whether cut links swallow packets or reset connections, which both ends notice',
+    about: 'whether cut links drop packets silently or reset connections',
   },
   flap: {
     type: 'duration',
     default: 300 * MILLISECOND,
-    about: 'how long flapping halves are apart, and together, at a time',
+    about: 'how long flapping halves stay apart, and then together',
   },
 } as const satisfies Parameters;
 
@@ -98,7 +98,7 @@ const parameters = {
  */
 export const partition = episodic({
   name: 'partition',
-  about: 'cuts the network between nodes, and heals it',
+  about: 'partitions the network, and heals it',
   parameters,
   permits: () => ({ ...BENIGN, network: 'fair-loss' }),
   uses: () => ['network/cut', 'network/heal'],

@@ -6,7 +6,7 @@ import { trackProcesses } from './shared/processes.ts';
 import { drawTargets, feasible, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 const parameters = {
-  targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'whom to pause' },
+  targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'which nodes to pause' },
   ...PACE,
 } as const satisfies Parameters;
 
@@ -18,7 +18,7 @@ const parameters = {
  */
 export const pause = episodic({
   name: 'pause',
-  about: 'pauses processes for a while without their noticing',
+  about: 'suspends processes, and resumes them',
   parameters,
   permits: () => ({ ...BENIGN, timing: 'partially-synchronous' }),
   uses: () => ['process/pause', 'process/resume'],

@@ -18,7 +18,7 @@ const parameters = {
     type: 'choices',
     of: ['clients', 'nodes'],
     default: ['clients', 'nodes'],
-    about: 'whose connections: those of all clients to some nodes, those of some nodes to the others',
+    about: 'which connections: from clients to some nodes, or from some nodes to their peers',
   },
   ...PACE,
   duration: { ...PACE.duration, default: 1_200 * MILLISECOND },
@@ -33,7 +33,7 @@ const parameters = {
  */
 export const reconnect = episodic({
   name: 'reconnect',
-  about: 'silences connections, often one way first, then breaks them, and lets them come back',
+  about: 'stalls connections, often in one direction first, then resets them and allows reconnecting',
   parameters,
   permits: () => ({ ...BENIGN, network: 'fair-loss' }),
   uses: () => ['network/cut', 'network/reset', 'network/heal'],

@@ -19,7 +19,7 @@ const NAMES = SWARM_NEMESES.map(({ name }) => name);
 const USUAL = NAMES.filter((name) => name !== 'reconnect');
 
 const parameters = {
-  faults: { type: 'choices', of: NAMES, default: USUAL, about: 'the nemeses among which each seed draws' },
+  faults: { type: 'choices', of: NAMES, default: USUAL, about: 'the nemeses that each seed chooses from' },
 } as const satisfies Parameters;
 
 const typed = (values: unknown) => values as ParameterValues<typeof parameters>;
@@ -31,7 +31,7 @@ const typed = (values: unknown) => values as ParameterValues<typeof parameters>;
  */
 export const swarm: Nemesis = {
   name: 'swarm',
-  about: 'each seed draws which of the other nemeses run and how intense their faults are, within the model',
+  about: 'runs a random subset of the other nemeses, with random intensity, within the system model',
   parameters,
   permits: () => BENIGN,
   uses(values, model) {

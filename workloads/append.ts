@@ -13,20 +13,20 @@ const PARAMETERS = {
     default: 3,
     min: 1,
     max: 10_000,
-    about: 'lists in use at a time; few, so that clients meet',
+    about: 'lists in use at a time; fewer means more contention',
   },
   'max-writes': {
     type: 'integer',
     default: 32,
     min: 1,
-    about: 'appends to a list before a new one takes its place',
+    about: 'appends to a list before it is retired',
   },
   'max-length': {
     type: 'integer',
     default: 4,
     min: 1,
     max: 1_000,
-    about: 'micro-operations of the longest transaction',
+    about: 'maximum micro-operations per transaction',
   },
   reads: { type: 'probability', default: 0.5, about: 'share of reads among the micro-operations' },
 } as const satisfies Parameters;

@@ -9,7 +9,7 @@ import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
   accounts: { type: 'integer', default: 8, min: 2, max: 10_000, about: 'accounts, numbered from 0' },
-  'max-amount': { type: 'integer', default: 5, min: 1, about: 'the most money that is moved at once' },
+  'max-amount': { type: 'integer', default: 5, min: 1, about: 'the largest amount of a transfer' },
   reads: { type: 'probability', default: 0.5, about: 'share of reads among the operations' },
 } as const satisfies Parameters;
 

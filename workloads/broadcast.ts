@@ -11,7 +11,7 @@ const PARAMETERS = {
   logs: {
     type: 'probability',
     default: 0.01,
-    about: "share of operations that read a node's log: what a node did that later dies",
+    about: "share of operations that read a node's log, in case the node crashes later",
   },
 } as const satisfies Parameters;
 

@@ -12,7 +12,7 @@ const PARAMETERS = {
   stopwatches: {
     type: 'probability',
     default: 0.2,
-    about: 'the part of the operations that measure elapsed time',
+    about: 'share of the operations that measure elapsed time',
   },
 } as const satisfies Parameters;
 

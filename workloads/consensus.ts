@@ -16,7 +16,7 @@ const PARAMETERS = {
     type: 'integer',
     default: 8,
     min: 1,
-    about: 'proposals for a key before the next takes its place',
+    about: 'proposals for a key before it is retired',
   },
   proposers: {
     type: 'integer',

@@ -10,8 +10,8 @@ import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
   reads: { type: 'probability', default: 0.5, about: 'share of reads among the operations' },
-  decrements: { type: 'probability', default: 0, about: 'share of adds of less than nothing' },
-  'max-amount': { type: 'integer', default: 5, min: 1, about: 'the most that is added at once' },
+  decrements: { type: 'probability', default: 0, about: 'share of adds with a negative amount' },
+  'max-amount': { type: 'integer', default: 5, min: 1, about: 'the largest amount of an add' },
 } as const satisfies Parameters;
 
 /** One counter, 0 at first (Jepsen's `counter`, Maelstrom's `pn-counter`). `add`: by how much; `read`: null → the sum. */

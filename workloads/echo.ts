@@ -6,7 +6,7 @@ import type { Workload } from './shared/workload.ts';
 /** Texts that are to come back (Maelstrom's `echo`). `echo`: a text → the same text. */
 export const echo: Workload = {
   name: 'echo',
-  about: 'sends texts, which must come back unchanged',
+  about: 'sends strings, which must come back unchanged',
   parameters: {},
   generator: () => operations(({ random }) => ({ f: 'echo', value: `Please echo ${random.int(128)}` })),
   finale: () => ({ next: () => 'done' }),

@@ -6,8 +6,8 @@ import { readEverywhere } from './shared/final-reads.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
-  sends: { type: 'probability', default: 0.5, about: 'the part of the events that send a message' },
-  logs: { type: 'probability', default: 0.01, about: 'the part of the operations that ask for a log so far' },
+  sends: { type: 'probability', default: 0.5, about: 'share of the events that send a message' },
+  logs: { type: 'probability', default: 0.01, about: 'share of the operations that read a log' },
 } as const satisfies Parameters;
 
 /**

@@ -7,7 +7,7 @@ import { deadlineFor } from './shared/promises.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
-  attacks: { type: 'probability', default: 0.7, about: 'the part of the orders that are to attack' },
+  attacks: { type: 'probability', default: 0.7, about: 'share of the orders that are to attack' },
 } as const satisfies Parameters;
 
 /**
@@ -17,7 +17,7 @@ const PARAMETERS = {
 export const generals: Workload = {
   name: 'generals',
   about:
-    'each general in turn gives orders, to attack or to retreat, that all loyal ones must decide on alike',
+    'each general in turn gives orders, to attack or to retreat, on which all loyal generals must agree',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { attacks } = parameters as ParameterValues<typeof PARAMETERS>;

@@ -18,14 +18,14 @@ const PARAMETERS = {
   assigns: {
     type: 'probability',
     default: 0.05,
-    about: 'how often a client turns to other logs, and begins with them anew',
+    about: 'how often a client switches to other logs and polls them from the start',
   },
   'max-length': {
     type: 'integer',
     default: 4,
     min: 1,
     max: 1_000,
-    about: 'sends and polls of the longest transaction',
+    about: 'maximum sends and polls per transaction',
   },
 } as const satisfies Parameters;
 

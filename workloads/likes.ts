@@ -16,7 +16,7 @@ const PARAMETERS = {
     type: 'integer',
     default: 30,
     min: 1,
-    about: 'updates of a post before another takes its place',
+    about: 'updates of a post before it is retired',
   },
   reads: { type: 'probability', default: 0.4, about: 'share of reads among the operations' },
 } as const satisfies Parameters;
@@ -28,7 +28,7 @@ const PARAMETERS = {
  */
 export const likes: Workload = {
   name: 'likes',
-  about: 'users like posts and take it back, and see who likes what',
+  about: 'users like and unlike posts, and read the likes',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { posts, users, 'max-updates': most, reads } = typed(parameters);

@@ -19,7 +19,7 @@ const PARAMETERS = {
     type: 'integer',
     default: 3,
     min: 0,
-    about: 'writes of a holder to the resource, at most, before it releases the lock',
+    about: 'maximum writes to the resource before the holder releases the lock',
   },
 } as const satisfies Parameters;
 

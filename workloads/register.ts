@@ -17,7 +17,7 @@ import { RecentValues } from './shared/recent-values.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
-  keys: { type: 'integer', default: 3, min: 1, max: 10_000, about: 'registers; few, so that clients meet' },
+  keys: { type: 'integer', default: 3, min: 1, max: 10_000, about: 'registers; fewer means more contention' },
   reads: { type: 'number', default: 2, min: 0, about: 'share of reads, relative to the others' },
   writes: { type: 'number', default: 1, min: 0, about: 'share of writes' },
   cas: { type: 'number', default: 1, min: 0, about: 'share of compare-and-set' },

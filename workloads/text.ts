@@ -13,12 +13,12 @@ const PARAMETERS = {
     default: 20,
     min: 1,
     max: 10_000,
-    about: 'elements that the text has about, once it has grown',
+    about: 'approximate length that the text grows to',
   },
   crowd: {
     type: 'probability',
     default: 0.5,
-    about: 'how often a client works at the beginning of the text, where it meets others',
+    about: 'how often a client edits the start of the text, where edits conflict',
   },
 } as const satisfies Parameters;
 

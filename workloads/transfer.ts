@@ -12,7 +12,7 @@ import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {
   accounts: { type: 'integer', default: 2, min: 1, max: 10_000, about: 'accounts on each node' },
-  'max-amount': { type: 'integer', default: 40, min: 1, about: 'the most money of one transfer' },
+  'max-amount': { type: 'integer', default: 40, min: 1, about: 'the largest amount of a transfer' },
   reads: { type: 'probability', default: 0.1, about: 'share of reads among the operations' },
 } as const satisfies Parameters;
 

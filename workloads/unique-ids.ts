@@ -6,7 +6,7 @@ import type { Workload } from './shared/workload.ts';
 /** Ids that no two clients get (Jepsen's and Maelstrom's `unique-ids`). `generate`: null → the id. */
 export const uniqueIds: Workload = {
   name: 'unique-ids',
-  about: 'asks for ids, of which no two may be the same',
+  about: 'requests ids, which must all be unique',
   parameters: {},
   generator: () => repeat({ f: 'generate', value: null }),
   finale: () => ({ next: () => 'done' }),

@@ -28,7 +28,7 @@ export function availability({ demanded = false }: AvailabilityOptions = {}): Ch
   return {
     name: 'availability',
     about:
-      'which share of the operations succeeded on each side of a partition; all must where that is promised',
+      'the fraction of operations that succeeded on each side of a partition; all must if availability is guaranteed',
     covers: [],
     check: (history) => checkAvailability(history, demanded),
   };

@@ -36,7 +36,7 @@ export interface Ends {
 export function crashes({ stop }: CrashesOptions = {}): Checker {
   return {
     name: 'crashes',
-    about: 'finds programs that an uncaught exception ended, and servers that exited by themselves',
+    about: 'finds uncaught exceptions, and servers that exited unexpectedly',
     covers: [],
     check: (history) => checkCrashes(history, stop),
     online: watchCrashes,

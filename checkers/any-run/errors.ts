@@ -29,7 +29,7 @@ const CODE = /^[\w./-]+$/;
 export function errors(): Checker {
   return {
     name: 'errors',
-    about: 'groups the errors that clients met, and names the unexpected ones; always valid',
+    about: 'groups the errors of client operations, and lists the unexpected ones; always valid',
     covers: [],
     check: checkErrors,
   };

@@ -39,7 +39,7 @@ export function lastOutput(history: History): Readonly<Record<string, readonly s
 export function failures({ ofCheckers = true }: FailuresOptions = {}): Checker {
   return {
     name: 'failures',
-    about: 'finds a test that is a function and threw: an assertion that does not hold, or any other error',
+    about: 'finds a function test that threw a failed assertion or another error',
     covers: [],
     check: (history) => checkFailures(history, ofCheckers),
   };

@@ -41,7 +41,7 @@ const MAX_YIELDS = 20;
 export function progress(options: ProgressOptions): Checker {
   return {
     name: 'progress',
-    about: 'every operation is answered that begins long enough after the last fault, at a node that lives',
+    about: 'running nodes respond to every operation that begins long enough after the last fault',
     covers: [],
     check: (history) => checkProgress(history, options),
   };

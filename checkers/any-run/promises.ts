@@ -50,7 +50,7 @@ const MAX_OPERATIONS = 8;
 export function promises(): Checker {
   return {
     name: 'promises',
-    about: 'finds what a test or its programs have promised by always and eventually, and did not hold',
+    about: 'finds violations of the invariants declared with always and eventually',
     covers: [],
     check: checkPromises,
     online: watchPromises,

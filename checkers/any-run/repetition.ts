@@ -18,7 +18,7 @@ export function repetition(): Checker {
   return {
     name: 'repetition',
     about:
-      'names programs because of which a run in virtual time may not replay, or may differ from a real machine',
+      'lists programs that may make a run in virtual time nondeterministic, or unlike a real machine',
     check: (history) =>
       blindSpots('repetition', [
         ...observed(history, SPIN).map(

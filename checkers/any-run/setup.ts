@@ -15,7 +15,7 @@ export function setUpNotes(history: History): string[] {
 export function setup(notesOf: (history: History) => readonly string[]): Checker {
   return {
     name: 'setup',
-    about: 'repeats what is odd in how the hosts of a test were set up',
+    about: 'reports warnings about how the hosts of a test were set up',
     covers: [],
     check: (history) => ({
       checker: 'setup',

@@ -24,7 +24,7 @@ export const LEAST_SHARE_OF_SERVERS = 0.05;
 export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOptions = {}): Checker {
   return {
     name: 'successes',
-    about: 'answers unknown where hardly any operation succeeded, since a pass would prove nothing',
+    about: 'returns unknown if hardly any operation succeeded, since a pass would prove nothing',
     covers: [],
     check(history) {
       const verdict = checkSuccesses(history, least);

@@ -17,7 +17,7 @@ import { setUpNotes } from './setup.ts';
 export function vacuity({ hasCheckers = true }: VacuityOptions = {}): Checker {
   return {
     name: 'vacuity',
-    about: 'says why a pass may mean little: nothing read, nothing succeeded, no fault felt; always valid',
+    about: 'reports why a pass may mean little: no reads, no successes, ineffective faults; always valid',
     covers: [],
     check: (history) => checkVacuity(history, hasCheckers),
   };

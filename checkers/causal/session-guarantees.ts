@@ -22,9 +22,9 @@ export const SESSION_GUARANTEES: readonly SessionGuarantee[] = [
 
 const ABOUT: Readonly<Record<SessionGuarantee, string>> = {
   'read-your-writes': 'a session sees what it wrote',
-  'monotonic-reads': 'a session that saw a write goes on seeing it',
-  'monotonic-writes': 'who sees a write sees what its session wrote before it',
-  'writes-follow-reads': 'who sees a write sees what its session had read before it',
+  'monotonic-reads': 'once a session has seen a write, its later reads see it too',
+  'monotonic-writes': 'a session that sees a write also sees the earlier writes of its writer',
+  'writes-follow-reads': 'a session that sees a write also sees the writes that its writer had read',
 };
 
 /**

@@ -24,7 +24,7 @@ export function clock(rules: ClockRules = NTP_RULES): Checker {
   return {
     name: 'clock',
     about:
-      'physical clocks: within the bounds that they state, never back unless stepped, elapsed times right',
+      'physical clocks stay within their stated bounds, jump only when stepped, and measure durations correctly',
     looksAt: ['read', 'elapsed'],
     check: (history) => checkClock(history, rules),
   };

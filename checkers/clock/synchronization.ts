@@ -15,7 +15,7 @@ import { readingsOf } from './readings.ts';
 export function synchronization(deadline: Deadline): Checker {
   return {
     name: 'synchronization',
-    about: 'clocks know how wrong they may be, long enough after the last fault',
+    about: 'every clock has an error bound, long enough after the last fault',
     check: (history) => livenessVerdict(history, 'synchronization', deadline, checkClocks(history, deadline)),
   };
 }

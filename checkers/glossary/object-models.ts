@@ -12,14 +12,14 @@ export interface ObjectModel {
 /** The consistency models of single operations, the stronger ones first. */
 export const OBJECT_MODELS = {
   linearizable: {
-    about: 'every operation takes effect at one instant between its call and its answer',
+    about: 'every operation takes effect at one instant between its invocation and its completion',
     implies: ['sequential', 'regular'],
     source: 'Herlihy and Wing 1990',
     checker: 'linearizable',
   },
   sequential: {
     about:
-      "all operations take effect in one order that keeps each process's own order, but need not be fresh",
+      "all operations take effect in one order that keeps each process's own order, but reads may be stale",
     implies: ['causal-convergence', 'causal-memory'],
     source: 'Lamport 1979',
     checker: 'sequential',
@@ -55,25 +55,25 @@ export const OBJECT_MODELS = {
     checker: 'pram',
   },
   'read-your-writes': {
-    about: 'a process sees what it has itself written',
+    about: 'a process sees its own earlier writes',
     implies: [],
     source: 'Terry et al. 1994',
     checker: 'read-your-writes',
   },
   'monotonic-reads': {
-    about: 'a process goes on seeing what it has seen',
+    about: 'once a process has seen a write, its later reads see it too',
     implies: [],
     source: 'Terry et al. 1994',
     checker: 'monotonic-reads',
   },
   'monotonic-writes': {
-    about: 'who sees a write sees what its process wrote before it',
+    about: 'a process that sees a write also sees the earlier writes of its writer',
     implies: [],
     source: 'Terry et al. 1994',
     checker: 'monotonic-writes',
   },
   'writes-follow-reads': {
-    about: 'who sees a write sees what its process had read before it',
+    about: 'a process that sees a write also sees the writes that its writer had read',
     implies: [],
     source: 'Terry et al. 1994',
     checker: 'writes-follow-reads',

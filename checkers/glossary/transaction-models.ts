@@ -3,22 +3,22 @@ import type { ConsistencyModel } from '../transactions/models.ts';
 /** A short definition of each transactional consistency model, by name. */
 export const TRANSACTION_MODELS: Readonly<Record<ConsistencyModel, string>> = {
   'strict-serializable':
-    'transactions take effect one by one, each at an instant between its call and its answer',
+    'transactions take effect one by one, each at an instant between its invocation and its completion',
   'strong-session-serializable':
     "transactions take effect one by one, in an order that keeps each client's own order",
   'strong-snapshot-isolation':
     'snapshot isolation, and a snapshot holds all that was committed before its transaction began',
-  serializable: 'the outcome is one that running the transactions one by one, in some order, could have had',
+  serializable: 'the outcome is equivalent to running the transactions one by one in some order',
   'strong-session-snapshot-isolation':
     'snapshot isolation, and a snapshot holds all that its client has committed before',
   'snapshot-isolation':
-    'each transaction reads one consistent snapshot, and of two that change the same thing at once one aborts',
+    'each transaction reads a consistent snapshot, and concurrent writers of one key cannot both commit',
   'update-serializable':
-    'the transactions that write are serializable, and each that only reads sees a state they passed through',
-  'repeatable-read': 'serializable, but for reads by a condition',
+    'update transactions are serializable, and each read-only transaction sees a consistent state',
+  'repeatable-read': 'serializable, except for predicate reads (phantoms)',
   'parallel-snapshot-isolation':
-    'snapshot isolation in which different sites may see commits in different orders, causes first',
-  prefix: 'each transaction sees all commits up to some point of one order of them',
+    'snapshot isolation in which different sites may see commits in different orders that respect causality',
+  prefix: 'each transaction sees a prefix of one total order of commits',
   'forward-consistent-view': 'a transaction sees a consistent view, which may move on while it runs',
   'consistent-view':
     'a transaction that sees another, or what another led to, misses nothing that these depend on',
@@ -42,8 +42,8 @@ export const TRANSACTION_MODELS: Readonly<Record<ConsistencyModel, string>> = {
     'no transaction reads what was aborted, overwritten within its transaction, or not yet written',
   'read-uncommitted': 'the writes of transactions do not interleave',
   PRAM: "each client sees the transactions of every client in that client's order",
-  'read-your-writes': 'a client sees what it has itself written',
-  'monotonic-reads': 'a client goes on seeing what it has seen',
-  'monotonic-writes': 'who sees a transaction sees what its client wrote before it',
-  'writes-follow-reads': 'who sees a transaction sees what its client had read before it',
+  'read-your-writes': 'a client sees its own earlier writes',
+  'monotonic-reads': 'once a client has seen a write, its later reads see it too',
+  'monotonic-writes': 'a client that sees a transaction also sees the earlier writes of its session',
+  'writes-follow-reads': 'a client that sees a transaction also sees the writes that its session had read',
 };

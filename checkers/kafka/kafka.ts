@@ -36,7 +36,7 @@ export function kafka(options: KafkaOptions = {}): Checker {
   const isolatedWrites = options.isolatedWrites ?? false;
   return {
     name: 'kafka',
-    about: 'append-only logs: nothing lost, doubled or skipped, offsets that agree and grow',
+    about: 'append-only logs: no lost, duplicated or skipped messages; consistent, increasing offsets',
     looksAt: ['send', 'poll', 'txn'],
     covers: ['*'],
     check: (history) => checkLogs(history, isolatedWrites),

@@ -55,10 +55,10 @@ export function lock(options: LockOptions = {}): Checker {
 const FUNCTIONS = ['acquire', 'release', 'write'];
 
 const KINDS = {
-  lock: 'a lock: never held by two at once, released only by who holds it',
+  lock: 'a lock has at most one holder, and only the holder releases it',
   'lock-reentrant':
-    'a lock that its holder may get again: never held by two at once, released as often as it was got',
-  'lock-fencing': 'a lock with fencing tokens: they grow, and the resource refuses a write with an old one',
+    'a reentrant lock has at most one holder, who releases it as often as it acquired it',
+  'lock-fencing': "a lock's fencing tokens increase, and the resource rejects writes with an old token",
 } as const;
 
 function checkLocks(history: History, kind: keyof typeof KINDS): Verdict {

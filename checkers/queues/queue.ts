@@ -20,7 +20,7 @@ import { QUEUE_FUNCTIONS, type QueueElement, queueElements } from './queue-eleme
 export function queue(): Checker {
   return {
     name: 'queue',
-    about: 'every element that leaves a queue went into it, and no more often than it did',
+    about: 'every dequeued element was enqueued, and is dequeued no more often than that',
     looksAt: QUEUE_FUNCTIONS,
     check: checkQueue,
     online() {

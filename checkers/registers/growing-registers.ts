@@ -20,7 +20,7 @@ const FUNCTIONS = ['inc', 'read'];
 export function growingRegisters(): Checker {
   return {
     name: 'growing-registers',
-    about: 'what is read of registers that only grow fits one order, and real time',
+    about: 'reads of increment-only registers fit one order that respects real time',
     looksAt: FUNCTIONS,
     check: checkGrowth,
   };

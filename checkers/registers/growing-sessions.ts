@@ -19,7 +19,7 @@ const FUNCTIONS = ['inc', 'read', 'read-at'];
 export function growingSessions(): Checker {
   return {
     name: 'growing-sessions',
-    about: 'no process sees a register that only grows become less',
+    about: 'no process sees an increment-only register decrease',
     looksAt: FUNCTIONS,
     check: checkSessions,
   };

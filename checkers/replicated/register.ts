@@ -17,7 +17,7 @@ import type { Sight } from './sights.ts';
 export function replicatedRegister(): Checker {
   return replicatedType(
     'replicated-register',
-    'a replicated register shows a write that no other write knew of, and the same order of writes everywhere',
+    'a last-writer-wins register shows a causally latest write, and all replicas order writes alike',
     judge,
   );
 }

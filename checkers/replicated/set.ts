@@ -36,7 +36,7 @@ const REGISTER: Effect = {
 export function replicatedSet(): Checker {
   return replicatedType(
     'replicated-set',
-    'a replicated set holds what was added and not removed by somebody who knew of the add',
+    'an add-wins set holds every element with an add that no causally later remove observed',
     (object) => judge(object, SET),
   );
 }
@@ -50,7 +50,7 @@ export function replicatedSet(): Checker {
 export function replicatedMap(): Checker {
   return replicatedType(
     'replicated-map',
-    'a replicated map shows the values of each key that were not replaced by somebody who knew of them',
+    'a replicated map shows the values of each key that no causally later update replaced',
     (object) => judge(object, REGISTER),
   );
 }

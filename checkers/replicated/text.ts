@@ -20,7 +20,7 @@ export function replicatedText({ level = 'strong' }: { readonly level?: ListLeve
     `${level}-list`,
     level === 'strong'
       ? 'a replicated text: nothing lost or invented, and one order of all elements ever inserted'
-      : 'a replicated text: nothing lost or invented, and elements seen together stand in the same order',
+      : 'a replicated text: nothing lost or invented, and elements seen together have the same order',
     (object) => {
       const lives = livesOf(object);
       for (const sight of object.sights) {

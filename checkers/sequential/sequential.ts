@@ -33,7 +33,7 @@ export function sequential<S = unknown>({ model = 'register' }: SequentialOption
   if (chosen !== undefined) return sequentialObjects(chosen);
   return {
     name: 'sequential',
-    about: 'sequential consistency of registers: one sequence, in the order of each process, explains all',
+    about: 'sequential consistency of registers: one total order that respects process order explains all results',
     looksAt: REGISTER_FUNCTIONS,
     check: (history, { budget }) =>
       judge('sequential', history, (sessions, findings) => {
@@ -52,7 +52,7 @@ export function sequential<S = unknown>({ model = 'register' }: SequentialOption
 function sequentialObjects<S>(model: OwnModel<S>): Checker {
   return {
     name: 'sequential',
-    about: `sequential consistency of a ${model.name ?? 'model'}: one sequence, in the order of each process, explains all`,
+    about: `sequential consistency of a ${model.name ?? 'model'}: one total order that respects process order explains all results`,
     check: (history, { budget }) => checkWithModel(history, wholeModel(model, history), budget),
   };
 }

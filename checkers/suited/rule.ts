@@ -3,7 +3,7 @@ import type { Checker } from '../checker.ts';
 import type { InitialValues } from '../transactions/input/initial-values.ts';
 import type { Vocabulary } from './vocabulary.ts';
 
-/** A guess at the objects of a history, with the checkers for them. */
+/** The inferred kind of objects in a history, with the checkers for them. */
 export interface Suited {
   readonly what: string;
   readonly checkers: readonly Checker[];

@@ -18,7 +18,7 @@ const FUNCTIONS = ['insert', 'upsert', 'read'];
 export function exclusiveInserts(): Checker {
   return {
     name: 'exclusive-inserts',
-    about: 'of inserts that exclude each other at most one succeeds (G2)',
+    about: 'at most one of several mutually exclusive inserts succeeds (G2)',
     looksAt: ['insert', 'upsert'],
     covers: FUNCTIONS,
     check: checkInserts,

@@ -20,7 +20,7 @@ const FUNCTIONS = ['write', 'read', 'strong-read'];
 export function strongReads(): Checker {
   return {
     name: 'strong-reads',
-    about: 'what was found or acknowledged is in every final read',
+    about: 'every record that was read or acknowledged is in every final read',
     looksAt: FUNCTIONS,
     check: checkStrongReads,
   };

@@ -10,7 +10,7 @@ type Keyed = readonly [key: Key, value: unknown];
 /** Ways in which values say it. */
 const SAYINGS = {
   tuple: 'values look like independent tuples [key value] and are read as such',
-  fields: 'values have a field "key" or "lock" and are read as being about what it names',
+  fields: 'values have a field "key" or "lock" which is used as the key of the operation',
   locks: 'acquire and release are called with names, each of which is read as a lock of its own',
 } as const;
 

@@ -15,7 +15,7 @@ export function withNumbers(read: Decoded): Decoded {
   const numbers = values.map((value, i) =>
     type[i] === OK && process[i] !== NEMESIS ? asNumbers(value) : value,
   );
-  const message = 'reads answer with text where numbers were written, and are read as numbers';
+  const message = 'reads return strings where numbers were written; the strings are treated as numbers';
   return {
     ...read,
     history: new History({ ...history.columns, values: numbers }),

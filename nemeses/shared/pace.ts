@@ -14,7 +14,7 @@ export const PACE = {
     min: 1,
     max: 1_000,
     about:
-      'how much that varies; 1: from half to one and a half of it; 20: from a twentieth to 20 times as much, short times ' +
+      'how much the duration varies; 1: from 0.5 to 1.5 times; 20: from 1/20 to 20 times, short times ' +
       'as likely as long',
   },
 } as const satisfies Parameters;

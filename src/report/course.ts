@@ -42,8 +42,8 @@ function lineOf(history: History, i: number): [where: string, what: string] | nu
 
 const LOSES: Readonly<Record<UnsyncedFate, string>> = {
   lost: 'what was not synced is lost',
-  prefix: 'of what was not synced, the last is lost',
-  torn: 'of what was not synced, the last is lost, and a write is torn',
+  prefix: 'the latest unsynced writes are lost',
+  torn: 'the latest unsynced writes are lost, and one is torn',
 };
 
 function afterCalls({ afterCalls: calls }: { readonly afterCalls?: number }): string {
@@ -61,7 +61,7 @@ function inWords(f: string, value: unknown): [where: string, what: string] {
     case 'process/pause':
       return [fault.node, 'is paused'];
     case 'process/resume':
-      return [fault.node, 'goes on'];
+      return [fault.node, 'is resumed'];
     case 'disk/lose-unsynced':
       return [fault.node, `loses power${afterCalls(fault)}: ${LOSES[fault.fate]}`];
     case 'disk/enospc':
@@ -78,7 +78,7 @@ function inWords(f: string, value: unknown): [where: string, what: string] {
     case 'network/reset':
       return ['', `connections break: ${describeFault({ kind: f, value })}`];
     case 'network/heal':
-      return ['', 'the network is whole again'];
+      return ['', 'the network is healed'];
     default:
       return ['node' in fault ? fault.node : '', `${f} ${describeFault({ kind: f, value })}`];
   }

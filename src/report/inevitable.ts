@@ -19,12 +19,12 @@ export function sentencesOf(found: Inevitability): string[] {
   const shown = `${violation.kind} at ${inSeconds(violation.complete)}`;
   if (answer === 'always')
     return [
-      'This failure comes whatever chance does: look at the code, not at this run.',
-      `${share(after)} futures fail in the same way (${violation.kind}), though chance is another one from the beginning on.`,
+      'This failure happens under every seed tried: look at the code, not at this run.',
+      `${share(after)} futures fail in the same way (${violation.kind}), even with different randomness from the start.`,
     ];
   if (answer === 'unclear')
     return [
-      'No single moment made this failure inevitable: it took several small things, or an operation that shows it by chance.',
+      'No single moment made this failure inevitable: it had several small causes, or a random operation exposed it.',
       ...found.shares.map((one) => `  from ${inSeconds(one.at)} on ${share(one)} futures fail`),
     ];
   const doubt = found.certainty < SURE ? `Probably, though it may lie between ${range(found)}. ` : '';

@@ -60,7 +60,7 @@ function headline(judged: JudgedRecord, remark: string | undefined, { paint }: S
   }
   if (judged.valid === 'unknown')
     return paint.yellow(
-      `? unknown: ${sentences(judged.reason ?? 'no violation found, but not all could be judged')}`,
+      `? unknown: ${sentences(judged.reason ?? 'no violation found, but the check is incomplete')}`,
     );
   return paint.red(`${paint.bold(`✗ ${kindsOf(judged)}`)}${remark === undefined ? '' : ` - ${remark}`}`);
 }

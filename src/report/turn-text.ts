@@ -28,7 +28,7 @@ function messageText({ time, from, to, arrives, content }: Extract<Happening, { 
   const name = messageName(content);
   const message = `${name === '' ? 'a message' : `the message "${name}"`} from ${endName(from)} to ${endName(to)}`;
   if (arrives === null) return `the network lost ${message}`;
-  return `${message} set out, and took ${formatTime(arrives - time)}`;
+  return `${message} was sent, and took ${formatTime(arrives - time)}`;
 }
 
 function endName(end: Endpoint): string {
@@ -47,7 +47,7 @@ function faultText(fault: Fault, named: (node: NodeId) => string): string {
     case 'process/pause':
       return `${named(fault.node)} was paused`;
     case 'disk/lose-unsynced':
-      return `${named(fault.node)} lost its power, and what it had not synced`;
+      return `${named(fault.node)} lost power and its unsynced data`;
     case 'clock/step': {
       const { node, by } = fault;
       return `the clock of ${named(node)} was set ${by < 0 ? 'back' : 'forward'} by ${formatTime(Math.abs(by))}`;

@@ -65,7 +65,7 @@ export class CampaignFolder {
   ensureOwn(): void {
     if (this.lock?.isHeld()) return;
     throw new UsageError(
-      `${this.path} was deleted while the campaign went on; the same command begins it anew`,
+      `${this.path} was deleted while the campaign was running; run the same command to start over`,
     );
   }
 

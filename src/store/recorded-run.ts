@@ -74,7 +74,7 @@ function specIn(file: string): TestSpec {
   const { anomalies, ...data } = readStoredSpec(file).data;
   const { system, seed, workload } = data;
   if (system === undefined || seed === undefined || workload === undefined)
-    throw new UsageError(`${file}: is no spec of a run: it lacks a system, a workload or a seed`);
+    throw new UsageError(`${file}: is not the spec of a run: it lacks a system, a workload or a seed`);
   const given = { ...data, world: chosenWorld(data.world) ?? 'sim' } as TestSpec;
   return data.nodes === undefined ? functionTestSpec(given) : given;
 }
@@ -99,7 +99,7 @@ export function manifestIn(folder: string): RunManifest | undefined {
     if (typeof record?.fingerprint === 'string') return record as RunManifest;
   } catch (cause) {
     if (cause instanceof UsageError) throw cause;
-    throw new UsageError(`${path}: is no JSON; delete it to replay the run without comparing`, { cause });
+    throw new UsageError(`${path}: invalid JSON; delete it to replay the run without comparing`, { cause });
   }
   throw new UsageError(`${path}: has no fingerprint; delete it to replay the run without comparing`);
 }

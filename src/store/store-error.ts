@@ -6,9 +6,9 @@ const HINTS: Readonly<Record<string, string>> = {
   EROFS: 'the file system is read-only',
   ENOSPC: 'the disk is full',
   EDQUOT: 'the disk quota is used up',
-  ENOTDIR: 'a part of the path is not a folder',
-  EEXIST: 'it is a file, not a folder',
-  ENOENT: 'there is no such place',
+  ENOTDIR: 'a part of the path is not a directory',
+  EEXIST: 'it is a file, not a directory',
+  ENOENT: 'no such file or directory',
 };
 
 /** A disk takes nothing more, or the store can't be read. */
@@ -17,7 +17,7 @@ export class StoreError extends UsageError {
   readonly problem: string;
 
   constructor(problem: string, cause?: unknown) {
-    super(`${problem}; choose another folder with --store DIR`, { cause });
+    super(`${problem}; choose another directory with --store DIR`, { cause });
     this.problem = problem;
   }
 }

@@ -31,7 +31,7 @@ test.skipIf(process.getuid?.() !== 0)('doctor --clean does nothing else, and say
   expect(JSON.parse(asked.out)).toMatchObject({ cleaned: expect.any(Array), failures: [] });
   expect(asked.code).toBe(0);
   expect((await momus('doctor', '--clean')).out).toMatch(
-    /^(no dead run has left anything behind|\d+ dead runs? cleaned away)\n?$/,
+    /^(nothing to clean up|\d+ dead runs? cleaned away)\n?$/,
   );
 });
 

@@ -22,7 +22,7 @@ test('Ctrl-C ends a run, keeps what was written, and the replay agrees with it',
   running.kill('SIGINT');
   const { exitCode, stdout, stderr } = await running;
   expect(exitCode).toBe(130);
-  expect(stderr).toContain('stopping; what is written stays');
+  expect(stderr).toContain('stopping; stored runs are kept');
   expect(stdout).toContain('stopped before the end, so there is no verdict');
   expect(readFileSync(history, 'utf8').endsWith('}\n')).toBe(true);
 });

@@ -112,7 +112,7 @@ test('the recorded history is judged alike by check, in every format', async () 
   }
   expect(await momus('convert', history, temporary('h.edn'))).toMatchObject({
     code: 64,
-    err: expect.stringContaining('exists already; --force replaces it'),
+    err: expect.stringContaining('already exists; --force replaces it'),
   });
 });
 

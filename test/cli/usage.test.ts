@@ -57,7 +57,7 @@ test.each([
   [['test', 'raft', '--timing', 'synchronous', '--nemesis', 'pause'], 'goes beyond the model of this test'],
   [
     ['test', 'raft', '--store', '/dev/null/x'],
-    "can't store runs in /dev/null/x: a part of the path is not a folder",
+    "can't store runs in /dev/null/x: a part of the path is not a directory",
   ],
   [['test', '--spec', 'none.yaml'], 'none.yaml: no such file'],
   [['replay'], "missing required argument 'run'"],

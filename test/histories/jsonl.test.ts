@@ -242,7 +242,7 @@ test('an empty file of a known format is an empty history; of none, an error', a
   writeFileSync(path('empty.jsonl'), '');
   expect((await readHistory(path('empty.jsonl'))).history.length).toBe(0);
   writeFileSync(path('empty'), '');
-  await expect(readHistory(path('empty'))).rejects.toThrow(/say which it is: jsonl, edn/);
+  await expect(readHistory(path('empty'))).rejects.toThrow(/specify one of: jsonl, edn/);
 });
 
 test('integers that a number would round are kept as text, and a warning says so', () => {

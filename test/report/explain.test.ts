@@ -41,7 +41,7 @@ test('a name that stands for several things explains them all', () => {
 
 test('an anomaly says which models fall with it, and may go by a common name', () => {
   expect(textOf('write-skew')).toBe(textOf('G2-item'));
-  expect(textOf('G2-item')).toMatch(/these models, and all that are stronger\n +serializable/);
+  expect(textOf('G2-item')).toMatch(/these models and all stronger ones\n +serializable/);
 });
 
 test('every system of the catalogue says how it works and what it follows', () => {

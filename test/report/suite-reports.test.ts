@@ -156,7 +156,7 @@ test('the summary of a workflow is cut below what GitHub takes, and says so', ()
   expect(Buffer.byteLength(summary)).toBeLessThanOrEqual(1 << 20);
   const rows = summary.match(/<tr><td>/g)!.length;
   expect(summary).toContain(
-    `Left out, since GitHub takes no summary above 1 MiB: ${grouped(9_000 - rows)} specs`,
+    `Left out, since GitHub limits a summary to 1 MiB: ${grouped(9_000 - rows)} specs`,
   );
   expect(stepSummary(suite, 100), 'no room at all').toBe('');
 });
@@ -172,5 +172,5 @@ test('GitHub shows ten annotations of a level, so the last one counts the others
   for (const line of lines)
     expect(decodeURIComponent(line.split('::')[2]!).length).toBeLessThanOrEqual(4_096);
   expect(lines[8]).not.toContain('more: GitHub shows');
-  expect(lines[9]).toContain('and 20 specs more: GitHub shows 10 of a step');
+  expect(lines[9]).toContain('and 20 specs more: GitHub shows 10 per step');
 });

@@ -119,7 +119,7 @@ test('a store that cannot be written is one line that says what to do', () => {
   writeFileSync(file, '');
   for (const folder of [file, join(file, 'below'), '/proc/nope'])
     expect(() => new Store(folder).prepare()).toThrow(
-      /^can't store runs in .*; choose another folder with --store DIR$/,
+      /^can't store runs in .*; choose another directory with --store DIR$/,
     );
 });
 
@@ -135,7 +135,7 @@ test('a damaged record says which file to look at', () => {
   const store = newStore();
   const { path } = store.begin(specWith(1));
   writeFileSync(join(path, 'run.json'), '{"id":');
-  expect(() => openRun(path)).toThrow(/run\.json: is no JSON; delete it/);
+  expect(() => openRun(path)).toThrow(/run\.json: invalid JSON; delete it/);
   writeFileSync(join(path, 'run.json'), '{}');
   expect(() => openRun(path)).toThrow(/run\.json: has no fingerprint/);
 });

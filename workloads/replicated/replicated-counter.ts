@@ -8,14 +8,14 @@ import { READS, strongEventually } from './replicated.ts';
 
 const PARAMETERS = {
   reads: READS,
-  most: { type: 'integer', default: 100, min: 1, about: 'the most that is added or taken off at a time' },
+  most: { type: 'integer', default: 100, min: 1, about: 'the largest increment or decrement' },
 } as const satisfies Parameters;
 
 /** One counter. `increment`, `decrement`: by how much; `read`. Completions: see `replicatedObject`. */
 export const replicatedCounter: Workload = {
   name: 'replicated-counter',
   about:
-    'clients add to a replicated counter, take off and read it; replicas say which updates they have delivered',
+    'clients increment, decrement and read a replicated counter; replicas report the updates they delivered',
   parameters: PARAMETERS,
   generator({ functions, parameters }) {
     const { reads, most } = parameters as ParameterValues<typeof PARAMETERS>;

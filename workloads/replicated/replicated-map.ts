@@ -14,7 +14,7 @@ const PARAMETERS = {
     default: 3,
     min: 1,
     max: 10_000,
-    about: 'keys of the map; few, so that clients meet',
+    about: 'keys of the map; fewer means more contention',
   },
 } as const satisfies Parameters;
 
@@ -25,7 +25,7 @@ const PARAMETERS = {
 export const replicatedMap: Workload = {
   name: 'replicated-map',
   about:
-    'clients put unique values into a replicated map, delete and read them; concurrent values stand side by side',
+    'clients put unique values into a replicated map, delete and read them; concurrent values are all kept',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { reads, deletes, keys } = parameters as ParameterValues<typeof PARAMETERS>;

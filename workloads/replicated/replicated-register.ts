@@ -8,7 +8,7 @@ import { keysOf, READS, strongEventually } from './replicated.ts';
 
 const PARAMETERS = {
   reads: READS,
-  keys: { type: 'integer', default: 3, min: 1, max: 10_000, about: 'registers; few, so that clients meet' },
+  keys: { type: 'integer', default: 3, min: 1, max: 10_000, about: 'registers; fewer means more contention' },
 } as const satisfies Parameters;
 
 /** Keyed registers. `write`: the value, which nobody else ever writes; `read`. Completions: see `replicatedObject`. */

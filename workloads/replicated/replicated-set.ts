@@ -18,7 +18,7 @@ const PARAMETERS = {
     default: 5,
     min: 1,
     max: 10_000,
-    about: 'elements that are added and removed; few, so that clients meet',
+    about: 'elements that are added and removed; fewer means more contention',
   },
 } as const satisfies Parameters;
 
@@ -29,7 +29,7 @@ const PARAMETERS = {
 export const replicatedSet: Workload = {
   name: 'replicated-set',
   about:
-    'clients add the same few elements to a replicated set and remove them again; in a concurrent meeting adds win',
+    'clients add the same few elements to a replicated set and remove them again; an add wins over a concurrent remove',
   parameters: PARAMETERS,
   generator({ functions, parameters }) {
     const { reads, removes, elements } = parameters as ParameterValues<typeof PARAMETERS>;

@@ -20,7 +20,7 @@ export async function at(
   terminal: Terminal,
 ): Promise<number> {
   if (expression !== undefined && command.length > 0)
-    throw new UsageError('--eval: takes the place of a command; leave one of them out');
+    throw new UsageError('--eval: cannot be combined with a command');
   const [program, ...args] = command;
   const { resolved, recorded } = await openSimulated(run, new Store(store));
   const history = await recorded?.history();
@@ -58,7 +58,7 @@ function differenceText(
 ): string {
   const [before, now] = cutToDifference(recorded, replayed, width - 14);
   return [
-    `${paintErr.red.bold('✗ this is not the stored run')}: the program, a package or Momus has changed since, or it is not deterministic. All that follows is of another run`,
+    `${paintErr.red.bold('✗ this is not the stored run')}: the program, a package or Momus has changed since, or it is not deterministic. What follows comes from a different run`,
     `    ${run} diverges at event ${index}`,
     `    ${paintErr.dim('recorded')}  ${before}`,
     `    ${paintErr.dim('replayed')}  ${now}`,

@@ -68,14 +68,14 @@ async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Ca
     return localExecutor(poolFor(specs, threads));
   }
   if (threads !== undefined)
-    throw new UsageError('--threads: with --queue each worker has threads of its own');
+    throw new UsageError('--threads: with --queue each worker sets its own threads');
   return queueExecutor(queue, name);
 }
 
 async function readCampaign(file: string | undefined, flags: CampaignFlags): Promise<Campaign> {
   if (file !== undefined) {
     if (flags.seeds !== undefined)
-      throw new UsageError('--seeds: a campaign file says itself under which seeds it runs');
+      throw new UsageError('--seeds: a campaign file sets its own seeds');
     return readCampaignFile(file, registryWithAll);
   }
   const right = readCount(flags.seeds ?? '5', '--seeds');
@@ -116,19 +116,19 @@ function intro(
   const led = cells.some(({ explored }) => explored) ? ', explored' : '';
   const lines = [`campaign ${name}: ${counted(tests.size, 'test')} on ${where}, ${what}${led}`];
   if (resumed > 0)
-    lines.push(`goes on after ${counted(resumed, 'run')} of the last time (--fresh begins anew)`);
+    lines.push(`resuming after ${counted(resumed, 'run')} (--fresh starts over)`);
   if (otherBuild !== undefined)
-    lines.push(`begins anew: the one that was interrupted ran on another build of Momus, ${otherBuild}`);
+    lines.push(`starting over: the interrupted campaign ran on another build of Momus, ${otherBuild}`);
   return lines.join('\n');
 }
 
 const ENDINGS: Readonly<Record<Ending, string>> = {
   seeds: '',
-  failures: 'stopped at the failures that it was to find',
-  distinct: 'stopped at the distinct failures that it was to find',
-  runs: 'stopped after the runs that it was given',
-  time: 'stopped after the time that it was given',
-  interrupted: 'interrupted; the same command goes on from here',
+  failures: 'stopped at the limit on failures',
+  distinct: 'stopped at the limit on distinct failures',
+  runs: 'stopped at the limit on runs',
+  time: 'stopped at the time limit',
+  interrupted: 'interrupted; run the same command to resume',
 };
 
 function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Terminal): string {

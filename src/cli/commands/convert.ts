@@ -19,7 +19,7 @@ export async function convert(
   if (formatByName(to) === undefined)
     throw new UsageError(`${to}: the name does not say in which format to write; end it in .jsonl or .edn`);
   if (existsSync(to) && flags.force !== true)
-    throw new UsageError(`${to}: exists already; --force replaces it`);
+    throw new UsageError(`${to}: already exists; --force replaces it`);
   const { history, warnings } = await readHistory(from, { format, processes: 'any' });
   for (const { message } of warnings) terminal.err(terminal.paintErr.yellow(message));
   writeHistory(to, history);

@@ -17,7 +17,7 @@ export function listImages(flags: ImagesFlags, terminal: Terminal): number {
   const cache = new ImageCache();
   const images = cache.list();
   if (flags.json) terminal.out(jsonOutput({ folder: cache.folder, images }));
-  else if (images.length === 0) terminal.out(`no image is kept in ${cache.folder}`);
+  else if (images.length === 0) terminal.out(`no image is cached in ${cache.folder}`);
   else
     terminal.out(
       table(

@@ -11,7 +11,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 export async function serve(flags: ServeFlags, terminal: Terminal): Promise<number> {
   const store = new Store(flags.store);
   if (!statsAt(store.folder)?.isDirectory())
-    throw new UsageError(`${store.folder} is no store; momus test makes one, and --store names another`);
+    throw new UsageError(`${store.folder} is not a store; momus test creates one, and --store names another`);
   const port = flags.port === undefined ? undefined : readCount(flags.port, '--port', 65_535);
   const { url, close } = await serveStore(store, terminal.momus, port);
   terminal.out(`${store.folder} is shown at ${url} (Ctrl-C ends it)`);

@@ -55,7 +55,7 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
 function refuseOther(run: string, valid: Validity | undefined, repeats: boolean, replay: string): void {
   if (!repeats)
     throw new UsageError(
-      `${run}: doesn't repeat, so its futures would say nothing: the program has changed since, or isn't deterministic; ${replay} shows the difference`,
+      `${run}: does not replay, so its branches would prove nothing: the program has changed since, or isn't deterministic; ${replay} shows the difference`,
     );
   if (valid !== false)
     throw new UsageError(`${run}: ${valid === true ? 'is valid' : 'has no verdict'}, so there is no failure`);

@@ -28,7 +28,7 @@ export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<nu
     await serving.stop();
     if (failure !== undefined)
       throw new UsageError(
-        `${failure.problem}; its runs were given back, mend that and start the worker again`,
+        `${failure.problem}; its runs were given back, fix that and start the worker again`,
       );
     terminal.out(`performed ${counted(serving.chunks, 'chunk')} of runs`);
     return EXIT.valid;

@@ -5,7 +5,7 @@ export function reportFile(flag: string | true, otherwise: string): string {
   if (flag === true) return otherwise;
   // `--report history.jsonl` must not write over a history.
   if (!/\.html?$/i.test(flag))
-    throw new UsageError(`--report: ${flag} is no page; give it a name that ends in .html`);
+    throw new UsageError(`--report: ${flag} is not an HTML file; give it a name that ends in .html`);
   return flag;
 }
 

@@ -18,7 +18,7 @@ export async function interruptible<T>(
     if (interrupted && signal === 'SIGHUP') return;
     if (interrupted) process.exit(EXIT.interrupted);
     interrupted = true;
-    terminal.err('stopping; what is written stays (once more to end at once)');
+    terminal.err('stopping; stored runs are kept (interrupt again to quit now)');
     void stop();
   };
   for (const signal of SIGNALS) process.on(signal, onSignal);

@@ -97,7 +97,7 @@ function Header({ store }: { readonly store: Store }) {
       <button
         type="button"
         class="plain"
-        title="A link to this very view"
+        title="A link to this view"
         onClick={() => copy(location.href.split('#')[0] + store.link)}
       >
         {copied ? 'Copied' : 'Copy link'}

@@ -5,7 +5,7 @@ import type { Store } from './view/store.ts';
 const MOUSE: readonly (readonly [string, string])[] = [
   ['wheel', 'zoom; over the names: scroll'],
   ['drag, shift + wheel', 'pan'],
-  ['click', 'all about what is there'],
+  ['click', 'show details'],
 ];
 
 /** The keys, and what the mouse does. */

@@ -4,9 +4,9 @@ import type { Store } from './view/store.ts';
 import { wholeRun } from './view/view.ts';
 
 export const KEYS: readonly (readonly [keys: string, does: string])[] = [
-  ['← →', 'one event back, or on'],
+  ['← →', 'previous or next event'],
   ['Space', 'play or pause'],
-  ['↑ ↓', 'previous or next operation of the proof'],
+  ['↑ ↓', 'previous or next operation of the counterexample'],
   ['A D', 'pan'],
   ['W S, + −', 'zoom'],
   ['P', 'the proof'],

@@ -20,6 +20,6 @@ try {
 } catch (error) {
   root.textContent =
     error instanceof NewerPageError
-      ? `This report can't be shown here: ${error.message}. Open its own file, report.html in the folder of the run.`
+      ? `This report can't be shown here: ${error.message}. Open its own file, report.html in the directory of the run.`
       : `This report can't be shown: ${error}. It needs a browser of 2023 or later.`;
 }

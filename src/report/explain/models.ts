@@ -28,7 +28,7 @@ export function explainObjectModel(name: string): Explanation {
     about,
     sections: [
       ...neighbours(stronger, implies, (other) => OBJECTS[other]!.about),
-      commands([[`momus check history.jsonl ${asks}`, 'whether a recorded history keeps it']]),
+      commands([[`momus check history.jsonl ${asks}`, 'whether a recorded history satisfies it']]),
       { heading: 'Read', blocks: [{ items: [source] }] },
     ],
   };
@@ -57,7 +57,7 @@ export function explainTransactionModel(name: ConsistencyModel): Explanation {
       ),
       ...(aliases.length === 0 ? [] : [{ heading: 'Also called', blocks: [{ text: aliases.join(', ') }] }]),
       commands([
-        ['momus check history.edn --checker list-append', 'which models a history of transactions keeps'],
+        ['momus check history.edn --checker list-append', 'which models a history of transactions satisfies'],
         ['momus check history.edn --checker rw-register', 'the same for registers'],
       ]),
     ],
@@ -72,7 +72,7 @@ export function explainAnomaly(name: AnomalyName): Explanation {
     kind: `anomaly, breaks ${propertyOf(name)}`,
     about: ANOMALIES[name],
     sections: terms(
-      'With it fall these models, and all that are stronger',
+      'Violates these models and all stronger ones',
       models.map((model) => [model, TRANSACTION_MODELS[model]] as const),
     ),
   };

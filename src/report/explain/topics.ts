@@ -92,9 +92,9 @@ function explainLiveness(
 }
 
 const BOUNDS =
-  'While faults go on no system can promise when something good will happen: in an asynchronous network consensus need not end ' +
-  '(Fischer, Lynch and Paterson 1985). So a bound counts from the moment on at which all faults are over. After the healing clients go on ' +
-  '(--recovery), then nothing is asked for a while (--settle), then final reads decide; what happened before the bound counts as no violation.';
+  'No system can guarantee progress while faults continue: in an asynchronous network, consensus need not terminate ' +
+  '(Fischer, Lynch and Paterson 1985). A time bound therefore starts when the last fault ends. After healing, the workload continues ' +
+  '(--recovery), the system is left idle (--settle), and final reads decide. Nothing before the bound counts as a violation.';
 
 function bound(within: Nanos): string {
   return within === 0 ? '' : `within ${formatDuration(within)}, `;

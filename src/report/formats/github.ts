@@ -25,7 +25,7 @@ export function annotations({ cases }: Suite): string[] {
     const more = alike.length - place;
     if (place > MAX_ANNOTATIONS) return [];
     if (place < MAX_ANNOTATIONS || more === 0) return [annotation(one)];
-    const rest = `and ${counted(more, 'spec')} more: GitHub shows ${MAX_ANNOTATIONS} of a step; its log and summary have the others`;
+    const rest = `and ${counted(more, 'spec')} more: GitHub shows ${MAX_ANNOTATIONS} per step; the rest are in its log and summary`;
     return [annotation(one, rest)];
   });
 }
@@ -71,7 +71,7 @@ export function stepSummary(suite: Suite, room = LARGEST_SUMMARY): string {
       ? [`why ${grouped(explained.length - reasons.length)} failed`]
       : []),
   ];
-  const rest = `<p>Left out, since GitHub takes no summary above 1 MiB: ${left.join(', and ')}. The log of this step has a line for each.</p>\n`;
+  const rest = `<p>Left out, since GitHub limits a summary to 1 MiB: ${left.join(', and ')}. The log of this step has a line for each.</p>\n`;
   return [
     title,
     '<table>\n<tr><th></th><th>spec</th><th>found</th></tr>\n',

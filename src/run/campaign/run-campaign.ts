@@ -142,7 +142,7 @@ export class CampaignRun {
   private stoppedBy(error: unknown): unknown {
     if (!(error instanceof StoreError)) return error;
     const done = `campaign ${this.campaign.name} stopped after ${counted(this.tally.total.runs, 'run')}`;
-    return new UsageError(`${done}: ${error.problem}; mend that, and the same command goes on from there`, {
+    return new UsageError(`${done}: ${error.problem}; fix that, then run the same command to resume`, {
       cause: error,
     });
   }

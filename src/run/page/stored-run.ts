@@ -28,7 +28,7 @@ export async function storedRun(folder: string, momus: string, orRecorded: boole
   const resolved = await resolvedIn(recorded.specFile);
   const repeated = resolved.spec.world === 'sim' ? await repeat(resolved, recorded) : undefined;
   if (repeated === undefined && resolved.spec.world === 'sim' && !orRecorded)
-    throw new UsageError('it did not repeat: the system is not deterministic, or has changed since');
+    throw new UsageError('it did not replay: the system is not deterministic, or has changed since');
   const { page, history } = repeated ?? (await readBack(folder, resolved, recorded));
   const { momus: version, node, ...record } = recorded.record;
   const verdict = JSON.parse(textIn(join(folder, VERDICT_FILE)) ?? '{}') as Pick<

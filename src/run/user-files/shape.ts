@@ -64,7 +64,7 @@ const SHAPE = {
   guarantees: z.object(
     {
       safety: z.array(oneOf(Object.keys(GUARANTEES)), 'expected a list of guarantees'),
-      liveness: z.array(promise, 'expected a list of promises; it may be empty'),
+      liveness: z.array(promise, 'expected a list of liveness guarantees; it may be empty'),
     },
     'expected { safety, liveness }, each a list',
   ),

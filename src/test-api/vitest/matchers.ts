@@ -87,7 +87,7 @@ function hold({ isNot }: MatcherState, history: History, checker: Checker) {
     pass: valid === 'unknown' ? isNot : valid,
     message: () =>
       isNot && valid === true
-        ? `expected a history that ${checker.name} refuses, but found nothing wrong`
+        ? `expected a history that ${checker.name} rejects, but it found no violation`
         : harmless(judgement(judgedOf(verdicts, history), STYLE)),
   };
 }

@@ -264,5 +264,5 @@ test('a file is known by what it begins with, whatever its name', async () => {
     expect((await readHistory(path('history'))).format).toBe(format);
   }
   writeFileSync(path('history'), 'hello\n');
-  await expect(readHistory(path('history'))).rejects.toThrow(/looks like no history format/);
+  await expect(readHistory(path('history'))).rejects.toThrow(/unrecognized history format/);
 });

@@ -33,7 +33,7 @@ test(
     }
     const before = linesOf(killed).length;
     const { stdout } = await compiled('campaign', file, '--store', killed, '--threads', '1');
-    if (before < 120) expect(stdout).toContain(`goes on after ${before} runs of the last time`);
+    if (before < 120) expect(stdout).toContain(`resuming after ${before} runs`);
     await compiled('campaign', file, '--store', whole);
     expect(linesOf(killed)).toHaveLength(120);
     expect(runsOf(killed)).toEqual(runsOf(whole));
@@ -54,12 +54,12 @@ test(
     running.kill('SIGINT');
     const { exitCode, stdout, stderr } = await running;
     expect(exitCode).toBe(130);
-    expect(stderr).toContain('stopping; what is written stays');
-    expect(stdout).toContain('interrupted; the same command goes on from here');
+    expect(stderr).toContain('stopping; stored runs are kept');
+    expect(stdout).toContain('interrupted; run the same command to resume');
     const before = linesOf(store).length;
     writeFileSync(file, `${CAMPAIGN.replace('1..60', 'forever')}\nstop: { runs: ${before + 3} }`);
     const again = await compiled('campaign', file, '--store', store);
-    expect(again.stdout).toContain(`goes on after ${before} runs`);
+    expect(again.stdout).toContain(`resuming after ${before} runs`);
     expect(linesOf(store)).toHaveLength(before + 3);
   },
   SLOW,

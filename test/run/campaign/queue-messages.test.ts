@@ -35,7 +35,7 @@ test.each([
   ],
   ['seeds without end', { ...sentChunk(chunk), seeds: Array(100_000).fill(1) }],
 ])('a job with %s is refused', (_, job) => {
-  expect(() => readChunk(overTheWire(job))).toThrow(/^a job that is no chunk of runs: /);
+  expect(() => readChunk(overTheWire(job))).toThrow(/^invalid job: /);
 });
 
 test('of an answer nothing is used but what a campaign asked for', () => {
@@ -50,7 +50,7 @@ test.each([
   ['the same run twice', { reports: [line, line].map((one) => ({ line: one, took: 1, hasWhole: false })) }],
   ['no number', { reports: [{ line: { ...line, events: '../x' }, took: 1, hasWhole: false }] }],
 ])('an answer with %s ends the campaign with a clear line', (_, answer) => {
-  expect(() => readAnswer(answer, chunk)).toThrow(/^--queue: an answer that no worker gives .*somebody else/);
+  expect(() => readAnswer(answer, chunk)).toThrow(/^--queue: invalid response from a worker .*somebody else/);
 });
 
 test('a whole run is taken only for the test that it was asked for, since it is stored under its name', () => {
@@ -61,7 +61,7 @@ test('a whole run is taken only for the test that it was asked for, since it is 
   expect(readWhole(whole, line, chunk)).toEqual(whole);
   const elsewhere = { ...whole, outcome: { ...whole.outcome, spec: { ...spec, system: '../../x' } } };
   expect(() => readWhole(elsewhere, line, chunk)).toThrow('a run of another test');
-  expect(() => readWhole(undefined, line, chunk)).toThrow(/no worker gives/);
+  expect(() => readWhole(undefined, line, chunk)).toThrow(/invalid response from a worker/);
 });
 
 test('a worker runs built-in systems, and files of its folder wherever links lead', () => {
@@ -81,5 +81,5 @@ test('a worker runs built-in systems, and files of its folder wherever links lea
       `runs systems in ${realpathSync(folder)} only (--systems), and ${path} is ${realpathSync(outside)} there`,
     );
   expect(own(join(folder, 'none.mjs'))).toMatch(/^finds no file /);
-  expect(() => onlySystemsIn(join(folder, 'mine.mjs'))).toThrow(/^--systems: .* is no folder/);
+  expect(() => onlySystemsIn(join(folder, 'mine.mjs'))).toThrow(/^--systems: .* is not a directory/);
 });

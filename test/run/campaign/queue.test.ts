@@ -117,7 +117,7 @@ test.each([
     'redis://127.0.0.1:1',
     /can't reach Redis at redis:\/\/127\.0\.0\.1:1: .*ECONNREFUSED.*; is the server running\?/,
   ],
-  ['localhost:6379', /"localhost:6379" is no address; write redis:\/\/host:6379/],
+  ['localhost:6379', /"localhost:6379" is not an address; write redis:\/\/host:6379/],
 ])('a queue at %s is refused in one line', async (url, message) => {
   const { code, err } = await momus('campaign', file, '--queue', url, '--store', temporary('refused'));
   expect(code).toBe(64);

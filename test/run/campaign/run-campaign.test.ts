@@ -228,7 +228,7 @@ test('a disk that is full stops the campaign; runs under way count for nothing, 
   };
   const stopped = new CampaignRun(campaign, store, false);
   await expect(stopped.perform(executorWith(fill))).rejects.toThrow(
-    /^campaign c stopped after \d+ runs: can't store runs in .*: the disk is full \(ENOSPC\); mend that/,
+    /^campaign c stopped after \d+ runs: can't store runs in .*: the disk is full \(ENOSPC\); fix that/,
   );
   renameSync(`${index}.aside`, index);
   const done = linesOf(store).length;
@@ -245,7 +245,7 @@ test('a store that is deleted meanwhile stops the campaign, and is not made agai
   const store = newStore();
   const run = new CampaignRun(campaignOf('systems: [abd]\nseeds: 1..90'), store, false);
   const remove = () => rmSync(store.folder, { recursive: true });
-  await expect(run.perform(executorWith(remove))).rejects.toThrow(/was deleted while the campaign went on/);
+  await expect(run.perform(executorWith(remove))).rejects.toThrow(/was deleted while the campaign was running/);
   expect(existsSync(store.folder)).toBe(false);
 });
 

@@ -108,7 +108,7 @@ test('an algorithm stops at a moment on a host, and goes on when the debugger le
   tool.leave();
   const { out, err } = await ended;
   expect(out).toContain('✓ the same run');
-  expect(err).toContain('the run goes on without it');
+  expect(err).toContain('the run continues without it');
 });
 
 test('a run stops in the test itself where the violation shows', async () => {
@@ -123,8 +123,8 @@ test('a run stops in the test itself where the violation shows', async () => {
 
 test.each([
   [['--at', '1s'], /^momus: --at: .*add --inspect/],
-  [['--inspect=1.2.3.4:99999'], /^momus: --inspect: "1\.2\.3\.4:99999" is no address; write \[host:\]port/],
-  [['--inspect=::1'], /^momus: --inspect: "::1" is no address/],
+  [['--inspect=1.2.3.4:99999'], /^momus: --inspect: "1\.2\.3\.4:99999" is not an address; write \[host:\]port/],
+  [['--inspect=::1'], /^momus: --inspect: "::1" is not an address/],
   [['--inspect', '--node', 'n9'], /^momus: --node: no "n9"/],
 ])('%s is refused', async (flags, message) => {
   expect((await momus('replay', 'register-1', ...flags, '--store', store)).err).toMatch(message);

@@ -62,7 +62,7 @@ export function choice({ checker, model, initial, initialKeys }: CheckFlags): Ch
 function unsupported(what: string, { initial, initialKeys }: InitialValues): UsageError {
   if (initialKeys !== undefined)
     return new UsageError(
-      `--initial-keys: is about transactions on registers, and ${what} does not take it; --initial gives one value for all registers or counters`,
+      `--initial-keys: applies to transactions on registers, and ${what} does not take it; --initial gives one value for all registers or counters`,
     );
   return new UsageError(
     `--initial: ${what} cannot start with ${printable(JSON.stringify(initial))}; registers take any initial value, counters and semaphores a number, --model bank the balances`,
@@ -115,7 +115,7 @@ function suitedOf(history: History, file: string, initial?: InitialValues): Chos
     return { checkers: [...checkers, crashes()], takenFor: suited.what };
   }
   if (vocabularyOf(history).functions.size === 0)
-    throw new UsageError(`${file}: no client did anything in this history`);
+    throw new UsageError(`${file}: this history has no client operations`);
   throw new UsageError(
     `${file}: say what to check it against with --checker or --model; ${functionsOf(history)}`,
   );
@@ -134,7 +134,7 @@ export function refuseCompletionsAlone(
   if (blind === undefined || !type.some((code, i) => code === OK && process[i] !== NEMESIS)) return;
   if (type.some((code, i) => code === INVOKE && process[i] !== NEMESIS)) return;
   throw new UsageError(
-    `${file}: holds completions only, and ${blind.name} needs invocations too; only transactions can be judged without`,
+    `${file}: holds completions only, and ${blind.name} needs invocations too; only transactions can be checked without them`,
   );
 }
 
@@ -167,5 +167,5 @@ function readKeys(text: string): Readonly<Record<string, unknown>> {
   const keys = readJson('--initial-keys', text);
   if (typeof keys === 'object' && keys !== null && !Array.isArray(keys))
     return keys as Record<string, unknown>;
-  throw new UsageError(`--initial-keys: ${inQuotes(text)} names no keys; write {"x":0,"1":4}`);
+  throw new UsageError(`--initial-keys: ${inQuotes(text)} is not an object of keys; write {"x":0,"1":4}`);
 }

@@ -22,7 +22,7 @@ export async function confirm(run: string, flags: ConfirmFlags, terminal: Termin
   const times = readCount(flags.times, '--times');
   const resolved = await openSpec(run, flags.store);
   if (!isSimulated(resolved.spec.world))
-    throw new UsageError(`${run}: is a run in real time already; momus replay ${run} makes another one`);
+    throw new UsageError(`${run}: already ran in real time; momus replay ${run} runs it again`);
   // Before the run is repeated, since it may have to be asked again as root.
   const pool = flags.script === undefined ? poolFor([{ world: STAGE }], undefined) : undefined;
   const failed = { resolved, ...(await runJudgedInThread(resolved)) };
@@ -73,7 +73,7 @@ function sayHowLong(
   const about = formatDuration(Math.ceil(all / MINUTE) * MINUTE);
   err(
     paintErr.yellow(
-      `in real time this takes at least ${about}; ${ofRun('shrink', { momus, ...place })} finds a shorter run, which can be confirmed in its place`,
+      `in real time this takes at least ${about}; ${ofRun('shrink', { momus, ...place })} finds a shorter run, which can be confirmed instead`,
     ),
   );
 }

@@ -18,7 +18,7 @@ export type Failed = Awaited<ReturnType<typeof runJudgedInThread>> & { readonly 
 
 /** `3 of 12 runs in real time, 2 broke the same promise` */
 export function progressOf(so: StagedRuns | undefined, times: number): string {
-  return `${so?.runs ?? 0} of ${counted(times, 'run')} in real time, ${so?.shown ?? 0} broke the same promise`;
+  return `${so?.runs ?? 0} of ${counted(times, 'run')} in real time, ${so?.shown ?? 0} showed the same violation`;
 }
 
 /** Prints how often a failure came in real time, and keeps the first run that shows it. */
@@ -50,8 +50,8 @@ export function sentencesOf(
 ): string[] {
   const answer =
     shown > 0
-      ? `${grouped(shown)} of ${counted(runs, 'run')} ${which} ${shown === 1 ? 'breaks' : 'break'} the same promise (${kind}).`
-      : `Not seen in ${counted(runs, 'run')} ${which} (${kind}). That proves nothing: the moment may be rare there.`;
+      ? `${grouped(shown)} of ${counted(runs, 'run')} ${which} ${shown === 1 ? 'shows' : 'show'} the same violation (${kind}).`
+      : `Not seen in ${counted(runs, 'run')} ${which} (${kind}). That proves nothing: the timing may be rare there.`;
   return [
     answer,
     ...(others === 0 ? [] : [`${counted(others, 'run')} failed in another way.`]),

@@ -36,9 +36,9 @@ export async function writeScript(
   terminal: Terminal,
 ): Promise<number> {
   // Before the search, which takes its time.
-  if (!existsSync(dirname(file))) throw new UsageError(`--script: there is no folder ${dirname(file)}`);
+  if (!existsSync(dirname(file))) throw new UsageError(`--script: there is no directory ${dirname(file)}`);
   if (existsSync(file) && !(isFile(file) && readFileSync(file, 'utf8').startsWith(FIRST_LINE)))
-    throw new UsageError(`--script: ${file} exists, and is no script of this kind; name another file`);
+    throw new UsageError(`--script: ${file} exists, and was not written by momus confirm; name another file`);
   const pool = poolOf(undefined);
   const stopping = new AbortController();
   let now: ScriptRuns | undefined;
@@ -88,7 +88,7 @@ async function smallestOf(
   pool: RunPool,
 ): Promise<ScriptedRun & { readonly nanos: number }> {
   if (resolved.kind !== 'function')
-    refuseScript('its system runs in Momus itself; a test that is a function starts programs');
+    refuseScript('its system runs in Momus itself; only a function test starts programs');
   // Before the search, too.
   scriptableTest(resolved);
   const failure = likeFirst(outcome);

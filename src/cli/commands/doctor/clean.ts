@@ -14,7 +14,7 @@ export async function cleanUp(
   else {
     if (cleaned.length > 0) out(`${counted(cleaned.length, 'dead run')} cleaned away`);
     for (const failure of failures) out(`${paint.red('✗')} ${failure}`);
-    if (cleaned.length + failures.length === 0) out('no dead run has left anything behind');
+    if (cleaned.length + failures.length === 0) out('nothing to clean up');
   }
   return failures.length === 0 ? EXIT.valid : EXIT.invalid;
 }

@@ -116,7 +116,7 @@ export async function doctor(
   if (dead.length > 0) {
     terminal.out(`\n${paint.bold('Left behind by runs whose controller was killed')}`);
     for (const lease of dead) terminal.out(`  run ${lease.id}: ${remains(lease).join(', ') || 'its mark'}`);
-    terminal.out(`  ${terminal.momus} doctor --clean takes it away`);
+    terminal.out(`  ${terminal.momus} doctor --clean removes it`);
   }
   return ok ? EXIT.valid : EXIT.invalid;
 }

@@ -44,7 +44,7 @@ export async function examineHosts(
   const ok = hosts.every(({ programs }) => programs.every(({ isMissing }) => !isMissing));
   if (flags.json) terminal.out(jsonOutput({ ok, hosts }));
   else terminal.out(hosts.map((host) => describe(host, terminal)).join('\n\n'));
-  if (!ok && !flags.json) terminal.out('\n  --install brings what is missing');
+  if (!ok && !flags.json) terminal.out('\n  --install installs what is missing');
   return ok ? EXIT.valid : EXIT.invalid;
 }
 

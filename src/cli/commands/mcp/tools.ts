@@ -9,7 +9,7 @@ export interface CommandTool<Input = unknown> {
   readonly commandLine: (input: Input, store: string) => readonly string[];
 }
 
-const run = z.string().describe('id of a stored run, as other tools name it');
+const run = z.string().describe('id of a stored run, as returned by other tools');
 const moment = z.string().regex(/^\d/).describe('virtual time since the run began, with its unit: 21.3s');
 
 /** The command line for some flags that have a value, then for names, which may look like flags. */
@@ -33,7 +33,7 @@ function tool<Input>(described: CommandTool<Input>): CommandTool {
 export const TOOLS: Readonly<Record<string, CommandTool>> = {
   test: tool({
     description:
-      'Runs a test under injected faults, once or under many seeds, and checks what clients saw. The answer names the violation with its operations, and the id of each run that was kept.',
+      'Runs a test under injected faults with one or many seeds, and checks the histories. Returns each violation with its operations, and the ids of the stored runs.',
     input: z.object({
       test: z.string().describe('a test file (./tickets.test.mjs), or a built-in system (raft)'),
       name: z.string().optional().describe('only the test with this name'),
@@ -53,22 +53,22 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
     },
   }),
   show: tool({
-    description: 'Says what came of a stored run: what failed, why, and what to do next.',
+    description: 'Shows the result of a stored run: what failed, why, and what to do next.',
     input: z.object({
       run: run.optional().describe('default: the newest'),
-      json: z.boolean().optional().describe('the whole record, for programs'),
+      json: z.boolean().optional().describe('return the complete run record as JSON'),
     }),
     isReadOnly: true,
     commandLine: ({ run, json }, store) => line('show', { json, store }, run),
   }),
   log: tool({
     description:
-      'Repeats a run exactly and prints all that happened between two moments: messages, faults, disk calls, output of programs. Ask for a second or less, around the time of the violation.',
+      'Replays a run and prints its trace between two times: messages, faults, disk calls, program output. Request a second or less, around the time of the violation.',
     input: z.object({
       run,
       from: moment,
       to: moment,
-      node: z.string().optional().describe('only what concerns this host'),
+      node: z.string().optional().describe('show only this host'),
     }),
     isReadOnly: false,
     commandLine: ({ run, from, to, node }, store) =>
@@ -76,7 +76,7 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
   }),
   confirm: tool({
     description:
-      'Stages a failed run in real time, against real processes, and counts how often it breaks the same promise there. For reports to others.',
+      'Reproduces a failed run in real time, with real processes, and counts how often the same violation occurs. Use it before reporting a bug.',
     input: z.object({
       run,
       times: z.int().positive().optional().describe('how many runs (default: 12)'),
@@ -84,7 +84,7 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
         .string()
         .optional()
         .describe(
-          'a new file, repro.mjs: writes a script of plain Node that shows the failure, and runs that',
+          'a new file, such as repro.mjs: writes and runs a plain Node.js script that reproduces the failure',
         ),
     }),
     isReadOnly: false,
@@ -106,7 +106,7 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
   }),
   at: tool({
     description:
-      'Runs a command on a host as it was at a moment of a run: asks its database, reads its files, sends it a request. The run itself stays as it is. For Node programs in the simulator, and nodes of algorithms, an expression reaches their variables.',
+      'Runs a command on a host as it was at a given moment of a run, for example to query its database or read its files. The run is not changed. For simulated Node.js programs and actors, an expression can read their variables.',
     input: z.object({
       run,
       moment: z.string().describe('virtual time since the run began (21.3s), or "violation"'),
@@ -115,7 +115,7 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
         .array(z.string())
         .default([])
         .describe('the program and its arguments: ["psql", "-c", "select * from seats"]'),
-      expression: z.string().optional().describe('JavaScript in place of a command: orders.size'),
+      expression: z.string().optional().describe('a JavaScript expression instead of a command: orders.size'),
     }),
     isReadOnly: true,
     commandLine: ({ run, moment, host, command, expression }, store) =>
@@ -132,7 +132,7 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
       'Checks a history that was recorded by any tool (JSON Lines, EDN of Jepsen ...): is it linearizable, serializable, without lost elements?',
     input: z.object({
       file: z.string(),
-      checker: z.string().optional().describe('default: found out by what the history holds'),
+      checker: z.string().optional().describe('default: inferred from the history'),
     }),
     isReadOnly: true,
     commandLine: ({ file, checker }) => line('check', { checker }, file),

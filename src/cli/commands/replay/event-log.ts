@@ -26,7 +26,7 @@ export function eventLog(
   if (!log) {
     for (const [name, value] of Object.entries({ ...(inspect === undefined && { node }), from, to }))
       if (value !== undefined)
-        throw new UsageError(`--${name}: says which part of the log to print; add --log`);
+        throw new UsageError(`--${name}: selects a part of the log; add --log`);
     return undefined;
   }
   // The hosts of a function test are known only once it runs.
@@ -56,7 +56,7 @@ export function eventLog(
     },
     end() {
       flush();
-      if (isEmpty) terminal.err('nothing happened there and then; see --node, --from and --to');
+      if (isEmpty) terminal.err('no events match; see --node, --from and --to');
       else if (!json) terminal.out('');
     },
   };

@@ -31,7 +31,7 @@ export async function inspector(
   terminal: Terminal,
 ): Promise<InspectedReplay | undefined> {
   if (inspect === undefined) {
-    if (at !== undefined) throw new UsageError('--at: says where a debugger stops first; add --inspect');
+    if (at !== undefined) throw new UsageError('--at: sets where the debugger pauses first; add --inspect');
     return undefined;
   }
   const { spec } = resolved;
@@ -75,7 +75,7 @@ export function addressIn(text: string): typeof USUAL {
   const found = /^()(\d+)$/.exec(text) ?? /^(\[.*\]|[^:]*)(?::(\d+))?$/.exec(text);
   const [, host = '', port = USUAL.port] = found ?? [];
   if (found === null || Number(port) > 65_535)
-    throw new UsageError(`--inspect: ${inQuotes(text)} is no address; write [host:]port, as in 9230`);
+    throw new UsageError(`--inspect: ${inQuotes(text)} is not an address; write [host:]port, as in 9230`);
   return { host: host.replace(/^\[(.*)\]$/, '$1') || USUAL.host, port: Number(port) };
 }
 
@@ -85,7 +85,7 @@ function textOf(
   { kind, spec }: ResolvedSpec,
 ): string {
   if (news === 'attached') return 'Debugger attached.';
-  if (news === 'detached') return 'Debugger detached; the run goes on without it.';
+  if (news === 'detached') return 'Debugger detached; the run continues without it.';
   const { listening } = news;
   const port = listening.slice(listening.lastIndexOf(':') + 1);
   const real = kind === 'function' ? realPrograms(spec) : '';

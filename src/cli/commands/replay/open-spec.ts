@@ -24,7 +24,7 @@ export async function openSimulated(
   const { world } = resolved.spec;
   if (!isSimulated(world))
     throw new UsageError(
-      `${run}: time is real in the ${world} world, so nobody can go back to a moment of its runs`,
+      `${run}: time is real in the ${world} world, so its runs cannot be rewound`,
     );
   return { resolved, recorded };
 }
@@ -41,7 +41,7 @@ export async function openSaved(file: string): Promise<SavedTest> {
   if (system === undefined) throw new UsageError(`${file}: names no system`);
   if (seed === undefined)
     throw new UsageError(
-      `${file}: has no seed, so there is nothing to repeat; run it with momus test --spec`,
+      `${file}: has no seed, so there is nothing to replay; run it with momus test --spec`,
     );
   return {
     resolved: resolveSpec({ ...data, system, seed }, await registryWith(data), locate),

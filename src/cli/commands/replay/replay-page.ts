@@ -62,7 +62,7 @@ export async function showRecorded(
 ): Promise<number> {
   if (recorded?.valid === undefined)
     throw new UsageError(
-      '--report: only a stored run of the real world that came to its end has anything to show',
+      '--report: a real-time run can be shown only if it was stored and ran to its end',
     );
   const folder = dirname(recorded.specFile);
   const file = reportFile(report, join(folder, REPORT_FILE));

@@ -127,7 +127,7 @@ async function runAgain(
 ): Promise<number> {
   if (flags.inspect !== undefined)
     throw new UsageError(
-      `--inspect: time is real in the ${resolved.spec.world} world, so it can't stand still`,
+      `--inspect: time is real in the ${resolved.spec.world} world, so a debugger cannot stop it`,
     );
   if (flags.diagram !== undefined || flags.log)
     throw new UsageError(
@@ -137,7 +137,7 @@ async function runAgain(
   if (flags.json || recorded === undefined) return code;
   const before = recorded.valid;
   const was = before === undefined ? 'has no verdict' : `was ${VALIDITY[String(before)]}`;
-  const why = `the ${resolved.spec.world} world has real time and chance, so this is another run of the same spec`;
+  const why = `the ${resolved.spec.world} world has real time and real randomness, so this is another run of the same spec`;
   terminal.out(`  ${terminal.paint.dim(`${why}; ${run} ${was}`)}`);
   return code;
 }

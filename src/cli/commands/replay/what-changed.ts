@@ -24,7 +24,7 @@ export function whatChanged(
     ...versions.map(([name, was, is]) => `it was recorded with ${name} ${was}, and this is ${is}`),
     ...(isUnmodified && majorOf(before.node) !== majorOf(now.node)
       ? [
-          `it was recorded on Node ${before.node.slice(1)}, and this is ${now.node.slice(1)}: unmodified programs run alike only on the same major version`,
+          `it was recorded on Node ${before.node.slice(1)}, and this is ${now.node.slice(1)}: unmodified programs replay only on the same major version`,
         ]
       : []),
     ...(isOtherMomus(before, now)

@@ -36,7 +36,7 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const resolved = await openSpec(run, flags.store);
   if (!isSimulated(resolved.spec.world))
     throw new UsageError(
-      `${run}: runs of the ${resolved.spec.world} world can't be shrunk, since they can't be repeated exactly`,
+      `${run}: runs of the ${resolved.spec.world} world can't be shrunk, since they are not deterministic`,
     );
   const file = flags.to ?? `${basename(run).replace(/\.ya?ml$/, '')}-small.yaml`;
   const smallest = new SmallestFile(file, flags.to !== undefined, momus);

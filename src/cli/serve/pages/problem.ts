@@ -5,6 +5,6 @@ import { frame } from './frame.ts';
 export function problemPage(store: string, title: string, message: string): string {
   return frame(
     { title, store },
-    markup`<h1>${title}</h1><p class="message">${message}</p><p><a href="/">All that is stored</a></p>`,
+    markup`<h1>${title}</h1><p class="message">${message}</p><p><a href="/">All stored runs</a></p>`,
   );
 }

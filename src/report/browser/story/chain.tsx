@@ -53,7 +53,7 @@ export function Chain({ store, finding }: { readonly store: Store; readonly find
       </ol>
       {behind > 0 && (
         <p class="soft">
-          In the order of their answers. The read returned <b class="accent">{found}</b>, although{' '}
+          In order of completion. The read returned <b class="accent">{found}</b>, although{' '}
           {behind === 1 ? 'a newer write' : `${behind} newer writes`} had been acknowledged before it began.
         </p>
       )}

@@ -17,7 +17,7 @@ export function OperationDetails({ store, op }: { readonly store: Store; readonl
   return (
     <>
       <p class="kicker">
-        {number > 0 && <i class="badge">{number}</i>} Operation {number > 0 && 'of the proof'}
+        {number > 0 && <i class="badge">{number}</i>} Operation {number > 0 && 'of the counterexample'}
       </p>
       <h1 class="code">{asked(run, op)}</h1>
       <Facts

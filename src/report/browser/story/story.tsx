@@ -105,7 +105,7 @@ function Passed({ run: { header } }: { readonly run: Run }) {
   ) : (
     <>
       <p class="kicker">? unknown</p>
-      <h1>Not all could be checked</h1>
+      <h1>The check is incomplete</h1>
       {doubtful.map(({ name, text }) => (
         <p key={name}>
           {name}: {text}

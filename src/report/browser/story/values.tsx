@@ -11,7 +11,7 @@ export function Values({ store, values }: { readonly store: Store; readonly valu
   if (found.length === 0) return null;
   return (
     <section>
-      <h2>Where its values stand</h2>
+      <h2>Where its values appear</h2>
       <ul class="values">
         {found.map(([value, places]) => (
           <li key={value}>

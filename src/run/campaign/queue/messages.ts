@@ -97,9 +97,9 @@ export function sentChunk(chunk: Chunk): SentChunk {
 /** The chunk in a job of the queue. Throws a `UsageError` for what no campaign of this build sends. */
 export function readChunk(data: unknown): Chunk {
   const tooNew = whyTooNew('message', data);
-  if (tooNew !== undefined) throw new UsageError(`a job that is no chunk of runs: ${tooNew}`);
+  if (tooNew !== undefined) throw new UsageError(`invalid job: ${tooNew}`);
   const parsed = chunkSchema.safeParse(data);
-  if (!parsed.success) throw new UsageError(`a job that is no chunk of runs: ${firstIssue(parsed.error)}`);
+  if (!parsed.success) throw new UsageError(`invalid job: ${firstIssue(parsed.error)}`);
   // The schema has the shape of a spec; the thread that runs it resolves it again, and so finds what its names stand for.
   return { ...parsed.data, spec: withStoredSemantics(parsed.data.spec) as unknown as TestSpec };
 }
@@ -141,6 +141,6 @@ function firstIssue(error: z.ZodError): string {
 
 function foreign(what: string): UsageError {
   return new UsageError(
-    `--queue: an answer that no worker gives (${what}); does somebody else write to this Redis? The same command goes on from here`,
+    `--queue: invalid response from a worker (${what}); does somebody else write to this Redis? Run the same command to resume`,
   );
 }

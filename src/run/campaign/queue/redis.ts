@@ -151,7 +151,7 @@ async function connect(
   retry: (times: number) => number | null,
 ): Promise<Redis> {
   if (!/^rediss?:\/\//.test(url))
-    throw new UsageError(`--queue: ${inQuotes(shownUrl(url))} is no address; write redis://host:6379`);
+    throw new UsageError(`--queue: ${inQuotes(shownUrl(url))} is not an address; write redis://host:6379`);
   let connected = false;
   const redis = new RedisClient(url, {
     lazyConnect: true,

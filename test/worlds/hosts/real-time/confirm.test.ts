@@ -41,7 +41,7 @@ test('a power loss of virtual time takes deposits in real time, too', async ({ s
   await momus('test', join(folder, 'bank.test.mjs'), '--seed', '1', '--store', store);
   const run = 'bank.test-deposits_survive-1';
   const { code, out } = await momus('confirm', run, '--times', '1', '--store', store);
-  expect(out).toMatch(/^1 of 1 run in real time breaks the same promise \(out-of-bounds\)\./);
+  expect(out).toMatch(/^1 of 1 run in real time shows the same violation \(out-of-bounds\)\./);
   expect(code).toBe(1);
   const kept = JSON.parse((await momus('show', `${run}-2`, '--json', '--store', store)).out);
   expect(kept).toMatchObject({ valid: false, spec: { world: 'linux' } });
