@@ -57,7 +57,7 @@ export function refuseScript(
   if (names !== null && until !== undefined)
     mistakes.add(
       ['script', 'until'],
-      'until: only for tests that are functions; timeLimit says how long clients and faults go on',
+      'until: only for function tests; timeLimit sets the duration of the workload and the faults',
     );
   for (const [i, { thread, node }] of operations.entries()) {
     const path = ['script', 'operations', i];
@@ -74,7 +74,7 @@ export function refuseScript(
       continue;
     }
     if (names !== null && 'afterCalls' in fault)
-      mistakes.add([...path, 'afterCalls'], 'afterCalls: only for tests that are functions');
+      mistakes.add([...path, 'afterCalls'], 'afterCalls: only for function tests');
     const named = namedBy(fault).filter((name) => name !== CLIENTS || !FOR_CLIENTS.includes(fault.kind));
     for (const name of named) refuseNode(name, 'node' in fault ? [...path, 'node'] : path);
   }

@@ -77,13 +77,13 @@ function outsideModel(nemesis: string, excess: readonly string[], model: SystemM
   const flags = excess.map((part) => `--${part.replace('nodes ', 'node-faults ')}`).join(' ');
   return (
     `nemesis ${nemesis} goes beyond the model of this test (${formatModel(model)}): it needs ${excess.join(', ')}; ` +
-    `widen the model (${flags}), or go on all the same with --beyond-model`
+    `widen the model (${flags}), or run it anyway with --beyond-model`
   );
 }
 
 function moreThanBorne(nemesis: string, liars: string, { system, bears = 0 }: FaultBounds): string {
   return (
     `nemesis ${nemesis}: ${liars}, and ${system.name} tolerates ${bears === 0 ? 'none' : bears}; ` +
-    'go on all the same with --beyond-model'
+    'run it anyway with --beyond-model'
   );
 }

@@ -39,7 +39,7 @@ export const atHalt: AtHalt = async (run, given) => {
   else {
     const { evaluate } = hosts;
     if (evaluate === undefined)
-      refuse('its programs are no simulated ones: an expression needs one for Node');
+      refuse('its programs are not simulated: an expression needs a simulated Node.js program');
     visit.evaluate(task.expression, (expression, done) => {
       const why = evaluate(host, expression, done);
       if (why !== null) refuse(why);

@@ -7,9 +7,9 @@ import { statsAt } from '../../core/runtime/stats-at.ts';
 export function savedSpecs(dir: string): string[] {
   const stats = statsAt(dir);
   if (stats === undefined)
-    throw new UsageError(`${dir}: no such folder; momus save RUN ${dir} makes it and puts a spec there`);
+    throw new UsageError(`${dir}: no such directory; momus save RUN ${dir} creates it and puts a spec there`);
   if (!stats.isDirectory())
-    throw new UsageError(`${dir}: is no folder; name one with spec files (momus replay runs a single one)`);
+    throw new UsageError(`${dir}: is not a directory; name one with spec files (momus replay runs a single one)`);
   const files = readdirSync(dir).filter((name) => /\.ya?ml$/.test(name));
   if (files.length === 0)
     throw new UsageError(`${dir}: has no spec files (*.yaml); momus save RUN ${dir} puts one there`);

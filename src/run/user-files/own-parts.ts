@@ -25,7 +25,10 @@ export interface Named {
 /** A user-defined workload, for a system that serves the functions of a built-in workload. */
 export type UserWorkload = Pick<Workload, 'generator' | 'checkers'> &
   Partial<Pick<Workload, 'about' | 'parameters' | 'afterHealing' | 'finale'>> & {
-    /** The workload whose functions it uses, as `register` with read, write and cas; default: the first that the system serves. */
+    /**
+     * The built-in workload whose functions it uses, such as `register` with read, write and cas; default:
+     * the first that the system serves.
+     */
     readonly like?: string;
   };
 

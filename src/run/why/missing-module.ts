@@ -11,6 +11,6 @@ export function refuseMissingModule({ verdicts }: Pick<Outcome, 'verdicts'>): vo
   const name = anomalies.map(({ message }) => MISSING.exec(message)?.[1]).find((one) => one !== undefined);
   if (name === undefined) return;
   throw new UsageError(
-    `the run failed because "${name}" is missing, which has nothing to do with chance: install or add it, and test again`,
+    `the run failed because "${name}" is missing, which does not depend on the seed: install or add it, and test again`,
   );
 }

@@ -43,7 +43,10 @@ const TIMEOUT = 3_600_000;
 
 const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
 
-/** Declares a test for each seed, which runs a spec or spec file. A failure has the explanation, and the command that repeats the run. */
+/**
+ * Declares a test for each seed, which runs a spec or spec file. A failure has the explanation, and the
+ * command that replays the run.
+ */
 function each(seeds: readonly Seed[]) {
   return (name: string, spec: SimulationSpec | string, more?: MoreChecks): void => {
     const all = new SeedsOfTest(name, seeds.length);

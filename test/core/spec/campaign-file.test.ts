@@ -117,7 +117,7 @@ test.each([
   ],
   [
     'systems: [echo]\nseeds: 1\nexclude: [{ workload: whisper }]',
-    'c.yaml:3:11: excludes nothing: no test of the matrix is like that',
+    'c.yaml:3:11: excludes nothing: no test of the matrix matches',
   ],
   [
     'systems: [echo]\nseeds: 1\nexclude: [{}]',
@@ -137,7 +137,7 @@ test.each([
     'c.yaml:3:10: explore: expected true or false, not a text',
   ],
   ['seeds: 1', 'c.yaml: no test is left; name systems, or exclude less'],
-  ['systems: [echo]', 'c.yaml:1:1: seeds: say under which, as in 1..100'],
+  ['systems: [echo]', 'c.yaml:1:1: seeds: specify the seeds, as in 1..100'],
 ])('%j is refused with its place', (text, line) => {
   expect(mistakes(text)).toEqual([line]);
 });

@@ -96,7 +96,7 @@ test('a nemesis outside the model is refused with what to do about it', () => {
   const nemeses = [{ name: 'nap', parameters: {} }];
   expect(mistakes({ nemeses })).toEqual([
     'nemesis nap goes beyond the model of this test (fair-loss / crash-stop / synchronous): it needs timing ' +
-      'asynchronous; widen the model (--timing asynchronous), or go on all the same with --beyond-model',
+      'asynchronous; widen the model (--timing asynchronous), or run it anyway with --beyond-model',
   ]);
   expect(mistakes({ nemeses, beyondModel: true })).toEqual([]);
   expect(mistakes({ nemeses, model: { timing: 'asynchronous' } })).toEqual([]);

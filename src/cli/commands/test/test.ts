@@ -58,7 +58,7 @@ export async function test(
     return EXIT.valid;
   }
   if (flags.test !== undefined && resolved.kind === 'system')
-    throw new UsageError(`--test: ${resolved.spec.system} is no file of tests that are functions`);
+    throw new UsageError(`--test: ${resolved.spec.system} is not a file of function tests`);
   // A spec file names its test.
   if (resolved.kind === 'system' || flags.spec !== undefined) {
     refuseDryRun([resolved], flags);
@@ -195,7 +195,7 @@ function refuseExploring({ spec }: ResolvedSpec, runs: number): void {
   if (!isSimulated(spec.world)) throw new UsageError('--explore: only runs in virtual time can be steered');
   if (runs === 1) throw new UsageError('--explore: say how many runs it may take, as in --runs 500');
   if (!canBeExplored(spec))
-    throw new UsageError('--explore: this spec is of one run; leave out its script, branch or steering');
+    throw new UsageError('--explore: this spec describes a single run; leave out its script, branch or steering');
 }
 
 /** Warns where no checker can detect a violation before the end: what is missing now may come with the final reads. */
@@ -207,7 +207,7 @@ function warnOfLateVerdict(resolved: ResolvedSpec, terminal: Terminal): void {
   const names = checkers.map(({ name }) => name).join(' and ');
   terminal.err(
     terminal.paintErr.yellow(
-      `--fail-fast has no effect: of workload ${workload.name}, ${names} can only check a whole run`,
+      `--fail-fast has no effect: in workload ${workload.name}, ${names} can only check a whole run`,
     ),
   );
 }

@@ -121,7 +121,7 @@ export type ComposedHosts = Readonly<Record<string, TestHost>>;
 export interface FaultPlan {
   /** How long to inject faults. Default: 10 s. */
   readonly for?: Time;
-  /** A nemesis with the hosts that it is aimed at, the link between two (`'api/db'`), or `true` for all hosts. */
+  /** The targets of the nemesis with this name. */
   readonly [nemesis: string]: readonly string[] | string | true | Time | undefined;
 }
 

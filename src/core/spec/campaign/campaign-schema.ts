@@ -48,7 +48,7 @@ const workload = textOr(
 const seeds = z
   .preprocess(
     (given, context) => {
-      if (given === undefined) return noted(new UsageError('say under which, as in 1..100'), context);
+      if (given === undefined) return noted(new UsageError('specify the seeds, as in 1..100'), context);
       if (given === 'forever') return { from: 1, until: 'forever' };
       if (typeof given !== 'string' && typeof given !== 'number' && !Array.isArray(given)) return given;
       try {

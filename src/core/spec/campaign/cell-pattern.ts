@@ -40,7 +40,7 @@ export function refuseUselessPatterns(
       mistakes.named('system', system, { ...systems, ...functionTests }, ['exclude', i, 'system']);
     if (workload !== undefined) mistakes.named('workload', workload, workloads, ['exclude', i, 'workload']);
     if (nemesis !== undefined) mistakes.named('nemesis', nemesis, nemeses, ['exclude', i, 'nemesis']);
-    if (mistakes.none) mistakes.add(['exclude', i], 'excludes nothing: no test of the matrix is like that');
+    if (mistakes.none) mistakes.add(['exclude', i], 'excludes nothing: no test of the matrix matches');
   }
   if (!mistakes.none) mistakes.give();
 }
