@@ -35,8 +35,7 @@ const parameters = {
   delay: {
     type: 'duration',
     default: 100 * MILLISECOND,
-    about:
-      'mean delay of a delayed packet: half is fixed, half exponentially distributed',
+    about: 'mean delay of a delayed packet: half is fixed, half exponentially distributed',
   },
   loss: { type: 'probability', default: 0.2, about: 'probability that a packet is lost' },
   duplicate: { type: 'probability', default: 0.2, about: 'probability that a packet arrives twice' },

@@ -16,8 +16,7 @@ const PARAMETERS = {
  */
 export const generals: Workload = {
   name: 'generals',
-  about:
-    'each general in turn gives orders, to attack or to retreat, on which all loyal generals must agree',
+  about: 'each general in turn gives orders, to attack or to retreat, on which all loyal generals must agree',
   parameters: PARAMETERS,
   generator({ parameters }) {
     const { attacks } = parameters as ParameterValues<typeof PARAMETERS>;

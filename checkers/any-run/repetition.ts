@@ -17,8 +17,7 @@ const UNSUPPORTED = 'unsupported: ';
 export function repetition(): Checker {
   return {
     name: 'repetition',
-    about:
-      'lists programs that may make a run in virtual time nondeterministic, or unlike a real machine',
+    about: 'lists programs that may make a run in virtual time nondeterministic, or unlike a real machine',
     check: (history) =>
       blindSpots('repetition', [
         ...observed(history, SPIN).map(

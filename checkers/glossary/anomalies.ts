@@ -20,10 +20,8 @@ const TRANSACTIONS = {
   'lost-update': 'two transactions changed the same version of a key, so one change is gone',
   'update-atomic-violation':
     'transactions that wrote the same key did not see each other atomically, in any order',
-  'G-single-item':
-    'read skew: a dependency cycle with exactly one anti-dependency (read-write) edge',
-  'prefix-violation':
-    'transactions saw commits in different orders, as in a long fork',
+  'G-single-item': 'read skew: a dependency cycle with exactly one anti-dependency (read-write) edge',
+  'prefix-violation': 'transactions saw commits in different orders, as in a long fork',
   'G-nonadjacent-item': 'a dependency cycle with several anti-dependency edges, no two of them adjacent',
   'G-update': 'no serial order explains the update transactions together with one reader',
   'G2-item': 'write skew: a dependency cycle with anti-dependency (read-write) edges',
@@ -59,9 +57,9 @@ const OTHERS = {
   WriteCOInitRead: 'a read returned the initial value, though a write causally preceded it',
   ThinAirRead: 'a read returned a value that was never written',
   WriteCORead: 'a read returned a value that a causally preceding write had overwritten',
-  CyclicCF:
-    'no single order of the writes fits all reads: the replicas disagree about which came last',
-  WriteHBInitRead: 'a read returned the initial value, though a write happened before it in the view of its process',
+  CyclicCF: 'no single order of the writes fits all reads: the replicas disagree about which came last',
+  WriteHBInitRead:
+    'a read returned the initial value, though a write happened before it in the view of its process',
   CyclicHB: 'no single order of the writes explains the reads of one process and their causal past',
   NoView: "no single order of the writes that keeps each process's own order explains what one process read",
   'read-your-writes': 'a process did not see its own earlier write',
@@ -85,8 +83,7 @@ const OTHERS = {
   'long-fork': 'two readers saw two independent writes in opposite orders',
   'causal-reverse':
     'a later write was seen without an earlier one that had been acknowledged before it began',
-  'monotonic-cycle':
-    'increasing values and real time order the operations in a cycle',
+  'monotonic-cycle': 'increasing values and real time order the operations in a cycle',
   'dirty-read': 'a read returned a record whose write was never committed',
   'version-divergence': 'one version of a row has two values',
   'partial-record': 'a read returned a record with missing fields',

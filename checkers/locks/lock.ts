@@ -56,8 +56,7 @@ const FUNCTIONS = ['acquire', 'release', 'write'];
 
 const KINDS = {
   lock: 'a lock has at most one holder, and only the holder releases it',
-  'lock-reentrant':
-    'a reentrant lock has at most one holder, who releases it as often as it acquired it',
+  'lock-reentrant': 'a reentrant lock has at most one holder, who releases it as often as it acquired it',
   'lock-fencing': "a lock's fencing tokens increase, and the resource rejects writes with an old token",
 } as const;
 

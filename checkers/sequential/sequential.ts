@@ -33,7 +33,8 @@ export function sequential<S = unknown>({ model = 'register' }: SequentialOption
   if (chosen !== undefined) return sequentialObjects(chosen);
   return {
     name: 'sequential',
-    about: 'sequential consistency of registers: one total order that respects process order explains all results',
+    about:
+      'sequential consistency of registers: one total order that respects process order explains all results',
     looksAt: REGISTER_FUNCTIONS,
     check: (history, { budget }) =>
       judge('sequential', history, (sessions, findings) => {

@@ -92,7 +92,10 @@ test('a test that fails with another anomaly than the one it was saved for is no
 
 test('a folder that is missing or has no specs is said plainly', async () => {
   const missing = await regress(temporary('nowhere'));
-  expect(missing).toMatchObject({ code: 64, err: expect.stringContaining('no such directory; momus save RUN') });
+  expect(missing).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('no such directory; momus save RUN'),
+  });
   const empty = await regress(folder('empty', { 'notes.txt': '' }));
   expect(empty).toMatchObject({ code: 64, err: expect.stringContaining('has no spec files (*.yaml)') });
 });

@@ -67,15 +67,13 @@ async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Ca
     const specs = cells.map(({ resolved }) => resolved.spec);
     return localExecutor(poolFor(specs, threads));
   }
-  if (threads !== undefined)
-    throw new UsageError('--threads: with --queue each worker sets its own threads');
+  if (threads !== undefined) throw new UsageError('--threads: with --queue each worker sets its own threads');
   return queueExecutor(queue, name);
 }
 
 async function readCampaign(file: string | undefined, flags: CampaignFlags): Promise<Campaign> {
   if (file !== undefined) {
-    if (flags.seeds !== undefined)
-      throw new UsageError('--seeds: a campaign file sets its own seeds');
+    if (flags.seeds !== undefined) throw new UsageError('--seeds: a campaign file sets its own seeds');
     return readCampaignFile(file, registryWithAll);
   }
   const right = readCount(flags.seeds ?? '5', '--seeds');
@@ -115,8 +113,7 @@ function intro(
       : `seeds ${formatSeeds(cells[0]!.seeds)}`;
   const led = cells.some(({ explored }) => explored) ? ', explored' : '';
   const lines = [`campaign ${name}: ${counted(tests.size, 'test')} on ${where}, ${what}${led}`];
-  if (resumed > 0)
-    lines.push(`resuming after ${counted(resumed, 'run')} (--fresh starts over)`);
+  if (resumed > 0) lines.push(`resuming after ${counted(resumed, 'run')} (--fresh starts over)`);
   if (otherBuild !== undefined)
     lines.push(`starting over: the interrupted campaign ran on another build of Momus, ${otherBuild}`);
   return lines.join('\n');

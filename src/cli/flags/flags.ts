@@ -6,7 +6,9 @@ export type Finish = (code: number) => void;
 export const THREADS = 'worker threads (default: one per core)';
 const ONE_LINE = 'print one line of JSON';
 
-export const STORE = { '--store <dir>': { help: 'directory where runs are stored', default: '.momus' } } as const;
+export const STORE = {
+  '--store <dir>': { help: 'directory where runs are stored', default: '.momus' },
+} as const;
 
 export const IN_CONTAINER_FLAG = '--in-container';
 export const IN_CONTAINER = {
@@ -132,7 +134,10 @@ export const MAELSTROM = {
     default: 'grid',
   },
   '--availability <share>': 'total: every request must succeed',
-  '--consistency-models <model>': { help: 'consistency model that transactions must satisfy', default: 'strict-serializable' },
+  '--consistency-models <model>': {
+    help: 'consistency model that transactions must satisfy',
+    default: 'strict-serializable',
+  },
   '--key-count <n>': 'number of keys in use at a time',
   '--max-txn-length <n>': 'maximum number of operations in a transaction',
   '--max-writes-per-key <n>': 'maximum number of writes to a key before it is retired',
@@ -172,8 +177,7 @@ export const REPLAY = {
     'after a fix: number of extra runs that confirm the fix, half with the recorded faults (default: 100; with traced programs: 5)',
   ...STORE,
   '--json': ONE_LINE,
-  '--report [file.html]':
-    'write an HTML report with the full trace (default: report.html beside the run)',
+  '--report [file.html]': 'write an HTML report with the full trace (default: report.html beside the run)',
   '--diagram <file.svg>': 'draw the space-time diagram of the first violation, or of the first operations',
   '--log': 'print the full trace: messages, timers, disk calls, faults, output, state changes',
   '--inspect [host:port]': {

@@ -1,3 +1,4 @@
+import { isReadName } from '../../../checkers/any-run/reads.ts';
 import { uncheckedOperations } from '../../../checkers/any-run/unchecked.ts';
 import { count, formatTime } from '../../../checkers/history/describe.ts';
 import { type Operation, operationsOf } from '../../../checkers/history/operations.ts';
@@ -10,7 +11,6 @@ import {
 } from '../../core/faults/sabotage/sabotage.ts';
 import { readsInTransaction } from '../../core/faults/sabotage/saboteur.ts';
 import type { Performed } from '../judging/judge.ts';
-import { isReadName } from '../../../checkers/any-run/reads.ts';
 import { operationKinds } from './survey.ts';
 
 /** Explains from the history of a passing run why its test missed a sabotage that took effect. `crash`: a crash that the test tolerated. */

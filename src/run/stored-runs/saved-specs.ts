@@ -9,7 +9,9 @@ export function savedSpecs(dir: string): string[] {
   if (stats === undefined)
     throw new UsageError(`${dir}: no such directory; momus save RUN ${dir} creates it and puts a spec there`);
   if (!stats.isDirectory())
-    throw new UsageError(`${dir}: is not a directory; name one with spec files (momus replay runs a single one)`);
+    throw new UsageError(
+      `${dir}: is not a directory; name one with spec files (momus replay runs a single one)`,
+    );
   const files = readdirSync(dir).filter((name) => /\.ya?ml$/.test(name));
   if (files.length === 0)
     throw new UsageError(`${dir}: has no spec files (*.yaml); momus save RUN ${dir} puts one there`);

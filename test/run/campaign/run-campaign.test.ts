@@ -245,7 +245,9 @@ test('a store that is deleted meanwhile stops the campaign, and is not made agai
   const store = newStore();
   const run = new CampaignRun(campaignOf('systems: [abd]\nseeds: 1..90'), store, false);
   const remove = () => rmSync(store.folder, { recursive: true });
-  await expect(run.perform(executorWith(remove))).rejects.toThrow(/was deleted while the campaign was running/);
+  await expect(run.perform(executorWith(remove))).rejects.toThrow(
+    /was deleted while the campaign was running/,
+  );
   expect(existsSync(store.folder)).toBe(false);
 });
 

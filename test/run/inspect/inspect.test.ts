@@ -123,7 +123,10 @@ test('a run stops in the test itself where the violation shows', async () => {
 
 test.each([
   [['--at', '1s'], /^momus: --at: .*add --inspect/],
-  [['--inspect=1.2.3.4:99999'], /^momus: --inspect: "1\.2\.3\.4:99999" is not an address; write \[host:\]port/],
+  [
+    ['--inspect=1.2.3.4:99999'],
+    /^momus: --inspect: "1\.2\.3\.4:99999" is not an address; write \[host:\]port/,
+  ],
   [['--inspect=::1'], /^momus: --inspect: "::1" is not an address/],
   [['--inspect', '--node', 'n9'], /^momus: --node: no "n9"/],
 ])('%s is refused', async (flags, message) => {

@@ -25,8 +25,7 @@ export function eventLog(
 ): EventLog | undefined {
   if (!log) {
     for (const [name, value] of Object.entries({ ...(inspect === undefined && { node }), from, to }))
-      if (value !== undefined)
-        throw new UsageError(`--${name}: selects a part of the log; add --log`);
+      if (value !== undefined) throw new UsageError(`--${name}: selects a part of the log; add --log`);
     return undefined;
   }
   // The hosts of a function test are known only once it runs.

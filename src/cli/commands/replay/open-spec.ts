@@ -23,9 +23,7 @@ export async function openSimulated(
   const { resolved } = await openSaved(recorded?.specFile ?? run);
   const { world } = resolved.spec;
   if (!isSimulated(world))
-    throw new UsageError(
-      `${run}: time is real in the ${world} world, so its runs cannot be rewound`,
-    );
+    throw new UsageError(`${run}: time is real in the ${world} world, so its runs cannot be rewound`);
   return { resolved, recorded };
 }
 

@@ -61,9 +61,7 @@ export async function showRecorded(
   { momus, out }: Terminal,
 ): Promise<number> {
   if (recorded?.valid === undefined)
-    throw new UsageError(
-      '--report: a real-time run can be shown only if it was stored and ran to its end',
-    );
+    throw new UsageError('--report: a real-time run can be shown only if it was stored and ran to its end');
   const folder = dirname(recorded.specFile);
   const file = reportFile(report, join(folder, REPORT_FILE));
   const problem = await writePage({ file, momus, runs: [{ folder }] });

@@ -195,7 +195,9 @@ function refuseExploring({ spec }: ResolvedSpec, runs: number): void {
   if (!isSimulated(spec.world)) throw new UsageError('--explore: only runs in virtual time can be steered');
   if (runs === 1) throw new UsageError('--explore: say how many runs it may take, as in --runs 500');
   if (!canBeExplored(spec))
-    throw new UsageError('--explore: this spec describes a single run; leave out its script, branch or steering');
+    throw new UsageError(
+      '--explore: this spec describes a single run; leave out its script, branch or steering',
+    );
 }
 
 /** Warns where no checker can detect a violation before the end: what is missing now may come with the final reads. */

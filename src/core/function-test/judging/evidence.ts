@@ -1,5 +1,6 @@
 import { finalState } from '../../../../checkers/any-run/final-state.ts';
 import { PROMISE, type Said } from '../../../../checkers/any-run/promises.ts';
+import { isObservation } from '../../../../checkers/any-run/reads.ts';
 import { uncheckedOperations } from '../../../../checkers/any-run/unchecked.ts';
 import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { inPrint, runChecker } from '../../../../checkers/compose.ts';
@@ -9,7 +10,6 @@ import { NEMESIS } from '../../../../histories/op.ts';
 import type { LedgerEvidence } from '../../ledger/ledger.ts';
 import { blindSpotVerdicts } from '../../spec/blind-spots.ts';
 import { TESTER } from '../run/tester.ts';
-import { isObservation } from '../../../../checkers/any-run/reads.ts';
 import { unreadWrites } from './unread-writes.ts';
 
 /** Judges whether a function test verified what it declared. Returns only the verdicts that have something to say. */

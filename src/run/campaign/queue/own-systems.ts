@@ -29,7 +29,9 @@ export function onlySystemsIn(folder: string | undefined): Refuse {
 
 function realFolder(folder: string): string {
   if (statsAt(folder)?.isDirectory() !== true)
-    throw new UsageError(`--systems: ${folder} is not a directory; name the directory that holds your systems`);
+    throw new UsageError(
+      `--systems: ${folder} is not a directory; name the directory that holds your systems`,
+    );
   return realpathSync(folder);
 }
 

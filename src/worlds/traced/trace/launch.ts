@@ -7,10 +7,10 @@ import type { Instruction } from '../processors/processor.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { CALL, WORKING_FOLDER } from './calls.ts';
 import { type ClockPatch, clockPatch } from './clock-page.ts';
+import { answerOwnCalls, type MapCode } from './fast-path-code.ts';
 import { callFilter } from './filter.ts';
 import { codeOf, type KnownWaits, replaceInstructions } from './instructions.ts';
 import { limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
-import { answerOwnCalls, type MapCode } from './fast-path-code.ts';
 import { SHARED_AT, SHARED_BYTES } from './shared-place.ts';
 import { Tracee } from './tracee.ts';
 

@@ -15,9 +15,9 @@ import {
 
 import type { CallSite } from '../../../../src/worlds/traced/processors/x86-64/call-site.ts';
 import { listing as clockListing } from '../../../../src/worlds/traced/processors/x86-64/clock-code.ts';
-import { ATTRIBUTES, OPEN } from '../../../../src/worlds/traced/processors/x86-64/stat-cache-code.ts';
 import { PASSING, STOPPING } from '../../../../src/worlds/traced/processors/x86-64/fast-path-code.ts';
 import { listing as plainListing } from '../../../../src/worlds/traced/processors/x86-64/plain-call-code.ts';
+import { ATTRIBUTES, OPEN } from '../../../../src/worlds/traced/processors/x86-64/stat-cache-code.ts';
 
 const hasAssembler = process.arch === 'x64' && spawnSync('as', ['--version']).status === 0;
 const FUNCTIONS = { clock_gettime: 0x100, gettimeofday: 0x200, time: 0x300 };

@@ -4,9 +4,9 @@ import type { Processor } from '../processor.ts';
 import { CALL } from './calls.ts';
 import { clockCode } from './clock-code.ts';
 import { EXCLUSIVES } from './exclusives.ts';
+import { ownCalls } from './fast-path-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { LAYOUT, REGISTERS } from './layout.ts';
-import { ownCalls } from './fast-path-code.ts';
 
 const DESCRIPTION = `${[
   'processor\t: 0\nBogoMIPS\t: 2000.00\nFeatures\t: fp asimd\nCPU implementer\t: 0x41\nCPU architecture: 8',

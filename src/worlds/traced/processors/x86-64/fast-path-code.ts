@@ -14,8 +14,8 @@ import {
 import { OWN_CODE_ROOM, type OwnCallPatcher } from '../processor.ts';
 import { type CallSite, isJumpedTo, lengthOf, placesOf } from './call-site.ts';
 import { CALL } from './calls.ts';
-import { questionSites } from './stat-cache-code.ts';
 import { PLAIN_CALLS, plainSites } from './plain-call-code.ts';
+import { questionSites } from './stat-cache-code.ts';
 
 /** Offset at which registers are saved meanwhile, from the beginning of `WORDS`. */
 const SAVED = 4 * (WORDS.writable + WRITABLE + 1);

@@ -3,9 +3,9 @@ import { jump } from '../../../local/clock/x86-64/assemble.ts';
 import type { Processor } from '../processor.ts';
 import { CALL } from './calls.ts';
 import { clockCode } from './clock-code.ts';
+import { ownCalls } from './fast-path-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { LAYOUT, REGISTERS, RFLAGS } from './layout.ts';
-import { ownCalls } from './fast-path-code.ts';
 
 const DESCRIPTION = `${[
   'processor\t: 0\nvendor_id\t: GenuineIntel\ncpu family\t: 6\nmodel\t\t: 85\nmodel name\t: Momus\nstepping\t: 1',
