@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { openKoffi } from '../src/core/runtime/koffi.ts';
 import { waitpid } from '../src/worlds/traced/trace/libc.ts';
-import { ANY_THREAD } from '../src/worlds/traced/trace/tracee.ts';
+import { __WALL } from '../src/worlds/traced/trace/tracee.ts';
 
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -52,7 +52,7 @@ export async function runMomus(folder: string, args: readonly string[]): Promise
   ]);
   clearInterval(look);
   // Processes that end after their parent count, too.
-  while (waitpid(-1, new Int32Array(32), ANY_THREAD) > 0);
+  while (waitpid(-1, new Int32Array(32), __WALL) > 0);
   rmSync(dirname(folder), { recursive: true });
   return { code, printed: `${printed}\n${errors}`, seconds: ofChildren() - before, mb: Math.round(mb) };
 }

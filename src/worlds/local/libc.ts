@@ -8,14 +8,13 @@ export interface Ptrace {
   write(pid: number, address: number, bytes: Uint8Array): boolean;
 }
 
-const PEEKDATA = 2;
-const POKEDATA = 5;
-const ATTACH = 16;
-const DETACH = 17;
-/** waitpid: also for threads that are no children (__WALL). */
-const ANY_THREAD = 0x40000000;
+const PTRACE_PEEKDATA = 2;
+const PTRACE_POKEDATA = 5;
+const PTRACE_ATTACH = 16;
+const PTRACE_DETACH = 17;
+const __WALL = 0x40000000;
 const WORD = 8;
-const NO_SUCH_PROCESS = 3;
+const ESRCH = 3;
 
 /**
  * ptrace(2), by way of the C library. All calls of one write happen without a pause of this thread: a tracee belongs to
@@ -36,27 +35,27 @@ export async function loadPtrace(): Promise<Ptrace> {
   return {
     write(pid, address, bytes) {
       try {
-        call(ATTACH, pid, 0, 0n);
+        call(PTRACE_ATTACH, pid, 0, 0n);
       } catch (error) {
-        if ((error as { errno?: number }).errno === NO_SUCH_PROCESS) return false;
+        if ((error as { errno?: number }).errno === ESRCH) return false;
         throw error;
       }
       try {
         const status = [0];
-        if (waitpid(pid, status, ANY_THREAD) !== pid) return false;
+        if (waitpid(pid, status, __WALL) !== pid) return false;
         const first = Math.floor(address / WORD) * WORD;
         const words = Math.ceil((address + bytes.length - first) / WORD);
         const view = new DataView(new ArrayBuffer(words * WORD));
         // Whole words are written, so what stands around the bytes is read first.
         for (let i = 0; i < words; i++) {
-          view.setBigInt64(i * WORD, call(PEEKDATA, pid, first + i * WORD, 0n), true);
+          view.setBigInt64(i * WORD, call(PTRACE_PEEKDATA, pid, first + i * WORD, 0n), true);
         }
         new Uint8Array(view.buffer).set(bytes, address - first);
         for (let i = 0; i < words; i++)
-          call(POKEDATA, pid, first + i * WORD, view.getBigUint64(i * WORD, true));
+          call(PTRACE_POKEDATA, pid, first + i * WORD, view.getBigUint64(i * WORD, true));
         return true;
       } finally {
-        call(DETACH, pid, 0, 0n);
+        call(PTRACE_DETACH, pid, 0, 0n);
       }
     },
   };

@@ -11,8 +11,8 @@ export interface Vdso {
 }
 
 // Kinds of segments, and of entries of the dynamic one.
-const [LOADED, DYNAMIC] = [1, 2];
-const [NAMES, SYMBOLS] = [5, 6];
+const [PT_LOAD, PT_DYNAMIC] = [1, 2];
+const [DT_STRTAB, DT_SYMTAB] = [5, 6];
 const SYMBOL_BYTES = 24;
 
 /** Where fewer bytes are free behind the image, our code also takes the place of its table of sections, which no program reads. That has some 800 bytes. */
@@ -39,10 +39,10 @@ export function parseVdso(image: Uint8Array, arch: string = process.arch): Vdso 
     }
     throw new Error(`its vDSO has no segment of type ${kind}`);
   };
-  const dynamic = segment(DYNAMIC);
+  const dynamic = segment(PT_DYNAMIC);
   const tables = new Map<number, number>();
   for (let at = dynamic.from; at < dynamic.to; at += 16) tables.set(word(at), word(at + 8));
-  const [symbols = 0, names = 0] = [tables.get(SYMBOLS), tables.get(NAMES)];
+  const [symbols = 0, names = 0] = [tables.get(DT_SYMTAB), tables.get(DT_STRTAB)];
   const offsets: Record<string, number> = {};
   // The kernel's linker scripts put the names right behind the symbols.
   for (let at = symbols; at + SYMBOL_BYTES <= names; at += SYMBOL_BYTES) {
@@ -50,7 +50,7 @@ export function parseVdso(image: Uint8Array, arch: string = process.arch): Vdso 
       /^__(?:vdso|kernel)_(\w+)$/.exec(stringAt(image, names + view.getUint32(at, true))) ?? [];
     if (name !== undefined) offsets[name] = word(at + 8);
   }
-  const loaded = segment(LOADED).to;
+  const loaded = segment(PT_LOAD).to;
   const end = Math.max(loaded, word(40) + view.getUint16(58, true) * view.getUint16(60, true));
   const tail = aligned(image.length - aligned(end) >= ENOUGH ? end : loaded);
   return { offsets, end, tail, room: image.length - tail };

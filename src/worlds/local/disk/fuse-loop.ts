@@ -105,7 +105,7 @@ function serve(): void {
 function answer(request: Request): void {
   const { opcode, unique } = request;
   // A knock, unless a program asked; see `Session`.
-  if (opcode === OPCODE.STATFS)
+  if (opcode === OPCODE.FUSE_STATFS)
     for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port))
       perform(next.message);
   try {

@@ -6,35 +6,35 @@
 export const PROTOCOL = { major: 7, minor: 31 } as const;
 
 export const OPCODE = {
-  LOOKUP: 1,
-  FORGET: 2,
-  GETATTR: 3,
-  SETATTR: 4,
-  READLINK: 5,
-  SYMLINK: 6,
-  MKNOD: 8,
-  MKDIR: 9,
-  UNLINK: 10,
-  RMDIR: 11,
-  RENAME: 12,
-  LINK: 13,
-  OPEN: 14,
-  READ: 15,
-  WRITE: 16,
-  STATFS: 17,
-  RELEASE: 18,
-  FSYNC: 20,
-  INIT: 26,
-  OPENDIR: 27,
-  READDIR: 28,
-  RELEASEDIR: 29,
-  FSYNCDIR: 30,
-  CREATE: 35,
-  INTERRUPT: 36,
-  DESTROY: 38,
-  BATCH_FORGET: 42,
-  FALLOCATE: 43,
-  RENAME2: 45,
+  FUSE_LOOKUP: 1,
+  FUSE_FORGET: 2,
+  FUSE_GETATTR: 3,
+  FUSE_SETATTR: 4,
+  FUSE_READLINK: 5,
+  FUSE_SYMLINK: 6,
+  FUSE_MKNOD: 8,
+  FUSE_MKDIR: 9,
+  FUSE_UNLINK: 10,
+  FUSE_RMDIR: 11,
+  FUSE_RENAME: 12,
+  FUSE_LINK: 13,
+  FUSE_OPEN: 14,
+  FUSE_READ: 15,
+  FUSE_WRITE: 16,
+  FUSE_STATFS: 17,
+  FUSE_RELEASE: 18,
+  FUSE_FSYNC: 20,
+  FUSE_INIT: 26,
+  FUSE_OPENDIR: 27,
+  FUSE_READDIR: 28,
+  FUSE_RELEASEDIR: 29,
+  FUSE_FSYNCDIR: 30,
+  FUSE_CREATE: 35,
+  FUSE_INTERRUPT: 36,
+  FUSE_DESTROY: 38,
+  FUSE_BATCH_FORGET: 42,
+  FUSE_FALLOCATE: 43,
+  FUSE_RENAME2: 45,
 } as const;
 
 export const ERRNO = {
@@ -73,8 +73,7 @@ export const REQUEST_BYTES = MAX_WRITE + 4096;
 
 export const IN_HEADER = 40;
 export const OUT_HEADER = 16;
-/** FUSE_NOTIFY_INVAL_INODE. */
-const INVALIDATE_INODE = 2;
+const FUSE_NOTIFY_INVAL_INODE = 2;
 
 /** A request of the kernel. `body` is only valid until the request's handler returns. */
 export interface Request {
@@ -116,7 +115,7 @@ export function encodeError(unique: bigint, error: ErrorName): Buffer {
 export function encodeInvalidation(node: number): Buffer {
   const notice = Buffer.alloc(OUT_HEADER + 24);
   encodeHeader(notice, 0n, 24);
-  notice.writeInt32LE(INVALIDATE_INODE, 4);
+  notice.writeInt32LE(FUSE_NOTIFY_INVAL_INODE, 4);
   putU64(notice, 16, node); // ino; off and len 0: all of it
   return notice;
 }
@@ -210,13 +209,13 @@ export function putAttrOut(out: Buffer, at: number, a: Attributes): number {
 /** struct fuse_open_out. `handle` comes back with each request on the open file. */
 export function putOpen(out: Buffer, at: number, handle: number): number {
   putU64(out, at, handle);
-  out.writeUInt32LE(KEEP_CACHE, at + 8);
+  out.writeUInt32LE(FOPEN_KEEP_CACHE, at + 8);
   out.writeUInt32LE(0, at + 12);
   return 16;
 }
 
-/** FOPEN_KEEP_CACHE: what the kernel has of a file's data stays true from one open to the next. */
-const KEEP_CACHE = 1 << 1;
+/** Keeps the page cache of a file valid from one open to the next. */
+const FOPEN_KEEP_CACHE = 1 << 1;
 
 /** One name of a directory; `type` is the file type of its mode. */
 export interface Entry {

@@ -1,10 +1,10 @@
 import type { FileData } from './file-data.ts';
 import type { Attributes, Time } from './fuse.ts';
 
-export const TYPE_MASK = 0o170000;
-export const DIRECTORY = 0o040000;
-export const REGULAR = 0o100000;
-export const SYMLINK = 0o120000;
+export const S_IFMT = 0o170000;
+export const S_IFDIR = 0o040000;
+export const S_IFREG = 0o100000;
+export const S_IFLNK = 0o120000;
 
 /** A file, directory, symbolic link, socket or pipe, as programs see it now. */
 export interface Inode {
@@ -34,7 +34,7 @@ export interface Inode {
 }
 
 export function isDirectory(inode: Inode): boolean {
-  return (inode.mode & TYPE_MASK) === DIRECTORY;
+  return (inode.mode & S_IFMT) === S_IFDIR;
 }
 
 export function attributesOf(inode: Inode): Attributes {

@@ -14,7 +14,7 @@ import {
   type Time,
   u64,
 } from './fuse.ts';
-import { attributesOf, DIRECTORY, type Inode, isDirectory, REGULAR, SYMLINK, timeNow } from './inode.ts';
+import { attributesOf, S_IFDIR, type Inode, isDirectory, S_IFREG, S_IFLNK, timeNow } from './inode.ts';
 import type { Owned, VolatileDisk } from './volatile-disk.ts';
 
 /** State that the handlers of requests share. */
@@ -34,60 +34,60 @@ export interface Service {
 type Handler = (service: Service, request: Request, out: Buffer, at: number) => number;
 
 /** Requests that get no answer at all. */
-export const SILENT: ReadonlySet<number> = new Set([OPCODE.FORGET, OPCODE.BATCH_FORGET, OPCODE.INTERRUPT]);
+export const SILENT: ReadonlySet<number> = new Set([OPCODE.FUSE_FORGET, OPCODE.FUSE_BATCH_FORGET, OPCODE.FUSE_INTERRUPT]);
 
 /**
  * Handlers of the requests that are answered at once. Others get ENOSYS, which the kernel can handle: it keeps locks itself,
  * extended attributes are not supported, SEEK_HOLE finds none, and flush isn't needed.
  */
 export const HANDLERS: Readonly<Record<number, Handler>> = {
-  [OPCODE.INIT]: (_, { body }, out, at) => putInit(out, at, body),
-  [OPCODE.DESTROY]: () => 0,
-  [OPCODE.INTERRUPT]: () => 0,
-  [OPCODE.LOOKUP]({ disk }, { node, body }, out, at) {
+  [OPCODE.FUSE_INIT]: (_, { body }, out, at) => putInit(out, at, body),
+  [OPCODE.FUSE_DESTROY]: () => 0,
+  [OPCODE.FUSE_INTERRUPT]: () => 0,
+  [OPCODE.FUSE_LOOKUP]({ disk }, { node, body }, out, at) {
     const found = directory(disk, node).entries!.get(strings(body, 0)[0]!);
     return found === undefined ? putEntry(out, at, null) : answerEntry(found, out, at);
   },
-  [OPCODE.FORGET]({ disk }, { node, body }) {
+  [OPCODE.FUSE_FORGET]({ disk }, { node, body }) {
     forget(disk, node, u64(body, 0));
     return 0;
   },
-  [OPCODE.BATCH_FORGET]({ disk }, { body }) {
+  [OPCODE.FUSE_BATCH_FORGET]({ disk }, { body }) {
     const count = body.readUInt32LE(0);
     for (let i = 0; i < count; i++) forget(disk, u64(body, 8 + 16 * i), u64(body, 16 + 16 * i));
     return 0;
   },
-  [OPCODE.GETATTR]: ({ disk }, { node }, out, at) => putAttrOut(out, at, attributesOf(known(disk, node))),
-  [OPCODE.SETATTR]: setAttributes,
-  [OPCODE.READLINK]: ({ disk }, { node }, out, at) => out.write(known(disk, node).target ?? '', at, 'utf8'),
-  [OPCODE.SYMLINK](service, request, out, at) {
+  [OPCODE.FUSE_GETATTR]: ({ disk }, { node }, out, at) => putAttrOut(out, at, attributesOf(known(disk, node))),
+  [OPCODE.FUSE_SETATTR]: setAttributes,
+  [OPCODE.FUSE_READLINK]: ({ disk }, { node }, out, at) => out.write(known(disk, node).target ?? '', at, 'utf8'),
+  [OPCODE.FUSE_SYMLINK](service, request, out, at) {
     const [name, target] = strings(request.body, 0);
-    return answerEntry(create(service, request, name!, SYMLINK | 0o777, 0, target), out, at);
+    return answerEntry(create(service, request, name!, S_IFLNK | 0o777, 0, target), out, at);
   },
-  [OPCODE.MKNOD](service, request, out, at) {
+  [OPCODE.FUSE_MKNOD](service, request, out, at) {
     const { body } = request;
     const [name] = strings(body, 16);
     return answerEntry(create(service, request, name!, body.readUInt32LE(0), body.readUInt32LE(4)), out, at);
   },
-  [OPCODE.MKDIR](service, request, out, at) {
+  [OPCODE.FUSE_MKDIR](service, request, out, at) {
     const [name] = strings(request.body, 8);
-    return answerEntry(create(service, request, name!, DIRECTORY | request.body.readUInt32LE(0)), out, at);
+    return answerEntry(create(service, request, name!, S_IFDIR | request.body.readUInt32LE(0)), out, at);
   },
-  [OPCODE.CREATE](service, request, out, at) {
+  [OPCODE.FUSE_CREATE](service, request, out, at) {
     const [name] = strings(request.body, 16);
-    const mode = REGULAR | (request.body.readUInt32LE(4) & 0o7777);
+    const mode = S_IFREG | (request.body.readUInt32LE(4) & 0o7777);
     const inode = create(service, request, name!, mode);
     inode.data!.handles++;
     const length = answerEntry(inode, out, at);
     return length + putOpen(out, at + length, 0);
   },
-  [OPCODE.UNLINK]({ disk }, { node, body }) {
+  [OPCODE.FUSE_UNLINK]({ disk }, { node, body }) {
     const [name] = strings(body, 0);
     const parent = directory(disk, node);
     disk.rename([{ kind: 'remove', directory: parent, name: name!, inode: entry(parent, name!) }]);
     return 0;
   },
-  [OPCODE.RMDIR]({ disk }, { node, body }) {
+  [OPCODE.FUSE_RMDIR]({ disk }, { node, body }) {
     const [name] = strings(body, 0);
     const parent = directory(disk, node);
     const inode = entry(parent, name!);
@@ -96,16 +96,16 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     disk.rename([{ kind: 'remove', directory: parent, name: name!, inode }]);
     return 0;
   },
-  [OPCODE.RENAME]({ disk }, { node, body }) {
+  [OPCODE.FUSE_RENAME]({ disk }, { node, body }) {
     const [name, newName] = strings(body, 8);
     return rename(disk, directory(disk, node), name!, directory(disk, u64(body, 0)), newName!, 0);
   },
-  [OPCODE.RENAME2]({ disk }, { node, body }) {
+  [OPCODE.FUSE_RENAME2]({ disk }, { node, body }) {
     const [name, newName] = strings(body, 16);
     const to = directory(disk, u64(body, 0));
     return rename(disk, directory(disk, node), name!, to, newName!, body.readUInt32LE(8));
   },
-  [OPCODE.LINK]({ disk }, { node, body }, out, at) {
+  [OPCODE.FUSE_LINK]({ disk }, { node, body }, out, at) {
     const [name] = strings(body, 8);
     const inode = known(disk, u64(body, 0));
     const parent = directory(disk, node);
@@ -113,12 +113,12 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     disk.rename([{ kind: 'add', directory: parent, name: name!, inode }]);
     return answerEntry(inode, out, at);
   },
-  [OPCODE.OPEN]({ disk }, { node }, out, at) {
+  [OPCODE.FUSE_OPEN]({ disk }, { node }, out, at) {
     const { data } = known(disk, node);
     if (data !== null) data.handles++;
     return putOpen(out, at, 0);
   },
-  [OPCODE.RELEASE]({ disk }, { node }) {
+  [OPCODE.FUSE_RELEASE]({ disk }, { node }) {
     const inode = disk.inodes.get(node);
     if (inode?.data && --inode.data.handles <= 0) {
       inode.data.close();
@@ -126,38 +126,38 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     }
     return 0;
   },
-  [OPCODE.READ]({ disk }, { node, body }, out, at) {
+  [OPCODE.FUSE_READ]({ disk }, { node, body }, out, at) {
     return file(disk, node).data!.read(out, at, body.readUInt32LE(16), u64(body, 8));
   },
-  [OPCODE.WRITE]({ disk }, { node, body }, out, at) {
+  [OPCODE.FUSE_WRITE]({ disk }, { node, body }, out, at) {
     const size = body.readUInt32LE(16);
     disk.write(file(disk, node), body.subarray(40, 40 + size), u64(body, 8));
     out.writeUInt32LE(size, at);
     out.writeUInt32LE(0, at + 4);
     return 8;
   },
-  [OPCODE.FALLOCATE]: allocate,
-  [OPCODE.STATFS]({ disk, backing }, _, out, at) {
+  [OPCODE.FUSE_FALLOCATE]: allocate,
+  [OPCODE.FUSE_STATFS]({ disk, backing }, _, out, at) {
     const { blocks, bavail, bsize, ffree } = statfsSync(backing);
     const free = disk.faults.full ? 0 : bavail;
     return putStatfs(out, at, { blocks, free, blockSize: bsize, files: ffree });
   },
-  [OPCODE.OPENDIR](service, { node }, out, at) {
+  [OPCODE.FUSE_OPENDIR](service, { node }, out, at) {
     const handle = service.nextHandle++;
     const inode = directory(service.disk, node);
     service.listings.set(handle, [
       { name: '.', node, mode: inode.mode },
-      { name: '..', node: (inode.parent ?? inode).id, mode: DIRECTORY },
+      { name: '..', node: (inode.parent ?? inode).id, mode: S_IFDIR },
       ...[...inode.entries!].map(([name, { id, mode }]) => ({ name, node: id, mode })),
     ]);
     return putOpen(out, at, handle);
   },
-  [OPCODE.READDIR]({ listings }, { body }, out, at) {
+  [OPCODE.FUSE_READDIR]({ listings }, { body }, out, at) {
     const listing = listings.get(u64(body, 0));
     if (listing === undefined) throw new FileSystemError('EINVAL');
     return putEntries(out, at, body.readUInt32LE(16), listing, u64(body, 8));
   },
-  [OPCODE.RELEASEDIR]({ listings }, { body }) {
+  [OPCODE.FUSE_RELEASEDIR]({ listings }, { body }) {
     listings.delete(u64(body, 0));
     return 0;
   },
@@ -171,12 +171,11 @@ export interface SyncRequest {
 
 /** The sync that a request asks for; null for other requests. */
 export function syncAsked(disk: VolatileDisk, { opcode, node, body }: Request): SyncRequest | null {
-  if (opcode !== OPCODE.FSYNC && opcode !== OPCODE.FSYNCDIR) return null;
-  return { inode: known(disk, node), dataOnly: (body.readUInt32LE(8) & FDATASYNC) !== 0 };
+  if (opcode !== OPCODE.FUSE_FSYNC && opcode !== OPCODE.FUSE_FSYNCDIR) return null;
+  return { inode: known(disk, node), dataOnly: (body.readUInt32LE(8) & FUSE_FSYNC_FDATASYNC) !== 0 };
 }
 
-/** FUSE_FSYNC_FDATASYNC. */
-const FDATASYNC = 1;
+const FUSE_FSYNC_FDATASYNC = 1;
 
 // struct fuse_setattr_in: which fields are meant, and where they stand.
 const FATTR = {
@@ -216,22 +215,22 @@ function allocate({ disk }: Service, { node, body }: Request): number {
   const from = u64(body, 8);
   const length = u64(body, 16);
   const mode = body.readUInt32LE(24);
-  const KEEP_SIZE = 1;
-  const PUNCH_HOLE = 2;
-  const ZERO_RANGE = 16;
-  if ((mode & ~(KEEP_SIZE | PUNCH_HOLE | ZERO_RANGE)) !== 0) throw new FileSystemError('EOPNOTSUPP');
-  if (mode & (PUNCH_HOLE | ZERO_RANGE)) {
+  const FALLOC_FL_KEEP_SIZE = 1;
+  const FALLOC_FL_PUNCH_HOLE = 2;
+  const FALLOC_FL_ZERO_RANGE = 16;
+  if ((mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) !== 0) throw new FileSystemError('EOPNOTSUPP');
+  if (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) {
     const zeros = Math.min(length, inode.data!.size - from);
     if (zeros > 0) disk.write(inode, Buffer.alloc(zeros), from);
   }
   const end = from + length;
-  const grows = (mode & KEEP_SIZE) === 0 && end > inode.data!.size;
+  const grows = (mode & FALLOC_FL_KEEP_SIZE) === 0 && end > inode.data!.size;
   disk.resize(inode, grows ? end : inode.data!.size, { allocate: true });
   return 0;
 }
 
-const NOREPLACE = 1;
-const EXCHANGE = 2;
+const RENAME_NOREPLACE = 1;
+const RENAME_EXCHANGE = 2;
 
 /** rename(2) and renameat2(2). That a directory isn't moved into itself was made sure of by the kernel. */
 function rename(
@@ -244,8 +243,8 @@ function rename(
 ): number {
   const inode = entry(from, name);
   const target = to.entries!.get(newName);
-  if ((flags & ~(NOREPLACE | EXCHANGE)) !== 0) throw new FileSystemError('EINVAL');
-  if (flags & EXCHANGE) {
+  if ((flags & ~(RENAME_NOREPLACE | RENAME_EXCHANGE)) !== 0) throw new FileSystemError('EINVAL');
+  if (flags & RENAME_EXCHANGE) {
     const other = entry(to, newName);
     disk.rename([
       { kind: 'remove', directory: from, name, inode },
@@ -257,7 +256,7 @@ function rename(
   }
   if (target === inode) return 0;
   if (target !== undefined) {
-    if (flags & NOREPLACE) throw new FileSystemError('EEXIST');
+    if (flags & RENAME_NOREPLACE) throw new FileSystemError('EEXIST');
     if (isDirectory(target) && target.entries!.size > 0) throw new FileSystemError('ENOTEMPTY');
   }
   disk.rename([
@@ -270,7 +269,7 @@ function rename(
   return 0;
 }
 
-const SET_GROUP = 0o2000;
+const S_ISGID = 0o2000;
 
 function create(
   { disk }: Service,
@@ -283,8 +282,8 @@ function create(
   const parent = directory(disk, node);
   requireFree(parent, name);
   // A set-group-ID directory gives its group to what is made in it, and its bit to directories.
-  const inherits = (parent.mode & SET_GROUP) !== 0;
-  const inheritedBit = inherits && (mode & DIRECTORY) === DIRECTORY ? SET_GROUP : 0;
+  const inherits = (parent.mode & S_ISGID) !== 0;
+  const inheritedBit = inherits && (mode & S_IFDIR) === S_IFDIR ? S_ISGID : 0;
   const inode = disk.newInode(mode | inheritedBit, uid, inherits ? parent.gid : gid, rdev, target);
   disk.rename([{ kind: 'add', directory: parent, name, inode }]);
   return inode;

@@ -7,7 +7,7 @@ import { type PowerLoss, type Stamp, UnsyncedChanges } from '../../../core/fault
 import type { RandomStream } from '../../../core/world/random.ts';
 import { FileData } from './file-data.ts';
 import { FileSystemError } from './fuse.ts';
-import { DIRECTORY, type Inode, isDirectory, REGULAR, TYPE_MASK, timeNow } from './inode.ts';
+import { S_IFDIR, type Inode, isDirectory, S_IFREG, S_IFMT, timeNow } from './inode.ts';
 
 /** The part of a disk's policy that is carried out here. The session delays syncs. */
 export type DiskFaults = Pick<DiskPolicy, 'eio' | 'full'>;
@@ -48,7 +48,7 @@ export class VolatileDisk {
   constructor(objects: string, random: RandomStream) {
     this.objects = objects;
     this.random = random;
-    this.root = this.newInode(DIRECTORY | 0o755, 0, 0);
+    this.root = this.newInode(S_IFDIR | 0o755, 0, 0);
     this.root.links = 1;
     this.root.parent = this.root;
   }
@@ -62,12 +62,12 @@ export class VolatileDisk {
   newInode(mode: number, uid: number, gid: number, rdev = 0, target: string | null = null): Inode {
     const id = this.nextId++;
     const now = timeNow();
-    const type = mode & TYPE_MASK;
+    const type = mode & S_IFMT;
     const inode: Inode = {
       ...{ id, mode, uid, gid, rdev, target },
       ...{ atime: now, mtime: now, ctime: now, links: 0, parent: null, unsynced: 0, lookups: 0 },
-      entries: type === DIRECTORY ? new Map() : null,
-      data: type === REGULAR ? new FileData(join(this.objects, String(id))) : null,
+      entries: type === S_IFDIR ? new Map() : null,
+      data: type === S_IFREG ? new FileData(join(this.objects, String(id))) : null,
     };
     this.inodes.set(id, inode);
     return inode;

@@ -7,7 +7,7 @@ const CAPACITY = 64 * 1024 * 1024;
 const LONGEST = 2_048;
 
 const MAGIC_NANOSECONDS = 0xa1b23c4d;
-const LINK_TYPE_RAW = 101;
+const LINKTYPE_RAW = 101;
 
 /**
  * A ring of packets as a pcap file has them (header of 16 bytes, then the packet), which one thread fills and another
@@ -93,6 +93,6 @@ function fileHeader(): Uint8Array {
   view.setUint16(4, 2, true);
   view.setUint16(6, 4, true);
   view.setUint32(16, LONGEST, true);
-  view.setUint32(20, LINK_TYPE_RAW, true);
+  view.setUint32(20, LINKTYPE_RAW, true);
   return header;
 }

@@ -1,11 +1,11 @@
 /** IPv4 packets as a switch sees them: whose they are, and what a switch may make of them (RFC 791, 768, 9293). */
 
-const TCP = 6;
-const UDP = 17;
-const FIN = 0x01;
-const SYN = 0x02;
-const RST = 0x04;
-const ACK = 0x10;
+const IPPROTO_TCP = 6;
+const IPPROTO_UDP = 17;
+const TH_FIN = 0x01;
+const TH_SYN = 0x02;
+const TH_RST = 0x04;
+const TH_ACK = 0x10;
 
 /** Addresses as one number each. */
 export function source(packet: Uint8Array): number {
@@ -35,16 +35,16 @@ export interface Segment {
 
 /** Null for other packets. */
 export function segmentIn(packet: Uint8Array): Segment | null {
-  const at = segmentOf(packet, TCP, 20);
+  const at = segmentOf(packet, IPPROTO_TCP, 20);
   if (at === null) return null;
   const flags = packet[at + 13]!;
   return {
     fromPort: half(packet, at),
     toPort: half(packet, at + 2),
     end: (word(packet, at + 4) + lengthOf(packet, at)) >>> 0,
-    expects: (flags & ACK) === 0 ? null : word(packet, at + 8),
-    begins: (flags & SYN) !== 0,
-    ends: (flags & RST) !== 0 ? 'reset' : (flags & FIN) !== 0 ? 'finished' : null,
+    expects: (flags & TH_ACK) === 0 ? null : word(packet, at + 8),
+    begins: (flags & TH_SYN) !== 0,
+    ends: (flags & TH_RST) !== 0 ? 'reset' : (flags & TH_FIN) !== 0 ? 'finished' : null,
   };
 }
 
@@ -57,7 +57,7 @@ export function resetWith(
   return tcpSegment(from.address, to.address, from.port, to.port, {
     sequence,
     acknowledgement: 0,
-    flags: RST,
+    flags: TH_RST,
   });
 }
 
@@ -65,24 +65,24 @@ export function resetWith(
 export function resets(
   packet: Uint8Array,
 ): { readonly toSender: Uint8Array; readonly toReceiver: Uint8Array | null } | null {
-  const segment = segmentOf(packet, TCP, 20);
+  const segment = segmentOf(packet, IPPROTO_TCP, 20);
   if (segment === null) return null;
   const flags = packet[segment + 13]!;
-  if ((flags & RST) !== 0) return null;
+  if ((flags & TH_RST) !== 0) return null;
   const [from, to] = [source(packet), destination(packet)];
   const [fromPort, toPort] = [half(packet, segment), half(packet, segment + 2)];
   const sequence = word(packet, segment + 4);
   const length = lengthOf(packet, segment);
   // RFC 9293, 3.10.7.1: a reset takes its number from the acknowledgement, else acknowledges what it answers.
-  const acknowledges = (flags & ACK) !== 0;
+  const acknowledges = (flags & TH_ACK) !== 0;
   const toSender = tcpSegment(to, from, toPort, fromPort, {
     sequence: acknowledges ? word(packet, segment + 8) : 0,
     acknowledgement: acknowledges ? 0 : sequence + length,
-    flags: acknowledges ? RST : RST | ACK,
+    flags: acknowledges ? TH_RST : TH_RST | TH_ACK,
   });
   // The receiver believes it because it bears the very number that the lost packet had.
-  const begins = (flags & SYN) !== 0 && !acknowledges;
-  const reset = { sequence, acknowledgement: 0, flags: RST };
+  const begins = (flags & TH_SYN) !== 0 && !acknowledges;
+  const reset = { sequence, acknowledgement: 0, flags: TH_RST };
   return { toSender, toReceiver: begins ? null : tcpSegment(from, to, fromPort, toPort, reset) };
 }
 
@@ -91,26 +91,26 @@ export function resets(
  * kernel's checksum finds it. Empty for other packets.
  */
 export function payloadOf(packet: Uint8Array): Uint8Array {
-  const tcp = segmentOf(packet, TCP, 20);
+  const tcp = segmentOf(packet, IPPROTO_TCP, 20);
   if (tcp !== null) return packet.subarray(tcp + (packet[tcp + 12]! >> 4) * 4);
-  const udp = segmentOf(packet, UDP, 8);
+  const udp = segmentOf(packet, IPPROTO_UDP, 8);
   return packet.subarray(udp === null ? packet.length : udp + 8);
 }
 
 /** Makes the checksum of TCP or UDP right again: real corruption reaches programs when it slips past that sum. */
 export function mendChecksum(packet: Uint8Array): void {
-  const tcp = segmentOf(packet, TCP, 20);
-  const udp = segmentOf(packet, UDP, 8);
-  if (tcp !== null) putChecksum(packet, tcp, TCP, tcp + 16);
+  const tcp = segmentOf(packet, IPPROTO_TCP, 20);
+  const udp = segmentOf(packet, IPPROTO_UDP, 8);
+  if (tcp !== null) putChecksum(packet, tcp, IPPROTO_TCP, tcp + 16);
   // 0 says that there is no sum.
-  else if (udp !== null && half(packet, udp + 6) !== 0) putChecksum(packet, udp, UDP, udp + 6);
+  else if (udp !== null && half(packet, udp + 6) !== 0) putChecksum(packet, udp, IPPROTO_UDP, udp + 6);
 }
 
 /** How many numbers a TCP segment takes: one for each byte, and for its beginning and end. */
 function lengthOf(packet: Uint8Array, segment: number): number {
   const flags = packet[segment + 13]!;
   const payload = packet.length - segment - (packet[segment + 12]! >> 4) * 4;
-  return payload + ((flags & SYN) === 0 ? 0 : 1) + ((flags & FIN) === 0 ? 0 : 1);
+  return payload + ((flags & TH_SYN) === 0 ? 0 : 1) + ((flags & TH_FIN) === 0 ? 0 : 1);
 }
 
 /** Where the segment of a protocol begins; null for another protocol, a fragment, or one that is cut short. */
@@ -133,7 +133,7 @@ function tcpSegment(
   view.setUint8(0, 0x45);
   view.setUint16(2, packet.length);
   view.setUint8(8, 64);
-  view.setUint8(9, TCP);
+  view.setUint8(9, IPPROTO_TCP);
   view.setUint32(12, from);
   view.setUint32(16, to);
   view.setUint16(10, complement(sum(packet, 0, 20, 0)));
@@ -143,7 +143,7 @@ function tcpSegment(
   view.setUint32(28, tcp.acknowledgement);
   view.setUint8(32, 5 << 4);
   view.setUint8(33, tcp.flags);
-  putChecksum(packet, 20, TCP, 36);
+  putChecksum(packet, 20, IPPROTO_TCP, 36);
   return packet;
 }
 
@@ -154,7 +154,7 @@ function putChecksum(packet: Uint8Array, segment: number, protocol: number, at: 
   const pseudo = sum(packet, 12, 20, protocol + packet.length - segment);
   const checksum = complement(sum(packet, segment, packet.length, pseudo));
   // UDP writes a sum of 0 as its equal, because 0 says that there is none.
-  const written = checksum === 0 && protocol === UDP ? 0xffff : checksum;
+  const written = checksum === 0 && protocol === IPPROTO_UDP ? 0xffff : checksum;
   packet[at] = written >> 8;
   packet[at + 1] = written & 0xff;
 }

@@ -5,13 +5,13 @@ import {
   type Capabilities,
   capability,
   isSubset,
-  LAST_CAPABILITY,
+  CAP_LAST_CAP,
 } from '../kernel/users/capabilities.ts';
 import {
   has,
-  KEEP_CAPABILITIES,
-  KEEP_LOCKED,
-  NO_AMBIENT_RAISE,
+  SECBIT_KEEP_CAPS,
+  SECBIT_KEEP_CAPS_LOCKED,
+  SECBIT_NO_CAP_AMBIENT_RAISE,
   withCapabilities,
 } from '../kernel/users/credentials.ts';
 import type { Answers } from './handler.ts';
@@ -23,7 +23,7 @@ const CAPABILITY_SETS: ReadonlyMap<number, number> = new Map([
   [0x20071026, 2],
   [0x20080522, 2],
 ]);
-const CAPABILITY_VERSION = 0x20080522;
+const _LINUX_CAPABILITY_VERSION_3 = 0x20080522;
 const SET_BYTES = 12;
 
 /** Which thread a call about capabilities means, and how many parts their sets have; a number is the error. */
@@ -34,7 +34,7 @@ function capabilityHeader(
   const header = thread.copy(at, 8);
   const parts = CAPABILITY_SETS.get(header.readUInt32LE(0));
   if (parts !== undefined) return { id: header.readInt32LE(4), parts, isProbe: thread.argument(1) === 0 };
-  thread.putInt(at, CAPABILITY_VERSION);
+  thread.putInt(at, _LINUX_CAPABILITY_VERSION_3);
   return ERRNO.EINVAL;
 }
 
@@ -95,53 +95,53 @@ export const CAPABILITY_CALLS: Answers = {
 };
 
 // Options of prctl(2).
-const GET_KEEP_CAPABILITIES = 7;
-const SET_KEEP_CAPABILITIES = 8;
-const READ_BOUNDING = 23;
-const DROP_BOUNDING = 24;
-const GET_SECUREBITS = 27;
-const SET_SECUREBITS = 28;
-const AMBIENT = 47;
+const PR_GET_KEEPCAPS = 7;
+const PR_SET_KEEPCAPS = 8;
+const PR_CAPBSET_READ = 23;
+const PR_CAPBSET_DROP = 24;
+const PR_GET_SECUREBITS = 27;
+const PR_SET_SECUREBITS = 28;
+const PR_CAP_AMBIENT = 47;
 /** Changes of the ambient set that prctl(2) can make, and a question. */
-const [IS_SET, RAISE, LOWER, CLEAR_ALL] = [1, 2, 3, 4];
+const [PR_CAP_AMBIENT_IS_SET, PR_CAP_AMBIENT_RAISE, PR_CAP_AMBIENT_LOWER, PR_CAP_AMBIENT_CLEAR_ALL] = [1, 2, 3, 4];
 
 const SECUREBITS = 0xff;
 /** Each of them stands beside the bit that it locks. */
-const LOCKS = 0xaa;
+const SECURE_ALL_LOCKS = 0xaa;
 
 /** Answers prctl(2) where it is about capabilities; null: it is about something else. */
 export function controlCapabilities(thread: Thread): number | null {
   const { credentials } = thread;
   const { capabilities: now, securebits } = credentials;
   const [option, value] = [thread.int(0), thread.argument(1)];
-  const isKnown = (number: number) => number <= LAST_CAPABILITY;
+  const isKnown = (number: number) => number <= CAP_LAST_CAP;
   const change = (bits: number) => {
     thread.credentials = { ...credentials, securebits: bits };
     return 0;
   };
   switch (option) {
-    case GET_KEEP_CAPABILITIES:
-      return Number((securebits & KEEP_CAPABILITIES) !== 0);
-    case SET_KEEP_CAPABILITIES:
+    case PR_GET_KEEPCAPS:
+      return Number((securebits & SECBIT_KEEP_CAPS) !== 0);
+    case PR_SET_KEEPCAPS:
       if (value > 1) return ERRNO.EINVAL;
-      if ((securebits & KEEP_LOCKED) !== 0) return ERRNO.EPERM;
-      return change(value === 1 ? securebits | KEEP_CAPABILITIES : securebits & ~KEEP_CAPABILITIES);
-    case READ_BOUNDING:
+      if ((securebits & SECBIT_KEEP_CAPS_LOCKED) !== 0) return ERRNO.EPERM;
+      return change(value === 1 ? securebits | SECBIT_KEEP_CAPS : securebits & ~SECBIT_KEEP_CAPS);
+    case PR_CAPBSET_READ:
       return isKnown(value) ? Number((now.bounding & capability(value)) !== 0n) : ERRNO.EINVAL;
-    case DROP_BOUNDING:
+    case PR_CAPBSET_DROP:
       if (!has(credentials, CAP_SETPCAP)) return ERRNO.EPERM;
       if (!isKnown(value)) return ERRNO.EINVAL;
       thread.credentials = withCapabilities(credentials, { bounding: now.bounding & ~capability(value) });
       return 0;
-    case GET_SECUREBITS:
+    case PR_GET_SECUREBITS:
       return securebits;
-    case SET_SECUREBITS: {
-      const isLocked = (((securebits & LOCKS) >> 1) & (securebits ^ value)) !== 0;
-      const unlocks = (securebits & LOCKS & ~value) !== 0;
+    case PR_SET_SECUREBITS: {
+      const isLocked = (((securebits & SECURE_ALL_LOCKS) >> 1) & (securebits ^ value)) !== 0;
+      const unlocks = (securebits & SECURE_ALL_LOCKS & ~value) !== 0;
       if (isLocked || unlocks || value > SECUREBITS || !has(credentials, CAP_SETPCAP)) return ERRNO.EPERM;
       return change(value);
     }
-    case AMBIENT:
+    case PR_CAP_AMBIENT:
       return controlAmbient(thread);
     default:
       return null;
@@ -156,13 +156,13 @@ function controlAmbient(thread: Thread): number {
     thread.credentials = withCapabilities(credentials, { ambient: next });
     return 0;
   };
-  if (what === CLEAR_ALL) return number === 0 ? set(0n) : ERRNO.EINVAL;
-  if (number > LAST_CAPABILITY) return ERRNO.EINVAL;
+  if (what === PR_CAP_AMBIENT_CLEAR_ALL) return number === 0 ? set(0n) : ERRNO.EINVAL;
+  if (number > CAP_LAST_CAP) return ERRNO.EINVAL;
   const bit = capability(number);
-  if (what === IS_SET) return Number((ambient & bit) !== 0n);
-  if (what === LOWER) return set(ambient & ~bit);
-  if (what !== RAISE) return ERRNO.EINVAL;
+  if (what === PR_CAP_AMBIENT_IS_SET) return Number((ambient & bit) !== 0n);
+  if (what === PR_CAP_AMBIENT_LOWER) return set(ambient & ~bit);
+  if (what !== PR_CAP_AMBIENT_RAISE) return ERRNO.EINVAL;
   const mayRaise =
-    isSubset(bit, permitted & inheritable) && (credentials.securebits & NO_AMBIENT_RAISE) === 0;
+    isSubset(bit, permitted & inheritable) && (credentials.securebits & SECBIT_NO_CAP_AMBIENT_RAISE) === 0;
   return mayRaise ? set(ambient | bit) : ERRNO.EPERM;
 }

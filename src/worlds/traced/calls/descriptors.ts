@@ -6,7 +6,7 @@ import { newPair } from '../descriptors/paired-socket.ts';
 import { EventCounter, TimerDescription } from '../descriptors/small.ts';
 import { isSocket } from '../descriptors/socket.ts';
 import { ERRNO } from '../kernel/errno.ts';
-import { ACCESS, CLOSE_ON_EXEC, NONBLOCKING } from '../kernel/files/open-flags.ts';
+import { O_ACCMODE, O_CLOEXEC, O_NONBLOCK } from '../kernel/files/open-flags.ts';
 import { type Outcome, PASS_THROUGH, type Process, type Thread } from '../kernel/kernel.ts';
 import { durationOf, isTime, timespecOf } from '../kernel/time/clock.ts';
 import { ownershipBy } from '../kernel/users/permissions.ts';
@@ -21,9 +21,9 @@ import { makerOf } from './sockets/of-socket.ts';
  */
 export function standIn(thread: Thread, fd: number, description: Description, flags: number): number {
   if (fd < 0) return fd;
-  description.blocks = (flags & NONBLOCKING) === 0;
+  description.blocks = (flags & O_NONBLOCK) === 0;
   if (thread.process.machine.files.owners !== null) description.ownership ??= ownershipBy(thread.credentials);
-  thread.process.table.set(fd, description, (flags & CLOSE_ON_EXEC) !== 0);
+  thread.process.table.set(fd, description, (flags & O_CLOEXEC) !== 0);
   return fd;
 }
 
@@ -45,10 +45,10 @@ function bothEnds(thread: Thread, address: number, ends: readonly Description[],
   for (const [i, end] of ends.entries()) standIn(thread, fds.readInt32LE(4 * i), end, flags);
 }
 
-const SEMAPHORE = 1;
+const EFD_SEMAPHORE = 1;
 const counter = (flags: number | null): Handler =>
   made(
-    (thread) => new EventCounter(thread.int(0), flags !== null && (thread.int(flags) & SEMAPHORE) !== 0),
+    (thread) => new EventCounter(thread.int(0), flags !== null && (thread.int(flags) & EFD_SEMAPHORE) !== 0),
     flags,
   );
 
@@ -67,8 +67,8 @@ export const DESCRIPTOR_CALLS: Answers = {
   pipe2: pipe(1),
   socketpair(thread) {
     const result = thread.native();
-    const KIND = 0xf;
-    const ends = newPair(thread.int(1) & KIND, makerOf(thread));
+    const SOCK_TYPE_MASK = 0xf;
+    const ends = newPair(thread.int(1) & SOCK_TYPE_MASK, makerOf(thread));
     if (result === 0) bothEnds(thread, thread.argument(3), ends, thread.int(1));
     return result;
   },
@@ -95,8 +95,8 @@ export const DESCRIPTOR_CALLS: Answers = {
       timer.set(null, interval);
       return 0;
     }
-    const ABSOLUTE = 1;
-    const isAbsolute = (thread.int(1) & ABSOLUTE) !== 0;
+    const TFD_TIMER_ABSTIME = 1;
+    const isAbsolute = (thread.int(1) & TFD_TIMER_ABSTIME) !== 0;
     let deadline = isAbsolute ? machine.when(timer.clock, first) : machine.after(durationOf(first));
     timer.set((ring) => {
       const at = machine.now + machine.trueTimeUntil(deadline);
@@ -115,20 +115,20 @@ export const DESCRIPTOR_CALLS: Answers = {
     return PASS_THROUGH;
   },
   close_range(thread) {
-    const CLOSE_LATER = 4;
-    if ((thread.int(2) & CLOSE_LATER) === 0)
+    const CLOSE_RANGE_CLOEXEC = 4;
+    if ((thread.int(2) & CLOSE_RANGE_CLOEXEC) === 0)
       thread.process.table.closeRange(thread.argument(0) % 2 ** 32, thread.argument(1) % 2 ** 32);
     return PASS_THROUGH;
   },
   dup: (thread) => copied(thread, thread.native(), false),
   dup2: (thread) => copied(thread, thread.native(), false),
-  dup3: (thread) => copied(thread, thread.native(), (thread.int(2) & CLOSE_ON_EXEC) !== 0),
+  dup3: (thread) => copied(thread, thread.native(), (thread.int(2) & O_CLOEXEC) !== 0),
   fcntl,
   ioctl,
   flock(thread) {
-    const AT_ONCE = 4;
-    const result = thread.native({ 1: thread.int(1) | AT_ONCE });
-    return result === ERRNO.EAGAIN && (thread.int(1) & AT_ONCE) === 0 ? waitForLock(thread) : result;
+    const LOCK_NB = 4;
+    const result = thread.native({ 1: thread.int(1) | LOCK_NB });
+    return result === ERRNO.EAGAIN && (thread.int(1) & LOCK_NB) === 0 ? waitForLock(thread) : result;
   },
 };
 
@@ -174,11 +174,11 @@ function fcntl(thread: Thread): Outcome {
     case 3: {
       // F_GETFL
       if (description === undefined || description.access === null) return PASS_THROUGH;
-      const blocks = description.blocks ? 0 : NONBLOCKING;
-      return (thread.native() & ~(ACCESS | NONBLOCKING)) | description.access | blocks;
+      const blocks = description.blocks ? 0 : O_NONBLOCK;
+      return (thread.native() & ~(O_ACCMODE | O_NONBLOCK)) | description.access | blocks;
     }
     case 4: // F_SETFL
-      if (description !== undefined) description.blocks = (argument & NONBLOCKING) === 0;
+      if (description !== undefined) description.blocks = (argument & O_NONBLOCK) === 0;
       setAsync(thread, fd, argument);
       return PASS_THROUGH;
     case 5: // F_GETLK
@@ -210,21 +210,21 @@ function fcntl(thread: Thread): Outcome {
 
 /** The process that has a lock for which a thread waits. */
 function holderOf(thread: Thread): Process | null {
-  const GET = 5;
+  const F_GETLK = 5;
   const lock = thread.copy(thread.argument(2), LOCK_BYTES);
   const { machine } = thread.process;
-  thread.native({ 1: GET, 2: machine.page.put(lock) });
+  thread.native({ 1: F_GETLK, 2: machine.page.put(lock) });
   return machine.processes.get(machine.idOf(machine.page.get(LOCK_BYTES).readInt32LE(24))) ?? null;
 }
 
-const PAGE = 4096;
+const PAGE_SIZE = 4096;
 
 /** A pipe never gets smaller than what is in it. */
 function resizePipe(thread: Thread, { incoming, outgoing }: ChannelEnd): number {
   const channel = (incoming ?? outgoing)!;
   // It has a power of two of pages.
-  const pages = Math.max(1, thread.argument(2) / PAGE);
-  if (PAGE * 2 ** (32 - Math.clz32(Math.ceil(pages) - 1)) < channel.bytes.size) return ERRNO.EBUSY;
+  const pages = Math.max(1, thread.argument(2) / PAGE_SIZE);
+  if (PAGE_SIZE * 2 ** (32 - Math.clz32(Math.ceil(pages) - 1)) < channel.bytes.size) return ERRNO.EBUSY;
   const size = thread.native();
   if (size > 0) channel.size = size;
   return size;
@@ -233,12 +233,12 @@ function resizePipe(thread: Thread, { incoming, outgoing }: ChannelEnd): number 
 /** Which process is in the way of a lock, in a `struct flock`. */
 function whoLocks(thread: Thread): number {
   const PROCESS = 24;
-  const UNLOCKED = 2;
+  const F_UNLCK = 2;
   const result = thread.native();
   if (result !== 0) return result;
   const lock = thread.copy(thread.argument(2), LOCK_BYTES);
   const id = lock.readInt32LE(PROCESS);
-  if (lock.readInt16LE(0) !== UNLOCKED && id > 0)
+  if (lock.readInt16LE(0) !== F_UNLCK && id > 0)
     thread.putInt(thread.argument(2) + PROCESS, thread.process.machine.idOf(id));
   return result;
 }

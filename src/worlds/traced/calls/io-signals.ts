@@ -1,29 +1,29 @@
 import { readlinkSync, statSync } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { ChannelEnd } from '../descriptors/byte-channel.ts';
-import { type Description, eventsFor, READABLE } from '../descriptors/description.ts';
+import { type Description, eventsFor, POLLIN } from '../descriptors/description.ts';
 import { isSocket } from '../descriptors/socket.ts';
 import {
-  ATTRIBUTES,
-  CREATED,
-  DELETED,
+  IN_ATTRIB,
+  IN_CREATE,
+  IN_DELETE,
   type FileWatcher,
-  MODIFIED,
-  MOVED_FROM,
-  MOVED_TO,
-  READ,
+  IN_MODIFY,
+  IN_MOVED_FROM,
+  IN_MOVED_TO,
+  IN_ACCESS,
   Watcher,
 } from '../descriptors/watcher.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
-import { LAST_SIGNAL, SIGIO, signalFrom } from '../kernel/signals.ts';
+import { SIGRTMAX, SIGIO, signalFrom } from '../kernel/signals.ts';
 
 // Kinds of owners (F_SETOWN_EX in fcntl(2)).
-const [THREAD, PROCESS, GROUP] = [0, 1, 2];
+const [F_OWNER_TID, F_OWNER_PID, F_OWNER_PGRP] = [0, 1, 2];
 
 /** The signals by which a descriptor reports input, or changes in a folder: who gets them, and which one. */
 class IoSignals {
-  owner = { kind: PROCESS, id: 0 };
+  owner = { kind: F_OWNER_PID, id: 0 };
   signal = 0;
   /** The descriptor by which it was asked for, which the signals name. */
   fd: number;
@@ -52,20 +52,20 @@ class IoSignals {
   }
 
   send(): void {
-    const INPUT = 1; // POLL_IN
-    const signal = signalFrom(null, this.signal || SIGIO, INPUT);
-    signal.info.writeBigInt64LE(BigInt(eventsFor(READABLE, -1)), 16);
+    const POLL_IN = 1;
+    const signal = signalFrom(null, this.signal || SIGIO, POLL_IN);
+    signal.info.writeBigInt64LE(BigInt(eventsFor(POLLIN, -1)), 16);
     signal.info.writeInt32LE(this.fd, 24);
     const { kind, id } = this.owner;
     for (const process of [...this.machine.processes.values()]) {
-      const thread = kind === THREAD ? [...process.threads].find((one) => one.id === id) : undefined;
-      const isOwner = kind === GROUP ? process.group === id : kind === PROCESS && process.id === id;
+      const thread = kind === F_OWNER_TID ? [...process.threads].find((one) => one.id === id) : undefined;
+      const isOwner = kind === F_OWNER_PGRP ? process.group === id : kind === F_OWNER_PID && process.id === id;
       if (thread !== undefined || isOwner) process.signals.receive(signal, thread);
     }
   }
 
   private readonly onChange = (): void => {
-    if (((this.description?.ready ?? 0) & READABLE) !== 0) this.send();
+    if (((this.description?.ready ?? 0) & POLLIN) !== 0) this.send();
   };
 }
 
@@ -96,7 +96,7 @@ export function stopIoSignals(process: Process, fd: number): void {
 
 /** The program has set the flags of a descriptor (F_SETFL in fcntl(2)). */
 export function setAsync(thread: Thread, fd: number, flags: number): void {
-  const ASYNC = 0o20000;
+  const O_ASYNC = 0o20000;
   const description = thread.process.table.get(fd);
   // Counters, timers and the like send no signals.
   if (
@@ -104,7 +104,7 @@ export function setAsync(thread: Thread, fd: number, flags: number): void {
     !(description && isSocket(description))
   )
     return;
-  const isOn = (flags & ASYNC) !== 0;
+  const isOn = (flags & O_ASYNC) !== 0;
   if (!isOn && !SIGNALS.has(description)) return;
   const signals = signalsOf(thread, fd);
   signals.fd = fd;
@@ -114,35 +114,35 @@ export function setAsync(thread: Thread, fd: number, flags: number): void {
 /** Commands of fcntl(2) about such signals; null: it is another one. */
 export function ioSignalCommand(thread: Thread): number | null {
   const [fd, command, argument] = [thread.int(0), thread.int(1), thread.int(2)];
-  const [SET_OWNER, GET_OWNER, SET_SIGNAL, GET_SIGNAL, SET_ANY_OWNER, GET_ANY_OWNER] = [8, 9, 10, 11, 15, 16];
-  const NOTIFY = 1026;
-  const isKnown = command === NOTIFY || (command >= SET_OWNER && command <= GET_SIGNAL);
-  if (!isKnown && command !== SET_ANY_OWNER && command !== GET_ANY_OWNER) return null;
+  const [F_SETOWN, F_GETOWN, F_SETSIG, F_GETSIG, F_SETOWN_EX, F_GETOWN_EX] = [8, 9, 10, 11, 15, 16];
+  const F_NOTIFY = 1026;
+  const isKnown = command === F_NOTIFY || (command >= F_SETOWN && command <= F_GETSIG);
+  if (!isKnown && command !== F_SETOWN_EX && command !== F_GETOWN_EX) return null;
   // The real kernel knows whether there is such a descriptor.
-  const GET_FLAGS = 3;
-  const flags = thread.native({ 1: GET_FLAGS });
+  const F_GETFL = 3;
+  const flags = thread.native({ 1: F_GETFL });
   if (flags < 0) return flags;
   const signals = signalsOf(thread, fd);
   const { kind, id } = signals.owner;
   switch (command) {
-    case SET_OWNER:
-      signals.owner = argument < 0 ? { kind: GROUP, id: -argument } : { kind: PROCESS, id: argument };
+    case F_SETOWN:
+      signals.owner = argument < 0 ? { kind: F_OWNER_PGRP, id: -argument } : { kind: F_OWNER_PID, id: argument };
       return 0;
-    case GET_OWNER:
-      return kind === GROUP ? -id : id;
-    case SET_SIGNAL:
-      if (argument < 0 || argument > LAST_SIGNAL) return ERRNO.EINVAL;
+    case F_GETOWN:
+      return kind === F_OWNER_PGRP ? -id : id;
+    case F_SETSIG:
+      if (argument < 0 || argument > SIGRTMAX) return ERRNO.EINVAL;
       signals.signal = argument;
       return 0;
-    case GET_SIGNAL:
+    case F_GETSIG:
       return signals.signal;
-    case SET_ANY_OWNER: {
+    case F_SETOWN_EX: {
       const owner = thread.copy(thread.argument(2), 8);
-      if (owner.readInt32LE(0) < THREAD || owner.readInt32LE(0) > GROUP) return ERRNO.EINVAL;
+      if (owner.readInt32LE(0) < F_OWNER_TID || owner.readInt32LE(0) > F_OWNER_PGRP) return ERRNO.EINVAL;
       signals.owner = { kind: owner.readInt32LE(0), id: owner.readInt32LE(4) };
       return 0;
     }
-    case GET_ANY_OWNER:
+    case F_GETOWN_EX:
       thread.putInt(thread.argument(2), kind);
       thread.putInt(thread.argument(2) + 4, id);
       return 0;
@@ -152,11 +152,11 @@ export function ioSignalCommand(thread: Thread): number | null {
 }
 
 /** Changes in a folder that fcntl(2) reports, by their bits there. */
-const CHANGES = [READ, MODIFIED, CREATED | MOVED_TO, DELETED | MOVED_FROM, 0, ATTRIBUTES];
-const RENAMED = 1 << 4;
+const CHANGES = [IN_ACCESS, IN_MODIFY, IN_CREATE | IN_MOVED_TO, IN_DELETE | IN_MOVED_FROM, 0, IN_ATTRIB];
+const DN_RENAME = 1 << 4;
 
 function watchFolder(thread: Thread, signals: IoSignals, wanted: number): number {
-  const AGAIN_AND_AGAIN = 1 << 31;
+  const DN_MULTISHOT = 1 << 31;
   const { process, tracee } = thread;
   const link = `/proc/${tracee.tid}/fd/${thread.int(0)}`;
   const path = outside(() => (statSync(link).isDirectory() ? readlinkSync(link) : null));
@@ -168,15 +168,15 @@ function watchFolder(thread: Thread, signals: IoSignals, wanted: number): number
     report(where, what, _, cookie = 0) {
       if (process.hasEnded) signals.watchFolder(null);
       if (where !== folder || process.hasEnded) return;
-      const isRename = (wanted & RENAMED) !== 0 && (what & MOVED_TO) !== 0 && cookie === left;
-      if ((what & MOVED_FROM) !== 0) left = cookie;
+      const isRename = (wanted & DN_RENAME) !== 0 && (what & IN_MOVED_TO) !== 0 && cookie === left;
+      if ((what & IN_MOVED_FROM) !== 0) left = cookie;
       if ((what & mask) === 0 && !isRename) return;
       signals.send();
-      if ((wanted & AGAIN_AND_AGAIN) === 0) signals.watchFolder(null);
+      if ((wanted & DN_MULTISHOT) === 0) signals.watchFolder(null);
     },
     follow() {},
   };
   signals.watchFolder(wanted === 0 ? null : watcher);
-  if (signals.owner.id === 0) signals.owner = { kind: PROCESS, id: process.id };
+  if (signals.owner.id === 0) signals.owner = { kind: F_OWNER_PID, id: process.id };
   return 0;
 }

@@ -69,14 +69,14 @@ export const MACHINE_CALLS: Answers = {
   },
   getpriority(thread) {
     const [kind, id] = [thread.int(0), thread.int(1)];
-    const [PROCESS, GROUP, OF_USER] = [0, 1, 2];
-    if (kind < PROCESS || kind > OF_USER) return ERRNO.EINVAL;
+    const [PRIO_PROCESS, PRIO_PGRP, PRIO_USER] = [0, 1, 2];
+    if (kind < PRIO_PROCESS || kind > PRIO_USER) return ERRNO.EINVAL;
     const all = [...thread.process.machine.processes.values()];
     const isThere =
       id === 0 ||
       all.some((one) => {
-        if (kind === OF_USER) return one.credentials.user.real === id;
-        return (kind === GROUP ? one.group : one.id) === id;
+        if (kind === PRIO_USER) return one.credentials.user.real === id;
+        return (kind === PRIO_PGRP ? one.group : one.id) === id;
       });
     // The default priority: the call returns 20 minus the nice value.
     return isThere ? 20 : ERRNO.ESRCH;

@@ -1,9 +1,9 @@
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { lookAt } from '../disk/look-at.ts';
 import { openState } from '../disk/open-state.ts';
-import { ACCESS, PATH_ONLY } from '../kernel/files/open-flags.ts';
+import { O_ACCMODE, O_PATH } from '../kernel/files/open-flags.ts';
 import type { Thread } from '../kernel/kernel.ts';
-import { CALL, WORKING_FOLDER } from '../trace/calls.ts';
+import { CALL, AT_FDCWD } from '../trace/calls.ts';
 
 /** Whether a descriptor that is not simulated is one of the real kernel's. */
 export function isOpen(thread: Thread, fd: number): boolean {
@@ -15,7 +15,7 @@ export function isOpen(thread: Thread, fd: number): boolean {
 export function accessOf(thread: Thread, fd: number): number | null {
   try {
     const { flags } = outside(() => openState(thread, fd));
-    return (flags & PATH_ONLY) === 0 ? flags & ACCESS : null;
+    return (flags & O_PATH) === 0 ? flags & O_ACCMODE : null;
   } catch {
     return null;
   }
@@ -29,5 +29,5 @@ export function isUsable(thread: Thread, fd: number): boolean {
 /** Has the real kernel open a file of the real disk for a program. Gives the descriptor, or an error. */
 export function openReal(thread: Thread, path: string, flags: number): number {
   const text = thread.process.machine.page.say(path);
-  return thread.native({ 0: WORKING_FOLDER, 1: text, 2: flags, 3: 0 }, CALL.openat);
+  return thread.native({ 0: AT_FDCWD, 1: text, 2: flags, 3: 0 }, CALL.openat);
 }

@@ -1,5 +1,5 @@
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
-import { type Description, eventsFor, INVALID, READABLE, WRITABLE } from '../descriptors/description.ts';
+import { type Description, eventsFor, POLLNVAL, POLLIN, POLLOUT } from '../descriptors/description.ts';
 import { Epoll, EVENT_BYTES, EVENT_DATA } from '../descriptors/epoll.ts';
 import { CallError } from '../kernel/call-error.ts';
 import { ERRNO } from '../kernel/errno.ts';
@@ -11,7 +11,7 @@ import { isOpen, isUsable } from './open-descriptor.ts';
 import { timeoutAt, within } from './time-outs.ts';
 
 /** A file is always ready. */
-const FILE = READABLE | WRITABLE;
+const FILE = POLLIN | POLLOUT;
 
 /** Descriptors that a program may ask for at once (`RLIMIT_NOFILE` is no more on most machines). */
 const MAX_DESCRIPTORS = 1 << 20;
@@ -73,7 +73,7 @@ function poll(thread: Thread, timeout: Nanos | null): Outcome {
     const fd = asked.readInt32LE(at);
     const description = thread.process.table.get(fd);
     if (description !== undefined) descriptions.push(description);
-    const events = fd < 0 ? 0 : eventsFor(readyAt(thread, fd) ?? INVALID, asked.readUInt16LE(at + 4));
+    const events = fd < 0 ? 0 : eventsFor(readyAt(thread, fd) ?? POLLNVAL, asked.readUInt16LE(at + 4));
     asked.writeUInt16LE(events, at + 6);
     if (events !== 0) ready++;
   }
@@ -92,7 +92,7 @@ function select(thread: Thread, unit: 1 | 1_000): Outcome {
   const bytes = Math.ceil(count / 64) * 8;
   const descriptions = new Set<Description>();
   let ready = 0;
-  const answers = [READABLE | 0x18, WRITABLE | 0x8, 0x2].map((events, i) => {
+  const answers = [POLLIN | 0x18, POLLOUT | 0x8, 0x2].map((events, i) => {
     const address = thread.argument(1 + i);
     const asked = address === 0 ? Buffer.alloc(0) : thread.copy(address, bytes);
     const answer = Buffer.alloc(asked.length);
@@ -128,11 +128,11 @@ export const POLL_CALLS: Answers = {
     if (description === undefined) return isUsable(thread, fd) ? ERRNO.EPERM : ERRNO.EBADF;
     if (!(epoll instanceof Epoll) || epoll === description)
       return epoll === undefined && !isOpen(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EINVAL;
-    const [ADD, REMOVE, MODIFY] = [1, 2, 3];
-    if (![ADD, REMOVE, MODIFY].includes(thread.int(1))) return ERRNO.EINVAL;
-    if (thread.int(1) === REMOVE) return epoll.remove(fd, description);
+    const [EPOLL_CTL_ADD, EPOLL_CTL_DEL, EPOLL_CTL_MOD] = [1, 2, 3];
+    if (![EPOLL_CTL_ADD, EPOLL_CTL_DEL, EPOLL_CTL_MOD].includes(thread.int(1))) return ERRNO.EINVAL;
+    if (thread.int(1) === EPOLL_CTL_DEL) return epoll.remove(fd, description);
     const event = thread.copy(thread.argument(3), EVENT_BYTES);
-    const act = thread.int(1) === ADD ? 'add' : 'modify';
+    const act = thread.int(1) === EPOLL_CTL_ADD ? 'add' : 'modify';
     return epoll[act](fd, description, event.readUInt32LE(0), event.subarray(EVENT_DATA));
   },
   poll: (thread) => poll(thread, millis(thread.int(2))),

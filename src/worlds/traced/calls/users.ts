@@ -68,8 +68,7 @@ const setOfFiles =
     return before;
   };
 
-/** Groups that a process may have (NGROUPS_MAX). */
-const MAX_GROUPS = 65_536;
+const NGROUPS_MAX = 65_536;
 
 /** The users and groups as which programs act (credentials(7)). */
 export const USER_CALLS: Answers = {
@@ -99,7 +98,7 @@ export const USER_CALLS: Answers = {
   setgroups: refusing('forbidden', (thread) => {
     if (!has(thread.credentials, CAP_SETGID)) return ERRNO.EPERM;
     const count = thread.int(0);
-    if (count < 0 || count > MAX_GROUPS) return ERRNO.EINVAL;
+    if (count < 0 || count > NGROUPS_MAX) return ERRNO.EINVAL;
     const bytes = thread.copy(thread.argument(1), 4 * count);
     const groups = Array.from({ length: count }, (_, i) => bytes.readUInt32LE(4 * i));
     thread.credentials = { ...thread.credentials, groups: groups.sort((a, b) => a - b) };

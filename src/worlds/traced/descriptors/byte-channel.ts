@@ -1,11 +1,11 @@
 import { ByteQueue } from '../../sim/sockets/byte-queue.ts';
 import { ERRNO } from '../kernel/errno.ts';
-import { Description, FAILED, HUNG_UP, READABLE, WRITABLE } from './description.ts';
+import { Description, POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
 import { Passage } from './passage.ts';
 
 /** Bytes that a pipe holds by default, and the longest write that is never split (pipe(7)). */
 const ROOM = 65_536;
-const WHOLE = 4_096;
+const PIPE_BUF = 4_096;
 
 export interface ChannelOptions {
   /** Ends that are open for either; 1 if not given. */
@@ -109,10 +109,10 @@ export class ChannelEnd extends Description {
   get ready(): number {
     const { incoming, outgoing } = this;
     let ready = 0;
-    if (incoming !== null && !incoming.isEmpty) ready |= READABLE;
-    if (incoming !== null && incoming.writers === 0 && incoming.wasOpened) ready |= HUNG_UP;
-    if (outgoing !== null && outgoing.readers === 0) ready |= FAILED | WRITABLE;
-    else if (outgoing !== null && outgoing.room >= WHOLE) ready |= WRITABLE;
+    if (incoming !== null && !incoming.isEmpty) ready |= POLLIN;
+    if (incoming !== null && incoming.writers === 0 && incoming.wasOpened) ready |= POLLHUP;
+    if (outgoing !== null && outgoing.readers === 0) ready |= POLLERR | POLLOUT;
+    else if (outgoing !== null && outgoing.room >= PIPE_BUF) ready |= POLLOUT;
     return ready;
   }
 
@@ -141,7 +141,7 @@ export class ChannelEnd extends Description {
     if (outgoing.readers === 0) return ERRNO.EPIPE;
     const { room } = outgoing;
     const taken = Math.min(room, bytes.length);
-    if (taken < bytes.length && (taken === 0 || bytes.length <= WHOLE)) return ERRNO.EAGAIN;
+    if (taken < bytes.length && (taken === 0 || bytes.length <= PIPE_BUF)) return ERRNO.EAGAIN;
     if (taken > 0) outgoing.put(bytes.subarray(0, taken));
     return taken;
   }

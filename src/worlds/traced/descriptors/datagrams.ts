@@ -7,9 +7,9 @@ import {
 } from '../../sim/sockets/datagram-socket.ts';
 import { destinationOf, type NetworkStack } from '../../sim/sockets/network-stack.ts';
 import { ERRNO, errnoOf } from '../kernel/errno.ts';
-import { Description, ENDED, FAILED, READABLE, WRITABLE } from './description.ts';
-import { READING, type Socket, WRITING } from './socket.ts';
-import { anyAddress, type SocketAddress, UNSPECIFIED, writeSocketAddress } from './socket-address.ts';
+import { Description, POLLRDHUP, POLLERR, POLLIN, POLLOUT } from './description.ts';
+import { SHUT_RD, type Socket, SHUT_WR } from './socket.ts';
+import { anyAddress, type SocketAddress, AF_UNSPEC, writeSocketAddress } from './socket-address.ts';
 
 /** A socket of UDP. */
 export class DatagramDescription extends Description implements Socket {
@@ -40,8 +40,8 @@ export class DatagramDescription extends Description implements Socket {
 
   get ready(): number {
     const { socket, isDeaf } = this;
-    if (socket?.hasFailed) return WRITABLE | FAILED;
-    return WRITABLE | (isDeaf ? READABLE | ENDED : 0) | (socket?.isReady ? READABLE : 0);
+    if (socket?.hasFailed) return POLLOUT | POLLERR;
+    return POLLOUT | (isDeaf ? POLLIN | POLLRDHUP : 0) | (socket?.isReady ? POLLIN : 0);
   }
 
   override get readable(): number {
@@ -63,7 +63,7 @@ export class DatagramDescription extends Description implements Socket {
   }
 
   connect(to: SocketAddress): number {
-    if (to.family === UNSPECIFIED) {
+    if (to.family === AF_UNSPEC) {
       this.socket?.disconnect();
       if (!this.isBound) this.close();
       return 0;
@@ -98,8 +98,8 @@ export class DatagramDescription extends Description implements Socket {
 
   shutdown(how: number): number {
     if (this.socket?.peer == null) return ERRNO.ENOTCONN;
-    if (how !== WRITING) this.isDeaf = true;
-    if (how !== READING) this.isFinished = true;
+    if (how !== SHUT_WR) this.isDeaf = true;
+    if (how !== SHUT_RD) this.isFinished = true;
     this.changed();
     return 0;
   }

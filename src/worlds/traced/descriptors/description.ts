@@ -2,25 +2,23 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Ownership } from '../kernel/users/permissions.ts';
 
 // Events of poll(2) and epoll(7).
-export const READABLE = 0x1;
-export const WRITABLE = 0x4;
-export const FAILED = 0x8;
-export const HUNG_UP = 0x10;
-export const ENDED = 0x2000;
-/** There is no such descriptor: an event of poll(2) alone. */
-export const INVALID = 0x20;
+export const POLLIN = 0x1;
+export const POLLOUT = 0x4;
+export const POLLERR = 0x8;
+export const POLLHUP = 0x10;
+export const POLLRDHUP = 0x2000;
+export const POLLNVAL = 0x20;
 
-/** Other names of these events (POLLRDNORM, POLLWRNORM). */
-const READABLE_TOO = 0x40;
-const WRITABLE_TOO = 0x100;
+const POLLRDNORM = 0x40;
+const POLLWRNORM = 0x100;
 
 /** Events that are reported whether asked for or not. */
-const ALWAYS = FAILED | HUNG_UP | INVALID;
+const ALWAYS = POLLERR | POLLHUP | POLLNVAL;
 
 /** The events to report: those for which a descriptor is ready and that are wanted. */
 export function eventsFor(ready: number, wanted: number): number {
   const all =
-    ready | ((ready & READABLE) !== 0 ? READABLE_TOO : 0) | ((ready & WRITABLE) !== 0 ? WRITABLE_TOO : 0);
+    ready | ((ready & POLLIN) !== 0 ? POLLRDNORM : 0) | ((ready & POLLOUT) !== 0 ? POLLWRNORM : 0);
   return all & (wanted | ALWAYS);
 }
 

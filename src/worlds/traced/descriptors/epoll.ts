@@ -1,10 +1,10 @@
 import { ERRNO } from '../kernel/errno.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
-import { Description, eventsFor, READABLE } from './description.ts';
+import { Description, eventsFor, POLLIN } from './description.ts';
 
-const EXCLUSIVE = 0x1000_0000;
-const ONE_SHOT = 0x4000_0000;
-const EDGE = 0x8000_0000;
+const EPOLLEXCLUSIVE = 0x1000_0000;
+const EPOLLONESHOT = 0x4000_0000;
+const EPOLLET = 0x8000_0000;
 /** Sets that may watch each other in a row (EP_MAX_NESTS). */
 const DEEPEST = 5;
 
@@ -30,7 +30,7 @@ export class Epoll extends Description {
   private readonly active = new Set<Interest>();
 
   get ready(): number {
-    for (const interest of this.active) if (eventsOf(interest) !== 0) return READABLE;
+    for (const interest of this.active) if (eventsOf(interest) !== 0) return POLLIN;
     return 0;
   }
 
@@ -49,7 +49,7 @@ export class Epoll extends Description {
       onChange: () => this.activate(interest),
     };
     this.interests.set(fd, interest);
-    if ((events & EXCLUSIVE) !== 0) description.watchExclusively(interest.onChange);
+    if ((events & EPOLLEXCLUSIVE) !== 0) description.watchExclusively(interest.onChange);
     else description.watch(interest.onChange);
     if (eventsOf(interest) !== 0) this.activate(interest);
     return 0;
@@ -100,9 +100,9 @@ export class Epoll extends Description {
       event.writeUInt32LE(ready, 0);
       interest.data.copy(event, EVENT_DATA);
       events.push(event);
-      if ((interest.events & ONE_SHOT) !== 0) interest.wakes = false;
+      if ((interest.events & EPOLLONESHOT) !== 0) interest.wakes = false;
       // What is still ready the next time comes behind all others.
-      else if ((interest.events & EDGE) === 0) this.active.add(interest);
+      else if ((interest.events & EPOLLET) === 0) this.active.add(interest);
     }
     return Buffer.concat(events);
   }

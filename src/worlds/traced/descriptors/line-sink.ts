@@ -1,9 +1,9 @@
 import { JsonLines } from '../../../core/text/json-lines.ts';
-import { Description, WRITABLE } from './description.ts';
+import { Description, POLLOUT } from './description.ts';
 
 /** The file to which programs write lines for their test. A line counts once it is written, whatever becomes of the program. */
 export class LineSink extends Description {
-  readonly ready = WRITABLE;
+  readonly ready = POLLOUT;
   private readonly lines = new JsonLines();
   private readonly onLine: (line: string) => void;
 

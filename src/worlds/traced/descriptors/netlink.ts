@@ -1,25 +1,25 @@
 import { ERRNO } from '../kernel/errno.ts';
 import { broadcastOf, type NetworkCard } from '../kernel/interfaces.ts';
-import { Description, READABLE, WRITABLE } from './description.ts';
+import { Description, POLLIN, POLLOUT } from './description.ts';
 import type { Socket } from './socket.ts';
-import { INET } from './socket-address.ts';
+import { AF_INET } from './socket-address.ts';
 
-export const NETLINK = 16;
+export const AF_NETLINK = 16;
 
 // Messages of rtnetlink(7).
-const ERROR = 2;
-const DONE = 3;
-const NEW_LINK = 16;
-const GET_LINK = 18;
-const NEW_ADDRESS = 20;
-const GET_ADDRESS = 22;
-const GET_ROUTE = 26;
-const OF_SEVERAL = 2;
-const HEADER = 16;
+const NLMSG_ERROR = 2;
+const NLMSG_DONE = 3;
+const RTM_NEWLINK = 16;
+const RTM_GETLINK = 18;
+const RTM_NEWADDR = 20;
+const RTM_GETADDR = 22;
+const RTM_GETROUTE = 26;
+const NLM_F_MULTI = 2;
+const NLMSG_HDRLEN = 16;
 
 /** A socket by which a program asks the kernel for the network cards of the machine and their addresses (netlink(7)). */
 export class NetlinkSocket extends Description implements Socket {
-  readonly family = NETLINK;
+  readonly family = AF_NETLINK;
   readonly remote: Buffer;
   readonly lastFrom: Buffer;
   readonly local: Buffer;
@@ -38,7 +38,7 @@ export class NetlinkSocket extends Description implements Socket {
   }
 
   get ready(): number {
-    return WRITABLE | (this.answers.length > 0 ? READABLE : 0);
+    return POLLOUT | (this.answers.length > 0 ? POLLIN : 0);
   }
 
   override get readable(): number {
@@ -57,25 +57,25 @@ export class NetlinkSocket extends Description implements Socket {
 
   write(bytes: Uint8Array): number {
     const asked = Buffer.from(bytes);
-    if (asked.length < HEADER) return ERRNO.EINVAL;
+    if (asked.length < NLMSG_HDRLEN) return ERRNO.EINVAL;
     const [type, sequence] = [asked.readUInt16LE(4), asked.readUInt32LE(8)];
     const message = (kind: number, ...parts: readonly Uint8Array[]): Buffer => {
-      const header = Buffer.alloc(HEADER);
+      const header = Buffer.alloc(NLMSG_HDRLEN);
       const content = Buffer.concat([header, ...parts]);
       content.writeUInt32LE(content.length, 0);
       content.writeUInt16LE(kind, 4);
-      content.writeUInt16LE(kind === ERROR ? 0 : OF_SEVERAL, 6);
+      content.writeUInt16LE(kind === NLMSG_ERROR ? 0 : NLM_F_MULTI, 6);
       content.writeUInt32LE(sequence, 8);
       content.writeUInt32LE(this.port, 12);
       return content;
     };
     const { cards } = this;
-    if (type === GET_LINK)
-      this.answers.push(Buffer.concat(cards.map((card) => message(NEW_LINK, link(card)))));
-    else if (type === GET_ADDRESS)
-      this.answers.push(Buffer.concat(cards.map((card) => message(NEW_ADDRESS, address(card)))));
-    if ([GET_LINK, GET_ADDRESS, GET_ROUTE].includes(type)) this.answers.push(message(DONE, numbers(0)));
-    else this.answers.push(message(ERROR, numbers(ERRNO.EOPNOTSUPP), asked.subarray(0, HEADER)));
+    if (type === RTM_GETLINK)
+      this.answers.push(Buffer.concat(cards.map((card) => message(RTM_NEWLINK, link(card)))));
+    else if (type === RTM_GETADDR)
+      this.answers.push(Buffer.concat(cards.map((card) => message(RTM_NEWADDR, address(card)))));
+    if ([RTM_GETLINK, RTM_GETADDR, RTM_GETROUTE].includes(type)) this.answers.push(message(NLMSG_DONE, numbers(0)));
+    else this.answers.push(message(NLMSG_ERROR, numbers(ERRNO.EOPNOTSUPP), asked.subarray(0, NLMSG_HDRLEN)));
     this.changed();
     return bytes.length;
   }
@@ -104,8 +104,8 @@ export class NetlinkSocket extends Description implements Socket {
 }
 
 // Counters of a card, which exporters of metrics take for granted (`struct rtnl_link_stats64`). They count nothing.
-const STATISTICS = 7;
-const LONG_STATISTICS = 23;
+const IFLA_STATS = 7;
+const IFLA_STATS64 = 23;
 const NO_TRAFFIC = new Uint8Array(192);
 
 /** `struct ifinfomsg`, and what else there is to say of a card. */
@@ -120,15 +120,15 @@ function link(card: NetworkCard): Buffer {
     attribute(2, new Uint8Array(6).fill(card.name === 'lo' ? 0 : 0xff)),
     attribute(3, Buffer.from(`${card.name}\0`)),
     attribute(4, numbers(card.mtu)),
-    attribute(STATISTICS, NO_TRAFFIC.subarray(0, 96)),
-    attribute(LONG_STATISTICS, NO_TRAFFIC),
+    attribute(IFLA_STATS, NO_TRAFFIC.subarray(0, 96)),
+    attribute(IFLA_STATS64, NO_TRAFFIC),
   ]);
 }
 
 /** `struct ifaddrmsg`, and the addresses. */
 function address(card: NetworkCard): Buffer {
-  const LOCAL_ONLY = 254;
-  const head = Buffer.of(INET, card.prefix, 0x80, card.name === 'lo' ? LOCAL_ONLY : 0, card.index, 0, 0, 0);
+  const RT_SCOPE_HOST = 254;
+  const head = Buffer.of(AF_INET, card.prefix, 0x80, card.name === 'lo' ? RT_SCOPE_HOST : 0, card.index, 0, 0, 0);
   return Buffer.concat([
     head,
     attribute(1, card.address),
@@ -153,5 +153,5 @@ function numbers(...values: readonly number[]): Buffer {
 
 /** `struct sockaddr_nl`. */
 function netlinkAddress(port: number): Buffer {
-  return Buffer.from(Uint32Array.of(NETLINK, port, 0).buffer);
+  return Buffer.from(Uint32Array.of(AF_NETLINK, port, 0).buffer);
 }

@@ -1,23 +1,23 @@
 import { ERRNO } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
 import { ByteChannel, ChannelEnd } from './byte-channel.ts';
-import { ENDED, FAILED, HUNG_UP, READABLE, WRITABLE } from './description.ts';
+import { POLLRDHUP, POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
 import type { Passage } from './passage.ts';
-import { READING, type Socket, WRITING } from './socket.ts';
-import { UNIX, writeSocketAddress } from './socket-address.ts';
+import { SHUT_RD, type Socket, SHUT_WR } from './socket.ts';
+import { AF_UNIX, writeSocketAddress } from './socket-address.ts';
 
 // Kinds of sockets (socket(2)).
-export const STREAM = 1;
-export const DATAGRAM = 2;
-export const PACKETS = 5;
+export const SOCK_STREAM = 1;
+export const SOCK_DGRAM = 2;
+export const SOCK_SEQPACKET = 5;
 
-const NO_NAME = writeSocketAddress(UNIX, { address: '', port: 0 });
+const NO_NAME = writeSocketAddress(AF_UNIX, { address: '', port: 0 });
 
 /** One of two sockets that are connected with each other (socketpair(2)). */
 export class PairedSocket extends ChannelEnd implements Socket {
   declare readonly incoming: ByteChannel;
   declare readonly outgoing: ByteChannel;
-  readonly family = UNIX;
+  readonly family = AF_UNIX;
   readonly kind: number;
   readonly local = NO_NAME;
   readonly remote = NO_NAME;
@@ -38,11 +38,11 @@ export class PairedSocket extends ChannelEnd implements Socket {
   override get ready(): number {
     const { incoming, outgoing, isDeaf } = this;
     const [isAlone, isOver] = [outgoing.readers === 0, isDeaf || this.isOver];
-    let ready = incoming.isEmpty ? 0 : READABLE;
-    if (isAlone || outgoing.room > 0) ready |= WRITABLE;
-    if (this.isReset) ready |= FAILED;
-    if (isOver) ready |= READABLE | ENDED;
-    return isOver && isAlone ? ready | HUNG_UP : ready;
+    let ready = incoming.isEmpty ? 0 : POLLIN;
+    if (isAlone || outgoing.room > 0) ready |= POLLOUT;
+    if (this.isReset) ready |= POLLERR;
+    if (isOver) ready |= POLLIN | POLLRDHUP;
+    return isOver && isAlone ? ready | POLLHUP : ready;
   }
 
   override read(limit: number): Uint8Array | number {
@@ -62,11 +62,11 @@ export class PairedSocket extends ChannelEnd implements Socket {
   override write(bytes: Uint8Array): number {
     const { outgoing, kind } = this;
     if (outgoing.writers === 0) return ERRNO.EPIPE;
-    if (outgoing.readers === 0) return kind === DATAGRAM ? ERRNO.ECONNREFUSED : ERRNO.EPIPE;
-    if (kind !== STREAM && bytes.length > outgoing.size) return ERRNO.EMSGSIZE;
+    if (outgoing.readers === 0) return kind === SOCK_DGRAM ? ERRNO.ECONNREFUSED : ERRNO.EPIPE;
+    if (kind !== SOCK_STREAM && bytes.length > outgoing.size) return ERRNO.EMSGSIZE;
     const taken = Math.min(outgoing.room, bytes.length);
-    if (taken < bytes.length && (taken === 0 || kind !== STREAM)) return ERRNO.EAGAIN;
-    if (taken > 0 || kind !== STREAM) outgoing.put(bytes.subarray(0, taken));
+    if (taken < bytes.length && (taken === 0 || kind !== SOCK_STREAM)) return ERRNO.EAGAIN;
+    if (taken > 0 || kind !== SOCK_STREAM) outgoing.put(bytes.subarray(0, taken));
     return taken;
   }
 
@@ -83,8 +83,8 @@ export class PairedSocket extends ChannelEnd implements Socket {
   }
 
   shutdown(how: number): number {
-    if (how !== READING) this.finish();
-    if (how !== WRITING && !this.isDeaf) {
+    if (how !== SHUT_RD) this.finish();
+    if (how !== SHUT_WR && !this.isDeaf) {
       this.isDeaf = true;
       this.incoming.readers--;
       this.incoming.changed('write');
@@ -101,14 +101,14 @@ export class PairedSocket extends ChannelEnd implements Socket {
 
   protected override close(): void {
     const { incoming } = this;
-    if (!incoming.isEmpty && this.kind === STREAM) incoming.isReset = true;
+    if (!incoming.isEmpty && this.kind === SOCK_STREAM) incoming.isReset = true;
     if (this.isDeaf) incoming.readers++;
     super.close();
   }
 
   /** The other end will write nothing more. Datagrams have no end. */
   private get isOver(): boolean {
-    return this.incoming.writers === 0 && this.kind !== DATAGRAM;
+    return this.incoming.writers === 0 && this.kind !== SOCK_DGRAM;
   }
 
   private get isReset(): boolean {
@@ -118,7 +118,7 @@ export class PairedSocket extends ChannelEnd implements Socket {
 
 /** `maker`: the process that asks for them. */
 export function newPair(kind: number, maker: Identity): [PairedSocket, PairedSocket] {
-  const hasMessages = kind !== STREAM;
+  const hasMessages = kind !== SOCK_STREAM;
   const [forth, back] = [new ByteChannel({ hasMessages }), new ByteChannel({ hasMessages })];
   return [new PairedSocket(kind, back, forth, maker), new PairedSocket(kind, forth, back, maker)];
 }

@@ -1,5 +1,5 @@
 import { ERRNO } from '../kernel/errno.ts';
-import { Description, READABLE } from './description.ts';
+import { Description, POLLIN } from './description.ts';
 
 /** A descriptor by which a process reads signals instead of catching them (signalfd(2)). */
 export class SignalDescription extends Description {
@@ -16,7 +16,7 @@ export class SignalDescription extends Description {
   }
 
   get ready(): number {
-    return (this.pending() & this.mask) === 0n ? 0 : READABLE;
+    return (this.pending() & this.mask) === 0n ? 0 : POLLIN;
   }
 
   /** A signal may have come. */

@@ -2,7 +2,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { ERRNO } from '../kernel/errno.ts';
-import { Description, READABLE, WRITABLE } from './description.ts';
+import { Description, POLLIN, POLLOUT } from './description.ts';
 
 /** The greatest value of an eventfd(2). */
 const MOST = 0xffff_ffff_ffff_fffen;
@@ -19,7 +19,7 @@ export class EventCounter extends Description {
   }
 
   get ready(): number {
-    return (this.count > 0n ? READABLE : 0) | (this.count < MOST ? WRITABLE : 0);
+    return (this.count > 0n ? POLLIN : 0) | (this.count < MOST ? POLLOUT : 0);
   }
 
   read(limit: number): Uint8Array | number {
@@ -67,7 +67,7 @@ export class TimerDescription extends Description {
   }
 
   get ready(): number {
-    return this.expirations > 0n ? READABLE : 0;
+    return this.expirations > 0n ? POLLIN : 0;
   }
 
   /** Starts the timer: `arm` sets the alarm for each time that it rings. Null: it stops. */
@@ -117,7 +117,7 @@ export class TimerDescription extends Description {
 
 /** The stdout or stderr of a program. */
 export class Output extends Description {
-  readonly ready = WRITABLE;
+  readonly ready = POLLOUT;
   /** Whether other programs get what it prints, and not only people. */
   readonly isRead: boolean;
   private readonly onText: (text: string) => void;
@@ -142,7 +142,7 @@ export class Output extends Description {
 
 /** `/dev/urandom`, from the seed. */
 export class Chance extends Description {
-  readonly ready = READABLE | WRITABLE;
+  readonly ready = POLLIN | POLLOUT;
   private readonly random: RandomStream;
 
   constructor(random: RandomStream) {

@@ -1,10 +1,10 @@
 import { ANY, ANY6, type Endpoint, isVersion6, mapped, plainAddress } from '../../sim/sockets/address.ts';
 
-/** AF_UNSPEC: a datagram socket that connects with it is connected no longer. */
-export const UNSPECIFIED = 0;
-export const UNIX = 1;
-export const INET = 2;
-export const INET6 = 10;
+/** Connecting a datagram socket to this family disconnects it. */
+export const AF_UNSPEC = 0;
+export const AF_UNIX = 1;
+export const AF_INET = 2;
+export const AF_INET6 = 10;
 
 export interface SocketAddress extends Endpoint {
   readonly family: number;
@@ -16,37 +16,37 @@ export interface SocketAddress extends Endpoint {
 export function readSocketAddress(bytes: Buffer): SocketAddress | null {
   if (bytes.length < 2) return null;
   const family = bytes.readUInt16LE(0);
-  if (family === UNIX) {
+  if (family === AF_UNIX) {
     const path = bytes.subarray(2);
     // A name that begins with a zero is no file, and may hold more of them.
     if (path[0] === 0) return { family, address: path.toString('latin1'), port: 0 };
     const end = path.indexOf(0);
     return { family, address: path.toString('utf8', 0, end < 0 ? path.length : end), port: 0 };
   }
-  if ((family === INET || family === UNSPECIFIED) && bytes.length >= 8)
+  if ((family === AF_INET || family === AF_UNSPEC) && bytes.length >= 8)
     return { family, port: bytes.readUInt16BE(2), address: [...bytes.subarray(4, 8)].join('.') };
-  if (family === INET6 && bytes.length >= 24) {
+  if (family === AF_INET6 && bytes.length >= 24) {
     const groups = Array.from({ length: 8 }, (_, i) => bytes.readUInt16BE(8 + 2 * i).toString(16));
     return { family, port: bytes.readUInt16BE(2), address: plainAddress(groups.join(':'))! };
   }
-  return family === UNSPECIFIED ? { family, address: '', port: 0 } : null;
+  return family === AF_UNSPEC ? { family, address: '', port: 0 } : null;
 }
 
 export function writeSocketAddress(family: number, { address, port }: Endpoint): Buffer {
-  if (family === UNIX) {
+  if (family === AF_UNIX) {
     const isPath = address !== '' && !address.startsWith('\0');
     return Buffer.from(`\x01\0${address}${isPath ? '\0' : ''}`, isPath ? 'utf8' : 'latin1');
   }
-  const bytes = Buffer.alloc(family === INET ? 16 : 28);
+  const bytes = Buffer.alloc(family === AF_INET ? 16 : 28);
   bytes.writeUInt16LE(family, 0);
   bytes.writeUInt16BE(port, 2);
-  bytes.set(bytesOfAddress(family, address), family === INET ? 4 : 8);
+  bytes.set(bytesOfAddress(family, address), family === AF_INET ? 4 : 8);
   return bytes;
 }
 
 /** An address of the network, as sockets of this family know it. */
 export function bytesOfAddress(family: number, address: string): Uint8Array {
-  if (family === INET) return Uint8Array.from((address === ANY6 ? ANY : address).split('.').map(Number));
+  if (family === AF_INET) return Uint8Array.from((address === ANY6 ? ANY : address).split('.').map(Number));
   return version6(address === ANY ? ANY6 : mapped(address));
 }
 
@@ -70,10 +70,10 @@ function version6(address: string): Uint8Array {
 }
 
 export function anyAddress(family: number): string {
-  return family === INET6 ? ANY6 : ANY;
+  return family === AF_INET6 ? ANY6 : ANY;
 }
 
 /** Whether a socket of this family can reach the address. */
 export function isWithin(family: number, address: string): boolean {
-  return family === INET6 || !isVersion6(address);
+  return family === AF_INET6 || !isVersion6(address);
 }

@@ -4,8 +4,8 @@ import type { Passage } from './passage.ts';
 import type { SocketAddress } from './socket-address.ts';
 
 // Directions that shutdown(2) ends.
-export const READING = 0;
-export const WRITING = 1;
+export const SHUT_RD = 0;
+export const SHUT_WR = 1;
 
 /** A description that is a socket, of whatever kind. */
 export interface Socket extends Description {
@@ -29,7 +29,7 @@ export interface Socket extends Description {
   send(bytes: Uint8Array, to: SocketAddress | null): number;
   /** As `read`, but the bytes stay to be read again. */
   peek(limit: number): Uint8Array | number;
-  /** `how`: `READING`, `WRITING` or both (2). */
+  /** `how`: `SHUT_RD`, `SHUT_WR` or SHUT_RDWR. */
   shutdown(how: number): number;
   /** How descriptors go with what is written, and come with what is read; null where they can't. */
   readonly passages?: { readonly there: Passage; readonly back: Passage } | null;

@@ -6,10 +6,10 @@ import type { Claim } from '../../sim/sockets/ports.ts';
 import type { Readiness, StreamSocket } from '../../sim/sockets/stream-socket.ts';
 import { ERRNO, errnoOf } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
-import { Description, ENDED, FAILED, HUNG_UP, READABLE, WRITABLE } from './description.ts';
+import { Description, POLLRDHUP, POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
 import { Passage } from './passage.ts';
-import { READING, type Socket, WRITING } from './socket.ts';
-import { anyAddress, type SocketAddress, UNIX, writeSocketAddress } from './socket-address.ts';
+import { SHUT_RD, type Socket, SHUT_WR } from './socket.ts';
+import { anyAddress, type SocketAddress, AF_UNIX, writeSocketAddress } from './socket-address.ts';
 
 const NOTHING = new Uint8Array(0);
 
@@ -71,15 +71,15 @@ export class StreamDescription extends Description implements Socket {
 
   get ready(): number {
     const { listener, socket, isDeaf, isFinished } = this;
-    if (listener !== null) return listener.isReady ? READABLE : 0;
+    if (listener !== null) return listener.isReady ? POLLIN : 0;
     if (this.isConnecting) return 0;
     const isOver = isDeaf || (socket?.isOver ?? false);
-    let ready = isOver ? READABLE | ENDED : 0;
-    if (socket === null) return ready | WRITABLE | HUNG_UP;
-    if (this.broken) return READABLE | WRITABLE | FAILED | HUNG_UP | ENDED;
-    if (socket.isReadable) ready |= READABLE;
-    if (isFinished || socket.hasRoom) ready |= WRITABLE;
-    return isOver && isFinished ? ready | HUNG_UP : ready;
+    let ready = isOver ? POLLIN | POLLRDHUP : 0;
+    if (socket === null) return ready | POLLOUT | POLLHUP;
+    if (this.broken) return POLLIN | POLLOUT | POLLERR | POLLHUP | POLLRDHUP;
+    if (socket.isReadable) ready |= POLLIN;
+    if (isFinished || socket.hasRoom) ready |= POLLOUT;
+    return isOver && isFinished ? ready | POLLHUP : ready;
   }
 
   override get readable(): number {
@@ -87,7 +87,7 @@ export class StreamDescription extends Description implements Socket {
   }
 
   bind({ address, port, family, name }: SocketAddress, only6: boolean): number {
-    if (family === UNIX) {
+    if (family === AF_UNIX) {
       this.name = name ?? address;
       const file = this.network.unix.bindMade(address);
       if (typeof file === 'string') return errnoOf(file);
@@ -106,7 +106,7 @@ export class StreamDescription extends Description implements Socket {
   listen(backlog: number): number {
     const { network } = this;
     let listener: Listener | string;
-    if (this.family === UNIX) {
+    if (this.family === AF_UNIX) {
       if (this.file === null) return ERRNO.EINVAL;
       listener = this.listener ?? network.unix.listen(this.file, backlog);
     } else {
@@ -137,9 +137,9 @@ export class StreamDescription extends Description implements Socket {
     if (this.hasNews) return this.connected;
     if (this.socket !== null) return ERRNO.EISCONN;
     const socket =
-      to.family === UNIX ? this.network.connectUnix(to.address) : this.network.connect(to, this.claim);
+      to.family === AF_UNIX ? this.network.connectUnix(to.address) : this.network.connect(to, this.claim);
     if (typeof socket === 'string') return errnoOf(socket);
-    if (to.family === UNIX)
+    if (to.family === AF_UNIX)
       this.listenedTo = LISTENERS.get(this.network.unix.listenerAt(to.address) as Listener);
     this.isConnecting = true;
     this.take(socket);
@@ -156,7 +156,7 @@ export class StreamDescription extends Description implements Socket {
   }
 
   get passages(): { readonly there: Passage; readonly back: Passage } | null {
-    if (this.family !== UNIX || this.socket === null) return null;
+    if (this.family !== AF_UNIX || this.socket === null) return null;
     const [there, back] = this.socket.directions;
     return there === null || back === null ? null : { there: passageOf(there), back: passageOf(back) };
   }
@@ -210,7 +210,7 @@ export class StreamDescription extends Description implements Socket {
 
   write(bytes: Uint8Array): number {
     const { socket } = this;
-    if (socket === null) return this.family === UNIX ? ERRNO.ENOTCONN : ERRNO.EPIPE;
+    if (socket === null) return this.family === AF_UNIX ? ERRNO.ENOTCONN : ERRNO.EPIPE;
     if (this.isConnecting) return ERRNO.EAGAIN;
     const written = socket.write(bytes);
     if (typeof written === 'string') return errnoOf(written);
@@ -225,15 +225,15 @@ export class StreamDescription extends Description implements Socket {
 
   shutdown(how: number): number {
     const { socket, listener, claim } = this;
-    if (listener !== null && how === WRITING) return 0;
+    if (listener !== null && how === SHUT_WR) return 0;
     if (this.isConnecting) {
       // The attempt ends.
       socket?.broken('ECONNRESET');
       return 0;
     }
     const isOver = this.isFinished && (socket?.isOver ?? true);
-    if (how !== WRITING) this.isDeaf = true;
-    if (how !== READING) this.isFinished = true;
+    if (how !== SHUT_WR) this.isDeaf = true;
+    if (how !== SHUT_RD) this.isFinished = true;
     if (isOver && listener === null) return ERRNO.ENOTCONN;
     if (listener !== null) {
       listener.close();
@@ -243,7 +243,7 @@ export class StreamDescription extends Description implements Socket {
       return 0;
     }
     if (socket === null) return ERRNO.ENOTCONN;
-    const error = how === READING ? null : socket.shutdown();
+    const error = how === SHUT_RD ? null : socket.shutdown();
     this.changed();
     return error === null ? 0 : errnoOf(error);
   }
@@ -266,7 +266,7 @@ export class StreamDescription extends Description implements Socket {
 
   get local(): Buffer {
     const { socket, claim, family } = this;
-    if (family === UNIX) return writeSocketAddress(family, { address: this.name, port: 0 });
+    if (family === AF_UNIX) return writeSocketAddress(family, { address: this.name, port: 0 });
     return writeSocketAddress(family, socket?.local ?? claim ?? { address: anyAddress(family), port: 0 });
   }
 
@@ -275,7 +275,7 @@ export class StreamDescription extends Description implements Socket {
     if (socket === null || this.isConnecting || this.broken) return null;
     return writeSocketAddress(
       family,
-      family === UNIX ? { address: this.listenedTo?.name ?? '', port: 0 } : socket.remote,
+      family === AF_UNIX ? { address: this.listenedTo?.name ?? '', port: 0 } : socket.remote,
     );
   }
 
@@ -297,7 +297,7 @@ export class StreamDescription extends Description implements Socket {
     this.passages?.back.close();
     if (this.resetsOnClose) this.socket?.reset();
     else this.socket?.close();
-    if (this.family === UNIX) this.listener?.close();
+    if (this.family === AF_UNIX) this.listener?.close();
     // The port of a connection goes back with it.
     else if (this.claim !== null && this.socket === null) this.network.unbind(this.claim);
   }

@@ -1,10 +1,10 @@
 import { ERRNO } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
-import { Description, ENDED, READABLE, WRITABLE } from './description.ts';
+import { Description, POLLRDHUP, POLLIN, POLLOUT } from './description.ts';
 import type { Mailboxes } from './mailboxes.ts';
 import { Passage } from './passage.ts';
-import { type Socket, WRITING } from './socket.ts';
-import { type SocketAddress, UNIX, UNSPECIFIED, writeSocketAddress } from './socket-address.ts';
+import { type Socket, SHUT_WR } from './socket.ts';
+import { type SocketAddress, AF_UNIX, AF_UNSPEC, writeSocketAddress } from './socket-address.ts';
 
 /** Messages that wait for a socket at most, as a machine has it by default (`net.unix.max_dgram_qlen`). */
 const MAX_WAITING = 10;
@@ -21,7 +21,7 @@ interface Letter {
 
 /** A Unix socket for datagrams (unix(7)), as loggers and service managers listen at. Messages arrive at once, and none is lost. */
 export class UnixDatagrams extends Description implements Socket {
-  readonly family = UNIX;
+  readonly family = AF_UNIX;
   readonly passages = { there: new Passage(), back: new Passage() };
   readonly peer: Identity;
   lastFrom: Buffer | null = null;
@@ -45,7 +45,7 @@ export class UnixDatagrams extends Description implements Socket {
     // To write to a closed one fails at once.
     const hasRoom = !this.to?.isOpen || this.to.letters.length < MAX_WAITING;
     const isReadable = this.letters.length > 0 || this.isDeaf;
-    return (hasRoom ? WRITABLE : 0) | (isReadable ? READABLE : 0) | (this.isDeaf ? ENDED : 0);
+    return (hasRoom ? POLLOUT : 0) | (isReadable ? POLLIN : 0) | (this.isDeaf ? POLLRDHUP : 0);
   }
 
   override get readable(): number {
@@ -60,7 +60,7 @@ export class UnixDatagrams extends Description implements Socket {
   }
 
   connect({ family, address }: SocketAddress): number {
-    const there = family === UNSPECIFIED ? null : this.mailboxes.at(address);
+    const there = family === AF_UNSPEC ? null : this.mailboxes.at(address);
     if (there === undefined) return ERRNO.ECONNREFUSED;
     this.to = there;
     return 0;
@@ -75,7 +75,7 @@ export class UnixDatagrams extends Description implements Socket {
   peek(limit: number): Uint8Array | number {
     const [letter] = this.letters;
     if (letter === undefined) return this.isDeaf ? new Uint8Array(0) : ERRNO.EAGAIN;
-    this.lastFrom = writeSocketAddress(UNIX, { address: letter.from, port: 0 });
+    this.lastFrom = writeSocketAddress(AF_UNIX, { address: letter.from, port: 0 });
     this.sender = letter.sender;
     return letter.bytes.subarray(0, limit);
   }
@@ -104,7 +104,7 @@ export class UnixDatagrams extends Description implements Socket {
 
   shutdown(how: number): number {
     if (this.to === null) return ERRNO.ENOTCONN;
-    if (how !== WRITING) this.isDeaf = true;
+    if (how !== SHUT_WR) this.isDeaf = true;
     this.changed();
     return 0;
   }
@@ -114,11 +114,11 @@ export class UnixDatagrams extends Description implements Socket {
   }
 
   get local(): Buffer {
-    return writeSocketAddress(UNIX, { address: this.name, port: 0 });
+    return writeSocketAddress(AF_UNIX, { address: this.name, port: 0 });
   }
 
   get remote(): Buffer | null {
-    return this.to === null ? null : writeSocketAddress(UNIX, { address: this.to.name, port: 0 });
+    return this.to === null ? null : writeSocketAddress(AF_UNIX, { address: this.to.name, port: 0 });
   }
 
   protected close(): void {

@@ -1,29 +1,28 @@
 import { ERRNO } from '../kernel/errno.ts';
-import { Description, READABLE } from './description.ts';
+import { Description, POLLIN } from './description.ts';
 
 // What has happened (inotify(7)).
-export const READ = 0x1;
-export const MODIFIED = 0x2;
-export const ATTRIBUTES = 0x4;
-export const CLOSED_WRITTEN = 0x8;
-export const CLOSED_UNWRITTEN = 0x10;
-export const OPENED = 0x20;
-export const MOVED_FROM = 0x40;
-export const MOVED_TO = 0x80;
-export const CREATED = 0x100;
-export const DELETED = 0x200;
-export const DELETED_ITSELF = 0x400;
-const MOVED_ITSELF = 0x800;
-const OVERFLOW = 0x4000;
-const IGNORED = 0x8000;
-export const IS_FOLDER = 0x40000000;
-const ONCE = 0x80000000;
+export const IN_ACCESS = 0x1;
+export const IN_MODIFY = 0x2;
+export const IN_ATTRIB = 0x4;
+export const IN_CLOSE_WRITE = 0x8;
+export const IN_CLOSE_NOWRITE = 0x10;
+export const IN_OPEN = 0x20;
+export const IN_MOVED_FROM = 0x40;
+export const IN_MOVED_TO = 0x80;
+export const IN_CREATE = 0x100;
+export const IN_DELETE = 0x200;
+export const IN_DELETE_SELF = 0x400;
+const IN_MOVE_SELF = 0x800;
+const IN_Q_OVERFLOW = 0x4000;
+const IN_IGNORED = 0x8000;
+export const IN_ISDIR = 0x40000000;
+const IN_ONESHOT = 0x80000000;
 
-/** All that can happen to a file. */
-export const ALL = 0xfff;
-// How a path is watched: only if it is a folder, and where it is a symbolic link that and not its target.
-export const FOLDERS_ONLY = 0x1000000;
-export const OF_LINKS = 0x2000000;
+export const IN_ALL_EVENTS = 0xfff;
+// Flags of inotify_add_watch(2).
+export const IN_ONLYDIR = 0x1000000;
+export const IN_DONT_FOLLOW = 0x2000000;
 
 /** Events that wait at most, as a machine has it by default (fs.inotify.max_queued_events); the rest is lost. */
 const MAX_WAITING = 16_384;
@@ -54,7 +53,7 @@ export class Watcher extends Description implements FileWatcher {
   }
 
   get ready(): number {
-    return this.events.length > 0 ? READABLE : 0;
+    return this.events.length > 0 ? POLLIN : 0;
   }
 
   override get readable(): number {
@@ -62,34 +61,34 @@ export class Watcher extends Description implements FileWatcher {
   }
 
   add(path: string, mask: number): number {
-    const ADDS = 0x20000000;
+    const IN_MASK_ADD = 0x20000000;
     const there = [...this.watches].find(([, watch]) => watch.path === path);
     if (there === undefined) {
       this.watches.set(++this.last, { path, mask });
       return this.last;
     }
     const [id, watch] = there;
-    watch.mask = (mask & ADDS) === 0 ? mask : watch.mask | mask;
+    watch.mask = (mask & IN_MASK_ADD) === 0 ? mask : watch.mask | mask;
     return id;
   }
 
   remove(id: number): number {
     if (!this.watches.delete(id)) return ERRNO.EINVAL;
-    this.push(id, IGNORED, '', 0);
+    this.push(id, IN_IGNORED, '', 0);
     return 0;
   }
 
   report(path: string, what: number, name = '', cookie = 0): void {
     for (const [id, watch] of this.watches) {
       if (watch.path !== path) continue;
-      const isWanted = (what & watch.mask & ~IS_FOLDER) !== 0;
+      const isWanted = (what & watch.mask & ~IN_ISDIR) !== 0;
       if (isWanted) this.push(id, what, name, cookie);
-      if (what === DELETED_ITSELF || (isWanted && (watch.mask & ONCE) !== 0)) this.remove(id);
+      if (what === IN_DELETE_SELF || (isWanted && (watch.mask & IN_ONESHOT) !== 0)) this.remove(id);
     }
   }
 
   follow(from: string, to: string): void {
-    this.report(from, MOVED_ITSELF);
+    this.report(from, IN_MOVE_SELF);
     for (const watch of this.watches.values())
       if (watch.path === from || watch.path.startsWith(`${from}/`))
         watch.path = to + watch.path.slice(from.length);
@@ -124,7 +123,7 @@ export class Watcher extends Description implements FileWatcher {
     if (this.events.length === MAX_WAITING) {
       const NO_WATCH = -1;
       event.writeInt32LE(NO_WATCH, 0);
-      event.writeUInt32LE(OVERFLOW, 4);
+      event.writeUInt32LE(IN_Q_OVERFLOW, 4);
       event.fill(0, 8);
       this.events.push(event.subarray(0, 16));
       return;

@@ -4,11 +4,11 @@ import { PROCESSOR } from '../processors/this-processor.ts';
 const HEADER = 64;
 /** Bytes of an entry in the program header. */
 const ENTRY = 56;
-const INTERPRETER = 3;
+const PT_INTERP = 3;
 
 /** Bytes of an entry in the table of sections, and its flag for code (SHF_EXECINSTR). */
 const SECTION = 64;
-const IS_CODE = 4;
+const SHF_EXECINSTR = 4;
 
 /** Processors by their numbers in such files, as people call them. */
 const PROCESSORS: Readonly<Record<number, string>> = {
@@ -67,7 +67,7 @@ export function readElf(path: string): Elf | null {
       const bytes = read(entry, size);
       // A power loss may have taken the rest.
       if (bytes.length < ENTRY) return null;
-      if (bytes.readUInt32LE(0) !== INTERPRETER) continue;
+      if (bytes.readUInt32LE(0) !== PT_INTERP) continue;
       const name = read(Number(bytes.readBigUInt64LE(8)), Number(bytes.readBigUInt64LE(32)));
       return { foreign: null, interpreter: { path: name.toString().split('\0', 1)[0]!, entry } };
     }
@@ -85,7 +85,7 @@ export function codeSections(path: string): { readonly at: number; readonly leng
   const sections = [];
   for (let entry = 0; table !== null && entry + SECTION <= table.length; entry += SECTION) {
     const [flags, at, length] = [8, 24, 32].map((part) => Number(table.readBigUInt64LE(entry + part)));
-    if ((flags! & IS_CODE) !== 0) sections.push({ at: at!, length: length! });
+    if ((flags! & SHF_EXECINSTR) !== 0) sections.push({ at: at!, length: length! });
   }
   return sections.sort((a, b) => a.at - b.at);
 }

@@ -113,9 +113,9 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.limits = root?.limits ?? new Map();
     this.groups = root?.groups ?? [];
     this.network = network;
-    const REALTIME = 0;
+    const CLOCK_REALTIME = 0;
     const now = () => {
-      const time = this.readClock(REALTIME);
+      const time = this.readClock(CLOCK_REALTIME);
       return { seconds: time.readBigInt64LE(0), nanos: time.readBigInt64LE(8) };
     };
     const { address } = network;

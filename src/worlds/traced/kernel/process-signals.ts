@@ -103,7 +103,7 @@ export class ProcessSignals implements Signals {
     if (this.stoppedBy !== 0) return;
     this.stoppedBy = signal;
     for (const thread of this.process.threads) thread.halt();
-    this.report('stopped', CODE.stopped, signal);
+    this.report('stopped', CODE.CLD_STOPPED, signal);
   }
 
   /** SIGCONT has come. */
@@ -113,7 +113,7 @@ export class ProcessSignals implements Signals {
     this.stoppedBy = 0;
     const { machine } = this.process;
     for (const act of this.postponed.splice(0)) machine.at(machine.now, act);
-    this.report('continued', CODE.continued, SIGCONT);
+    this.report('continued', CODE.CLD_CONTINUED, SIGCONT);
   }
 
   private report(news: 'stopped' | 'continued', code: number, status: number): void {

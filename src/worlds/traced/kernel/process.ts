@@ -30,7 +30,7 @@ import { ProcessSignals } from './process-signals.ts';
 import { enforcedBy, type Limits, ResourceLimits } from './resource-limits.ts';
 import { releaseLocks } from './robust-list.ts';
 import type { Attachments } from './shared-memory.ts';
-import { DUMPED, SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions } from './signals.ts';
+import { WCOREFLAG, SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions } from './signals.ts';
 import { LinuxThread } from './thread.ts';
 import { enforceProcessorLimit } from './time/processor-limit.ts';
 import { ProcessorTime } from './time/processor-time.ts';
@@ -39,8 +39,8 @@ import { PLAIN, TimeSlice } from './time-slice.ts';
 import { UnsupportedCalls } from './unsupported-calls.ts';
 import { type Credentials, identityOf } from './users/credentials.ts';
 
-// Clocks of timers (clock_gettime(2)).
-const CLOCK = { real: 0, processor: 2 };
+const CLOCK_REALTIME = 0;
+const CLOCK_PROCESS_CPUTIME_ID = 2;
 
 /** Why a program can't be run, by the usual errors of execve(2). */
 const NOT_RUN: Readonly<Record<number, string>> = {
@@ -91,9 +91,9 @@ export class LinuxProcess implements Process {
   readonly limits: ResourceLimits;
   readonly attached: Attachments;
   readonly intervalTimers: readonly IntervalTimer[] = [
-    new IntervalTimer(this, CLOCK.real, SIGALRM),
-    new IntervalTimer(this, CLOCK.processor, SIGVTALRM),
-    new IntervalTimer(this, CLOCK.processor, SIGPROF),
+    new IntervalTimer(this, CLOCK_REALTIME, SIGALRM),
+    new IntervalTimer(this, CLOCK_PROCESS_CPUTIME_ID, SIGVTALRM),
+    new IntervalTimer(this, CLOCK_PROCESS_CPUTIME_ID, SIGPROF),
   ];
   readonly timers = new Map<number, ProcessTimer>();
   readonly unsupported: UnsupportedCalls = new UnsupportedCalls(this);
@@ -338,7 +338,7 @@ export class LinuxProcess implements Process {
     if (parent === null) return;
     if (code !== 0) parent.unsupported.onChildFailed(cause);
     const dumps = this.limits.dumps(leader.tracee.status & 0x7f);
-    const status = leader.tracee.status | (dumps ? DUMPED : 0);
+    const status = leader.tracee.status | (dumps ? WCOREFLAG : 0);
     reportEnd(parent, this.id, {
       realId: this.realId,
       identity: identityOf(this),

@@ -6,12 +6,12 @@ export interface ResourceLimit {
   readonly hard: bigint;
 }
 
-export const UNLIMITED = 0xffff_ffff_ffff_ffffn;
+export const RLIM_INFINITY = 0xffff_ffff_ffff_ffffn;
 
-export const PROCESSOR_TIME = 0;
-export const FILE_SIZE = 1;
-export const CORE_SIZE = 4;
-export const PENDING_SIGNALS = 11;
+export const RLIMIT_CPU = 0;
+export const RLIMIT_FSIZE = 1;
+export const RLIMIT_CORE = 4;
+export const RLIMIT_SIGPENDING = 11;
 
 /** Resources by the names that `ulimits` of compose files have for them, in the order of their numbers. */
 const NAMES = [
@@ -61,10 +61,10 @@ export class ResourceLimits {
 
   constructor(limits: Iterable<readonly [number, ResourceLimit]> = []) {
     this.limits = new Map([
-      [PROCESSOR_TIME, { soft: UNLIMITED, hard: UNLIMITED }],
-      [FILE_SIZE, { soft: UNLIMITED, hard: UNLIMITED }],
-      [CORE_SIZE, { soft: 0n, hard: UNLIMITED }],
-      [PENDING_SIGNALS, { soft: MAX_SIGNALS, hard: MAX_SIGNALS }],
+      [RLIMIT_CPU, { soft: RLIM_INFINITY, hard: RLIM_INFINITY }],
+      [RLIMIT_FSIZE, { soft: RLIM_INFINITY, hard: RLIM_INFINITY }],
+      [RLIMIT_CORE, { soft: 0n, hard: RLIM_INFINITY }],
+      [RLIMIT_SIGPENDING, { soft: MAX_SIGNALS, hard: MAX_SIGNALS }],
       ...limits,
     ]);
   }
@@ -81,7 +81,7 @@ export class ResourceLimits {
   /** Whether a program that ends by a signal leaves a core file. None is written, but its parent gets to know of it. */
   dumps(signal: number): boolean {
     return (
-      signal !== 0 && (DUMPING & bitOf(signal)) !== 0n && this.limits.get(CORE_SIZE)!.soft >= SHORTEST_CORE
+      signal !== 0 && (DUMPING & bitOf(signal)) !== 0n && this.limits.get(RLIMIT_CORE)!.soft >= SHORTEST_CORE
     );
   }
 
@@ -91,7 +91,7 @@ export class ResourceLimits {
       .split('\n')
       .map((line, i) => {
         const limit = this.limits.get(i - 1);
-        const shown = (value: bigint) => (value === UNLIMITED ? 'unlimited' : String(value)).padEnd(21);
+        const shown = (value: bigint) => (value === RLIM_INFINITY ? 'unlimited' : String(value)).padEnd(21);
         return limit === undefined
           ? line
           : `${line.slice(0, NAME_WIDTH)}${shown(limit.soft)}${shown(limit.hard)}${line.slice(NAME_WIDTH + 42)}`;

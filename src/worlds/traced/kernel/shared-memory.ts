@@ -5,9 +5,9 @@ import { removeFile } from '../../../core/runtime/remove.ts';
 import type { Identity } from './users/credentials.ts';
 
 /** Bit in the mode of a segment: it is removed once no process has it attached. */
-const IS_REMOVED = 0o1000;
+const SHM_DEST = 0o1000;
 
-const PAGE = 4096;
+const PAGE_SIZE = 4096;
 
 /** A piece of System V's shared memory (shmget(2)): a file that processes map. */
 export interface SharedSegment {
@@ -63,7 +63,7 @@ export class SharedSegments {
     outside(() => {
       mkdirSync(this.folder, { recursive: true });
       writeFileSync(path, '');
-      truncateSync(path, Math.ceil(about.size / PAGE) * PAGE);
+      truncateSync(path, Math.ceil(about.size / PAGE_SIZE) * PAGE_SIZE);
     });
     this.segments.set(id, { ...about, path, lastUser: 0 });
     return id;
@@ -71,7 +71,7 @@ export class SharedSegments {
 
   /** The number of the segment with this key. */
   find(key: number): number | undefined {
-    return [...this.segments].find(([, one]) => one.key === key && (one.mode & IS_REMOVED) === 0)?.[0];
+    return [...this.segments].find(([, one]) => one.key === key && (one.mode & SHM_DEST) === 0)?.[0];
   }
 
   /** How often processes have it attached. */
@@ -83,14 +83,14 @@ export class SharedSegments {
   }
 
   remove(segment: SharedSegment): void {
-    segment.mode |= IS_REMOVED;
+    segment.mode |= SHM_DEST;
     this.forgetUnused();
   }
 
   /** Removes the segments that are marked for that and that no process has attached any more. */
   forgetUnused(): void {
     for (const [id, segment] of this.segments)
-      if ((segment.mode & IS_REMOVED) !== 0 && this.uses(segment) === 0) this.forget(id, segment);
+      if ((segment.mode & SHM_DEST) !== 0 && this.uses(segment) === 0) this.forget(id, segment);
   }
 
   /** Removes all segments, as a power loss does. */

@@ -11,10 +11,10 @@ export const SIGXFSZ = 25;
 export const SIGVTALRM = 26;
 export const SIGPROF = 27;
 export const SIGIO = 29;
-export const LAST_SIGNAL = 64;
+export const SIGRTMAX = 64;
 
 /** From here on each signal that is sent counts; of the others one waits at most (signal(7)). */
-export const FIRST_REAL_TIME = 32;
+export const SIGRTMIN = 32;
 
 /** The bit of a signal in a mask. */
 export function bitOf(signal: number): bigint {
@@ -33,8 +33,16 @@ export const FAULTS = bitOf(4) | bitOf(5) | bitOf(7) | bitOf(8) | bitOf(11) | bi
 
 /** Why a signal was sent (`si_code`, sigaction(2)). */
 export const CODE = {
-  ...{ user: 0, kernel: 0x80, queue: -1, timer: -2, thread: -6 },
-  ...{ exited: 1, killed: 2, dumped: 3, stopped: 5, continued: 6 },
+  SI_USER: 0,
+  SI_KERNEL: 0x80,
+  SI_QUEUE: -1,
+  SI_TIMER: -2,
+  SI_TKILL: -6,
+  CLD_EXITED: 1,
+  CLD_KILLED: 2,
+  CLD_DUMPED: 3,
+  CLD_STOPPED: 5,
+  CLD_CONTINUED: 6,
 } as const;
 
 /** A signal on its way to a program, with what that gets to know of it (`siginfo_t`). */
@@ -45,11 +53,11 @@ export interface Signal {
   readonly taken?: () => void;
 }
 
-const INFO_BYTES = 128;
+const SI_MAX_SIZE = 128;
 
 /** Sent by a process, or by the kernel on behalf of one; null: by the kernel itself. */
-export function signalFrom(sender: Identity | null, number: number, code: number = CODE.user): Signal {
-  const info = Buffer.alloc(INFO_BYTES);
+export function signalFrom(sender: Identity | null, number: number, code: number = CODE.SI_USER): Signal {
+  const info = Buffer.alloc(SI_MAX_SIZE);
   info.writeInt32LE(number, 0);
   info.writeInt32LE(code, 8);
   info.writeInt32LE(sender?.id ?? 0, 16);
@@ -59,9 +67,9 @@ export function signalFrom(sender: Identity | null, number: number, code: number
 
 /** The signal of a timer (timer_create(2)). `value`: eight bytes that come with it. */
 export function signalOfTimer(timer: number, number: number, value: Uint8Array): Signal {
-  const info = Buffer.alloc(INFO_BYTES);
+  const info = Buffer.alloc(SI_MAX_SIZE);
   info.writeInt32LE(number, 0);
-  info.writeInt32LE(CODE.timer, 8);
+  info.writeInt32LE(CODE.SI_TIMER, 8);
   info.writeInt32LE(timer, 16);
   info.set(value, 24);
   return { number, info };
@@ -74,14 +82,13 @@ export function signalOfChild(child: Identity, code: number, status: number): Si
   return signal;
 }
 
-/** Bit in the status of a process (wait(2)): it left a core file. */
-export const DUMPED = 0x80;
+export const WCOREFLAG = 0x80;
 
 /** How a process has ended, by its status: the code and the value with which its parent is informed. */
 export function endOf(status: number): { readonly code: number; readonly value: number } {
   const signal = status & 0x7f;
-  if (signal === 0) return { code: CODE.exited, value: status >> 8 };
-  return { code: (status & DUMPED) === 0 ? CODE.killed : CODE.dumped, value: signal };
+  if (signal === 0) return { code: CODE.CLD_EXITED, value: status >> 8 };
+  return { code: (status & WCOREFLAG) === 0 ? CODE.CLD_KILLED : CODE.CLD_DUMPED, value: signal };
 }
 
 /** Signals that wait for a thread, or for any thread of a process. */
@@ -102,7 +109,7 @@ export class PendingSignals {
 
   /** Adds a signal. False: the same one waits already, and counts for both. */
   add(signal: Signal): boolean {
-    if (signal.number < FIRST_REAL_TIME && this.signals.some(({ number }) => number === signal.number))
+    if (signal.number < SIGRTMIN && this.signals.some(({ number }) => number === signal.number))
       return false;
     this.signals.push(signal);
     return true;
@@ -129,13 +136,13 @@ export class PendingSignals {
   }
 }
 
-const DEFAULT = 0;
-const IGNORE = 1;
-const RESTART = 0x1000_0000;
-const NOT_BLOCKED_MEANWHILE = 0x4000_0000;
-const NO_STOPPED_CHILDREN = 1;
-const NO_ZOMBIES = 2;
-const ONCE = 0x8000_0000;
+const SIG_DFL = 0;
+const SIG_IGN = 1;
+const SA_RESTART = 0x1000_0000;
+const SA_NODEFER = 0x4000_0000;
+const SA_NOCLDSTOP = 1;
+const SA_NOCLDWAIT = 2;
+const SA_RESETHAND = 0x8000_0000;
 
 interface Action {
   readonly handler: number;
@@ -166,9 +173,9 @@ export class SignalActions {
   }
 
   effectOf(signal: number): Effect {
-    const handler = this.actions.get(signal)?.handler ?? DEFAULT;
-    if (handler === IGNORE) return 'nothing';
-    if (handler !== DEFAULT) return 'handler';
+    const handler = this.actions.get(signal)?.handler ?? SIG_DFL;
+    if (handler === SIG_IGN) return 'nothing';
+    if (handler !== SIG_DFL) return 'handler';
     const bit = bitOf(signal);
     if (this.areOfFirst && (bit & UNBLOCKABLE) === 0n) return 'nothing';
     if ((bit & STOPPING) !== 0n) return 'stop';
@@ -177,36 +184,36 @@ export class SignalActions {
 
   /** Whether calls that a signal has interrupted are made anew after its handler. */
   restarts(signal: number): boolean {
-    return ((this.actions.get(signal)?.flags ?? 0) & RESTART) !== 0;
+    return ((this.actions.get(signal)?.flags ?? 0) & SA_RESTART) !== 0;
   }
 
   /** Signals that are blocked while the handler of one runs, besides those that were blocked before. */
   blockedBy(signal: number): bigint {
     const { flags = 0, mask = 0n } = this.actions.get(signal) ?? {};
-    return (flags & NOT_BLOCKED_MEANWHILE) === 0 ? mask | bitOf(signal) : mask;
+    return (flags & SA_NODEFER) === 0 ? mask | bitOf(signal) : mask;
   }
 
   /** Notes that the handler of a signal is called, which may be for one time only (SA_RESETHAND). */
   handled(signal: number): void {
-    if (((this.actions.get(signal)?.flags ?? 0) & ONCE) !== 0) this.actions.delete(signal);
+    if (((this.actions.get(signal)?.flags ?? 0) & SA_RESETHAND) !== 0) this.actions.delete(signal);
   }
 
   /** Children that end leave nothing behind for which to wait. */
   get leavesNoZombies(): boolean {
-    const { handler = DEFAULT, flags = 0 } = this.actions.get(SIGCHLD) ?? {};
-    return handler === IGNORE || (flags & NO_ZOMBIES) !== 0;
+    const { handler = SIG_DFL, flags = 0 } = this.actions.get(SIGCHLD) ?? {};
+    return handler === SIG_IGN || (flags & SA_NOCLDWAIT) !== 0;
   }
 
   get reportsStops(): boolean {
-    return ((this.actions.get(SIGCHLD)?.flags ?? 0) & NO_STOPPED_CHILDREN) === 0;
+    return ((this.actions.get(SIGCHLD)?.flags ?? 0) & SA_NOCLDSTOP) === 0;
   }
 
   /** The signals that are ignored, and those that have handlers. */
   get masks(): { readonly ignored: bigint; readonly caught: bigint } {
     let [ignored, caught] = [0n, 0n];
     for (const [signal, { handler }] of this.actions)
-      if (handler === IGNORE) ignored |= bitOf(signal);
-      else if (handler !== DEFAULT) caught |= bitOf(signal);
+      if (handler === SIG_IGN) ignored |= bitOf(signal);
+      else if (handler !== SIG_DFL) caught |= bitOf(signal);
     return { ignored, caught };
   }
 
@@ -220,6 +227,6 @@ export class SignalActions {
   /** Another program has no handlers yet; what was ignored still is. */
   onExec(): void {
     for (const [signal, { handler }] of [...this.actions])
-      if (handler !== IGNORE) this.actions.delete(signal);
+      if (handler !== SIG_IGN) this.actions.delete(signal);
   }
 }

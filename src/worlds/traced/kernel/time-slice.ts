@@ -1,10 +1,10 @@
 import { ChannelEnd } from '../descriptors/byte-channel.ts';
-import { WRITABLE } from '../descriptors/description.ts';
+import { POLLOUT } from '../descriptors/description.ts';
 import { StreamDescription } from '../descriptors/stream.ts';
 import type { DescriptorTable } from '../descriptors/table.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
 import type { PathQuestion } from '../trace/stat-cache.ts';
-import { WRITABLE as MOST, NONE, OUTGOING_BYTES } from '../trace/syscall-fast-path.ts';
+import { POLLOUT as MOST, NONE, OUTGOING_BYTES } from '../trace/syscall-fast-path.ts';
 
 /** In one stretch of so many, each call that moves data stops the program after all: else some schedules would never be seen. */
 export const PLAIN = 8;
@@ -107,6 +107,6 @@ export class TimeSlice {
 
   private isIdle(fd: number): boolean {
     const description = this.table.get(fd);
-    return description !== undefined && (description.ready & ~WRITABLE) === 0;
+    return description !== undefined && (description.ready & ~POLLOUT) === 0;
   }
 }

@@ -12,7 +12,7 @@ import { PASS_THROUGH } from './kernel.ts';
 const FIRST_RESTART = -516;
 const LAST_RESTART = -512;
 
-const PAGE = 4096;
+const PAGE_SIZE = 4096;
 
 const PLACES = PROCESSOR.registers;
 const ARGUMENTS = PLACES.arguments;
@@ -76,8 +76,8 @@ export class TracedThread {
 
   text(address: number): string {
     let text = Buffer.alloc(0);
-    for (let at = address; text.length < PAGE; ) {
-      const bytes = this.read(at, PAGE - (at % PAGE));
+    for (let at = address; text.length < PAGE_SIZE; ) {
+      const bytes = this.read(at, PAGE_SIZE - (at % PAGE_SIZE));
       const end = bytes.indexOf(0);
       text = Buffer.concat([text, end < 0 ? bytes : bytes.subarray(0, end)]);
       if (end >= 0 || bytes.length === 0) break;

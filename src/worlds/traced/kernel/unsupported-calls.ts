@@ -2,7 +2,7 @@ import { FinalOutput, type Progress, UnsupportedUses } from '../../servers/unsup
 import { numbersOf } from '../trace/calls.ts';
 import { ERRNO } from './errno.ts';
 import type { Process, Thread, UnsupportedLog } from './kernel.ts';
-import { bitOf, FAULTS, LAST_SIGNAL } from './signals.ts';
+import { bitOf, FAULTS, SIGRTMAX } from './signals.ts';
 
 /** Names and messages by which runtimes report the errors of unsupported calls, in lower case. */
 const WORDS: Readonly<Record<number, readonly string[]>> = {
@@ -70,7 +70,7 @@ export class UnsupportedCalls implements UnsupportedLog {
 
   /** The unsupported feature of which the process died with this exit code, or null. */
   causeOfDeath(code: number, output: FinalOutput = new FinalOutput()): string | null {
-    const signal = code > 128 && code <= 128 + LAST_SIGNAL ? code - 128 : 0;
+    const signal = code > 128 && code <= 128 + SIGRTMAX ? code - 128 : 0;
     if (code === 0 || (signal !== 0 && (bitOf(signal) & CRASHES) === 0n)) return null;
     return (
       this.ofChild.causeOfDeath({ time: this.now.time }, output, signal === 0) ??

@@ -37,9 +37,8 @@ export interface Layout {
   readonly stat: Readonly<Record<'bytes' | 'links' | 'mode' | 'user' | 'group', number>>;
   /** Size of `struct epoll_event`, which ends with 8 bytes of data. */
   readonly epollEvent: number;
-  /** O_DIRECTORY and O_NOFOLLOW. */
-  readonly folderOnly: number;
-  readonly noLink: number;
+  readonly O_DIRECTORY: number;
+  readonly O_NOFOLLOW: number;
   /** The argument of clone(2) with the address at which the child finds its number. */
   readonly childId: number;
 }

@@ -29,7 +29,7 @@ import { find } from '../../node/files/lookup.ts';
 import type { OuterFiles } from '../../node/files/outer-files.ts';
 import { socketFiles } from '../../node/machine/socket-files.ts';
 import { noteTimes } from '../calls/files/file-names.ts';
-import { ATTRIBUTES, CREATED, DELETED } from '../descriptors/watcher.ts';
+import { IN_ATTRIB, IN_CREATE, IN_DELETE } from '../descriptors/watcher.ts';
 import type { ChangeOfFile } from '../disk/copies.ts';
 import { lookAt } from '../disk/look-at.ts';
 import type { Made } from '../disk/volatile-files.ts';
@@ -148,7 +148,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
       if (accessed === undefined) files.times.changed(about);
       else files.times.set(about, timeOf(accessed), timeOf(modified ?? accessed));
     });
-    this.noteChange(path, ATTRIBUTES);
+    this.noteChange(path, IN_ATTRIB);
   }
 
   sync(inode: Inode, upTo: number, dataOnly: boolean): void {
@@ -200,7 +200,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     });
     const [path = '', to] = paths;
     if (to !== undefined) this.watching.moved(path, to, ++this.machine.lastMove);
-    this.noteChange(path, to !== undefined ? 0 : how === 'made' ? CREATED : DELETED);
+    this.noteChange(path, to !== undefined ? 0 : how === 'made' ? IN_CREATE : IN_DELETE);
   }
 
   /** Puts on the real disk what simulated programs have changed before the first traced one came. */

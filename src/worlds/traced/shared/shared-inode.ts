@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync, type Stats } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { FileError } from '../../node/files/file-error.ts';
 import { type Device, type FileContent, type Inode, pathOf } from '../../node/files/inode.ts';
-import { MODIFIED } from '../descriptors/watcher.ts';
+import { IN_MODIFY } from '../descriptors/watcher.ts';
 import { lookAt } from '../disk/look-at.ts';
 import { USER } from '../kernel/user.ts';
 import type { SharedDisk } from './shared-disk.ts';
@@ -164,7 +164,7 @@ export class SharedContent implements FileContent {
     const { files, inode, fd } = this;
     outside(() => make(fd === null ? files.real(pathOf(inode)) : `/proc/self/fd/${fd}`));
     files.machine.files.times.modified(inode.stats);
-    files.noteChange(pathOf(inode), MODIFIED);
+    files.noteChange(pathOf(inode), IN_MODIFY);
   }
 }
 

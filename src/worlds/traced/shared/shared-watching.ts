@@ -4,16 +4,16 @@ import type { Inode } from '../../node/files/inode.ts';
 import { lookup } from '../../node/files/lookup.ts';
 import { reportChange } from '../calls/files/watching.ts';
 import {
-  ATTRIBUTES,
-  CREATED,
-  DELETED,
+  IN_ATTRIB,
+  IN_CREATE,
+  IN_DELETE,
   type FileWatcher,
-  MODIFIED,
-  MOVED_FROM,
-  MOVED_TO,
+  IN_MODIFY,
+  IN_MOVED_FROM,
+  IN_MOVED_TO,
 } from '../descriptors/watcher.ts';
 
-const NAMES = CREATED | DELETED | MOVED_FROM | MOVED_TO;
+const NAMES = IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO;
 
 /** Reports to simulated programs what traced ones do to the files that they watch, and the other way round. */
 export class SharedWatching implements FileWatcher {
@@ -35,13 +35,13 @@ export class SharedWatching implements FileWatcher {
 
   /** A simulated program has renamed a file or folder. */
   moved(from: string, to: string, cookie: number): void {
-    this.notify(from, MOVED_FROM, cookie);
-    this.notify(to, MOVED_TO, cookie);
+    this.notify(from, IN_MOVED_FROM, cookie);
+    this.notify(to, IN_MOVED_TO, cookie);
     for (const watcher of this.others) watcher.follow(from, to);
   }
 
   report(path: string, what: number, name = ''): void {
-    const event = (what & NAMES) !== 0 ? 'rename' : (what & (MODIFIED | ATTRIBUTES)) !== 0 ? 'change' : null;
+    const event = (what & NAMES) !== 0 ? 'rename' : (what & (IN_MODIFY | IN_ATTRIB)) !== 0 ? 'change' : null;
     if (event === null) return;
     const inode = this.find(path);
     if (inode !== null) this.simulated.watchers.emit(inode, event, name === '' ? null : name);

@@ -21,5 +21,4 @@ export function numbersOf(...names: readonly CallName[]): ReadonlySet<number> {
   return new Set(names.map((name) => CALL[name]));
 }
 
-/** In the place of a descriptor of a folder: the one in which the program works (AT_FDCWD). */
-export const WORKING_FOLDER = -100;
+export const AT_FDCWD = -100;

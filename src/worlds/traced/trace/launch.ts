@@ -1,11 +1,11 @@
 import { readlinkSync } from 'node:fs';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { findVdso, ProcessMemory } from '../../local/clock/process-memory.ts';
-import { type Limits, UNLIMITED } from '../kernel/resource-limits.ts';
+import { type Limits, RLIM_INFINITY } from '../kernel/resource-limits.ts';
 import type { Credentials } from '../kernel/users/credentials.ts';
 import type { Instruction } from '../processors/processor.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
-import { CALL, WORKING_FOLDER } from './calls.ts';
+import { CALL, AT_FDCWD } from './calls.ts';
 import { type ClockPatch, clockPatch } from './clock-page.ts';
 import { answerOwnCalls, type MapCode } from './fast-path-code.ts';
 import { callFilter } from './filter.ts';
@@ -36,28 +36,27 @@ export type SourceOfChance = 'addresses' | 'clocks in memory' | 'processor' | 's
 
 export const ALL_CLOSED: ReadonlySet<SourceOfChance> = new Set();
 
-/** No chance in where memory lies (personality(2)). */
-export const NO_RANDOM_ADDRESSES = 0x0040000;
+export const ADDR_NO_RANDOMIZE = 0x0040000;
 
 /** Permissions that new files don't get, also where another user runs Momus (umask(2)). */
 const NEW_FILES = 0o022;
-const SET_TSC = 26;
-const TSC_FAILS = 2;
-const NO_NEW_PRIVILEGES = 38;
+const PR_SET_TSC = 26;
+const PR_TSC_SIGSEGV = 2;
+const PR_SET_NO_NEW_PRIVS = 38;
 const FIRST_TO_CLOSE = 3;
-const PROCESSOR_TIME = 0;
-const STACK_SIZE = 3;
-const CORE_SIZE = 4;
-const OPEN_FILES = 7;
+const RLIMIT_CPU = 0;
+const RLIMIT_STACK = 3;
+const RLIMIT_CORE = 4;
+const RLIMIT_NOFILE = 7;
 /** Programs size their tables and their memory by these limits, which must be the same on every machine (getrlimit(2)): the soft one, and the most that it may be raised to. */
 const LIMITS: Limits = new Map([
-  [STACK_SIZE, { soft: 8n << 20n, hard: UNLIMITED }],
+  [RLIMIT_STACK, { soft: 8n << 20n, hard: RLIM_INFINITY }],
   // A crash leaves no core file behind. 1, since with 0 some machines still give it to a program of theirs (core(5)).
-  [CORE_SIZE, { soft: 1n, hard: 1n }],
-  [OPEN_FILES, { soft: 1024n, hard: 1n << 14n }],
+  [RLIMIT_CORE, { soft: 1n, hard: 1n }],
+  [RLIMIT_NOFILE, { soft: 1024n, hard: 1n << 14n }],
 ]);
-/** Else older kernels flush the branch predictor at each switch (SECCOMP_FILTER_FLAG_SPEC_ALLOW). */
-const SPECULATION_ALLOWED = 4;
+/** Without it, older kernels flush the branch predictor at each context switch. */
+const SECCOMP_FILTER_FLAG_SPEC_ALLOW = 4;
 
 /**
  * Starts a traced process, which stands at the beginning of the `execve` of its command. From there on it stops at each system call that others could see or whose result could
@@ -106,7 +105,7 @@ function prepare(
   const text = (content: string): number => put(Buffer.from(`${content}\0`));
   const list = (contents: readonly string[]): number => words(...contents.map(text), 0);
 
-  if (!open.has('addresses')) call(CALL.personality, NO_RANDOM_ADDRESSES);
+  if (!open.has('addresses')) call(CALL.personality, ADDR_NO_RANDOMIZE);
   call(CALL.umask, NEW_FILES);
   const setLimit = (resource: number, soft: bigint, most: bigint): void => {
     const { hard } = limitOf(pid, resource);
@@ -114,9 +113,9 @@ function prepare(
   };
   for (const [resource, { soft, hard }] of new Map([...LIMITS, ...others])) setLimit(resource, soft, hard);
   // Each second of processor time interrupts its process from now on, by SIGXCPU: so a thread that makes no calls is noticed.
-  setLimit(PROCESSOR_TIME, 1n, UNLIMITED);
+  setLimit(RLIMIT_CPU, 1n, RLIM_INFINITY);
   call(CALL.chdir, text(folder));
-  const nothing = call(CALL.openat, WORKING_FOLDER, text('/dev/null'), 2, 0);
+  const nothing = call(CALL.openat, AT_FDCWD, text('/dev/null'), 2, 0);
   const ends = words(0);
   call(CALL.pipe2, ends);
   const pipe = Buffer.from(readMemory(pid, ends, 8));
@@ -132,13 +131,13 @@ function prepare(
   const argv = list(args);
   const envp = list(Object.entries(env).map((pair) => pair.join('=')));
   const filter = words(length, put(program));
-  call(CALL.prctl, NO_NEW_PRIVILEGES, 1, 0, 0, 0);
+  call(CALL.prctl, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   // Late, since from here on each stop takes longer: on some virtual machines twice as long.
   if (!open.has('processor')) {
-    if (PROCESSOR.instructions.isRefusedEverywhere) call(CALL.prctl, SET_TSC, TSC_FAILS);
-    else tracee.inject(gadget, CALL.prctl, SET_TSC, TSC_FAILS);
+    if (PROCESSOR.instructions.isRefusedEverywhere) call(CALL.prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
+    else tracee.inject(gadget, CALL.prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
   }
-  call(CALL.seccomp, 1, SPECULATION_ALLOWED, filter);
+  call(CALL.seccomp, 1, SECCOMP_FILTER_FLAG_SPEC_ALLOW, filter);
 
   tracee.aim(gadget, CALL.execve, file, argv, envp);
   const stop = tracee.resume();
@@ -194,10 +193,10 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   const pid = tracee.tid;
   const stack = tracee.look().get(PROCESSOR.registers.stack);
   const vector = auxiliaryVector(pid, stack);
-  const RANDOM = 25;
-  const VDSO = 33;
-  if (!open.has('stack')) writeMemory(pid, wordAt(pid, vector.get(RANDOM)!), random);
-  const vdso = vector.get(VDSO);
+  const AT_RANDOM = 25;
+  const AT_SYSINFO_EHDR = 33;
+  if (!open.has('stack')) writeMemory(pid, wordAt(pid, vector.get(AT_RANDOM)!), random);
+  const vdso = vector.get(AT_SYSINFO_EHDR);
   if (vdso === undefined) throw new Error('this kernel gives processes no vDSO');
   const base = wordAt(pid, vdso);
   showName(pid, stack, vector, seen);
@@ -224,7 +223,7 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   const path = stack - 4096;
   const before = Buffer.from(readMemory(pid, path, page.length + 1));
   writeMemory(pid, path, Buffer.from(`${page}\0`));
-  const fd = tracee.inject(gadget, CALL.openat, WORKING_FOLDER, path, 2, 0);
+  const fd = tracee.inject(gadget, CALL.openat, AT_FDCWD, path, 2, 0);
   const SHARED_FIXED = 0x11;
   // Programs in images run code there, too (`plain-calls.ts`).
   const access = credentials === null ? 3 : 7;
@@ -235,17 +234,17 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   return { instructions: new Map(taken.flatMap((some) => [...some])), answersCalls };
 }
 
-/** Words of the auxiliary vector that say as whom a program runs. The last one says whether it got its privileges from its file, and must not trust its environment. */
-const [REAL_USER, USER, REAL_GROUP, GROUP, IS_SECURE] = [11, 12, 13, 14, 23];
+// Entries of the auxiliary vector (getauxval(3)).
+const [AT_UID, AT_EUID, AT_GID, AT_EGID, AT_SECURE] = [11, 12, 13, 14, 23];
 
 function showUsers(pid: number, vector: ReadonlyMap<number, number>, { user, group }: Credentials): void {
   const isSecure = user.real !== user.effective || group.real !== group.effective;
   for (const [kind, value] of [
-    [REAL_USER, user.real],
-    [USER, user.effective],
-    [REAL_GROUP, group.real],
-    [GROUP, group.effective],
-    [IS_SECURE, Number(isSecure)],
+    [AT_UID, user.real],
+    [AT_EUID, user.effective],
+    [AT_GID, group.real],
+    [AT_EGID, group.effective],
+    [AT_SECURE, Number(isSecure)],
   ] as const) {
     const word = Buffer.alloc(8);
     word.writeBigUInt64LE(BigInt(value));
@@ -273,10 +272,10 @@ function showName(
   vector: ReadonlyMap<number, number>,
   seen: (path: string) => string,
 ): void {
-  const FILE_NAME = 31;
-  const LONGEST = 4096;
-  const textAt = (at: number) => readMemory(pid, at, LONGEST).toString().split('\0', 1)[0]!;
-  const name = vector.get(FILE_NAME)!;
+  const AT_EXECFN = 31;
+  const PATH_MAX = 4096;
+  const textAt = (at: number) => readMemory(pid, at, PATH_MAX).toString().split('\0', 1)[0]!;
+  const name = vector.get(AT_EXECFN)!;
   const path = textAt(wordAt(pid, name));
   const hidden = Buffer.byteLength(path) - Buffer.byteLength(seen(path));
   if (hidden === 0) return;

@@ -1,6 +1,6 @@
 import { openKoffi } from '../../../core/runtime/koffi.ts';
 import type { ResourceLimit } from '../kernel/resource-limits.ts';
-import { CALL, WORKING_FOLDER } from './calls.ts';
+import { CALL, AT_FDCWD } from './calls.ts';
 
 /** Errors by their numbers (errno(3)). */
 export const ESRCH = 3;
@@ -29,7 +29,7 @@ const callWithPath: (call: number, folder: number, path: string, mode: number, d
 /** Makes the file of a Unix socket. False if it can't be made. */
 export function makeSocket(path: string): boolean {
   const SOCKET = 0o140777;
-  return Number(callWithPath(CALL.mknodat, WORKING_FOLDER, path, SOCKET, 0)) === 0;
+  return Number(callWithPath(CALL.mknodat, AT_FDCWD, path, SOCKET, 0)) === 0;
 }
 
 const statPath: (call: number, folder: number, path: string, into: Uint8Array, flags: number) => number =
@@ -37,8 +37,8 @@ const statPath: (call: number, folder: number, path: string, into: Uint8Array, f
 
 /** Fills a `struct stat` with the attributes of a file. Gives 0, or an error as the kernel does: -2 for ENOENT. */
 export function attributesOf(path: string, followsLink: boolean, into: Uint8Array): number {
-  const NO_LINK = 0x100;
-  const result = Number(statPath(CALL.newfstatat, WORKING_FOLDER, path, into, followsLink ? 0 : NO_LINK));
+  const AT_SYMLINK_NOFOLLOW = 0x100;
+  const result = Number(statPath(CALL.newfstatat, AT_FDCWD, path, into, followsLink ? 0 : AT_SYMLINK_NOFOLLOW));
   return result === 0 ? 0 : -koffi.errno();
 }
 
@@ -87,10 +87,10 @@ const actOnSignal: (signal: number, action: Uint8Array | null, before: Uint8Arra
 export function ignoreStops(): void {
   const SIGCHLD = 17;
   const FLAGS = 136;
-  const NO_STOPS = 1; // SA_NOCLDSTOP
+  const SA_NOCLDSTOP = 1;
   const action = Buffer.allocUnsafeSlow(152);
   actOnSignal(SIGCHLD, null, action);
-  action.writeInt32LE(action.readInt32LE(FLAGS) | NO_STOPS, FLAGS);
+  action.writeInt32LE(action.readInt32LE(FLAGS) | SA_NOCLDSTOP, FLAGS);
   actOnSignal(SIGCHLD, action, null);
 }
 
@@ -115,8 +115,8 @@ const posixSpawn: (
 
 /** Of a `posix_spawnattr_t`: all signals do what they do by default, and none is blocked, however Momus was started. */
 const NEW_SIGNALS = Buffer.allocUnsafeSlow(512).fill(0);
-const [DEFAULT_SIGNALS, NO_MASK] = [4, 8];
-NEW_SIGNALS.writeInt16LE(DEFAULT_SIGNALS | NO_MASK, 0);
+const [POSIX_SPAWN_SETSIGDEF, POSIX_SPAWN_SETSIGMASK] = [4, 8];
+NEW_SIGNALS.writeInt16LE(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK, 0);
 NEW_SIGNALS.fill(0xff, 8, 8 + 128);
 
 const pipe2: (fds: Int32Array, flags: number) => number = libc.func('int pipe2(void *fds, int flags)');
@@ -209,9 +209,9 @@ function strings(texts: readonly string[]): { readonly array: Uint8Array; readon
  * of which Node knows nothing, so that nobody else takes the news of its stops.
  */
 export function spawnWaiting(): { readonly pid: number; free(): void } {
-  const CLOSE_ON_EXEC = 0o2000000;
+  const O_CLOEXEC = 0o2000000;
   const pipe = new Int32Array(2);
-  if (pipe2(pipe, CLOSE_ON_EXEC) !== 0) throw new Error(`no pipe: errno ${koffi.errno()}`);
+  if (pipe2(pipe, O_CLOEXEC) !== 0) throw new Error(`no pipe: errno ${koffi.errno()}`);
   const [output, input] = pipe as unknown as [number, number];
   setDescriptorFlags(output, 2, 0);
   const pid = new Int32Array(1);
@@ -229,9 +229,9 @@ export function spawnWaiting(): { readonly pid: number; free(): void } {
 /** Memory of this process that is also the content of a file. */
 export function mapFile(path: string, length: number): { readonly bytes: ArrayBuffer; unmap(): void } {
   const READ_WRITE = 3;
-  const SHARED = 1;
+  const MAP_SHARED = 1;
   const fd = openFile(path, 2 | 0o2000000, 0);
-  const at = fd < 0 ? null : mapMemory(null, length, READ_WRITE, SHARED, fd, 0);
+  const at = fd < 0 ? null : mapMemory(null, length, READ_WRITE, MAP_SHARED, fd, 0);
   if (fd >= 0) closeDescriptor(fd);
   if (at === null) throw new Error(`${path} can't be mapped: errno ${koffi.errno()}`);
   return { bytes: koffi.view(at, length), unmap: () => void unmapMemory(at, length) };

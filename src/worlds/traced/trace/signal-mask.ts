@@ -8,13 +8,13 @@ const SIGSYS = 31;
 const PLACES = PROCESSOR.registers;
 
 // Requests of ptrace(2).
-const GET_MASK = 0x420a;
-const SET_MASK = 0x420b;
+const PTRACE_GETSIGMASK = 0x420a;
+const PTRACE_SETSIGMASK = 0x420b;
 const BYTES = 8;
 
-const BLOCK = 0;
-const UNBLOCK = 1;
-const SET = 2;
+const SIG_BLOCK = 0;
+const SIG_UNBLOCK = 1;
+const SIG_SETMASK = 2;
 
 /**
  * Signals that the real kernel must always let through: SIGXCPU, which interrupts a thread that makes no calls and may wait for another one, so that the run doesn't stand still; and
@@ -29,7 +29,7 @@ const mask = Buffer.allocUnsafeSlow(128);
 
 /** The signals that a stopped thread blocks. */
 export function blockedBy({ tid, alsoBlocked }: Tracee): bigint {
-  ptraceWith(GET_MASK, tid, BYTES, mask);
+  ptraceWith(PTRACE_GETSIGMASK, tid, BYTES, mask);
   return mask.readBigUInt64LE(0) | alsoBlocked;
 }
 
@@ -50,11 +50,11 @@ export function changeMask(tracee: Tracee): boolean {
     return true;
   }
   const signals = given.readBigUInt64LE(0);
-  const after = { [BLOCK]: before | signals, [UNBLOCK]: before & ~signals, [SET]: signals }[how];
+  const after = { [SIG_BLOCK]: before | signals, [SIG_UNBLOCK]: before & ~signals, [SIG_SETMASK]: signals }[how];
   if (set !== 0 && after !== undefined) {
     tracee.alsoBlocked = after & NEVER_BLOCKED;
     mask.writeBigUInt64LE(after & ~NEVER_BLOCKED, 0);
-    ptraceWith(SET_MASK, tracee.tid, BYTES, mask);
+    ptraceWith(PTRACE_SETSIGMASK, tracee.tid, BYTES, mask);
   }
   let result = set !== 0 && after === undefined ? EINVAL : 0;
   if (result === 0 && old !== 0) {

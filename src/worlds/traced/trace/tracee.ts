@@ -3,31 +3,29 @@ import { PROCESSOR } from '../processors/this-processor.ts';
 import { kill, ptrace, ptraceWith, rangeIn, waitpid } from './libc.ts';
 
 // Requests and options of ptrace(2).
-const CONT = 7;
-const SINGLESTEP = 9;
-const SYSCALL = 24;
-const GETEVENTMSG = 0x4201;
-const GETSIGINFO = 0x4202;
-const SETSIGINFO = 0x4203;
-const GETREGSET = 0x4204;
-const SETREGSET = 0x4205;
-const SEIZE = 0x4206;
-const INTERRUPT = 0x4207;
+const PTRACE_CONT = 7;
+const PTRACE_SINGLESTEP = 9;
+const PTRACE_SYSCALL = 24;
+const PTRACE_GETEVENTMSG = 0x4201;
+const PTRACE_GETSIGINFO = 0x4202;
+const PTRACE_SETSIGINFO = 0x4203;
+const PTRACE_GETREGSET = 0x4204;
+const PTRACE_SETREGSET = 0x4205;
+const PTRACE_SEIZE = 0x4206;
+const PTRACE_INTERRUPT = 0x4207;
 
-const TRACE_SYSCALLS = 1; // marks their stops
-const TRACE_FORK = 2;
-const TRACE_VFORK = 4;
-const TRACE_CLONE = 8;
-const TRACE_EXEC = 0x10;
-const TRACE_SECCOMP = 0x80;
+const PTRACE_O_TRACESYSGOOD = 1; // marks their stops
+const PTRACE_O_TRACEFORK = 2;
+const PTRACE_O_TRACEVFORK = 4;
+const PTRACE_O_TRACECLONE = 8;
+const PTRACE_O_TRACEEXEC = 0x10;
+const PTRACE_O_TRACESECCOMP = 0x80;
 /** Everything that is traced ends with this process, however that ends. */
-const EXIT_KILL = 0x100000;
+const PTRACE_O_EXITKILL = 0x100000;
 
-/** waitpid: also for threads (__WALL). */
-export const ANY_THREAD = 0x40000000;
+export const __WALL = 0x40000000;
 
-/** waitpid: whatever there is by now (WNOHANG). */
-const AT_ONCE = 1;
+const WNOHANG = 1;
 
 const SIGKILL = 9;
 export const SIGTRAP = 5;
@@ -92,10 +90,10 @@ export class Tracee {
   /** Takes hold of a process that runs, and stops it. */
   seize(): void {
     const options =
-      TRACE_SYSCALLS | TRACE_FORK | TRACE_VFORK | TRACE_CLONE | TRACE_EXEC | TRACE_SECCOMP | EXIT_KILL;
-    if (Number(ptrace(SEIZE, this.tid, 0, options)) !== 0)
+      PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACECLONE | PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_EXITKILL;
+    if (Number(ptrace(PTRACE_SEIZE, this.tid, 0, options)) !== 0)
       throw new Error('ptrace is refused: another program can not be traced here');
-    ptrace(INTERRUPT, this.tid, 0, 0);
+    ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);
     // Its parent may have gone on before its `execve` was over.
     if (this.wait() === 'exec') this.resume('syscall');
   }
@@ -110,7 +108,7 @@ export class Tracee {
   step(): Stop | null {
     this.putChanges();
     for (;;) {
-      ptrace(SINGLESTEP, this.tid, 0, 0);
+      ptrace(PTRACE_SINGLESTEP, this.tid, 0, 0);
       const stop = this.wait();
       // Where a second of processor time is over, the instruction is still to come.
       if (stop !== 'signal' || this.signal !== SIGXCPU)
@@ -121,17 +119,17 @@ export class Tracee {
   /** Lets it go on without waiting for it. */
   letGo(until: 'call' | 'syscall' = 'call', signal = 0): void {
     this.putChanges();
-    ptrace(until === 'call' ? CONT : SYSCALL, this.tid, 0, signal);
+    ptrace(until === 'call' ? PTRACE_CONT : PTRACE_SYSCALL, this.tid, 0, signal);
   }
 
   /** Waits until it has stopped. */
   wait(): Stop {
-    return this.found(waitpid(this.tid, status, ANY_THREAD))!;
+    return this.found(waitpid(this.tid, status, __WALL))!;
   }
 
   /** Looks whether it has stopped: null while it runs. */
   poll(): Stop | null {
-    return this.found(waitpid(this.tid, status, ANY_THREAD | AT_ONCE));
+    return this.found(waitpid(this.tid, status, __WALL | WNOHANG));
   }
 
   private found(tid: number): Stop | null {
@@ -150,24 +148,24 @@ export class Tracee {
 
   /** Changes what the program gets to know of the signal that it is to get now (`siginfo_t`). */
   describeSignal(info: Uint8Array): void {
-    ptraceWith(SETSIGINFO, this.tid, 0, info);
+    ptraceWith(PTRACE_SETSIGINFO, this.tid, 0, info);
   }
 
   /** Why it is to get its signal (`si_code` of `siginfo_t`). */
   get signalCode(): number {
-    ptraceWith(GETSIGINFO, this.tid, 0, message);
+    ptraceWith(PTRACE_GETSIGINFO, this.tid, 0, message);
     return message.readInt32LE(8);
   }
 
   /** The number that comes with an event of the kernel: that of a new thread. */
   get message(): number {
-    ptraceWith(GETEVENTMSG, this.tid, 0, message);
+    ptraceWith(PTRACE_GETEVENTMSG, this.tid, 0, message);
     return message.readUInt32LE(0);
   }
 
   /** Its registers, with what was changed there. */
   look(): Registers {
-    if (!this.changed && !this.isRead) this.transfer(GETREGSET);
+    if (!this.changed && !this.isRead) this.transfer(PTRACE_GETREGSET);
     this.isRead = true;
     return this.registers;
   }
@@ -217,7 +215,7 @@ export class Tracee {
   }
 
   private putChanges(): void {
-    if (this.changed) this.transfer(SETREGSET);
+    if (this.changed) this.transfer(PTRACE_SETREGSET);
     this.changed = false;
   }
 

@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest';
 import { tornBytes } from '../../../../src/core/faults/disk.ts';
 import type { UnsyncedFate } from '../../../../src/core/faults/fault.ts';
 import { type RandomStream, randomOf } from '../../../../src/core/world/random.ts';
-import { DIRECTORY, type Inode, isDirectory, REGULAR } from '../../../../src/worlds/local/disk/inode.ts';
+import { S_IFDIR, type Inode, isDirectory, S_IFREG } from '../../../../src/worlds/local/disk/inode.ts';
 import { VolatileDisk } from '../../../../src/worlds/local/disk/volatile-disk.ts';
 
 const MEMORY = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
@@ -95,11 +95,11 @@ function disturb(disk: VolatileDisk, steps: Step[], random: RandomStream): boole
   const no = () => false;
   if (inode === undefined) {
     const directory = random.chance(0.2);
-    const made = disk.newInode((directory ? DIRECTORY : REGULAR) | 0o644, 0, 0);
+    const made = disk.newInode((directory ? S_IFDIR : S_IFREG) | 0o644, 0, 0);
     disk.rename([{ kind: 'add', directory: disk.root, name, inode: made }]);
     step('names', made, no, (naive) => {
       naive.names.set(name, made.id);
-      naive.modes.set(made.id, (directory ? DIRECTORY : REGULAR) | 0o644);
+      naive.modes.set(made.id, (directory ? S_IFDIR : S_IFREG) | 0o644);
     });
     return true;
   }
@@ -215,7 +215,7 @@ test('a torn write survives up to a border of sectors or blocks', () => {
   const lengths = new Set<number>();
   for (let seed = 0; seed < 80; seed++) {
     const disk = newDisk(randomOf(seed));
-    const inode = disk.newInode(REGULAR | 0o644, 0, 0);
+    const inode = disk.newInode(S_IFREG | 0o644, 0, 0);
     disk.rename([{ kind: 'add', directory: disk.root, name: 'log', inode }]);
     disk.write(inode, Buffer.alloc(100, 1), 0);
     disk.sync(inode, disk.now, false);
@@ -243,7 +243,7 @@ test('a write within one sector is never torn', () => {
 
 test('a sync covers what was there when it began', () => {
   const disk = newDisk(randomOf(1));
-  const inode = disk.newInode(REGULAR | 0o644, 0, 0);
+  const inode = disk.newInode(S_IFREG | 0o644, 0, 0);
   disk.rename([{ kind: 'add', directory: disk.root, name: 'a', inode }]);
   disk.write(inode, Buffer.from('before'), 0);
   const began = disk.now;
@@ -256,7 +256,7 @@ test('a sync covers what was there when it began', () => {
 test('a rename may be safe without the bytes of the file, and bytes need a name to be found', () => {
   const disk = newDisk(randomOf(1));
   const add = (name: string) => {
-    const inode = disk.newInode(REGULAR | 0o644, 0, 0);
+    const inode = disk.newInode(S_IFREG | 0o644, 0, 0);
     disk.rename([{ kind: 'add', directory: disk.root, name, inode }]);
     return inode;
   };
@@ -278,7 +278,7 @@ test('a rename may be safe without the bytes of the file, and bytes need a name 
 
 test('a bit is flipped in safe bytes only', () => {
   const disk = newDisk(randomOf(1));
-  const inode = disk.newInode(REGULAR | 0o644, 0, 0);
+  const inode = disk.newInode(S_IFREG | 0o644, 0, 0);
   disk.rename([{ kind: 'add', directory: disk.root, name: 'table', inode }]);
   disk.write(inode, Buffer.alloc(1000), 0);
   expect(disk.flipBit('')).toBe(null);

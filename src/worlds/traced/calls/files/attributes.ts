@@ -68,8 +68,8 @@ const byUsers =
 
 const STAT = PROCESSOR.layout.stat;
 
-/** Flags of newfstatat(2): the file is that of the descriptor; besides, others that are known. */
-const EMPTY_PATH = 0x1000;
+const AT_EMPTY_PATH = 0x1000;
+/** AT_EMPTY_PATH | AT_NO_AUTOMOUNT | AT_SYMLINK_NOFOLLOW. */
 const KNOWN_FLAGS = 0x1900;
 
 /** A call that fills a `struct stat`, with values that are the same in each run. */
@@ -101,7 +101,7 @@ function lookFor(thread: Thread, place: number | undefined, into: Buffer): numbe
   if ((flags & ~KNOWN_FLAGS) !== 0) return null;
   const file = place === undefined ? null : meantFile(thread, place);
   if (file !== null) return attributesOf(file.real, !file.isLink, into);
-  if (place !== undefined && (flags & EMPTY_PATH) === 0) return null;
+  if (place !== undefined && (flags & AT_EMPTY_PATH) === 0) return null;
   const found = attributesOf(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`, true, into);
   return found === 0 ? 0 : null;
 }

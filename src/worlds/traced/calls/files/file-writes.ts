@@ -4,9 +4,9 @@ import { syncDuration } from '../../../../core/faults/disk.ts';
 import { openAnyway } from '../../../local/disk/open-anyway.ts';
 import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { ACCESS, APPEND, DATA_SYNC, READS_AND_WRITES, SYNC, WRITES } from '../../kernel/files/open-flags.ts';
+import { O_ACCMODE, O_APPEND, O_DSYNC, O_RDWR, O_SYNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
 import { type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
-import { FILE_SIZE, UNLIMITED } from '../../kernel/resource-limits.ts';
+import { RLIMIT_FSIZE, RLIM_INFINITY } from '../../kernel/resource-limits.ts';
 import { SIGXFSZ, signalFrom } from '../../kernel/signals.ts';
 import { identityOf } from '../../kernel/users/credentials.ts';
 import { CALL } from '../../trace/calls.ts';
@@ -33,10 +33,10 @@ function openFile(thread: Thread, fd: number): OpenFile | null {
     if (!thread.process.machine.disk.holds(readlinkSync(path))) return null;
     const about = statSync(path);
     const { position, flags } = openState(thread, fd);
-    const isWritten = [WRITES, READS_AND_WRITES].includes(flags & ACCESS);
+    const isWritten = [O_WRONLY, O_RDWR].includes(flags & O_ACCMODE);
     if (!about.isFile() || !isWritten) return null;
-    const syncs = (flags & SYNC) === SYNC ? 'all' : (flags & DATA_SYNC) !== 0 ? 'data' : null;
-    return { path, size: about.size, position, appends: (flags & APPEND) !== 0, syncs, about };
+    const syncs = (flags & O_SYNC) === O_SYNC ? 'all' : (flags & O_DSYNC) !== 0 ? 'data' : null;
+    return { path, size: about.size, position, appends: (flags & O_APPEND) !== 0, syncs, about };
   } catch {
     return null;
   }
@@ -56,9 +56,9 @@ const LONGEST_FILE = 2 ** 44;
 
 /** How much a process may write from a place in a file on (RLIMIT_FSIZE); where that is nothing it gets SIGXFSZ. */
 export function roomBelowLimit({ process }: Thread, begin: number): number {
-  const { soft } = process.limits.get(FILE_SIZE)!;
-  const limit = soft === UNLIMITED ? LONGEST_FILE : Number(soft);
-  if (begin >= limit && soft !== UNLIMITED) process.signals.receive(signalFrom(identityOf(process), SIGXFSZ));
+  const { soft } = process.limits.get(RLIMIT_FSIZE)!;
+  const limit = soft === RLIM_INFINITY ? LONGEST_FILE : Number(soft);
+  if (begin >= limit && soft !== RLIM_INFINITY) process.signals.receive(signalFrom(identityOf(process), SIGXFSZ));
   return Math.max(0, Math.min(limit, LONGEST_FILE) - begin);
 }
 
@@ -93,8 +93,8 @@ export function writeFile(thread: Thread, from: readonly Piece[], how: Write): O
   }
   if (done === 0 && total > 0) return ERRNO.EFAULT;
   if (done > 0) files.times.modified(file.about);
-  const FROM_BEGINNING = 0;
-  if (how.at === null) thread.native({ 1: begin + done, 2: FROM_BEGINNING }, CALL.lseek);
+  const SEEK_SET = 0;
+  if (how.at === null) thread.native({ 1: begin + done, 2: SEEK_SET }, CALL.lseek);
   if (syncs === null || done === 0) return done;
   thread.done = done;
   thread.mark = disk.now;
@@ -123,8 +123,8 @@ export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number)
 function putElsewhere(thread: Thread, fd: number, bytes: Buffer, at: number): number {
   try {
     const { flags } = openState(thread, fd);
-    if ((flags & ACCESS) === 0) return ERRNO.EBADF;
-    const file = openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, WRITES | (flags & APPEND));
+    if ((flags & O_ACCMODE) === 0) return ERRNO.EBADF;
+    const file = openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, O_WRONLY | (flags & O_APPEND));
     try {
       return writeSync(file, bytes, 0, bytes.length, at);
     } finally {
@@ -136,9 +136,9 @@ function putElsewhere(thread: Thread, fd: number, bytes: Buffer, at: number): nu
 }
 
 // Flags of pwritev2(2).
-const SYNCS_DATA = 2;
-const SYNCS = 4;
-const APPENDS = 16;
+const RWF_DSYNC = 2;
+const RWF_SYNC = 4;
+const RWF_APPEND = 16;
 const KNOWN_FLAGS = 0xff;
 
 export const FILE_WRITE_CALLS: Answers = {
@@ -150,32 +150,32 @@ export const FILE_WRITE_CALLS: Answers = {
     if ((flags & ~KNOWN_FLAGS) !== 0) return ERRNO.EOPNOTSUPP;
     const from = pieces(thread, thread.argument(1), thread.int(2));
     const at = thread.long(3) === -1 ? null : thread.long(3);
-    const syncs = (flags & SYNCS) !== 0 ? 'all' : (flags & SYNCS_DATA) !== 0 ? 'data' : null;
+    const syncs = (flags & RWF_SYNC) !== 0 ? 'all' : (flags & RWF_DSYNC) !== 0 ? 'data' : null;
     const { description } = thread;
     if (description !== undefined) return at === null ? writeTo(thread, description, from) : ERRNO.ESPIPE;
-    return writeFile(thread, from, { at, appends: (flags & APPENDS) !== 0, syncs });
+    return writeFile(thread, from, { at, appends: (flags & RWF_APPEND) !== 0, syncs });
   },
   ftruncate: (thread) => (thread.long(1) < 0 ? ERRNO.EINVAL : resize(thread, thread.argument(1))),
   fallocate(thread) {
-    const KEEPS_SIZE = 1;
-    const PUNCHES = 2;
+    const FALLOC_FL_KEEP_SIZE = 1;
+    const FALLOC_FL_PUNCH_HOLE = 2;
     const mode = thread.int(1);
     const [begin, length] = [thread.long(2), thread.long(3)];
     if (begin < 0 || length <= 0) return ERRNO.EINVAL;
-    if ((mode & ~(KEEPS_SIZE | PUNCHES)) !== 0)
+    if ((mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE)) !== 0)
       return thread.process.unsupported.add(thread, `fallocate mode ${mode}`, ERRNO.EOPNOTSUPP, false);
     if (begin + length > LONGEST_FILE) return ERRNO.EFBIG;
     const file = outside(() => openFile(thread, thread.int(0)));
     if (file === null) return PASS_THROUGH;
     const { disk } = thread.process.machine;
-    if ((mode & PUNCHES) !== 0) {
+    if ((mode & FALLOC_FL_PUNCH_HOLE) !== 0) {
       const end = Math.min(begin + length, file.size);
       if (begin < end) outside(() => disk.write(file.path, Buffer.alloc(end - begin), begin));
       return 0;
     }
     if (disk.policy.full) return ERRNO.ENOSPC;
     const end = begin + length;
-    return (mode & KEEPS_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end);
+    return (mode & FALLOC_FL_KEEP_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end);
   },
 };
 

@@ -4,8 +4,7 @@ import type { Answers, Handler } from '../handler.ts';
 import { list, ROOM_AT } from './listings.ts';
 import { realPaths, seenPath } from './real-paths.ts';
 
-/** Bytes that the longest path takes. */
-const ROOM = 4096;
+const PATH_MAX = 4096;
 
 /** Links in /proc that lead each program to itself. */
 const OF_ITSELF: ReadonlyMap<string, (thread: Thread) => string> = new Map([
@@ -24,7 +23,7 @@ const readLink =
       thread.put(thread.argument(place + 1), part);
       return part.length;
     }
-    const length = thread.native({ ...realPaths(thread, place), [place + 1]: ROOM_AT, [place + 2]: ROOM });
+    const length = thread.native({ ...realPaths(thread, place), [place + 1]: ROOM_AT, [place + 2]: PATH_MAX });
     if (length < 0) return length;
     const real = thread.read(ROOM_AT, length).toString();
     // Pipes and sockets have numbers, too: pipe:[4026]
@@ -39,7 +38,7 @@ export const FOLDER_CALLS: Answers = {
   readlink: readLink(0),
   readlinkat: readLink(1),
   getcwd(thread) {
-    const length = thread.native({ 0: ROOM_AT, 1: ROOM });
+    const length = thread.native({ 0: ROOM_AT, 1: PATH_MAX });
     if (length < 0) return length;
     const { files } = thread.process.machine;
     const path = Buffer.from(`${files.seen(thread.read(ROOM_AT, length - 1).toString())}\0`);

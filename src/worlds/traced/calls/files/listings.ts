@@ -45,8 +45,8 @@ function listingsOf(machine: Kernel): Listing[] {
 export function list(thread: Thread): number {
   const { machine } = thread.process;
   const [into, room] = [thread.argument(1), thread.int(2)];
-  const [START, HERE] = [0, 1];
-  const place = thread.native({ 1: 0, 2: HERE }, CALL.lseek);
+  const [SEEK_SET, SEEK_CUR] = [0, 1];
+  const place = thread.native({ 1: 0, 2: SEEK_CUR }, CALL.lseek);
   const listing = place < FIRST_PLACE ? makeListing(thread) : listingAt(machine, place);
   if (typeof listing === 'number') return listing;
   if (listing === undefined) return 0;
@@ -63,7 +63,7 @@ export function list(thread: Thread): number {
     size += entry.length;
   }
   if (size === 0 && next < listing.entries.length) return ERRNO.EINVAL;
-  thread.native({ 1: listing.begin + next, 2: START }, CALL.lseek);
+  thread.native({ 1: listing.begin + next, 2: SEEK_SET }, CALL.lseek);
   if (next === listing.entries.length) end(machine, listing);
   return size;
 }

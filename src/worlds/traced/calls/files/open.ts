@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { isWritable, lookAt, lookBehind } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { ACCESS, CREATE, EMPTY, UNNAMED, WRITES } from '../../kernel/files/open-flags.ts';
+import { O_ACCMODE, O_CREAT, O_TRUNC, O_TMPFILE, O_WRONLY } from '../../kernel/files/open-flags.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';
@@ -20,13 +20,13 @@ const open =
   (place: number, flags: number | null): Handler =>
   (thread) => {
     const { disk, files } = thread.process.machine;
-    const how = flags === null ? CREATE | EMPTY : thread.int(flags);
+    const how = flags === null ? O_CREAT | O_TRUNC : thread.int(flags);
     const special = openSpecial(thread, place, how);
     if (special !== null) return special;
-    if ((how & (CREATE | EMPTY | ACCESS)) !== 0) outside(() => change(thread, place));
+    if ((how & (O_CREAT | O_TRUNC | O_ACCMODE)) !== 0) outside(() => change(thread, place));
     const changed = realPaths(thread, place);
-    const isUnnamed = (how & UNNAMED) === UNNAMED && files.owners !== null;
-    const isPlain = (how & (CREATE | EMPTY)) === 0 && !isUnnamed;
+    const isUnnamed = (how & O_TMPFILE) === O_TMPFILE && files.owners !== null;
+    const isPlain = (how & (O_CREAT | O_TRUNC)) === 0 && !isUnnamed;
     if (isPlain && Object.keys(changed).length === 0) return PASS_THROUGH;
     if (isPlain && thread.restoresPath) {
       const missing = missingAt(thread, place);
@@ -34,16 +34,16 @@ const open =
       noteAnswer(thread, { call: CALL.openat, result: missing }, 2);
       return missing;
     }
-    const path = (how & (CREATE | EMPTY)) === 0 ? null : outside(() => pathOf(thread, place));
-    const isNew = path !== null && (how & CREATE) !== 0 && outside(() => lookAt(path)) === null;
-    const made = path === null || (how & CREATE) === 0 ? null : outside(() => disk.creating(path));
+    const path = (how & (O_CREAT | O_TRUNC)) === 0 ? null : outside(() => pathOf(thread, place));
+    const isNew = path !== null && (how & O_CREAT) !== 0 && outside(() => lookAt(path)) === null;
+    const made = path === null || (how & O_CREAT) === 0 ? null : outside(() => disk.creating(path));
     // The disk empties it by itself, so that it can be undone.
     const empties =
-      path !== null && (how & EMPTY) !== 0 && disk.holds(path) && outside(() => mayBeEmptied(path));
+      path !== null && (how & O_TRUNC) !== 0 && disk.holds(path) && outside(() => mayBeEmptied(path));
     const fd =
       flags === null
-        ? thread.native({ ...changed, 1: CREATE | WRITES, 2: thread.argument(1) }, CALL.open)
-        : thread.native({ ...changed, [flags]: empties ? how & ~EMPTY : how });
+        ? thread.native({ ...changed, 1: O_CREAT | O_WRONLY, 2: thread.argument(1) }, CALL.open)
+        : thread.native({ ...changed, [flags]: empties ? how & ~O_TRUNC : how });
     if (empties && fd >= 0) outside(() => disk.resize(`/proc/${thread.tracee.tid}/fd/${fd}`, 0));
     if (made !== null) outside(() => made(fd >= 0));
     if (fd >= 0 && isNew) noteMaker(thread, path);

@@ -7,13 +7,13 @@ import type { Thread } from '../../kernel/kernel.ts';
 import { CAP_CHOWN, CAP_FSETID } from '../../kernel/users/capabilities.ts';
 import { asRealUser, has, isMember, UNCHANGED } from '../../kernel/users/credentials.ts';
 import {
-  EXECUTE,
+  X_OK,
   type Ownership,
   owns,
-  READ,
-  SET_GROUP,
-  SET_USER,
-  WRITE,
+  R_OK,
+  S_ISGID,
+  S_ISUID,
+  W_OK,
 } from '../../kernel/users/permissions.ts';
 import type { Handler } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
@@ -24,8 +24,8 @@ import { realPaths } from './real-paths.ts';
 /** Permissions that the user of Momus has on each file of a machine: what programs may do is decided here. */
 const OPENS_FILE = 0o600;
 const OPENS_FOLDER = 0o700;
-const MODE = 0o7777;
-const GROUP_EXECUTES = 0o010;
+const ALLPERMS = 0o7777;
+const S_IXGRP = 0o010;
 
 /** The file of which a call changes the owners or permissions. `path`: the argument with its path; null: the first argument is its descriptor. */
 function targetOf(thread: Thread, path: number | null): Target {
@@ -87,8 +87,8 @@ export const changeMode = (path: number | null, mode: number): Handler =>
     const { credentials } = thread;
     if (!owns(credentials, now)) return ERRNO.EPERM;
     const keepsGroup = isMember(credentials, now.group) || has(credentials, CAP_FSETID);
-    const wanted = thread.int(mode) & MODE;
-    return { ...now, mode: keepsGroup ? wanted : wanted & ~SET_GROUP };
+    const wanted = thread.int(mode) & ALLPERMS;
+    return { ...now, mode: keepsGroup ? wanted : wanted & ~S_ISGID };
   });
 
 /** chown(2) and its kin. `ids`: the argument with the new user, before that with the group. */
@@ -102,7 +102,7 @@ export const changeOwner = (path: number | null, ids: number): Handler =>
     const isOwnGroup = group === now.group || isMember(credentials, group);
     if (group !== UNCHANGED && !mayGive && !(isTheirs && isOwnGroup)) return ERRNO.EPERM;
     // A program must not give its new owner's privileges to others.
-    const given = (now.mode & GROUP_EXECUTES) === 0 ? SET_USER : SET_USER | SET_GROUP;
+    const given = (now.mode & S_IXGRP) === 0 ? S_ISUID : S_ISUID | S_ISGID;
     return {
       user: user === UNCHANGED ? now.user : user,
       group: group === UNCHANGED ? now.group : group,
@@ -121,12 +121,12 @@ export function noteMaker(thread: Thread, path: string, within?: string): void {
     const owners = files.ownersAt(files.seen(within ?? path));
     const above = owners.of(folder);
     const { user, group } = thread.credentials;
-    const inherits = (above.mode & SET_GROUP) !== 0;
+    const inherits = (above.mode & S_ISGID) !== 0;
     const isFolder = about.isDirectory();
     owners.created(about, {
       user: user.files,
       group: inherits ? above.group : group.files,
-      mode: (about.mode & MODE) | (inherits && isFolder ? SET_GROUP : 0),
+      mode: (about.mode & ALLPERMS) | (inherits && isFolder ? S_ISGID : 0),
     });
     const needed = isFolder ? OPENS_FOLDER : OPENS_FILE;
     if (!about.isSymbolicLink() && (about.mode & needed) !== needed) chmodSync(path, about.mode | needed);
@@ -137,12 +137,12 @@ export function noteMaker(thread: Thread, path: string, within?: string): void {
 export const askAccess =
   (place: number, how: number, flags: number | null = null): Handler =>
   (thread) => {
-    const FOR_EFFECTIVE = 0x200;
-    const KNOWN = READ | WRITE | EXECUTE;
+    const AT_EACCESS = 0x200;
+    const KNOWN = R_OK | W_OK | X_OK;
     const wanted = thread.int(how);
     if ((wanted & ~KNOWN) !== 0) return ERRNO.EINVAL;
     const { credentials } = thread;
-    const isForReal = flags === null || (thread.int(flags) & FOR_EFFECTIVE) === 0;
+    const isForReal = flags === null || (thread.int(flags) & AT_EACCESS) === 0;
     if (isForReal) thread.credentials = asRealUser(credentials);
     try {
       const { path, about } = outside(() => new Permissions(thread).reach(place));

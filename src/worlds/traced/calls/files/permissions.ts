@@ -10,12 +10,12 @@ import { CAP_SYS_PTRACE } from '../../kernel/users/capabilities.ts';
 import { has } from '../../kernel/users/credentials.ts';
 import type { RealFile } from '../../kernel/users/file-owners.ts';
 import {
-  EXECUTE,
+  X_OK,
   mayAccess,
   mayRemove,
   type Ownership,
   owns,
-  WRITE,
+  W_OK,
 } from '../../kernel/users/permissions.ts';
 import { foundPath } from './real-paths.ts';
 
@@ -113,7 +113,7 @@ export class Permissions {
     if (!isSame && !has(who, CAP_SYS_PTRACE)) throw new CallError(ERRNO.EACCES);
   }
 
-  /** `how`: bits such as `READ`. */
+  /** `how`: bits such as `R_OK`. */
   access({ path, about }: Target, how: number): void {
     if (about === null || about.isSymbolicLink()) return;
     const ownership = ownershipOf(this.machine, path, about);
@@ -123,14 +123,14 @@ export class Permissions {
 
   /** A file is about to be made there, unless there is one. */
   make({ path, about }: Target): void {
-    if (about === null) this.access(this.folderOf(path), WRITE | EXECUTE);
+    if (about === null) this.access(this.folderOf(path), W_OK | X_OK);
   }
 
   /** A file is about to lose its name. */
   remove({ path, about }: Target): void {
     const folder = this.folderOf(path);
     if (about === null || folder.about === null) return;
-    this.access(folder, WRITE | EXECUTE);
+    this.access(folder, W_OK | X_OK);
     const above = ownershipOf(this.machine, folder.path, folder.about);
     if (!mayRemove(this.thread.credentials, above, ownershipOf(this.machine, path, about)))
       throw new CallError(ERRNO.EPERM);
@@ -148,7 +148,7 @@ export class Permissions {
   private search(folders: readonly string[]): void {
     for (const folder of folders) {
       const owner = this.ownerOfFolder(folder);
-      if (owner !== null && !mayAccess(this.thread.credentials, owner, EXECUTE, true))
+      if (owner !== null && !mayAccess(this.thread.credentials, owner, X_OK, true))
         throw new CallError(ERRNO.EACCES);
     }
   }

@@ -8,12 +8,11 @@ export interface Piece {
   readonly length: number;
 }
 
-/** Pieces of memory that a program may give at once (UIO_MAXIOV). */
-export const MAX_PIECES = 1024;
+export const UIO_MAXIOV = 1024;
 
 /** Reads an array of `struct iovec`, or fails the call if it is not valid. */
 export function pieces(thread: Thread, address: number, count: number): Piece[] {
-  if (count < 0 || count > MAX_PIECES) throw new CallError(ERRNO.EINVAL);
+  if (count < 0 || count > UIO_MAXIOV) throw new CallError(ERRNO.EINVAL);
   const vector = thread.copy(address, 16 * count);
   return Array.from({ length: count }, (_, i) => {
     const length = Number(vector.readBigInt64LE(16 * i + 8));

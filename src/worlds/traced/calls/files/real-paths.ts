@@ -1,10 +1,10 @@
 import { readlinkSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { ChangeOfFile } from '../../disk/copies.ts';
-import { CREATE, EXCLUSIVE, NO_LINK } from '../../kernel/files/open-flags.ts';
+import { O_CREAT, O_EXCL, O_NOFOLLOW } from '../../kernel/files/open-flags.ts';
 import type { FoundPath } from '../../kernel/files/paths.ts';
 import type { Thread } from '../../kernel/kernel.ts';
-import { CALL, numbersOf, WORKING_FOLDER } from '../../trace/calls.ts';
+import { CALL, numbersOf, AT_FDCWD } from '../../trace/calls.ts';
 import type { PathQuestion } from '../../trace/stat-cache.ts';
 
 /** Calls whose paths each lead from the folder that the argument before them names. */
@@ -37,9 +37,8 @@ const ASKED: ReadonlyMap<number, number> = new Map([
   [CALL.execveat, 4],
   [CALL.faccessat2, 3],
 ]);
-const MEAN_LINK = 0x100;
-/** linkat(2): a link to a file is followed (AT_SYMLINK_FOLLOW). */
-const FOLLOW = 0x400;
+const AT_SYMLINK_NOFOLLOW = 0x100;
+const AT_SYMLINK_FOLLOW = 0x400;
 
 /** Whether a call means what a link at the end of its path leads to. One that only looks does so, too, where the path ends with a slash. */
 function followsLast(thread: Thread, path: string): boolean {
@@ -47,14 +46,14 @@ function followsLast(thread: Thread, path: string): boolean {
   if (OF_NAMES.has(call)) return false;
   if (path.endsWith('/')) return true;
   if (OF_LINKS.has(call)) return false;
-  if (call === CALL.linkat) return (thread.int(4) & FOLLOW) !== 0;
+  if (call === CALL.linkat) return (thread.int(4) & AT_SYMLINK_FOLLOW) !== 0;
   if (call === CALL.open || call === CALL.openat) {
     const how = thread.int(call === CALL.open ? 1 : 2);
-    const NEW = CREATE | EXCLUSIVE;
-    return (how & NO_LINK) === 0 && (how & NEW) !== NEW;
+    const NEW = O_CREAT | O_EXCL;
+    return (how & O_NOFOLLOW) === 0 && (how & NEW) !== NEW;
   }
   const flags = ASKED.get(call);
-  return flags === undefined || (thread.int(flags) & MEAN_LINK) === 0;
+  return flags === undefined || (thread.int(flags) & AT_SYMLINK_NOFOLLOW) === 0;
 }
 
 /** Whether an argument is what a symbolic link says, and no path yet. */
@@ -64,8 +63,8 @@ export function isContent({ call }: Thread, place: number): boolean {
 
 /** The folder from which an argument leads that is a relative path, on the real disk. Null where the program has no such descriptor: the real kernel will refuse it. */
 function folderOf(thread: Thread, place: number): string | null {
-  const from = FROM_FOLDERS.has(thread.call) && place > 0 ? thread.int(place - 1) : WORKING_FOLDER;
-  const link = `/proc/${thread.tracee.tid}/${from === WORKING_FOLDER ? 'cwd' : `fd/${from}`}`;
+  const from = FROM_FOLDERS.has(thread.call) && place > 0 ? thread.int(place - 1) : AT_FDCWD;
+  const link = `/proc/${thread.tracee.tid}/${from === AT_FDCWD ? 'cwd' : `fd/${from}`}`;
   try {
     return outside(() => readlinkSync(link));
   } catch {

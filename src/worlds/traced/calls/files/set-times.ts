@@ -29,10 +29,8 @@ const settingTimes =
     return result;
   };
 
-/** In the place of a time's nanoseconds: the time of the clock (UTIME_NOW). */
-export const NOW = 0x3fff_ffffn;
-/** In the place of a time's nanoseconds: that time stays as it is (UTIME_OMIT). */
-export const LEFT = 0x3fff_fffen;
+export const UTIME_NOW = 0x3fff_ffffn;
+export const UTIME_OMIT = 0x3fff_fffen;
 
 /** Two times (utime(2), utimes(2), utimensat(2)). `unit`: in ns, that of the second word; null: there is only one word. */
 function timesAt(
@@ -44,8 +42,8 @@ function timesAt(
   const time = (i: number): FileTime | 'now' | null => {
     if (unit === null) return { seconds: bytes.readBigInt64LE(8 * i), nanos: 0n };
     const rest = bytes.readBigInt64LE(16 * i + 8);
-    if (unit === 1 && rest === NOW) return 'now';
-    return unit === 1 && rest === LEFT
+    if (unit === 1 && rest === UTIME_NOW) return 'now';
+    return unit === 1 && rest === UTIME_OMIT
       ? null
       : { seconds: bytes.readBigInt64LE(16 * i), nanos: rest * BigInt(unit) };
   };

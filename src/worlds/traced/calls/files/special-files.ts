@@ -8,13 +8,13 @@ import { isSocket } from '../../descriptors/socket.ts';
 import { lookAt } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import {
-  ACCESS,
-  CLOSE_ON_EXEC,
-  FOLDER_ONLY,
-  NONBLOCKING,
-  PATH_ONLY,
-  READS_AND_WRITES,
-  WRITES,
+  O_ACCMODE,
+  O_CLOEXEC,
+  O_DIRECTORY,
+  O_NONBLOCK,
+  O_PATH,
+  O_RDWR,
+  O_WRONLY,
 } from '../../kernel/files/open-flags.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
@@ -30,7 +30,7 @@ const DEVICES = ['/dev/null', '/dev/zero', '/dev/full'];
 /** Opens what has a name and is no file: a descriptor (`/dev/stdout`), a named pipe, a device. Null where the path leads to a file, or nowhere. */
 export function openSpecial(thread: Thread, place: number, how: number): Outcome | null {
   if (thread.done > 0) return meetOther(thread, thread.done - 1);
-  if ((how & (PATH_ONLY | FOLDER_ONLY)) !== 0) return null;
+  if ((how & (O_PATH | O_DIRECTORY)) !== 0) return null;
   const path = seenPath(thread, place);
   const { machine } = thread.process;
   if (machine.files.owners !== null) new Permissions(thread).inspect(path);
@@ -57,11 +57,11 @@ export function openSpecial(thread: Thread, place: number, how: number): Outcome
 /** A descriptor more for it; the real kernel has a stand-in, of which programs may ask what it is. */
 function standFor(thread: Thread, description: Description, how: number, path = '/dev/null'): number {
   const { process } = thread;
-  const flags = READS_AND_WRITES | NONBLOCKING | (how & CLOSE_ON_EXEC);
+  const flags = O_RDWR | O_NONBLOCK | (how & O_CLOEXEC);
   const fd = openReal(thread, path, flags);
   if (fd < 0) return fd;
-  description.access ??= how & ACCESS;
-  process.table.set(fd, description, (how & CLOSE_ON_EXEC) !== 0);
+  description.access ??= how & O_ACCMODE;
+  process.table.set(fd, description, (how & O_CLOEXEC) !== 0);
   return fd;
 }
 
@@ -69,10 +69,10 @@ function openPipe(thread: Thread, path: string, inode: string, how: number): Out
   const { pipes } = thread.process.machine;
   const pipe = pipes.get(inode) ?? new NamedPipe();
   pipes.set(inode, pipe);
-  const access = how & ACCESS;
-  const isPatient = (how & NONBLOCKING) === 0;
-  if (access === WRITES && !isPatient && !pipe.isRead) return ERRNO.ENXIO;
-  const end = pipe.open(access !== WRITES, access !== 0);
+  const access = how & O_ACCMODE;
+  const isPatient = (how & O_NONBLOCK) === 0;
+  if (access === O_WRONLY && !isPatient && !pipe.isRead) return ERRNO.ENXIO;
+  const end = pipe.open(access !== O_WRONLY, access !== 0);
   end.blocks = isPatient;
   const fd = standFor(thread, end, how, path);
   if (fd < 0 || !isPatient) return fd;

@@ -7,7 +7,7 @@ import { isSocket } from '../../descriptors/socket.ts';
 import { openState } from '../../disk/open-state.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { APPEND, WRITES } from '../../kernel/files/open-flags.ts';
+import { O_APPEND, O_WRONLY } from '../../kernel/files/open-flags.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
 import type { Answers } from '../handler.ts';
@@ -40,7 +40,7 @@ function endOf(thread: Thread, fd: number, offsetAt: number, use: 'reads' | 'wri
       throw new CallError(ERRNO.EBADF);
   } else if (description === undefined) {
     const access = accessOf(thread, fd);
-    if (access === null || access === (use === 'reads' ? WRITES : 0)) throw new CallError(ERRNO.EBADF);
+    if (access === null || access === (use === 'reads' ? O_WRONLY : 0)) throw new CallError(ERRNO.EBADF);
     if (offsetAt !== 0 && placeIn(thread, end) < 0) throw new CallError(ERRNO.EINVAL);
   }
   return end;
@@ -53,9 +53,9 @@ function placeIn(thread: Thread, { fd, offsetAt }: End): number {
 
 /** The call has dealt with so many bytes of a file. */
 function moveOn(thread: Thread, { fd, description, offsetAt }: End, place: number): void {
-  const FROM_BEGINNING = 0;
+  const SEEK_SET = 0;
   if (description !== undefined) return;
-  if (offsetAt === 0) thread.native({ 0: fd, 1: place, 2: FROM_BEGINNING }, CALL.lseek);
+  if (offsetAt === 0) thread.native({ 0: fd, 1: place, 2: SEEK_SET }, CALL.lseek);
   else {
     const bytes = Buffer.alloc(8);
     bytes.writeBigInt64LE(BigInt(place));
@@ -122,13 +122,12 @@ const channelOf = ({ description }: End) =>
   description instanceof ChannelEnd ? (description.incoming ?? description.outgoing) : null;
 
 const appends = (thread: Thread, { description, fd }: End): boolean =>
-  description === undefined && (outside(() => openState(thread, fd)).flags & APPEND) !== 0;
+  description === undefined && (outside(() => openState(thread, fd)).flags & O_APPEND) !== 0;
 
 const isFolder = (thread: Thread, { fd }: End): boolean =>
   outside(() => statSync(`/proc/${thread.tracee.tid}/fd/${fd}`)).isDirectory();
 
-/** A flag of splice(2): doesn't wait. */
-const AT_ONCE = 2;
+const SPLICE_F_NONBLOCK = 2;
 
 export const TRANSFER_CALLS: Answers = {
   sendfile(thread) {
@@ -143,7 +142,7 @@ export const TRANSFER_CALLS: Answers = {
     if (!isPipe(from) && !isPipe(to)) return ERRNO.EINVAL;
     if (appends(thread, to) || (isPipe(from) && channelOf(from) === channelOf(to))) return ERRNO.EINVAL;
     if ((isPipe(from) && from.offsetAt !== 0) || (isPipe(to) && to.offsetAt !== 0)) return ERRNO.ESPIPE;
-    return transfer(thread, from, to, thread.argument(4), { waits: (thread.int(5) & AT_ONCE) === 0 });
+    return transfer(thread, from, to, thread.argument(4), { waits: (thread.int(5) & SPLICE_F_NONBLOCK) === 0 });
   },
   tee(thread) {
     const from = endOf(thread, thread.int(0), 0, 'reads');
@@ -151,7 +150,7 @@ export const TRANSFER_CALLS: Answers = {
     const isSame = channelOf(from) === channelOf(to);
     if (!isPipe(from) || !isPipe(to) || isSame) return ERRNO.EINVAL;
     return transfer(thread, from, to, thread.argument(2), {
-      waits: (thread.int(3) & AT_ONCE) === 0,
+      waits: (thread.int(3) & SPLICE_F_NONBLOCK) === 0,
       keeps: true,
     });
   },
@@ -161,7 +160,7 @@ export const TRANSFER_CALLS: Answers = {
     const memory = pieces(thread, thread.argument(1), thread.int(2));
     if (end.outgoing === null) return readFrom(thread, end, memory);
     const written = end.write(gather(thread, memory));
-    const waits = end.blocks && (thread.int(3) & AT_ONCE) === 0;
+    const waits = end.blocks && (thread.int(3) & SPLICE_F_NONBLOCK) === 0;
     return written === ERRNO.EAGAIN && waits ? waitToWrite(thread, end) : written;
   },
   copy_file_range(thread) {

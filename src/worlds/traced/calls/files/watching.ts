@@ -2,35 +2,35 @@ import { readdirSync, readlinkSync, realpathSync, type Stats, statSync } from 'n
 import { basename, dirname, join } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import {
-  ALL,
-  ATTRIBUTES,
-  CLOSED_UNWRITTEN,
-  CLOSED_WRITTEN,
-  CREATED,
-  DELETED,
-  DELETED_ITSELF,
+  IN_ALL_EVENTS,
+  IN_ATTRIB,
+  IN_CLOSE_NOWRITE,
+  IN_CLOSE_WRITE,
+  IN_CREATE,
+  IN_DELETE,
+  IN_DELETE_SELF,
   type FileWatcher,
-  FOLDERS_ONLY,
-  IS_FOLDER,
-  MODIFIED,
-  MOVED_FROM,
-  MOVED_TO,
-  OF_LINKS,
-  OPENED,
-  READ,
+  IN_ONLYDIR,
+  IN_ISDIR,
+  IN_MODIFY,
+  IN_MOVED_FROM,
+  IN_MOVED_TO,
+  IN_DONT_FOLLOW,
+  IN_OPEN,
+  IN_ACCESS,
   Watcher,
 } from '../../descriptors/watcher.ts';
 import { lookAt, lookBehind } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { ACCESS, CREATE, EMPTY, PATH_ONLY } from '../../kernel/files/open-flags.ts';
+import { O_ACCMODE, O_CREAT, O_TRUNC, O_PATH } from '../../kernel/files/open-flags.ts';
 import { type Kernel, type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { CALL, type CallName, numbersOf } from '../../trace/calls.ts';
 import { standIn } from '../descriptors.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { isOpen } from '../open-descriptor.ts';
 import { seenPath } from './real-paths.ts';
-import { LEFT } from './set-times.ts';
+import { UTIME_OMIT } from './set-times.ts';
 
 const begin =
   (flags: number | null): Handler =>
@@ -49,11 +49,11 @@ export const WATCHING_CALLS: Answers = {
     if (typeof watcher === 'number') return watcher;
     thread.copy(thread.argument(1), 1);
     const mask = thread.int(2);
-    if ((mask & ALL) === 0) return ERRNO.EINVAL;
-    const path = outside(() => settled(thread, seenPath(thread, 1), (mask & OF_LINKS) !== 0));
+    if ((mask & IN_ALL_EVENTS) === 0) return ERRNO.EINVAL;
+    const path = outside(() => settled(thread, seenPath(thread, 1), (mask & IN_DONT_FOLLOW) !== 0));
     if (path === null) return ERRNO.ENOENT;
     const isFolder = outside(() => about(thread, path))?.isDirectory() ?? false;
-    return (mask & FOLDERS_ONLY) !== 0 && !isFolder ? ERRNO.ENOTDIR : watcher.add(path, mask);
+    return (mask & IN_ONLYDIR) !== 0 && !isFolder ? ERRNO.ENOTDIR : watcher.add(path, mask);
   },
   inotify_rm_watch(thread) {
     const watcher = watcherOf(thread);
@@ -94,7 +94,7 @@ const create =
   (place: number, isFolder = false): Change =>
   (thread, report) => {
     const path = named(thread, place);
-    return () => report(path, CREATED | (isFolder ? IS_FOLDER : 0));
+    return () => report(path, IN_CREATE | (isFolder ? IN_ISDIR : 0));
   };
 
 const remove =
@@ -109,9 +109,9 @@ const remove =
     };
     return () => {
       // One name less, or no folder any more.
-      reportItself(isFolder ? DELETED_ITSELF : ATTRIBUTES);
-      report(path, DELETED | (isFolder ? IS_FOLDER : 0));
-      if (!isFolder && file?.nlink === 1 && !isOpenSomewhere(machine, file)) reportItself(DELETED_ITSELF);
+      reportItself(isFolder ? IN_DELETE_SELF : IN_ATTRIB);
+      report(path, IN_DELETE | (isFolder ? IN_ISDIR : 0));
+      if (!isFolder && file?.nlink === 1 && !isOpenSomewhere(machine, file)) reportItself(IN_DELETE_SELF);
     };
   };
 
@@ -119,11 +119,11 @@ const rename =
   (from: number, to: number): Change =>
   (thread, report) => {
     const [before, after] = [named(thread, from), named(thread, to)];
-    const kind = about(thread, before)?.isDirectory() ? IS_FOLDER : 0;
+    const kind = about(thread, before)?.isDirectory() ? IN_ISDIR : 0;
     return () => {
       const cookie = ++thread.process.machine.lastMove;
-      report(before, MOVED_FROM | kind, cookie);
-      report(after, MOVED_TO | kind, cookie);
+      report(before, IN_MOVED_FROM | kind, cookie);
+      report(after, IN_MOVED_TO | kind, cookie);
       for (const watcher of thread.process.machine.watchers) watcher.follow(before, after);
     };
   };
@@ -131,14 +131,14 @@ const rename =
 const open =
   (place: number, flags: number | null): Change =>
   (thread, report) => {
-    const how = flags === null ? CREATE | EMPTY : thread.int(flags);
-    if ((how & PATH_ONLY) !== 0) return () => {};
+    const how = flags === null ? O_CREAT | O_TRUNC : thread.int(flags);
+    if ((how & O_PATH) !== 0) return () => {};
     const path = settled(thread, seenPath(thread, place)) ?? named(thread, place);
     const before = about(thread, path);
     return () => {
-      if (before === null) report(path, CREATED);
-      else if ((how & EMPTY) !== 0) report(path, MODIFIED);
-      report(path, OPENED | (before?.isDirectory() ? IS_FOLDER : 0));
+      if (before === null) report(path, IN_CREATE);
+      else if ((how & O_TRUNC) !== 0) report(path, IN_MODIFY);
+      report(path, IN_OPEN | (before?.isDirectory() ? IN_ISDIR : 0));
     };
   };
 
@@ -146,7 +146,7 @@ const byPath =
   (place: number, what: number): Change =>
   (thread, report) => {
     const path = named(thread, place);
-    const kind = about(thread, path)?.isDirectory() ? IS_FOLDER : 0;
+    const kind = about(thread, path)?.isDirectory() ? IN_ISDIR : 0;
     return () => report(path, what | kind);
   };
 
@@ -161,14 +161,14 @@ const byDescriptor =
     const { machine } = process;
     const [path, isDeleted] = withoutMark(machine.files.seen(readlinkSync(link)));
     const { flags } = openState(thread, fd);
-    if ((flags & PATH_ONLY) !== 0) return () => {};
+    if ((flags & O_PATH) !== 0) return () => {};
     const file = statSync(link);
-    const kind = file.isDirectory() ? IS_FOLDER : 0;
+    const kind = file.isDirectory() ? IN_ISDIR : 0;
     return () => {
-      report(path, ((flags & ACCESS) !== 0 ? what : unwritten) | kind);
+      report(path, ((flags & O_ACCMODE) !== 0 ? what : unwritten) | kind);
       // The last that had a file open without a name.
-      if (isDeleted && what === CLOSED_WRITTEN && !isOpenSomewhere(machine, file, thread))
-        for (const watcher of machine.watchers) watcher.report(path, DELETED_ITSELF);
+      if (isDeleted && what === IN_CLOSE_WRITE && !isOpenSomewhere(machine, file, thread))
+        for (const watcher of machine.watchers) watcher.report(path, IN_DELETE_SELF);
     };
   };
 
@@ -202,7 +202,7 @@ function isOpenSomewhere(
 const transfer =
   (from: number, to: number): Change =>
   (thread, report) => {
-    const changes = [byDescriptor(READ, READ, from), byDescriptor(MODIFIED, MODIFIED, to)];
+    const changes = [byDescriptor(IN_ACCESS, IN_ACCESS, from), byDescriptor(IN_MODIFY, IN_MODIFY, to)];
     const happened = changes.map((change) => change(thread, report));
     return () => {
       for (const act of happened) act();
@@ -214,8 +214,8 @@ const setTimes =
   (path: number, place: number): Change =>
   (thread, report) => {
     const times = thread.argument(place) === 0 ? null : thread.copy(thread.argument(place), 32);
-    const isSet = [8, 24].map((at) => times?.readBigInt64LE(at) !== LEFT);
-    const what = isSet[0] && isSet[1] ? ATTRIBUTES : isSet[0] ? READ : MODIFIED;
+    const isSet = [8, 24].map((at) => times?.readBigInt64LE(at) !== UTIME_OMIT);
+    const what = isSet[0] && isSet[1] ? IN_ATTRIB : isSet[0] ? IN_ACCESS : IN_MODIFY;
     return thread.argument(path) === 0
       ? byDescriptor(what)(thread, report)
       : byPath(path, what)(thread, report);
@@ -228,10 +228,10 @@ const closeAll: Change = ({ process, tracee }, report) => {
     .filter((fd) => process.table.get(Number(fd)) === undefined)
     .map((fd) => ({
       path: process.machine.files.seen(readlinkSync(`${folder}/${fd}`)),
-      isWritten: (openState({ tracee }, Number(fd)).flags & ACCESS) !== 0,
+      isWritten: (openState({ tracee }, Number(fd)).flags & O_ACCMODE) !== 0,
     }));
   return () => {
-    for (const { path, isWritten } of open) report(path, isWritten ? CLOSED_WRITTEN : CLOSED_UNWRITTEN);
+    for (const { path, isWritten } of open) report(path, isWritten ? IN_CLOSE_WRITE : IN_CLOSE_NOWRITE);
   };
 };
 
@@ -241,19 +241,19 @@ const CHANGES: Readonly<Partial<Record<CallName, Change>>> = {
   ...{ link: create(1), linkat: create(3), symlink: create(1), symlinkat: create(2) },
   ...{ unlink: remove(0), unlinkat: remove(1), rmdir: remove(0) },
   ...{ rename: rename(0, 1), renameat: rename(1, 3), renameat2: rename(1, 3) },
-  ...{ read: byDescriptor(READ), readv: byDescriptor(READ), getdents64: byDescriptor(READ) },
-  ...{ write: byDescriptor(MODIFIED), writev: byDescriptor(MODIFIED), pwrite64: byDescriptor(MODIFIED) },
+  ...{ read: byDescriptor(IN_ACCESS), readv: byDescriptor(IN_ACCESS), getdents64: byDescriptor(IN_ACCESS) },
+  ...{ write: byDescriptor(IN_MODIFY), writev: byDescriptor(IN_MODIFY), pwrite64: byDescriptor(IN_MODIFY) },
   ...{
-    pwritev: byDescriptor(MODIFIED),
-    ftruncate: byDescriptor(MODIFIED),
-    close: byDescriptor(CLOSED_WRITTEN, CLOSED_UNWRITTEN),
+    pwritev: byDescriptor(IN_MODIFY),
+    ftruncate: byDescriptor(IN_MODIFY),
+    close: byDescriptor(IN_CLOSE_WRITE, IN_CLOSE_NOWRITE),
   },
-  ...{ fallocate: byDescriptor(MODIFIED), pwritev2: byDescriptor(MODIFIED), preadv2: byDescriptor(READ) },
+  ...{ fallocate: byDescriptor(IN_MODIFY), pwritev2: byDescriptor(IN_MODIFY), preadv2: byDescriptor(IN_ACCESS) },
   ...{ sendfile: transfer(1, 0), splice: transfer(0, 2), copy_file_range: transfer(0, 2) },
   ...{ utimes: setTimes(0, 1), futimesat: setTimes(1, 2), utimensat: setTimes(1, 2) },
-  fchmod: byDescriptor(ATTRIBUTES),
+  fchmod: byDescriptor(IN_ATTRIB),
   exit_group: closeAll,
-  ...{ truncate: byPath(0, MODIFIED), chmod: byPath(0, ATTRIBUTES), fchmodat: byPath(1, ATTRIBUTES) },
+  ...{ truncate: byPath(0, IN_MODIFY), chmod: byPath(0, IN_ATTRIB), fchmodat: byPath(1, IN_ATTRIB) },
 };
 
 const BY_NUMBER = new Map(
@@ -267,7 +267,7 @@ export function reportChange(
   what: number,
   cookie?: number,
 ): void {
-  const concernsName = (what & (CREATED | DELETED | MOVED_FROM | MOVED_TO)) !== 0;
+  const concernsName = (what & (IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO)) !== 0;
   for (const watcher of watchers) {
     watcher.report(dirname(path), what, basename(path), cookie);
     if (!concernsName) watcher.report(path, what);

@@ -5,25 +5,25 @@ import { durationOf, isTime } from '../../kernel/time/clock.ts';
 import type { Answers } from '../handler.ts';
 import { unsupported } from '../refusals.ts';
 
-const PRIVATE = 128;
-const BY_WALL_CLOCK = 256;
-const WAIT = 0;
-const WAKE = 1;
-const REQUEUE = 3;
-const CMP_REQUEUE = 4;
-const WAKE_OP = 5;
-const LOCK = 6;
-const UNLOCK = 7;
-const TRY_LOCK = 8;
-const WAIT_BITSET = 9;
-const WAKE_BITSET = 10;
-const LOCK_BY_CLOCK = 13;
-const ALL_BITS = -1;
+const FUTEX_PRIVATE_FLAG = 128;
+const FUTEX_CLOCK_REALTIME = 256;
+const FUTEX_WAIT = 0;
+const FUTEX_WAKE = 1;
+const FUTEX_REQUEUE = 3;
+const FUTEX_CMP_REQUEUE = 4;
+const FUTEX_WAKE_OP = 5;
+const FUTEX_LOCK_PI = 6;
+const FUTEX_UNLOCK_PI = 7;
+const FUTEX_TRYLOCK_PI = 8;
+const FUTEX_WAIT_BITSET = 9;
+const FUTEX_WAKE_BITSET = 10;
+const FUTEX_LOCK_PI2 = 13;
+const FUTEX_BITSET_MATCH_ANY = -1;
 
-// What stands in the word of a lock that lends its priority (futex(2)).
-const OWNER = 0x3fff_ffff;
-const OWNER_DIED = 0x4000_0000;
-const WAITERS = 0x8000_0000;
+// Fields of the word of a priority-inheritance futex (futex(2)).
+const FUTEX_TID_MASK = 0x3fff_ffff;
+const FUTEX_OWNER_DIED = 0x4000_0000;
+const FUTEX_WAITERS = 0x8000_0000;
 
 /** futex(2): uaddr, operation, value, time-out or second value, uaddr2, third value. */
 export const FUTEX_CALLS: Answers = {
@@ -31,37 +31,37 @@ export const FUTEX_CALLS: Answers = {
     const { futexes } = thread.process.machine;
     const [address, other] = [thread.argument(0), thread.argument(4)];
     const value = thread.int(2);
-    const isPrivate = (thread.int(1) & PRIVATE) !== 0;
+    const isPrivate = (thread.int(1) & FUTEX_PRIVATE_FLAG) !== 0;
     if (address % 4 !== 0) return ERRNO.EINVAL;
-    const operation = thread.int(1) & ~(PRIVATE | BY_WALL_CLOCK);
+    const operation = thread.int(1) & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
     // To find out who else has this memory, the kernel looks at it.
     if (!isPrivate) thread.readInt(address);
-    if (!isPrivate && (operation === REQUEUE || operation === CMP_REQUEUE)) thread.readInt(other);
+    if (!isPrivate && (operation === FUTEX_REQUEUE || operation === FUTEX_CMP_REQUEUE)) thread.readInt(other);
     switch (operation) {
-      case WAIT:
-      case WAIT_BITSET:
+      case FUTEX_WAIT:
+      case FUTEX_WAIT_BITSET:
         return wait(thread, isPrivate);
-      case WAKE:
+      case FUTEX_WAKE:
         return futexes.wake(thread, address, value, { isPrivate });
-      case WAKE_BITSET:
+      case FUTEX_WAKE_BITSET:
         return thread.int(5) === 0
           ? ERRNO.EINVAL
           : futexes.wake(thread, address, value, { isPrivate, bits: thread.int(5) });
-      case CMP_REQUEUE:
+      case FUTEX_CMP_REQUEUE:
         if (thread.readInt(address) !== thread.int(5)) return ERRNO.EAGAIN;
         return requeue(thread, isPrivate);
-      case REQUEUE:
+      case FUTEX_REQUEUE:
         return requeue(thread, isPrivate);
-      case WAKE_OP: {
+      case FUTEX_WAKE_OP: {
         const isTrue = operate(thread, other, thread.int(5));
         const woken = futexes.wake(thread, address, value, { isPrivate });
         return isTrue ? woken + futexes.wake(thread, other, thread.int(3), { isPrivate }) : woken;
       }
-      case LOCK:
-      case LOCK_BY_CLOCK:
-      case TRY_LOCK:
+      case FUTEX_LOCK_PI:
+      case FUTEX_LOCK_PI2:
+      case FUTEX_TRYLOCK_PI:
         return lock(thread, isPrivate);
-      case UNLOCK:
+      case FUTEX_UNLOCK_PI:
         return unlock(thread, isPrivate);
       default:
         return unsupported(thread, `futex operation ${operation}`, ERRNO.ENOSYS);
@@ -70,8 +70,7 @@ export const FUTEX_CALLS: Answers = {
   futex_waitv: waitForAny,
 };
 
-/** Words for which a thread waits at once, at most (FUTEX_WAITV_MAX). */
-const MAX_WORDS = 128;
+const FUTEX_WAITV_MAX = 128;
 const WORD_BYTES = 24;
 
 /** futex_waitv(2): array of `struct futex_waitv`, its length, flags, time-out, clock. Gives which word has woken the thread. */
@@ -84,7 +83,7 @@ function waitForAny(thread: Thread): Outcome {
   }
   if (futexes.isWaiting(thread)) return WAITS;
   const [count, until, clock] = [thread.argument(1), thread.argument(3), thread.int(4)];
-  if (thread.int(2) !== 0 || count < 1 || count > MAX_WORDS || thread.argument(0) === 0) return ERRNO.EINVAL;
+  if (thread.int(2) !== 0 || count < 1 || count > FUTEX_WAITV_MAX || thread.argument(0) === 0) return ERRNO.EINVAL;
   const time = until === 0 ? null : thread.copy(until, 16);
   if (time !== null && (!isTime(time) || (clock !== 0 && clock !== 1))) return ERRNO.EINVAL;
   const all = thread.copy(thread.argument(0), WORD_BYTES * count);
@@ -102,11 +101,11 @@ interface Word {
 }
 
 function wordAt(entry: Buffer): Word {
-  const [SIZE, FOUR_BYTES] = [3, 2];
+  const [FUTEX2_SIZE_MASK, FUTEX_32] = [3, 2];
   const [address, flags] = [Number(entry.readBigUInt64LE(8)), entry.readUInt32LE(16)];
-  const isKnown = (flags & ~PRIVATE) === FOUR_BYTES && (flags & SIZE) === FOUR_BYTES;
+  const isKnown = (flags & ~FUTEX_PRIVATE_FLAG) === FUTEX_32 && (flags & FUTEX2_SIZE_MASK) === FUTEX_32;
   if (!isKnown || entry.readUInt32LE(20) !== 0 || address % 4 !== 0) throw new CallError(ERRNO.EINVAL);
-  return { address, expected: Number(entry.readBigUInt64LE(0)) | 0, isPrivate: (flags & PRIVATE) !== 0 };
+  return { address, expected: Number(entry.readBigUInt64LE(0)) | 0, isPrivate: (flags & FUTEX_PRIVATE_FLAG) !== 0 };
 }
 
 function wait(thread: Thread, isPrivate: boolean): Outcome {
@@ -119,7 +118,7 @@ function wait(thread: Thread, isPrivate: boolean): Outcome {
   const operation = thread.int(1);
   const [address, expected] = [thread.argument(0), thread.int(2)];
   if (thread.readInt(address) !== expected) return ERRNO.EAGAIN;
-  const isBitset = (operation & ~(PRIVATE | BY_WALL_CLOCK)) === WAIT_BITSET;
+  const isBitset = (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) === FUTEX_WAIT_BITSET;
   if (isBitset && thread.int(5) === 0) return ERRNO.EINVAL;
   const until = thread.argument(3);
   const time = until === 0 ? null : thread.copy(until, 16);
@@ -129,16 +128,16 @@ function wait(thread: Thread, isPrivate: boolean): Outcome {
       ? null
       : thread.within(() => {
           if (!isBitset) return machine.after(durationOf(time));
-          return machine.when((operation & BY_WALL_CLOCK) === 0 ? 1 : 0, time);
+          return machine.when((operation & FUTEX_CLOCK_REALTIME) === 0 ? 1 : 0, time);
         });
-  queue(thread, { address, isPrivate }, { bits: isBitset ? thread.int(5) : ALL_BITS });
+  queue(thread, { address, isPrivate }, { bits: isBitset ? thread.int(5) : FUTEX_BITSET_MATCH_ANY });
   return thread.waitFor([], deadline);
 }
 
 function queue(
   thread: Thread,
   { address, isPrivate }: Pick<Word, 'address' | 'isPrivate'>,
-  { bits = ALL_BITS, result = 0 } = {},
+  { bits = FUTEX_BITSET_MATCH_ANY, result = 0 } = {},
 ): void {
   const { process } = thread;
   const { futexes } = process.machine;
@@ -149,7 +148,7 @@ function queue(
 /** FUTEX_LOCK_PI: the word holds the number of the thread that has the lock. Priorities are all the same here. */
 function lock(thread: Thread, isPrivate: boolean): Outcome {
   const { futexes } = thread.process.machine;
-  const operation = thread.int(1) & ~(PRIVATE | BY_WALL_CLOCK);
+  const operation = thread.int(1) & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
   if (thread.isLate) {
     futexes.remove(thread);
     return ERRNO.ETIMEDOUT;
@@ -157,16 +156,16 @@ function lock(thread: Thread, isPrivate: boolean): Outcome {
   if (futexes.isWaiting(thread)) return WAITS;
   const address = thread.argument(0);
   const word = thread.readInt(address);
-  const owner = word & OWNER;
+  const owner = word & FUTEX_TID_MASK;
   if (owner === thread.id) return ERRNO.EDEADLK;
   if (owner === 0) {
-    thread.putInt(address, thread.id | (word & (OWNER_DIED | WAITERS)));
+    thread.putInt(address, thread.id | (word & (FUTEX_OWNER_DIED | FUTEX_WAITERS)));
     return 0;
   }
-  if (operation === TRY_LOCK) return ERRNO.EAGAIN;
-  thread.putInt(address, word | WAITERS);
+  if (operation === FUTEX_TRYLOCK_PI) return ERRNO.EAGAIN;
+  thread.putInt(address, word | FUTEX_WAITERS);
   const until = thread.argument(3);
-  const clock = operation === LOCK_BY_CLOCK && (thread.int(1) & BY_WALL_CLOCK) === 0 ? 1 : 0;
+  const clock = operation === FUTEX_LOCK_PI2 && (thread.int(1) & FUTEX_CLOCK_REALTIME) === 0 ? 1 : 0;
   const deadline =
     until === 0 ? null : thread.within(() => thread.process.machine.when(clock, thread.copy(until, 16)));
   queue(thread, { address, isPrivate });
@@ -177,9 +176,9 @@ function lock(thread: Thread, isPrivate: boolean): Outcome {
 function unlock(thread: Thread, isPrivate: boolean): Outcome {
   const { futexes } = thread.process.machine;
   const address = thread.argument(0);
-  if ((thread.readInt(address) & OWNER) !== thread.id) return ERRNO.EPERM;
+  if ((thread.readInt(address) & FUTEX_TID_MASK) !== thread.id) return ERRNO.EPERM;
   const [next, ...others] = futexes.waitingAt(thread, address, isPrivate);
-  thread.putInt(address, next === undefined ? 0 : next.id | (others.length > 0 ? WAITERS : 0));
+  thread.putInt(address, next === undefined ? 0 : next.id | (others.length > 0 ? FUTEX_WAITERS : 0));
   futexes.wake(thread, address, 1, { isPrivate });
   return 0;
 }

@@ -1,6 +1,6 @@
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Outcome, Process, Thread } from '../../kernel/kernel.ts';
-import { PROCESSOR_TIME } from '../../kernel/resource-limits.ts';
+import { RLIMIT_CPU } from '../../kernel/resource-limits.ts';
 import { enforceProcessorLimit } from '../../kernel/time/processor-limit.ts';
 import type { Answers } from '../handler.ts';
 
@@ -27,7 +27,7 @@ function limit(thread: Thread, { process, resource, given, into }: LimitCall): O
   }
   if (after === null) return 0;
   process.limits.set(resource, after);
-  if (resource === PROCESSOR_TIME) enforceProcessorLimit(process);
+  if (resource === RLIMIT_CPU) enforceProcessorLimit(process);
   return 0;
 }
 

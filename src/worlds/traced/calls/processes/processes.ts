@@ -3,13 +3,13 @@ import { lookBehind } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { INIT } from '../../kernel/files/process-files.ts';
 import { type Outcome, PASS_THROUGH, type Process, TAKEN, type Thread } from '../../kernel/kernel.ts';
-import { LAST_SIGNAL } from '../../kernel/signals.ts';
+import { SIGRTMAX } from '../../kernel/signals.ts';
 import { type Credentials, forProgram } from '../../kernel/users/credentials.ts';
-import { SET_GROUP, SET_USER } from '../../kernel/users/permissions.ts';
+import { S_ISGID, S_ISUID } from '../../kernel/users/permissions.ts';
 import { Registers } from '../../processors/registers.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';
-import { NO_RANDOM_ADDRESSES } from '../../trace/launch.ts';
+import { ADDR_NO_RANDOMIZE } from '../../trace/launch.ts';
 import { Tracee } from '../../trace/tracee.ts';
 import { controlCapabilities } from '../capabilities.ts';
 import { pathOf } from '../files/file-names.ts';
@@ -18,23 +18,22 @@ import type { Answers, Handler } from '../handler.ts';
 import { inRoot, interpreted } from './scripts.ts';
 
 // Flags of clone(2).
-const VFORK = 0x4000;
-/** The child gets the parent of the caller. */
-const PARENT = 0x8000;
-const THREAD = 0x10000;
-const SET_TID_IN_PARENT = 0x100000;
-const CLEAR_TID = 0x200000;
-const SET_TID_IN_CHILD = 0x1000000;
+const CLONE_VFORK = 0x4000;
+const CLONE_PARENT = 0x8000;
+const CLONE_THREAD = 0x10000;
+const CLONE_PARENT_SETTID = 0x100000;
+const CLONE_CHILD_CLEARTID = 0x200000;
+const CLONE_CHILD_SETTID = 0x1000000;
 /** The child would not be traced. */
-const UNTRACED = 0x800000;
+const CLONE_UNTRACED = 0x800000;
 
 const clone: Handler = (thread) => {
   const { process, tracee } = thread;
-  const flags = thread.call === CALL.clone ? thread.argument(0) : thread.call === CALL.vfork ? VFORK : 0;
+  const flags = thread.call === CALL.clone ? thread.argument(0) : thread.call === CALL.vfork ? CLONE_VFORK : 0;
   const { registers, layout } = PROCESSOR;
   const [inParent, inChild] = [thread.argument(2), thread.argument(layout.childId)];
   const before = new Registers().copy(tracee.registers);
-  if ((flags & UNTRACED) !== 0) tracee.change().set(registers.arguments[0]!, flags - UNTRACED);
+  if ((flags & CLONE_UNTRACED) !== 0) tracee.change().set(registers.arguments[0]!, flags - CLONE_UNTRACED);
   process.machine.showClock();
   const stop = tracee.resume('syscall');
   const finish = (result: number): void => {
@@ -49,32 +48,32 @@ const clone: Handler = (thread) => {
   const child = new Tracee(tracee.message);
   child.alsoBlocked = tracee.alsoBlocked;
   child.wait();
-  const isThread = (flags & THREAD) !== 0;
-  const began = isThread ? process.newThread(child) : process.fork(child, (flags & PARENT) !== 0);
+  const isThread = (flags & CLONE_THREAD) !== 0;
+  const began = isThread ? process.newThread(child) : process.fork(child, (flags & CLONE_PARENT) !== 0);
   began.credentials = thread.credentials;
   const id = Buffer.alloc(4);
   id.writeInt32LE(began.id);
   // Where an address is bad, the kernel leaves that out.
-  if ((flags & SET_TID_IN_PARENT) !== 0) thread.write(inParent, id);
-  if ((flags & SET_TID_IN_CHILD) !== 0) began.write(inChild, id);
-  if ((flags & CLEAR_TID) !== 0) began.clearAddress = inChild;
+  if ((flags & CLONE_PARENT_SETTID) !== 0) thread.write(inParent, id);
+  if ((flags & CLONE_CHILD_SETTID) !== 0) began.write(inChild, id);
+  if ((flags & CLONE_CHILD_CLEARTID) !== 0) began.clearAddress = inChild;
   const goOn = () => {
     if (thread.hasEnded) return;
     tracee.resume('syscall');
     finish(began.id);
   };
   // Where a thread of the same process runs another program, nobody is left who waits for that.
-  if ((flags & VFORK) !== 0) began.process.released = isThread ? () => {} : goOn;
+  if ((flags & CLONE_VFORK) !== 0) began.process.released = isThread ? () => {} : goOn;
   else goOn();
   return TAKEN;
 };
 
-// Whether programs may read the processor's ticks (PR_SET_TSC in prctl(2)).
-const TICKS = 1;
-const TICKS_FAIL = 2;
+// Modes of PR_SET_TSC (prctl(2)).
+const PR_TSC_ENABLE = 1;
+const PR_TSC_SIGSEGV = 2;
 
 /** With this permission a file gives its group to those who run it; without, its bit for that means something else. */
-const GROUP_EXECUTES = 0o010;
+const S_IXGRP = 0o010;
 
 /** Runs another program. `place`: the argument with its path. */
 function execute(thread: Thread, place: number): Outcome {
@@ -106,8 +105,8 @@ function credentialsFrom({ process, credentials }: Thread, program: string | nul
   return forProgram(
     credentials,
     {
-      user: isGiven(SET_USER) ? given!.user : null,
-      group: isGiven(SET_GROUP | GROUP_EXECUTES) ? given!.group : null,
+      user: isGiven(S_ISUID) ? given!.user : null,
+      group: isGiven(S_ISGID | S_IXGRP) ? given!.group : null,
     },
     process.hasNoNewPrivileges,
   );
@@ -181,7 +180,7 @@ export const PROCESS_CALLS: Answers = {
     const { process } = thread;
     switch (option) {
       case 1: // PR_SET_PDEATHSIG
-        if (value < 0 || value > LAST_SIGNAL) return ERRNO.EINVAL;
+        if (value < 0 || value > SIGRTMAX) return ERRNO.EINVAL;
         process.orphanSignal = value;
         return 0;
       case 2: // PR_GET_PDEATHSIG
@@ -194,11 +193,11 @@ export const PROCESS_CALLS: Answers = {
           ? ERRNO.EACCES
           : PASS_THROUGH;
       case 25: // PR_GET_TSC
-        thread.putInt(thread.argument(1), process.refusesTicks ? TICKS_FAIL : TICKS);
+        thread.putInt(thread.argument(1), process.refusesTicks ? PR_TSC_SIGSEGV : PR_TSC_ENABLE);
         return 0;
       case 26: // PR_SET_TSC
-        if (value !== TICKS && value !== TICKS_FAIL) return ERRNO.EINVAL;
-        process.refusesTicks = value === TICKS_FAIL;
+        if (value !== PR_TSC_ENABLE && value !== PR_TSC_SIGSEGV) return ERRNO.EINVAL;
+        process.refusesTicks = value === PR_TSC_SIGSEGV;
         return 0;
       case 38: {
         // PR_SET_NO_NEW_PRIVS, which is set for the real kernel
@@ -221,6 +220,6 @@ export const PROCESS_CALLS: Answers = {
   personality(thread) {
     const ASKS = 0xffffffff;
     const wanted = thread.argument(0);
-    return wanted === ASKS ? PASS_THROUGH : thread.native({ 0: wanted | NO_RANDOM_ADDRESSES });
+    return wanted === ASKS ? PASS_THROUGH : thread.native({ 0: wanted | ADDR_NO_RANDOMIZE });
   },
 };

@@ -11,8 +11,7 @@ import { PROCESSOR } from '../../processors/this-processor.ts';
 import type { Command } from '../../trace/launch.ts';
 import { miss } from '../refusals.ts';
 
-/** Bytes at the beginning of a script in which the kernel looks for its interpreter (BINPRM_BUF_SIZE). */
-const LINE = 256;
+const BINPRM_BUF_SIZE = 256;
 
 /** Arguments that such a script may have: as many as the memory has room for that a program shares with Momus. */
 const MAX_ARGUMENTS = 6_000;
@@ -152,8 +151,8 @@ function firstLine(path: string): string {
   if (!about?.isFile() || (about.mode & EXECUTABLE) === 0) return '';
   const file = openAnyway(path, 'r');
   try {
-    const bytes = Buffer.alloc(LINE);
-    return bytes.toString('utf8', 0, readSync(file, bytes, 0, LINE, 0));
+    const bytes = Buffer.alloc(BINPRM_BUF_SIZE);
+    return bytes.toString('utf8', 0, readSync(file, bytes, 0, BINPRM_BUF_SIZE, 0));
   } finally {
     closeSync(file);
   }

@@ -1,39 +1,38 @@
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { CLOSE_ON_EXEC, READS_AND_WRITES } from '../../kernel/files/open-flags.ts';
+import { O_CLOEXEC, O_RDWR } from '../../kernel/files/open-flags.ts';
 import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import type { SharedSegment } from '../../kernel/shared-memory.ts';
 import { CAP_IPC_OWNER } from '../../kernel/users/capabilities.ts';
 import { has, identityOf } from '../../kernel/users/credentials.ts';
-import { grantedTo, READ, WRITE } from '../../kernel/users/permissions.ts';
+import { grantedTo, R_OK, W_OK } from '../../kernel/users/permissions.ts';
 import { CALL } from '../../trace/calls.ts';
 import type { Answers } from '../handler.ts';
 import { openReal } from '../open-descriptor.ts';
 
-const PRIVATE = 0;
+const IPC_PRIVATE = 0;
 // Flags of shmget(2).
-const CREATE = 0o1000;
-const EXCLUSIVE = 0o2000;
-const PERMISSIONS = 0o777;
-/** Segments that a machine has at most (kernel.shmmni). */
-const MAX_SEGMENTS = 4_096;
+const IPC_CREAT = 0o1000;
+const IPC_EXCL = 0o2000;
+const ACCESSPERMS = 0o777;
+const SHMMNI = 4_096;
 
 // Flags of shmat(2).
-const READ_ONLY = 0o10000;
-const ROUND_DOWN = 0o20000;
-const REPLACE = 0o40000;
+const SHM_RDONLY = 0o10000;
+const SHM_RND = 0o20000;
+const SHM_REMAP = 0o40000;
 
 // Commands of shmctl(2).
-const REMOVE = 0;
-const SET = 1;
-const LIMITS = 3;
-const USAGE = 14;
+const IPC_RMID = 0;
+const IPC_SET = 1;
+const IPC_INFO = 3;
+const SHM_INFO = 14;
 /** Commands that fill a `struct shmid_ds`; the latter two take the place of a segment in the table, which is its number here. */
 const STATUS = [2, 13, 15];
-const [LOCK, UNLOCK] = [11, 12];
-const IS_LOCKED = 0o2000;
+const [SHM_LOCK, SHM_UNLOCK] = [11, 12];
+const SHM_LOCKED = 0o2000;
 
-const PAGE = 4096;
+const PAGE_SIZE = 4096;
 
 const secondsNow = (machine: Kernel): bigint => machine.readClock(0).readBigInt64LE(0);
 
@@ -43,7 +42,7 @@ function segmentOf({ process: { machine } }: Thread, id: number): SharedSegment 
   return segment;
 }
 
-/** Whether a program may use a segment in these ways, as bits such as `READ`. */
+/** Whether a program may use a segment in these ways, as bits such as `R_OK`. */
 function mayUse({ credentials }: Thread, { creator, mode }: SharedSegment, how: number): boolean {
   return (how & ~grantedTo(credentials, { ...creator, mode })) === 0 || has(credentials, CAP_IPC_OWNER);
 }
@@ -54,38 +53,38 @@ export const SHARED_MEMORY_CALLS: Answers = {
     const { machine } = thread.process;
     const { sharedMemory } = machine;
     const [key, size, flags] = [thread.int(0), thread.long(1), thread.int(2)];
-    const there = key === PRIVATE ? undefined : sharedMemory.find(key);
+    const there = key === IPC_PRIVATE ? undefined : sharedMemory.find(key);
     if (there !== undefined) {
       const segment = segmentOf(thread, there);
-      if ((flags & CREATE) !== 0 && (flags & EXCLUSIVE) !== 0) return ERRNO.EEXIST;
+      if ((flags & IPC_CREAT) !== 0 && (flags & IPC_EXCL) !== 0) return ERRNO.EEXIST;
       if (size > segment.size) return ERRNO.EINVAL;
-      const wanted = (flags & PERMISSIONS) >> 6;
+      const wanted = (flags & ACCESSPERMS) >> 6;
       return mayUse(thread, segment, wanted) ? there : ERRNO.EACCES;
     }
-    if (key !== PRIVATE && (flags & CREATE) === 0) return ERRNO.ENOENT;
+    if (key !== IPC_PRIVATE && (flags & IPC_CREAT) === 0) return ERRNO.ENOENT;
     if (size <= 0) return ERRNO.EINVAL;
-    if (sharedMemory.all.size >= MAX_SEGMENTS) return ERRNO.ENOSPC;
+    if (sharedMemory.all.size >= SHMMNI) return ERRNO.ENOSPC;
     const creator = identityOf({ id: thread.process.id, credentials: thread.credentials }, 'effective');
     const times = { attached: 0n, detached: 0n, changed: secondsNow(machine) };
-    return sharedMemory.make({ key, size, mode: flags & PERMISSIONS, creator, times });
+    return sharedMemory.make({ key, size, mode: flags & ACCESSPERMS, creator, times });
   },
   shmat(thread) {
     const { process } = thread;
     const { machine } = process;
     const segment = segmentOf(thread, thread.int(0));
     const [wanted, flags] = [thread.argument(1), thread.int(2)];
-    const isReadOnly = (flags & READ_ONLY) !== 0;
-    if (!mayUse(thread, segment, isReadOnly ? READ : READ | WRITE)) return ERRNO.EACCES;
-    const address = (flags & ROUND_DOWN) !== 0 ? wanted - (wanted % PAGE) : wanted;
-    if (address % PAGE !== 0 || (address === 0 && (flags & REPLACE) !== 0)) return ERRNO.EINVAL;
-    const [SHARED, FIXED, ONLY_IF_FREE] = [1, 0x10, 0x100000];
-    const place = address === 0 ? 0 : (flags & REPLACE) !== 0 ? FIXED : ONLY_IF_FREE;
-    const access = READS_AND_WRITES | CLOSE_ON_EXEC;
+    const isReadOnly = (flags & SHM_RDONLY) !== 0;
+    if (!mayUse(thread, segment, isReadOnly ? R_OK : R_OK | W_OK)) return ERRNO.EACCES;
+    const address = (flags & SHM_RND) !== 0 ? wanted - (wanted % PAGE_SIZE) : wanted;
+    if (address % PAGE_SIZE !== 0 || (address === 0 && (flags & SHM_REMAP) !== 0)) return ERRNO.EINVAL;
+    const [MAP_SHARED, MAP_FIXED, MAP_FIXED_NOREPLACE] = [1, 0x10, 0x100000];
+    const place = address === 0 ? 0 : (flags & SHM_REMAP) !== 0 ? MAP_FIXED : MAP_FIXED_NOREPLACE;
+    const access = O_RDWR | O_CLOEXEC;
     const fd = openReal(thread, segment.path, access);
     if (fd < 0) return fd;
     const protection = isReadOnly ? 1 : 3;
     const at = thread.native(
-      { 0: address, 1: segment.size, 2: protection, 3: SHARED | place, 4: fd, 5: 0 },
+      { 0: address, 1: segment.size, 2: protection, 3: MAP_SHARED | place, 4: fd, 5: 0 },
       CALL.mmap,
     );
     thread.native({ 0: fd }, CALL.close);
@@ -109,9 +108,9 @@ export const SHARED_MEMORY_CALLS: Answers = {
   shmctl(thread) {
     const { machine } = thread.process;
     const [id, command] = [thread.int(0), thread.int(1)];
-    if (command === LIMITS || command === USAGE) {
+    if (command === IPC_INFO || command === SHM_INFO) {
       const result = thread.native({ 0: 0 });
-      if (command === USAGE && result >= 0) thread.put(thread.argument(2), usage(machine));
+      if (command === SHM_INFO && result >= 0) thread.put(thread.argument(2), usage(machine));
       return result < 0 ? result : Math.max(0, ...machine.sharedMemory.all.keys());
     }
     const segment = segmentOf(thread, id);
@@ -119,19 +118,19 @@ export const SHARED_MEMORY_CALLS: Answers = {
       thread.put(thread.argument(2), status(machine, segment));
       return command === STATUS[0] ? 0 : id;
     }
-    const isChange = command === REMOVE || command === SET;
+    const isChange = command === IPC_RMID || command === IPC_SET;
     if (isChange && segment.creator.user !== thread.credentials.user.effective) return ERRNO.EPERM;
-    if (command === REMOVE) {
+    if (command === IPC_RMID) {
       machine.sharedMemory.remove(segment);
       return 0;
     }
-    if (command === LOCK || command === UNLOCK) {
-      segment.mode = command === LOCK ? segment.mode | IS_LOCKED : segment.mode & ~IS_LOCKED;
+    if (command === SHM_LOCK || command === SHM_UNLOCK) {
+      segment.mode = command === SHM_LOCK ? segment.mode | SHM_LOCKED : segment.mode & ~SHM_LOCKED;
       return 0;
     }
-    if (command !== SET) return ERRNO.EINVAL;
+    if (command !== IPC_SET) return ERRNO.EINVAL;
     const mode = thread.copy(thread.argument(2), STATUS_BYTES).readUInt32LE(MODE_AT);
-    segment.mode = (segment.mode & ~PERMISSIONS) | (mode & PERMISSIONS);
+    segment.mode = (segment.mode & ~ACCESSPERMS) | (mode & ACCESSPERMS);
     segment.times.changed = secondsNow(machine);
     return 0;
   },
@@ -160,7 +159,7 @@ function status(machine: Kernel, segment: SharedSegment): Buffer {
 function usage({ sharedMemory: { all } }: Kernel): Buffer {
   const bytes = Buffer.alloc(48);
   bytes.writeInt32LE(all.size, 0);
-  const pages = [...all.values()].reduce((sum, { size }) => sum + Math.ceil(size / PAGE), 0);
+  const pages = [...all.values()].reduce((sum, { size }) => sum + Math.ceil(size / PAGE_SIZE), 0);
   for (const at of [8, 16]) bytes.writeBigInt64LE(BigInt(pages), at);
   return bytes;
 }

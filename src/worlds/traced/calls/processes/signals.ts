@@ -2,12 +2,12 @@ import { SignalDescription } from '../../descriptors/signals.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { INIT } from '../../kernel/files/process-files.ts';
 import { type Outcome, PASS_THROUGH, type Process, TAKEN, type Thread } from '../../kernel/kernel.ts';
-import { PENDING_SIGNALS } from '../../kernel/resource-limits.ts';
+import { RLIMIT_SIGPENDING } from '../../kernel/resource-limits.ts';
 import {
   bitOf,
   CODE,
-  FIRST_REAL_TIME,
-  LAST_SIGNAL,
+  SIGRTMIN,
+  SIGRTMAX,
   SIGCONT,
   type Signal,
   signalFrom,
@@ -79,21 +79,21 @@ function forReaders({ info }: Signal): Buffer {
   const code = info.readInt32LE(8);
   bytes.writeInt32LE(info.readInt32LE(0), 0);
   bytes.writeInt32LE(code, 8);
-  if (code === CODE.timer) {
+  if (code === CODE.SI_TIMER) {
     info.copy(bytes, 24, 16, 24); // timer, overruns
     info.copy(bytes, 44, 24, 28);
     info.copy(bytes, 48, 24, 32);
     return bytes;
   }
   info.copy(bytes, 12, 16, 24); // process, user
-  const isOfChild = code >= CODE.exited && code <= CODE.continued;
+  const isOfChild = code >= CODE.CLD_EXITED && code <= CODE.CLD_CONTINUED;
   info.copy(bytes, isOfChild ? 40 : 44, 24, 28); // status, or value
   if (!isOfChild) info.copy(bytes, 48, 24, 32);
   return bytes;
 }
 
 function isSignal(signal: number): boolean {
-  return signal >= 0 && signal <= LAST_SIGNAL;
+  return signal >= 0 && signal <= SIGRTMAX;
 }
 
 /** `to`: null where there is nobody of this number. */
@@ -110,9 +110,9 @@ function send(
   // Not even these reach the first process of a container from inside (pid_namespaces(7)).
   if (to.id === INIT && (bitOf(signal) & UNBLOCKABLE) !== 0n) return 0;
   // Without what comes with them, such signals mean nothing; kill(2) brings nothing.
-  const isQueued = signal >= FIRST_REAL_TIME && (of.alone !== undefined || of.info !== undefined);
-  if (isQueued && pendingOf(to) >= to.limits.get(PENDING_SIGNALS)!.soft) return ERRNO.EAGAIN;
-  const code = of.alone === undefined ? CODE.user : CODE.thread;
+  const isQueued = signal >= SIGRTMIN && (of.alone !== undefined || of.info !== undefined);
+  if (isQueued && pendingOf(to) >= to.limits.get(RLIMIT_SIGPENDING)!.soft) return ERRNO.EAGAIN;
+  const code = of.alone === undefined ? CODE.SI_USER : CODE.SI_TKILL;
   if (signal !== 0)
     to.signals.receive(
       of.info ?? signalFrom(identityOf({ id: process.id, credentials }), signal, code),

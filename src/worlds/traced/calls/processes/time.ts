@@ -9,18 +9,18 @@ import type { Answers } from '../handler.ts';
 import { forbidden } from '../refusals.ts';
 import { livingBy } from './signals.ts';
 
-const ABSOLUTE = 1;
+const TIMER_ABSTIME = 1;
 
 /** Clocks by which programs may sleep (clock_nanosleep(2)). */
 const SLEEPING_CLOCKS: ReadonlySet<number> = new Set([0, 1, 2, 7, 8, 9, 11]);
 
-const LAST_CLOCK = 11;
+const CLOCK_TAI = 11;
 /** The number of a clock that Linux no longer has. */
-const NO_CLOCK = 10;
+const CLOCK_SGI_CYCLE = 10;
 
 // Kinds of timers (setitimer(2)).
-const REAL = 0;
-const PROFILE = 2;
+const ITIMER_REAL = 0;
+const ITIMER_PROF = 2;
 
 /** A sleep takes so much longer than a program asks for (ns), as on a busy machine. */
 const OVERSLEEPING = 500_000;
@@ -33,7 +33,7 @@ export const TIME_CALLS: Answers = {
   clock_gettime(thread) {
     const { machine } = thread.process;
     const clock = thread.int(0);
-    if (clock > LAST_CLOCK) return ERRNO.EINVAL;
+    if (clock > CLOCK_TAI) return ERRNO.EINVAL;
     if (!isProcessorClock(clock)) thread.put(thread.argument(1), machine.readClock(clock));
     else {
       const process = processOf(thread, clock);
@@ -59,20 +59,20 @@ export const TIME_CALLS: Answers = {
   },
   nanosleep: (thread) => sleep(thread, { clock: null, time: thread.argument(0), rest: thread.argument(1) }),
   clock_nanosleep(thread) {
-    const isAbsolute = (thread.int(1) & ABSOLUTE) !== 0;
+    const isAbsolute = (thread.int(1) & TIMER_ABSTIME) !== 0;
     checkClock(thread.int(0));
     const clock = isAbsolute ? thread.int(0) : null;
     return sleep(thread, { clock, time: thread.argument(2), rest: isAbsolute ? 0 : thread.argument(3) });
   },
   alarm(thread) {
-    const alarm = thread.process.intervalTimers[REAL]!;
+    const alarm = thread.process.intervalTimers[ITIMER_REAL]!;
     const left = alarm.left === 0 ? 0 : Math.max(1, Math.round(alarm.left / SECOND));
     alarm.set(thread.argument(0) * SECOND, 0);
     return left;
   },
   setitimer(thread) {
     const [kind, address] = [thread.int(0), thread.argument(1)];
-    if (kind < REAL || kind > PROFILE) return ERRNO.EINVAL;
+    if (kind < ITIMER_REAL || kind > ITIMER_PROF) return ERRNO.EINVAL;
     const wanted = address === 0 ? Buffer.alloc(32) : thread.copy(address, 32);
     const [interval, first] = [timespan(wanted), timespan(wanted.subarray(16))];
     if (interval === null || first === null) return ERRNO.EINVAL;
@@ -83,7 +83,7 @@ export const TIME_CALLS: Answers = {
   },
   getitimer(thread) {
     const kind = thread.int(0);
-    if (kind < REAL || kind > PROFILE) return ERRNO.EINVAL;
+    if (kind < ITIMER_REAL || kind > ITIMER_PROF) return ERRNO.EINVAL;
     return giveTimer(thread, thread.argument(1), thread.process.intervalTimers[kind]!, 1_000);
   },
   clock_settime: forbidden,
@@ -91,7 +91,7 @@ export const TIME_CALLS: Answers = {
 
 /** Fails a call that would wait by a clock that only shows the time, or that there is not. */
 export function checkClock(clock: number): void {
-  if (clock > LAST_CLOCK || clock === NO_CLOCK) throw new CallError(ERRNO.EINVAL);
+  if (clock > CLOCK_TAI || clock === CLOCK_SGI_CYCLE) throw new CallError(ERRNO.EINVAL);
   if (!SLEEPING_CLOCKS.has(clock)) throw new CallError(ERRNO.EOPNOTSUPP);
 }
 

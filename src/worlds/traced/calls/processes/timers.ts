@@ -9,7 +9,7 @@ import { giveTimer } from '../descriptors.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { checkClock } from './time.ts';
 
-const ABSOLUTE = 1;
+const TIMER_ABSTIME = 1;
 
 /** Reads how a timer notifies its program (`struct sigevent`); undefined: there is no such thing. */
 function noticeAt(thread: Thread, address: number, id: number): Notice | null | undefined {
@@ -18,14 +18,14 @@ function noticeAt(thread: Thread, address: number, id: number): Notice | null | 
     value.writeInt32LE(id);
     return { signal: SIGALRM, to: null, value };
   }
-  const [SIGNAL, NONE, THREAD] = [0, 1, 4];
+  const [SIGEV_SIGNAL, SIGEV_NONE, SIGEV_THREAD_ID] = [0, 1, 4];
   const event = thread.copy(address, 20);
   const [signal, kind] = [event.readInt32LE(8), event.readInt32LE(12)];
-  if (kind === NONE) return null;
+  if (kind === SIGEV_NONE) return null;
   const to = [...thread.process.threads].find(({ id: one }) => one === event.readInt32LE(16));
-  if (signal < 1 || signal > 64 || (kind !== SIGNAL && (kind !== THREAD || to === undefined)))
+  if (signal < 1 || signal > 64 || (kind !== SIGEV_SIGNAL && (kind !== SIGEV_THREAD_ID || to === undefined)))
     return undefined;
-  return { signal, to: kind === THREAD ? to! : null, value: event.subarray(0, 8) };
+  return { signal, to: kind === SIGEV_THREAD_ID ? to! : null, value: event.subarray(0, 8) };
 }
 
 /** A call of a timer that there is. */
@@ -65,7 +65,7 @@ export const TIMER_CALLS: Answers = {
     timer.stop();
     const [interval, first] = [durationOf(wanted), durationOf(wanted.subarray(16))];
     if (first === 0) return;
-    const isAbsolute = (thread.int(1) & ABSOLUTE) !== 0;
+    const isAbsolute = (thread.int(1) & TIMER_ABSTIME) !== 0;
     if (isProcessorClock(timer.clock))
       timer.start(isAbsolute ? first - thread.process.processor.used : first, interval);
     else if (isAbsolute) timer.start(timeUntil(machine, timer.clock, wanted.subarray(16)), interval);

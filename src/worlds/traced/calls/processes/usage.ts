@@ -13,11 +13,11 @@ const halves = (used: Nanos): [Nanos, Nanos] => [Math.floor(used / 2), Math.floo
 export const USAGE_CALLS: Answers = {
   getrusage(thread) {
     const { processor } = thread.process;
-    const [SELF, THREAD, CHILDREN] = [0, 1, -1];
+    const [RUSAGE_SELF, RUSAGE_THREAD, RUSAGE_CHILDREN] = [0, 1, -1];
     const who = thread.int(0);
-    if (who !== SELF && who !== THREAD && who !== CHILDREN) return ERRNO.EINVAL;
+    if (who !== RUSAGE_SELF && who !== RUSAGE_THREAD && who !== RUSAGE_CHILDREN) return ERRNO.EINVAL;
     const usage = Buffer.alloc(RUSAGE_BYTES);
-    for (const [i, time] of halves(who === CHILDREN ? processor.ofChildren : processor.used).entries())
+    for (const [i, time] of halves(who === RUSAGE_CHILDREN ? processor.ofChildren : processor.used).entries())
       timespecOf(time, 1_000).copy(usage, 16 * i);
     thread.put(thread.argument(1), usage);
     return 0;

@@ -6,19 +6,18 @@ import { CALL } from '../../trace/calls.ts';
 import type { Answers } from '../handler.ts';
 
 // Options of wait(2).
-const AT_ONCE = 1;
-const STOPPED = 2;
-const ENDED = 4;
-const CONTINUED = 8;
-const KEEP = 0x1000000;
+const WNOHANG = 1;
+const WSTOPPED = 2;
+const WEXITED = 4;
+const WCONTINUED = 8;
+const WNOWAIT = 0x1000000;
 
-/** Whatever kind of child (__WALL). */
-const ANY_CHILD = 0x40000000;
+const __WALL = 0x40000000;
 
 // Kinds of numbers of waitid(2).
-const ANY = 0;
-const PROCESS = 1;
-const GROUP = 2;
+const P_ALL = 0;
+const P_PID = 1;
+const P_PGID = 2;
 
 /** A change of the state of a child. */
 interface Change {
@@ -41,8 +40,8 @@ function waitFor(
 ): Outcome {
   const { process } = thread;
   const zombie = [...process.zombies].find(([id, { group }]) => wanted({ id, group }));
-  if (zombie !== undefined && (options & ENDED) !== 0) {
-    if ((options & KEEP) === 0) bury(thread, ...zombie);
+  if (zombie !== undefined && (options & WEXITED) !== 0) {
+    if ((options & WNOWAIT) === 0) bury(thread, ...zombie);
     const [, { identity: child, status }] = zombie;
     return report({ child, status, ...endOf(status) });
   }
@@ -52,21 +51,21 @@ function waitFor(
   for (const child of children) {
     const change = newsOf(child, options);
     if (change === null) continue;
-    if ((options & KEEP) === 0) child.signals.news = null;
+    if ((options & WNOWAIT) === 0) child.signals.news = null;
     return report(change);
   }
   if (children.length === 0 && zombie === undefined) return ERRNO.ECHILD;
-  return (options & AT_ONCE) !== 0 ? 0 : thread.waitFor([]);
+  return (options & WNOHANG) !== 0 ? 0 : thread.waitFor([]);
 }
 
 function newsOf(process: Process, options: number): Change | null {
   const { news, stoppedBy } = process.signals;
   const child = identityOf(process);
-  if (news === 'stopped' && (options & STOPPED) !== 0)
-    return { child, status: (stoppedBy << 8) | 0x7f, code: CODE.stopped, value: stoppedBy };
+  if (news === 'stopped' && (options & WSTOPPED) !== 0)
+    return { child, status: (stoppedBy << 8) | 0x7f, code: CODE.CLD_STOPPED, value: stoppedBy };
   const SIGCONT = 18;
-  if (news === 'continued' && (options & CONTINUED) !== 0)
-    return { child, status: 0xffff, code: CODE.continued, value: SIGCONT };
+  if (news === 'continued' && (options & WCONTINUED) !== 0)
+    return { child, status: 0xffff, code: CODE.CLD_CONTINUED, value: SIGCONT };
   return null;
 }
 
@@ -74,7 +73,7 @@ function newsOf(process: Process, options: number): Change | null {
 function bury(thread: Thread, id: number, { realId, used }: Zombie): void {
   thread.process.zombies.delete(id);
   thread.process.processor.ofChildren += used;
-  thread.native({ 0: realId, 1: 0, 2: ANY_CHILD | AT_ONCE, 3: 0 }, CALL.wait4);
+  thread.native({ 0: realId, 1: 0, 2: __WALL | WNOHANG, 3: 0 }, CALL.wait4);
 }
 
 export const WAIT_CALLS: Answers = {
@@ -82,11 +81,11 @@ export const WAIT_CALLS: Answers = {
     const [id, options] = [thread.int(0), thread.int(2)];
     const NOBODY = -(2 ** 31);
     if (id === NOBODY) return ERRNO.ESRCH;
-    if ((options & ~(AT_ONCE | STOPPED | CONTINUED | 0xe0000000)) !== 0) return ERRNO.EINVAL;
+    if ((options & ~(WNOHANG | WSTOPPED | WCONTINUED | 0xe0000000)) !== 0) return ERRNO.EINVAL;
     const own = thread.process.group;
     const wanted: Wanted = (child) =>
       id > 0 ? child.id === id : id === -1 || child.group === (id === 0 ? own : -id);
-    return waitFor(thread, wanted, options | ENDED, (change) => {
+    return waitFor(thread, wanted, options | WEXITED, (change) => {
       const [status, usage] = [thread.argument(1), thread.argument(3)];
       if (status !== 0) thread.putInt(status, change.status);
       if (usage !== 0) thread.put(usage, Buffer.alloc(144));
@@ -96,13 +95,13 @@ export const WAIT_CALLS: Answers = {
   waitid(thread) {
     const [kind, id, into, options] = [thread.int(0), thread.int(1), thread.argument(2), thread.int(3)];
     if (
-      (options & (STOPPED | ENDED | CONTINUED)) === 0 ||
-      (kind !== ANY && kind !== PROCESS && kind !== GROUP)
+      (options & (WSTOPPED | WEXITED | WCONTINUED)) === 0 ||
+      (kind !== P_ALL && kind !== P_PID && kind !== P_PGID)
     )
       return ERRNO.EINVAL;
     const own = thread.process.group;
     const wanted: Wanted = (child) =>
-      kind === ANY || (kind === PROCESS ? child.id === id : child.group === (id || own));
+      kind === P_ALL || (kind === P_PID ? child.id === id : child.group === (id || own));
     const result = waitFor(thread, wanted, options, ({ child, code, value }) => {
       if (into !== 0) thread.put(into, signalOfChild(child, code, value).info);
       return 1;

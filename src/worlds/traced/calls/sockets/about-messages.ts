@@ -2,7 +2,7 @@ import { isVersion6 } from '../../../sim/sockets/address.ts';
 import { type Datagram, type Marks, UNMARKED } from '../../../sim/sockets/datagram-socket.ts';
 import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Socket } from '../../descriptors/socket.ts';
-import { bytesOfAddress, INET, INET6, UNIX } from '../../descriptors/socket-address.ts';
+import { bytesOfAddress, AF_INET, AF_INET6, AF_UNIX } from '../../descriptors/socket-address.ts';
 import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import { USER } from '../../kernel/user.ts';
 import type { Identity } from '../../kernel/users/credentials.ts';
@@ -14,18 +14,18 @@ import {
 } from './control-messages.ts';
 
 // Levels of options (getsockopt(2)), and those by which a program learns more of each message.
-const [SOL_SOCKET, IP, IPV6] = [1, 0, 41];
+const [SOL_SOCKET, SOL_IP, SOL_IPV6] = [1, 0, 41];
 const TIMESTAMPS = [29, 63];
 const PRECISE_TIMESTAMPS = [35, 64];
-const PASS_CREDENTIALS = 16;
-const CREDENTIALS = 2;
-const [PACKET_INFO, SERVICE_WANTED, HOPS_WANTED] = [8, 13, 12];
-const [PACKET_INFO6, SERVICE_WANTED6, HOPS_WANTED6] = [49, 66, 51];
+const SO_PASSCRED = 16;
+const SCM_CREDENTIALS = 2;
+const [IP_PKTINFO, IP_RECVTOS, IP_RECVTTL] = [8, 13, 12];
+const [IPV6_RECVPKTINFO, IPV6_RECVTCLASS, IPV6_RECVHOPLIMIT] = [49, 66, 51];
 
 const LEARNED: ReadonlyMap<number, readonly number[]> = new Map([
-  [SOL_SOCKET, [...TIMESTAMPS, ...PRECISE_TIMESTAMPS, PASS_CREDENTIALS]],
-  [IP, [PACKET_INFO, SERVICE_WANTED, HOPS_WANTED]],
-  [IPV6, [PACKET_INFO6, SERVICE_WANTED6, HOPS_WANTED6]],
+  [SOL_SOCKET, [...TIMESTAMPS, ...PRECISE_TIMESTAMPS, SO_PASSCRED]],
+  [SOL_IP, [IP_PKTINFO, IP_RECVTOS, IP_RECVTTL]],
+  [SOL_IPV6, [IPV6_RECVPKTINFO, IPV6_RECVTCLASS, IPV6_RECVHOPLIMIT]],
 ]);
 
 /** Number of an option among those of all levels. */
@@ -45,11 +45,11 @@ export function noteWish(
 
 /** Fields of the headers of IP that a program chooses, by options and by control messages: of IPv4, and of IPv6. */
 const CHOSEN: ReadonlyMap<number, { readonly version: 4 | 6; readonly field: keyof Marks }> = new Map([
-  [keyOf(IP, 1), { version: 4, field: 'service' }],
-  [keyOf(IP, 2), { version: 4, field: 'hops' }],
-  [keyOf(IPV6, 67), { version: 6, field: 'service' }],
-  [keyOf(IPV6, 16), { version: 6, field: 'hops' }],
-  [keyOf(IPV6, 52), { version: 6, field: 'hops' }],
+  [keyOf(SOL_IP, 1), { version: 4, field: 'service' }],
+  [keyOf(SOL_IP, 2), { version: 4, field: 'hops' }],
+  [keyOf(SOL_IPV6, 67), { version: 6, field: 'service' }],
+  [keyOf(SOL_IPV6, 16), { version: 6, field: 'hops' }],
+  [keyOf(SOL_IPV6, 52), { version: 6, field: 'hops' }],
 ]);
 
 /** Notes a field that a program has chosen by an option or, `once`, for the next message alone. */
@@ -76,25 +76,25 @@ export function describeMessage(thread: Thread, socket: Socket, control: Control
   const { wishes } = socket;
   if (wishes === undefined) return;
   const { machine } = thread.process;
-  if (socket.family === UNIX && wishes.has(keyOf(SOL_SOCKET, PASS_CREDENTIALS)))
-    control.put(SOL_SOCKET, CREDENTIALS, bytesOfIdentity(socket.sender ?? socket.peer));
+  if (socket.family === AF_UNIX && wishes.has(keyOf(SOL_SOCKET, SO_PASSCRED)))
+    control.put(SOL_SOCKET, SCM_CREDENTIALS, bytesOfIdentity(socket.sender ?? socket.peer));
   if (!(socket instanceof DatagramDescription) || socket.last === null) return;
   const { last } = socket;
   putTime(machine, socket, control);
   const wants = (level: number, option: number) => wishes.has(keyOf(level, option));
   const { service, hops } = last.marks;
   const card = bytesOf(cardOf(machine, last.to));
-  if (socket.family === INET6 && wants(IPV6, PACKET_INFO6))
-    control.put(IPV6, 50, Buffer.concat([bytesOfAddress(INET6, last.to), card]));
+  if (socket.family === AF_INET6 && wants(SOL_IPV6, IPV6_RECVPKTINFO))
+    control.put(SOL_IPV6, 50, Buffer.concat([bytesOfAddress(AF_INET6, last.to), card]));
   if (isVersion6(last.to)) {
-    if (wants(IPV6, HOPS_WANTED6)) control.put(IPV6, 52, bytesOf(hops));
-    if (wants(IPV6, SERVICE_WANTED6)) control.put(IPV6, 67, bytesOf(service));
+    if (wants(SOL_IPV6, IPV6_RECVHOPLIMIT)) control.put(SOL_IPV6, 52, bytesOf(hops));
+    if (wants(SOL_IPV6, IPV6_RECVTCLASS)) control.put(SOL_IPV6, 67, bytesOf(service));
     return;
   }
-  const address = bytesOfAddress(INET, last.to);
-  if (wants(IP, PACKET_INFO)) control.put(IP, PACKET_INFO, Buffer.concat([card, address, address]));
-  if (wants(IP, HOPS_WANTED)) control.put(IP, 2, bytesOf(hops));
-  if (wants(IP, SERVICE_WANTED)) control.put(IP, 1, Uint8Array.of(service));
+  const address = bytesOfAddress(AF_INET, last.to);
+  if (wants(SOL_IP, IP_PKTINFO)) control.put(SOL_IP, IP_PKTINFO, Buffer.concat([card, address, address]));
+  if (wants(SOL_IP, IP_RECVTTL)) control.put(SOL_IP, 2, bytesOf(hops));
+  if (wants(SOL_IP, IP_RECVTOS)) control.put(SOL_IP, 1, Uint8Array.of(service));
 }
 
 /** When the message arrived, by the clock of the machine. */

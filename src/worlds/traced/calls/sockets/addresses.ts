@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { Socket } from '../../descriptors/socket.ts';
 import {
-  INET,
-  INET6,
+  AF_INET,
+  AF_INET6,
   readSocketAddress,
   type SocketAddress,
-  UNIX,
-  UNSPECIFIED,
+  AF_UNIX,
+  AF_UNSPEC,
 } from '../../descriptors/socket-address.ts';
 import { lookAt } from '../../disk/look-at.ts';
 import { CallError } from '../../kernel/call-error.ts';
@@ -26,7 +26,7 @@ export function addressAt(thread: Thread, address: number, length: number): Sock
   if (length < 0 || length > LONGEST) throw new CallError(ERRNO.EINVAL);
   if (address === 0 || length === 0) return null;
   const given = readSocketAddress(thread.copy(address, length));
-  if (given?.family !== UNIX || given.address === '' || /^[\0/]/.test(given.address)) return given;
+  if (given?.family !== AF_UNIX || given.address === '' || /^[\0/]/.test(given.address)) return given;
   const folder = outside(() => readlinkSync(`/proc/${thread.tracee.tid}/cwd`));
   const path = join(thread.process.machine.files.seen(folder), given.address);
   return { ...given, name: given.address, address: path };
@@ -40,8 +40,8 @@ export function isMissing({ process }: Thread, address: string): boolean {
 
 /** The least length of an address, by its family. */
 const SHORTEST: ReadonlyMap<number, number> = new Map([
-  [INET, 16],
-  [INET6, 24],
+  [AF_INET, 16],
+  [AF_INET6, 24],
 ]);
 
 /** Reads the address that a call can't do without, and fails the call where it is missing or of another family than the socket. */
@@ -51,9 +51,9 @@ export function neededAddress(thread: Thread, { family }: Socket): SocketAddress
   const shortest = length < 2 ? 2 : (SHORTEST.get(thread.copy(address, 2).readUInt16LE(0)) ?? 0);
   if (length < shortest) throw new CallError(ERRNO.EINVAL);
   const fits =
-    given?.family === family || given?.family === UNSPECIFIED || (family === INET6 && given?.family === INET);
+    given?.family === family || given?.family === AF_UNSPEC || (family === AF_INET6 && given?.family === AF_INET);
   if (given !== null && fits) return given;
-  throw new CallError(family === UNIX ? ERRNO.EINVAL : ERRNO.EAFNOSUPPORT);
+  throw new CallError(family === AF_UNIX ? ERRNO.EINVAL : ERRNO.EAFNOSUPPORT);
 }
 
 /** Writes an address where arguments `place` and `place + 1` say (`addr` and `addrlen` of accept(2)): as much as there is room for, and its whole length. */

@@ -5,8 +5,7 @@ import type { Thread } from '../../kernel/kernel.ts';
 /** Length of a `struct cmsghdr`. */
 const HEADER = 16;
 
-/** A part of the control message was lost, as a flag of recvmsg(2). */
-const CUT = 0x8;
+const MSG_CTRUNC = 0x8;
 
 /** Memory of a program for control messages (cmsg(3)). */
 export interface Control {
@@ -68,6 +67,6 @@ export class ControlWriter {
 
   /** Notes that there was no room for all. */
   cut(): void {
-    this.flags |= CUT;
+    this.flags |= MSG_CTRUNC;
   }
 }

@@ -1,21 +1,21 @@
-import { INET } from '../../descriptors/socket-address.ts';
+import { AF_INET } from '../../descriptors/socket-address.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { broadcastOf, maskOf, type NetworkCard, networkCards } from '../../kernel/interfaces.ts';
 import { type Outcome, PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 
 /** `struct ifreq`: a name, and then what is asked. */
-const NAME = 16;
+const IFNAMSIZ = 16;
 const REQUEST = 40;
 
-const LIST = 0x8912;
+const SIOCGIFCONF = 0x8912;
 
 function number(value: number): Buffer {
   return Buffer.from(Int32Array.of(value).buffer);
 }
 
 /** `struct sockaddr`: of IPv4, or another kind. */
-function address(bytes: Uint8Array, family = INET): Buffer {
-  const isInternet = family === INET;
+function address(bytes: Uint8Array, family = AF_INET): Buffer {
+  const isInternet = family === AF_INET;
   return Buffer.concat([Buffer.of(family & 0xff, family >> 8, ...(isInternet ? [0, 0] : [])), bytes], 16);
 }
 
@@ -34,13 +34,13 @@ const QUESTIONS: Readonly<Record<number, (card: NetworkCard) => Buffer>> = {
 export function askCards(thread: Thread): Outcome {
   const [question, at] = [thread.argument(1), thread.argument(2)];
   const cards = networkCards(thread.process.machine.network.address);
-  if (question === LIST) return listCards(thread, cards);
+  if (question === SIOCGIFCONF) return listCards(thread, cards);
   const answer = QUESTIONS[question];
   if (answer === undefined) return PASS_THROUGH;
   const name = thread.text(at);
   const card = cards.find((one) => one.name === name);
   if (card === undefined) return ERRNO.ENODEV;
-  thread.put(at + NAME, answer(card));
+  thread.put(at + IFNAMSIZ, answer(card));
   return 0;
 }
 
@@ -51,7 +51,7 @@ function listCards(thread: Thread, cards: readonly NetworkCard[]): number {
   const into = Number(list.readBigUInt64LE(8));
   const all = Buffer.concat(
     cards.map((card) =>
-      Buffer.concat([Buffer.from(card.name.padEnd(NAME, '\0')), address(card.address)], REQUEST),
+      Buffer.concat([Buffer.from(card.name.padEnd(IFNAMSIZ, '\0')), address(card.address)], REQUEST),
     ),
   );
   const room = Math.floor(list.readInt32LE(0) / REQUEST) * REQUEST;

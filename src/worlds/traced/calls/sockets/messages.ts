@@ -1,14 +1,14 @@
 import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Description } from '../../descriptors/description.ts';
-import { PairedSocket, STREAM } from '../../descriptors/paired-socket.ts';
+import { PairedSocket, SOCK_STREAM } from '../../descriptors/paired-socket.ts';
 import type { Socket } from '../../descriptors/socket.ts';
-import { type SocketAddress, UNIX } from '../../descriptors/socket-address.ts';
+import { type SocketAddress, AF_UNIX } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { waitToRead, writeTo } from '../files/bytes.ts';
-import { after, inOnePiece, MAX_PIECES, type Piece, pieces, roomOf, scatter } from '../files/pieces.ts';
+import { after, inOnePiece, UIO_MAXIOV, type Piece, pieces, roomOf, scatter } from '../files/pieces.ts';
 import type { Answers } from '../handler.ts';
 import { missPart } from '../refusals.ts';
 import { timeoutAt, within } from '../time-outs.ts';
@@ -16,44 +16,43 @@ import { describeMessage, markNext } from './about-messages.ts';
 import { addressAt, giveAddress, isMissing } from './addresses.ts';
 import { ControlWriter } from './control-messages.ts';
 import { ofSocket } from './of-socket.ts';
-import { passedDescriptors, RECEIVED_CLOSE_ON_EXEC, takeDescriptors } from './passing.ts';
+import { passedDescriptors, MSG_CMSG_CLOEXEC, takeDescriptors } from './passing.ts';
 
 // Flags of messages (recv(2), send(2)).
-const URGENT = 0x1;
-const PEEK = 0x2;
+const MSG_OOB = 0x1;
+const MSG_PEEK = 0x2;
 /** Given by a program: it wants the whole length of a message. Given to it: a part of the message was lost. */
-const TRUNCATED = 0x20;
-const AT_ONCE = 0x40;
-const WAIT_FOR_ALL = 0x100;
-const ERRORS = 0x2000;
-/** More will follow that belongs to the same datagram. */
-const MORE = 0x8000;
-const WAIT_FOR_ONE = 0x10000;
-const NO_SIGNAL = 0x4000;
+const MSG_TRUNC = 0x20;
+const MSG_DONTWAIT = 0x40;
+const MSG_WAITALL = 0x100;
+const MSG_ERRQUEUE = 0x2000;
+const MSG_MORE = 0x8000;
+const MSG_WAITFORONE = 0x10000;
+const MSG_NOSIGNAL = 0x4000;
 
 /** Whether a socket carries a stream of bytes, and not messages, of which each read takes one. */
 function isStream(socket: Socket): boolean {
-  return socket instanceof StreamDescription || (socket instanceof PairedSocket && socket.kind === STREAM);
+  return socket instanceof StreamDescription || (socket instanceof PairedSocket && socket.kind === SOCK_STREAM);
 }
 
 /** Receives a datagram, or bytes of a stream, according to the flags of recv(2). */
 function receive(thread: Thread, socket: Socket, into: readonly Piece[], flags: number): Outcome {
-  if ((flags & URGENT) !== 0) return socket instanceof StreamDescription ? ERRNO.EINVAL : ERRNO.EOPNOTSUPP;
-  if ((flags & ERRORS) !== 0) return ERRNO.EAGAIN;
-  const blocks = socket.blocks && (flags & AT_ONCE) === 0;
+  if ((flags & MSG_OOB) !== 0) return socket instanceof StreamDescription ? ERRNO.EINVAL : ERRNO.EOPNOTSUPP;
+  if ((flags & MSG_ERRQUEUE) !== 0) return ERRNO.EAGAIN;
+  const blocks = socket.blocks && (flags & MSG_DONTWAIT) === 0;
   const length = socket.readable;
   let bytes: Uint8Array | number;
-  if ((flags & PEEK) !== 0) bytes = socket.peek(roomOf(into));
-  else if ((flags & WAIT_FOR_ALL) !== 0 && blocks) return receiveAll(thread, socket, into);
+  if ((flags & MSG_PEEK) !== 0) bytes = socket.peek(roomOf(into));
+  else if ((flags & MSG_WAITALL) !== 0 && blocks) return receiveAll(thread, socket, into);
   else bytes = socket.read(roomOf(into));
   if (typeof bytes === 'number') return bytes === ERRNO.EAGAIN && blocks ? waitToRead(thread, socket) : bytes;
   // TCP drops what it would give.
   const isDropped =
-    (flags & TRUNCATED) !== 0 && socket instanceof StreamDescription && socket.family !== UNIX;
+    (flags & MSG_TRUNC) !== 0 && socket instanceof StreamDescription && socket.family !== AF_UNIX;
   if (!isDropped) scatter(thread, into, bytes);
   thread.process.stretch.wasRead(thread.int(0));
   // So that the program can make room for a message.
-  return (flags & TRUNCATED) !== 0 && !isStream(socket) ? length : bytes.length;
+  return (flags & MSG_TRUNC) !== 0 && !isStream(socket) ? length : bytes.length;
 }
 
 function receiveAll(thread: Thread, socket: Socket, into: readonly Piece[]): Outcome {
@@ -84,17 +83,17 @@ function send(
   },
 ): Outcome {
   const write = (bytes: Uint8Array) => {
-    if ((flags & MORE) !== 0 && socket instanceof DatagramDescription) return socket.cork(bytes, to);
+    if ((flags & MSG_MORE) !== 0 && socket instanceof DatagramDescription) return socket.cork(bytes, to);
     const written = socket.send(bytes, to);
-    if (written === ERRNO.ECONNREFUSED && to?.family === UNIX && isMissing(thread, to.address))
+    if (written === ERRNO.ECONNREFUSED && to?.family === AF_UNIX && isMissing(thread, to.address))
       return ERRNO.ENOENT;
     if (written > 0 && thread.done === 0 && passed.length > 0) socket.passages?.there.add(passed, written);
     return written;
   };
-  if ((flags & URGENT) !== 0) return missPart(thread, 'urgentData');
+  if ((flags & MSG_OOB) !== 0) return missPart(thread, 'urgentData');
   thread.process.stretch.use(thread.int(0));
-  const result = writeTo(thread, socket, from, { quiet: (flags & NO_SIGNAL) !== 0, write });
-  return typeof result !== 'number' && (flags & AT_ONCE) !== 0 ? thread.done || ERRNO.EAGAIN : result;
+  const result = writeTo(thread, socket, from, { quiet: (flags & MSG_NOSIGNAL) !== 0, write });
+  return typeof result !== 'number' && (flags & MSG_DONTWAIT) !== 0 ? thread.done || ERRNO.EAGAIN : result;
 }
 
 /** `struct msghdr`. */
@@ -102,7 +101,7 @@ function messageAt(thread: Thread, address: number) {
   const header = thread.copy(address, 56);
   const word = (i: number) => Number(header.readBigUInt64LE(8 * i));
   if (header.readInt32LE(8) < 0) throw new CallError(ERRNO.EINVAL);
-  if (word(3) > MAX_PIECES) throw new CallError(ERRNO.EMSGSIZE);
+  if (word(3) > UIO_MAXIOV) throw new CallError(ERRNO.EMSGSIZE);
   return {
     name: word(0),
     nameLength: header.readUInt32LE(8),
@@ -126,8 +125,8 @@ function receiveMessage(thread: Thread, socket: Socket, address: number, flags: 
   if (from !== null && message.name !== 0) thread.put(message.name, from.subarray(0, message.nameLength));
   const control = new ControlWriter(thread, message.control);
   describeMessage(thread, socket, control);
-  if ((flags & PEEK) === 0) takeDescriptors(thread, socket, control, { length: result, flags });
-  const answered = control.flags | (flags & RECEIVED_CLOSE_ON_EXEC) | (isCut ? TRUNCATED : 0);
+  if ((flags & MSG_PEEK) === 0) takeDescriptors(thread, socket, control, { length: result, flags });
+  const answered = control.flags | (flags & MSG_CMSG_CLOEXEC) | (isCut ? MSG_TRUNC : 0);
   message.finish(from?.length ?? 0, control.written, answered);
   return result;
 }
@@ -141,7 +140,7 @@ function sendMessages(thread: Thread, socket: Socket): Outcome {
   const [vector, count, flags] = [thread.argument(1), thread.int(2), thread.int(3)];
   for (let i = 0; i < count; i++) {
     const at = vector + MESSAGE * i;
-    const result = sendMessage(thread, socket, at, i === 0 ? flags : flags | AT_ONCE);
+    const result = sendMessage(thread, socket, at, i === 0 ? flags : flags | MSG_DONTWAIT);
     if (typeof result !== 'number' && thread.done > 0)
       thread.onInterrupt = () => {
         thread.putInt(at + LENGTH, thread.done);
@@ -157,11 +156,11 @@ function sendMessages(thread: Thread, socket: Socket): Outcome {
 /** The time-out is looked at after each message, and not while it waits for one (recvmmsg(2)). */
 function receiveMessages(thread: Thread, socket: Socket): Outcome {
   const { machine } = thread.process;
-  const [vector, count, given] = [thread.argument(1), thread.int(2), thread.int(3) & ~WAIT_FOR_ALL];
+  const [vector, count, given] = [thread.argument(1), thread.int(2), thread.int(3) & ~MSG_WAITALL];
   const end = within(thread, timeoutAt(thread, thread.argument(4)));
   while (thread.done < count) {
     const at = vector + MESSAGE * thread.done;
-    const flags = thread.done > 0 && (given & WAIT_FOR_ONE) !== 0 ? given | AT_ONCE : given;
+    const flags = thread.done > 0 && (given & MSG_WAITFORONE) !== 0 ? given | MSG_DONTWAIT : given;
     const result = receiveMessage(thread, socket, at, flags);
     if (typeof result !== 'number') return result;
     if (result < 0) return thread.done || result;

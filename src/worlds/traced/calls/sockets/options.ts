@@ -1,6 +1,6 @@
 import { MILLISECOND, SECOND } from '../../../../core/world/nanos.ts';
 import { DatagramDescription } from '../../descriptors/datagrams.ts';
-import { UNIX } from '../../descriptors/socket-address.ts';
+import { AF_UNIX } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
@@ -28,24 +28,24 @@ const TCP_INFO_BYTES = 104;
 export const SOCKET_OPTION_CALLS: Answers = {
   getsockopt: ofSocket((thread, socket) => {
     const SOL_SOCKET = 1;
-    const ERROR = 4;
-    const PEER = 17;
-    const LISTENS = 30;
-    const [TCP, INFO] = [6, 11];
+    const SO_ERROR = 4;
+    const SO_PEERCRED = 17;
+    const SO_ACCEPTCONN = 30;
+    const [SOL_TCP, TCP_INFO] = [6, 11];
     const option = thread.int(2);
-    if (thread.int(1) === TCP && option === INFO && socket instanceof StreamDescription) {
+    if (thread.int(1) === SOL_TCP && option === TCP_INFO && socket instanceof StreamDescription) {
       // The rest is measured, and differs from run to run.
       return give(thread, Buffer.alloc(TCP_INFO_BYTES).fill(socket.state, 0, 1));
     }
     if (thread.int(1) !== SOL_SOCKET) return PASS_THROUGH;
-    if (option === PEER && socket.family === UNIX) return give(thread, bytesOfIdentity(socket.peer));
+    if (option === SO_PEERCRED && socket.family === AF_UNIX) return give(thread, bytesOfIdentity(socket.peer));
     if (BUFFERS.includes(option)) {
       // The real kernel would answer by the settings of the real machine.
-      const usual = socket instanceof StreamDescription && socket.family !== UNIX ? TCP_BUFFER : BUFFER;
+      const usual = socket instanceof StreamDescription && socket.family !== AF_UNIX ? TCP_BUFFER : BUFFER;
       return give(thread, bytesOfInt(socket.buffers?.get(option) ?? usual));
     }
-    if (option === ERROR) return give(thread, bytesOfInt(-socket.takeError()));
-    if (option !== LISTENS) return PASS_THROUGH;
+    if (option === SO_ERROR) return give(thread, bytesOfInt(-socket.takeError()));
+    if (option !== SO_ACCEPTCONN) return PASS_THROUGH;
     return give(thread, bytesOfInt(Number(socket instanceof StreamDescription && socket.isListening)));
   }),
   setsockopt: ofSocket((thread, socket) => {
@@ -53,9 +53,9 @@ export const SOCKET_OPTION_CALLS: Answers = {
     if (result !== 0) return result;
     const [level, option] = [thread.int(1), thread.int(2)];
     const isOn = () => thread.readInt(thread.argument(3)) !== 0;
-    const [SOL_SOCKET, REUSE_ADDRESS, LINGER, REUSE_PORT] = [1, 2, 13, 15];
-    const [TCP, USER_TIMEOUT] = [6, 18];
-    const [IPV6, ONLY_IPV6] = [41, 26];
+    const [SOL_SOCKET, SO_REUSEADDR, SO_LINGER, SO_REUSEPORT] = [1, 2, 13, 15];
+    const [SOL_TCP, TCP_USER_TIMEOUT] = [6, 18];
+    const [SOL_IPV6, IPV6_V6ONLY] = [41, 26];
     const timeout = level === SOL_SOCKET ? TIMEOUTS.get(option) : undefined;
     if (noteWish(socket, { level, option, isOn: isOn() })) return 0;
     if (socket instanceof DatagramDescription)
@@ -66,13 +66,13 @@ export const SOCKET_OPTION_CALLS: Answers = {
       socket.buffers.set(option, Math.max(LEAST_BUFFER, 2 * Math.min(size, BUFFER)));
     } else if (timeout !== undefined)
       socket[timeout] = durationOf(thread.copy(thread.argument(3), 16), 1_000);
-    else if (level === SOL_SOCKET && option === REUSE_PORT) socket.sharesPort = isOn();
-    else if (level === SOL_SOCKET && option === REUSE_ADDRESS) socket.reusesAddress = isOn();
-    else if (level === SOL_SOCKET && option === LINGER)
+    else if (level === SOL_SOCKET && option === SO_REUSEPORT) socket.sharesPort = isOn();
+    else if (level === SOL_SOCKET && option === SO_REUSEADDR) socket.reusesAddress = isOn();
+    else if (level === SOL_SOCKET && option === SO_LINGER)
       socket.resetsOnClose = isOn() && thread.readInt(thread.argument(3) + 4) === 0;
-    else if (level === TCP && option === USER_TIMEOUT && socket instanceof StreamDescription)
+    else if (level === SOL_TCP && option === TCP_USER_TIMEOUT && socket instanceof StreamDescription)
       socket.waitForAnswers(thread.copy(thread.argument(3), 4).readUInt32LE(0) * MILLISECOND);
-    else if (level === IPV6 && option === ONLY_IPV6) {
+    else if (level === SOL_IPV6 && option === IPV6_V6ONLY) {
       if (isOn()) thread.process.only6.add(thread.int(0));
       else thread.process.only6.delete(thread.int(0));
     } else if (socket instanceof StreamDescription) keepAlive(thread, socket);

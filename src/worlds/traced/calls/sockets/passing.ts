@@ -6,23 +6,22 @@ import { PassedFile } from '../../descriptors/passed-file.ts';
 import { isSocket, type Socket } from '../../descriptors/socket.ts';
 import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { CLOSE_ON_EXEC, CREATE, EMPTY, READS_AND_WRITES } from '../../kernel/files/open-flags.ts';
+import { O_CLOEXEC, O_CREAT, O_TRUNC, O_RDWR } from '../../kernel/files/open-flags.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
 import { openReal } from '../open-descriptor.ts';
 import { type Control, type ControlWriter, controlMessages } from './control-messages.ts';
 
 const SOL_SOCKET = 1;
-const RIGHTS = 1;
-/** Received descriptors are closed by another program: a flag of recvmsg(2), asked for and answered. */
-export const RECEIVED_CLOSE_ON_EXEC = 0x40000000;
+const SCM_RIGHTS = 1;
+export const MSG_CMSG_CLOEXEC = 0x40000000;
 
 /** Descriptors that a program passes to another with a message (SCM_RIGHTS). */
 export function passedDescriptors(thread: Thread, socket: Socket, control: Control): Description[] | number {
   if (!socket.passages) return [];
   const passed: Description[] = [];
   for (const { level, type, content } of controlMessages(thread, control)) {
-    if (level !== SOL_SOCKET || type !== RIGHTS) continue;
+    if (level !== SOL_SOCKET || type !== SCM_RIGHTS) continue;
     for (let at = 0; at + 4 <= content.length; at += 4) {
       const fd = content.readInt32LE(at);
       const description = thread.process.table.get(fd) ?? fileOf(thread, fd);
@@ -42,16 +41,16 @@ export function takeDescriptors(
 ): void {
   const passed = socket.passages?.back.take(length) ?? [];
   if (passed.length === 0) return;
-  const how = (flags & RECEIVED_CLOSE_ON_EXEC) === 0 ? 0 : CLOSE_ON_EXEC;
+  const how = (flags & MSG_CMSG_CLOEXEC) === 0 ? 0 : O_CLOEXEC;
   const fds = passed.slice(0, control.room >> 2).map((one) => newDescriptor(thread, one, how));
   for (const one of passed) one.release();
   if (fds.length < passed.length) control.cut();
-  if (fds.length > 0) control.put(SOL_SOCKET, RIGHTS, new Uint8Array(Int32Array.from(fds).buffer));
+  if (fds.length > 0) control.put(SOL_SOCKET, SCM_RIGHTS, new Uint8Array(Int32Array.from(fds).buffer));
 }
 
 /** Null where a process has no such descriptor. */
 function fileOf(thread: Thread, fd: number): PassedFile | null {
-  const ONLY_ONCE = CREATE | EMPTY | 0o200;
+  const ONLY_ONCE = O_CREAT | O_TRUNC | 0o200;
   return outside(() => {
     try {
       const { flags, position } = openState(thread, fd);
@@ -68,7 +67,7 @@ function newDescriptor(thread: Thread, description: Description, how: number): n
   const { table } = thread.process;
   if (description instanceof PassedFile) {
     const { path, flags, position } = description;
-    const open = () => openReal(thread, path, (flags & ~CLOSE_ON_EXEC) | how);
+    const open = () => openReal(thread, path, (flags & ~O_CLOEXEC) | how);
     const file = outside(() => withPermission(path, open));
     if (file >= 0 && position > 0) thread.native({ 0: file, 1: position, 2: 0 }, CALL.lseek);
     return file;
@@ -76,7 +75,7 @@ function newDescriptor(thread: Thread, description: Description, how: number): n
   const type = description instanceof DatagramDescription ? 2 : 1;
   const fd = isSocket(description)
     ? thread.native({ 0: description.family, 1: type | how, 2: 0 }, CALL.socket)
-    : openReal(thread, '/dev/null', READS_AND_WRITES | how);
+    : openReal(thread, '/dev/null', O_RDWR | how);
   if (fd >= 0) table.set(fd, description, how !== 0);
   return fd;
 }

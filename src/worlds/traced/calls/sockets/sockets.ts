@@ -1,19 +1,19 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { ANY } from '../../../sim/sockets/address.ts';
 import { DatagramDescription } from '../../descriptors/datagrams.ts';
-import { READABLE } from '../../descriptors/description.ts';
-import { NETLINK, NetlinkSocket } from '../../descriptors/netlink.ts';
-import { DATAGRAM, PACKETS, STREAM } from '../../descriptors/paired-socket.ts';
+import { POLLIN } from '../../descriptors/description.ts';
+import { AF_NETLINK, NetlinkSocket } from '../../descriptors/netlink.ts';
+import { SOCK_DGRAM, SOCK_SEQPACKET, SOCK_STREAM } from '../../descriptors/paired-socket.ts';
 import type { Socket } from '../../descriptors/socket.ts';
-import { INET, INET6, isWithin, UNIX, UNSPECIFIED } from '../../descriptors/socket-address.ts';
+import { AF_INET, AF_INET6, isWithin, AF_UNIX, AF_UNSPEC } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
 import { UnixDatagrams } from '../../descriptors/unix-datagrams.ts';
 import { lookAt } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { networkCards } from '../../kernel/interfaces.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
-import { WRITE } from '../../kernel/users/permissions.ts';
-import { CALL, WORKING_FOLDER } from '../../trace/calls.ts';
+import { W_OK } from '../../kernel/users/permissions.ts';
+import { CALL, AT_FDCWD } from '../../trace/calls.ts';
 import { standIn } from '../descriptors.ts';
 import { waitToRead, waitToWrite } from '../files/bytes.ts';
 import { checkPath } from '../files/guarded-calls.ts';
@@ -23,15 +23,15 @@ import { missPart, unsupported } from '../refusals.ts';
 import { giveAddress, neededAddress } from './addresses.ts';
 import { makerOf, ofSocket } from './of-socket.ts';
 
-const TYPE = 0xf;
+const SOCK_TYPE_MASK = 0xf;
 
 const accept = (flags: number | null): Handler =>
   ofSocket((thread, socket) => {
     if (!(socket instanceof StreamDescription)) return ERRNO.EOPNOTSUPP;
     const wanted = flags === null ? 0 : thread.int(flags);
-    const hasConnection = socket.isListening && (socket.ready & READABLE) !== 0;
+    const hasConnection = socket.isListening && (socket.ready & POLLIN) !== 0;
     // Without a free descriptor the connection stays in the queue.
-    const fd = hasConnection ? thread.native({ 0: socket.family, 1: STREAM | wanted, 2: 0 }, CALL.socket) : 0;
+    const fd = hasConnection ? thread.native({ 0: socket.family, 1: SOCK_STREAM | wanted, 2: 0 }, CALL.socket) : 0;
     if (fd < 0) return fd;
     const accepted = socket.accept();
     if (typeof accepted === 'number')
@@ -51,8 +51,8 @@ const accept = (flags: number | null): Handler =>
 export const SOCKET_CALLS: Answers = {
   socket(thread) {
     const [family, type, protocol] = [thread.int(0), thread.int(1), thread.int(2)];
-    const ROUTE = 0;
-    if (family === NETLINK && protocol === ROUTE) {
+    const NETLINK_ROUTE = 0;
+    if (family === AF_NETLINK && protocol === NETLINK_ROUTE) {
       const { machine, id } = thread.process;
       return standIn(
         thread,
@@ -61,27 +61,27 @@ export const SOCKET_CALLS: Answers = {
         type,
       );
     }
-    if (![UNIX, INET, INET6].includes(family)) {
-      const what = family === NETLINK ? `netlink protocol ${protocol}` : `socket family ${family}`;
+    if (![AF_UNIX, AF_INET, AF_INET6].includes(family)) {
+      const what = family === AF_NETLINK ? `netlink protocol ${protocol}` : `socket family ${family}`;
       return unsupported(thread, what, ERRNO.EAFNOSUPPORT);
     }
-    const kind = type & TYPE;
-    if (kind === PACKETS && family === UNIX) missPart(thread, 'packets');
+    const kind = type & SOCK_TYPE_MASK;
+    if (kind === SOCK_SEQPACKET && family === AF_UNIX) missPart(thread, 'packets');
     const fd = thread.native();
     if (fd < 0) return fd;
-    if (kind === STREAM || kind === DATAGRAM)
+    if (kind === SOCK_STREAM || kind === SOCK_DGRAM)
       return standIn(thread, fd, newSocket(thread, kind, family), type);
     thread.native({ 0: fd }, CALL.close);
-    if (kind === PACKETS && family === UNIX) return ERRNO.EOPNOTSUPP;
+    if (kind === SOCK_SEQPACKET && family === AF_UNIX) return ERRNO.EOPNOTSUPP;
     return unsupported(thread, `socket type ${kind}`, ERRNO.EOPNOTSUPP);
   },
   bind: ofSocket((thread, socket) => {
     if (socket instanceof NetlinkSocket) return 0;
     const address = neededAddress(thread, socket);
-    if (socket.family !== UNIX) {
+    if (socket.family !== AF_UNIX) {
       // Old programs leave out the family where they bind to all addresses.
       const isOfFamily =
-        address.family !== UNSPECIFIED || (socket.family === INET && address.address === ANY);
+        address.family !== AF_UNSPEC || (socket.family === AF_INET && address.address === ANY);
       return isOfFamily ? socket.bind(address, isOnly6(thread, socket)) : ERRNO.EAFNOSUPPORT;
     }
     if (socket.local.length > NO_NAME) return ERRNO.EINVAL;
@@ -95,7 +95,7 @@ export const SOCKET_CALLS: Answers = {
   listen: ofSocket((thread, socket) => {
     if (!(socket instanceof StreamDescription)) return ERRNO.EOPNOTSUPP;
     const result = socket.listen(thread.int(1));
-    if (result === 0 && socket.family !== UNIX) thread.process.listens();
+    if (result === 0 && socket.family !== AF_UNIX) thread.process.listens();
     return result;
   }),
   accept: accept(null),
@@ -106,7 +106,7 @@ export const SOCKET_CALLS: Answers = {
       const { connected } = socket;
       return connected === ERRNO.EINPROGRESS ? waitToConnect(thread, socket) : connected;
     }
-    if (to.family === UNIX) {
+    if (to.family === AF_UNIX) {
       const error = unreachable(thread, socket, to.address);
       if (error !== 0) return error;
     } else if (!isWithin(socket.family, to.address)) return ERRNO.EAFNOSUPPORT;
@@ -118,9 +118,9 @@ export const SOCKET_CALLS: Answers = {
     return waitToConnect(thread, socket);
   }),
   shutdown: ofSocket((thread, socket) => {
-    const BOTH = 2;
+    const SHUT_RDWR = 2;
     const how = thread.int(1);
-    return how < 0 || how > BOTH ? ERRNO.EINVAL : socket.shutdown(how);
+    return how < 0 || how > SHUT_RDWR ? ERRNO.EINVAL : socket.shutdown(how);
   }),
   getsockname: ofSocket((thread, socket) => {
     giveAddress(thread, 1, socket.local);
@@ -137,8 +137,8 @@ export const SOCKET_CALLS: Answers = {
 function newSocket(thread: Thread, kind: number, family: number): Socket {
   const { machine } = thread.process;
   const { network } = machine;
-  if (kind === DATAGRAM)
-    return family === UNIX
+  if (kind === SOCK_DGRAM)
+    return family === AF_UNIX
       ? new UnixDatagrams(machine.mailboxes, makerOf(thread))
       : new DatagramDescription(network, family);
   const socket = new StreamDescription(network, family);
@@ -158,7 +158,7 @@ const NO_NAME = 2;
 function bindAnywhere(socket: Socket): number {
   for (let number = 1; ; number++) {
     const address = `\0${number.toString(16).padStart(5, '0')}`;
-    const result = socket.bind({ family: UNIX, address, port: 0 }, false);
+    const result = socket.bind({ family: AF_UNIX, address, port: 0 }, false);
     if (result !== ERRNO.EADDRINUSE) return result;
   }
 }
@@ -168,11 +168,11 @@ function unreachable(thread: Thread, socket: Socket, path: string): number {
   const { files, mailboxes, network } = thread.process.machine;
   const isStream = socket instanceof StreamDescription;
   if (!path.startsWith('\0')) {
-    const OWNER_WRITES = 0o200;
+    const S_IWUSR = 0o200;
     const about = outside(() => lookAt(files.realTarget(path)));
     if (about === null) return ERRNO.ENOENT;
-    if (files.owners === null && (about.mode & OWNER_WRITES) === 0) return ERRNO.EACCES;
-    checkPath(thread, path, (permissions, file) => permissions.access(file, WRITE));
+    if (files.owners === null && (about.mode & S_IWUSR) === 0) return ERRNO.EACCES;
+    checkPath(thread, path, (permissions, file) => permissions.access(file, W_OK));
   }
   const isOther = isStream
     ? mailboxes.at(path) !== undefined
@@ -187,7 +187,7 @@ function makeSocketFile(thread: Thread, path: string): number {
   checkPath(thread, path, (permissions, file) => permissions.make(file));
   outside(() => files.change(path, 'made'));
   const real = files.real(path);
-  const result = thread.native({ 0: WORKING_FOLDER, 1: page.say(real), 2: SOCKET, 3: 0 }, CALL.mknodat);
+  const result = thread.native({ 0: AT_FDCWD, 1: page.say(real), 2: SOCKET, 3: 0 }, CALL.mknodat);
   if (result === 0) {
     noteMaker(thread, real);
     mailboxes.madeFile(path);
@@ -196,4 +196,4 @@ function makeSocketFile(thread: Thread, path: string): number {
 }
 
 const isOnly6 = (thread: Thread, socket: Socket): boolean =>
-  socket.family === INET6 && thread.process.only6.has(thread.int(0));
+  socket.family === AF_INET6 && thread.process.only6.has(thread.int(0));

@@ -1,22 +1,19 @@
 import { PROCESSOR } from '../../processors/this-processor.ts';
 
 // Flags of open(2).
-/** The bits that say whether a file is read, written, or both. */
-export const ACCESS = 0o3;
-export const WRITES = 0o1;
-export const READS_AND_WRITES = 0o2;
-export const CREATE = 0o100;
-export const EXCLUSIVE = 0o200;
-export const EMPTY = 0o1000;
-export const APPEND = 0o2000;
-export const NONBLOCKING = 0o4000;
-export const FOLDER_ONLY = PROCESSOR.layout.folderOnly;
-export const NO_LINK = PROCESSOR.layout.noLink;
-export const DATA_SYNC = 0o10000;
-export const SYNC = 0o4010000;
-export const CLOSE_ON_EXEC = 0o2000000;
-/** Reading leaves the time of the last access (O_NOATIME). */
-export const KEEP_TIME = 0o1000000;
-/** A file without a name in a folder (O_TMPFILE). */
-export const UNNAMED = 0o20000000 | FOLDER_ONLY;
-export const PATH_ONLY = 0o10000000;
+export const O_ACCMODE = 0o3;
+export const O_WRONLY = 0o1;
+export const O_RDWR = 0o2;
+export const O_CREAT = 0o100;
+export const O_EXCL = 0o200;
+export const O_TRUNC = 0o1000;
+export const O_APPEND = 0o2000;
+export const O_NONBLOCK = 0o4000;
+export const O_DIRECTORY = PROCESSOR.layout.O_DIRECTORY;
+export const O_NOFOLLOW = PROCESSOR.layout.O_NOFOLLOW;
+export const O_DSYNC = 0o10000;
+export const O_SYNC = 0o4010000;
+export const O_CLOEXEC = 0o2000000;
+export const O_NOATIME = 0o1000000;
+export const O_TMPFILE = 0o20000000 | O_DIRECTORY;
+export const O_PATH = 0o10000000;

@@ -2,7 +2,7 @@ import { readlinkSync } from 'node:fs';
 import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Description } from '../../descriptors/description.ts';
 import { isSocket, type Socket } from '../../descriptors/socket.ts';
-import { INET, INET6 } from '../../descriptors/socket-address.ts';
+import { AF_INET, AF_INET6 } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
 import { USER } from '../user.ts';
 
@@ -13,17 +13,17 @@ export interface SocketHolder {
 }
 
 // States of sockets (net/tcp_states.h).
-const ESTABLISHED = 1;
-const CLOSED = 7;
+const TCP_ESTABLISHED = 1;
+const TCP_CLOSE = 7;
 
 type SocketKind = typeof StreamDescription | typeof DatagramDescription;
 
 /** The files in /proc/net, and which sockets each lists. */
 const TABLES: Readonly<Record<string, { readonly kind: SocketKind; readonly family: number }>> = {
-  '/proc/net/tcp': { kind: StreamDescription, family: INET },
-  '/proc/net/tcp6': { kind: StreamDescription, family: INET6 },
-  '/proc/net/udp': { kind: DatagramDescription, family: INET },
-  '/proc/net/udp6': { kind: DatagramDescription, family: INET6 },
+  '/proc/net/tcp': { kind: StreamDescription, family: AF_INET },
+  '/proc/net/tcp6': { kind: StreamDescription, family: AF_INET6 },
+  '/proc/net/udp': { kind: DatagramDescription, family: AF_INET },
+  '/proc/net/udp6': { kind: DatagramDescription, family: AF_INET6 },
 };
 
 export const SOCKET_TABLES: readonly string[] = Object.keys(TABLES);
@@ -54,13 +54,13 @@ export function socketTable(
       );
     }
   const lists = [...lines.values()].map((line, i) => `${String(i).padStart(4)}: ${line}`).join('');
-  return header(family === INET ? 'rem_address' : 'remote_address') + lists;
+  return header(family === AF_INET ? 'rem_address' : 'remote_address') + lists;
 }
 
 /** Null for one of TCP that is closed, or has not been used yet: the kernel does not list it. */
 function stateOf(socket: Socket): number | null {
-  if (!(socket instanceof StreamDescription)) return socket.remote === null ? CLOSED : ESTABLISHED;
-  return socket.state === CLOSED ? null : socket.state;
+  if (!(socket instanceof StreamDescription)) return socket.remote === null ? TCP_CLOSE : TCP_ESTABLISHED;
+  return socket.state === TCP_CLOSE ? null : socket.state;
 }
 
 /** Of a `struct sockaddr`: the address in words of the machine, and the port. */

@@ -15,8 +15,7 @@ export interface Notice {
 /** Clocks of the processor's time, besides the negative ones. */
 const PROCESSOR_CLOCKS: readonly number[] = [2, 3];
 
-/** More expirations than this are not counted (DELAYTIMER_MAX). */
-const MAX_OVERRUNS = 0x7fff_ffff;
+const DELAYTIMER_MAX = 0x7fff_ffff;
 
 /** A timer whose signal has no effect expires no more often than this, to save work. */
 const SHORTEST_UNSEEN = MILLISECOND;
@@ -108,7 +107,7 @@ export class SignalTimer implements ProcessTimer {
   private runOn(least: Nanos): void {
     const { expires, interval, now } = this;
     const missed = Math.max(0, Math.floor((now + least - expires) / interval));
-    this.overruns = Math.min(missed, MAX_OVERRUNS);
+    this.overruns = Math.min(missed, DELAYTIMER_MAX);
     this.expireAt(expires + (missed + 1) * interval);
   }
 }
@@ -133,6 +132,6 @@ export class IntervalTimer extends SignalTimer {
   }
 
   protected override signal(): Signal {
-    return signalFrom(null, this.number, CODE.kernel);
+    return signalFrom(null, this.number, CODE.SI_KERNEL);
   }
 }

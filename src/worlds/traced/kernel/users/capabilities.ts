@@ -14,8 +14,7 @@ export const CAP_IPC_OWNER = capability(15);
 export const CAP_SYS_PTRACE = capability(19);
 export const CAP_MKNOD = capability(27);
 
-/** The last one that the kernel has. */
-export const LAST_CAPABILITY = 40;
+export const CAP_LAST_CAP = 40;
 
 /** The capabilities of root in a container, as Docker starts it. */
 export const OF_CONTAINERS = 0xa80425fbn;

@@ -29,11 +29,11 @@ export interface Credentials {
 }
 
 // Bits of `securebits`.
-export const NO_ROOT = 1;
-const NO_FIXUP = 4;
-export const KEEP_CAPABILITIES = 0x10;
-export const KEEP_LOCKED = 0x20;
-export const NO_AMBIENT_RAISE = 0x40;
+export const SECBIT_NOROOT = 1;
+const SECBIT_NO_SETUID_FIXUP = 4;
+export const SECBIT_KEEP_CAPS = 0x10;
+export const SECBIT_KEEP_CAPS_LOCKED = 0x20;
+export const SECBIT_NO_CAP_AMBIENT_RAISE = 0x40;
 
 const ROOT = 0;
 const same = (id: number): Ids => ({ real: id, effective: id, saved: id, files: id });
@@ -132,7 +132,7 @@ export function setForFiles(now: Credentials, kind: Kind, id: number): Credentia
   const ids = now[kind];
   if (!mayChoose(now, kind) && !Object.values(ids).includes(id)) return now;
   const next = { ...now, [kind]: { ...ids, files: id } };
-  if (kind === 'group' || (now.securebits & NO_FIXUP) !== 0) return next;
+  if (kind === 'group' || (now.securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
   const { effective, permitted } = now.capabilities;
   if (ids.files === ROOT && id !== ROOT) return withCapabilities(next, { effective: effective & ~OF_FILES });
   if (ids.files !== ROOT && id === ROOT)
@@ -147,7 +147,7 @@ export function asRealUser(now: Credentials): Credentials {
     ...now,
     ...{ user: { ...user, files: user.real }, group: { ...group, files: group.real } },
   };
-  if ((securebits & NO_FIXUP) !== 0) return next;
+  if ((securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
   return withCapabilities(next, { effective: user.real === ROOT ? capabilities.permitted : 0n });
 }
 
@@ -166,11 +166,11 @@ function mayChoose(now: Credentials, kind: Kind): boolean {
 /** Changes the numbers. A user who is no longer root loses its capabilities, and one who acts as root again has those that are permitted. */
 function withIds(now: Credentials, kind: Kind, ids: Ids): Credentials {
   const next = { ...now, [kind]: ids };
-  if (kind === 'group' || (now.securebits & NO_FIXUP) !== 0) return next;
+  if (kind === 'group' || (now.securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
   let { permitted, effective, ambient } = now.capabilities;
   const isRoot = ({ real, effective, saved }: Ids) => [real, effective, saved].includes(ROOT);
   if (isRoot(now.user) && !isRoot(ids)) {
-    if ((now.securebits & KEEP_CAPABILITIES) === 0) [permitted, effective] = [0n, 0n];
+    if ((now.securebits & SECBIT_KEEP_CAPS) === 0) [permitted, effective] = [0n, 0n];
     ambient = 0n;
   }
   if (now.user.effective === ROOT && ids.effective !== ROOT) effective = 0n;
@@ -189,7 +189,7 @@ export function forProgram(now: Credentials, given: GivenIds, isBound: boolean):
   const { user, group, capabilities: before } = now;
   let effectiveUser = (isBound ? null : given.user) ?? user.effective;
   let effectiveGroup = (isBound ? null : given.group) ?? group.effective;
-  const isPrivileged = (now.securebits & NO_ROOT) === 0 && (effectiveUser === ROOT || user.real === ROOT);
+  const isPrivileged = (now.securebits & SECBIT_NOROOT) === 0 && (effectiveUser === ROOT || user.real === ROOT);
   const isEffective = isPrivileged && effectiveUser === ROOT;
   let permitted = isPrivileged ? before.bounding | before.inheritable : 0n;
   const isOther = effectiveUser !== user.real || effectiveGroup !== group.real;
@@ -204,6 +204,6 @@ export function forProgram(now: Credentials, given: GivenIds, isBound: boolean):
     user: { real: user.real, effective: effectiveUser, saved: effectiveUser, files: effectiveUser },
     group: { real: group.real, effective: effectiveGroup, saved: effectiveGroup, files: effectiveGroup },
     capabilities: { ...before, permitted, effective: isEffective ? permitted : ambient, ambient },
-    securebits: now.securebits & ~KEEP_CAPABILITIES,
+    securebits: now.securebits & ~SECBIT_KEEP_CAPS,
   };
 }

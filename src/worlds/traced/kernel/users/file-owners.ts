@@ -20,7 +20,7 @@ export interface Image {
   readonly owners: string | null;
 }
 
-const MODE = 0o7777;
+const ALLPERMS = 0o7777;
 
 /** The owner and the permissions of a file that Momus makes for a machine: those on the real disk depend on the umask of its user. */
 export function ownedByRoot(file: Pick<RealFile, 'mode'>): Ownership {
@@ -67,7 +67,7 @@ export class FileOwners {
     return {
       user: isKnown && file.uid !== process.getuid!() ? file.uid : owner,
       group: isKnown && file.gid !== process.getgid!() ? file.gid : owner,
-      mode: file.mode & MODE,
+      mode: file.mode & ALLPERMS,
     };
   }
 
@@ -122,7 +122,7 @@ function listIn(folder: string, list: string): ReadonlyMap<string, Ownership> {
       if (line === '') continue;
       const [path, user, group, mode] = JSON.parse(line) as Entry;
       const about = lstatSync(join(folder, path), { throwIfNoEntry: false });
-      if (about !== undefined) owners.set(keyOf(about), { user, group, mode: (mode ?? about.mode) & MODE });
+      if (about !== undefined) owners.set(keyOf(about), { user, group, mode: (mode ?? about.mode) & ALLPERMS });
     }
   });
   LISTED.set(list, owners);

@@ -2,16 +2,15 @@ import { CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH, CAP_FOWNER } from './capabilitie
 import { type Credentials, has, isMember } from './credentials.ts';
 
 // Ways to access a file, as bits of its mode for everybody.
-export const READ = 4;
-export const WRITE = 2;
+export const R_OK = 4;
+export const W_OK = 2;
 /** To run a program, or to look up names in a folder. */
-export const EXECUTE = 1;
+export const X_OK = 1;
 
 // Special bits of a mode (inode(7)).
-export const SET_USER = 0o4000;
-export const SET_GROUP = 0o2000;
-/** Only owners remove names from such a folder. */
-export const STICKY = 0o1000;
+export const S_ISUID = 0o4000;
+export const S_ISGID = 0o2000;
+export const S_ISVTX = 0o1000;
 
 /** The owners of a file, and its permissions. */
 export interface Ownership {
@@ -35,8 +34,8 @@ export function grantedTo(who: Credentials, { user, group, mode }: Ownership): n
 export function mayAccess(who: Credentials, file: Ownership, how: number, isFolder: boolean): boolean {
   if ((how & ~grantedTo(who, file)) === 0) return true;
   const isRunnable = isFolder || (file.mode & 0o111) !== 0;
-  if (has(who, CAP_DAC_OVERRIDE)) return isRunnable || (how & EXECUTE) === 0;
-  return has(who, CAP_DAC_READ_SEARCH) && (isFolder ? (how & WRITE) === 0 : how === READ);
+  if (has(who, CAP_DAC_OVERRIDE)) return isRunnable || (how & X_OK) === 0;
+  return has(who, CAP_DAC_READ_SEARCH) && (isFolder ? (how & W_OK) === 0 : how === R_OK);
 }
 
 /** Whether somebody may do what only the owner of a file may. */
@@ -46,5 +45,5 @@ export function owns(who: Credentials, { user }: Ownership): boolean {
 
 /** Whether a name may be removed from a folder that may be written. */
 export function mayRemove(who: Credentials, folder: Ownership, file: Ownership): boolean {
-  return (folder.mode & STICKY) === 0 || who.user.files === folder.user || owns(who, file);
+  return (folder.mode & S_ISVTX) === 0 || who.user.files === folder.user || owns(who, file);
 }

@@ -4,8 +4,8 @@ import type { Layout, RegisterPlaces } from '../processor.ts';
 export const LAYOUT: Layout = {
   stat: { bytes: 128, links: 20, mode: 16, user: 24, group: 28 },
   epollEvent: 16,
-  folderOnly: 0o40000,
-  noLink: 0o100000,
+  O_DIRECTORY: 0o40000,
+  O_NOFOLLOW: 0o100000,
   childId: 4,
 };
 
@@ -16,7 +16,7 @@ export const [SP, PC, PSTATE] = [31, 32, 33];
 const CALL_NUMBER = 34;
 
 /** Bits of PSTATE in a thread that has just jumped through a pointer: in guarded code its next instruction must be one that expects that. */
-const BRANCH_TYPE = 0b11 << 10;
+const PSR_BTYPE_MASK = 0b11 << 10;
 
 /** In most instructions the number of the stack pointer stands for a register that is always zero. */
 export const ZERO = SP;
@@ -35,6 +35,6 @@ export const REGISTERS: RegisterPlaces = {
   result: 0,
   goTo(registers, address) {
     registers.set(PC, address);
-    registers.set(PSTATE, registers.get(PSTATE) - (registers.int(PSTATE) & BRANCH_TYPE));
+    registers.set(PSTATE, registers.get(PSTATE) - (registers.int(PSTATE) & PSR_BTYPE_MASK));
   },
 };

@@ -19,8 +19,8 @@ const ALL_MEMORY = '00000000-1000000000000 rw-p 00000000 00:00 0\nShared_Dirty: 
 /** Each program gets random keys, with which the processor signs the addresses on its stack. This switches all four off (PR_PAC_SET_ENABLED_KEYS in prctl(2)). */
 const NO_SIGNED_POINTERS = [CALL.prctl, 60, 0b1111, 0] as const;
 
-/** SI_USER; a program's own `brk` has another code. */
-const STEP_OVER_CALL = 0;
+/** The `si_code` of a single step over a system call; a program's own `brk` has another code. */
+const SI_USER = 0;
 
 export const ARM64: Processor = {
   name: 'arm64',
@@ -33,7 +33,7 @@ export const ARM64: Processor = {
   layout: LAYOUT,
   registers: REGISTERS,
   instructions: INSTRUCTIONS,
-  stepping: { overCall: STEP_OVER_CALL, flag: null, exclusives: EXCLUSIVES },
+  stepping: { overCall: SI_USER, flag: null, exclusives: EXCLUSIVES },
   clockCode,
   jump,
   ownCalls,

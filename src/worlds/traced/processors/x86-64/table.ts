@@ -14,8 +14,8 @@ const DESCRIPTION = `${[
   'cache_alignment\t: 64\naddress sizes\t: 46 bits physical, 48 bits virtual\npower management:',
 ].join('\n')}\n\n`;
 
-/** TRAP_BRKPT; a program's own `int3` has another code. */
-const STEP_OVER_CALL = 1;
+/** The `si_code` of a single step over a system call; a program's own `int3` has another code. */
+const TRAP_BRKPT = 1;
 
 export const X86_64: Processor = {
   name: 'x86-64',
@@ -28,7 +28,7 @@ export const X86_64: Processor = {
   layout: LAYOUT,
   registers: REGISTERS,
   instructions: INSTRUCTIONS,
-  stepping: { overCall: STEP_OVER_CALL, flag: { register: RFLAGS, bit: 1 << 8 }, exclusives: null },
+  stepping: { overCall: TRAP_BRKPT, flag: { register: RFLAGS, bit: 1 << 8 }, exclusives: null },
   clockCode,
   jump: (_, distance) => jump(distance),
   ownCalls,
