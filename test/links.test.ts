@@ -74,6 +74,13 @@ test('links between pages, and from sources to pages, lead to files and headings
   expect(links.filter(isBroken)).toEqual([]);
 });
 
+test('every world has a design note whose links lead to files that exist', () => {
+  const notes = readdirSync(join(ROOT, 'src/worlds'), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => join('src/worlds', name, 'README.md'));
+  expect(notes.flatMap(linksOn).filter(isBroken)).toEqual([]);
+});
+
 test('each page of the docs can be reached from the README', () => {
   const reached = new Set(['README.md']);
   for (const page of reached)
