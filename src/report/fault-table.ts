@@ -46,12 +46,12 @@ function describeLinks(links: readonly Link[]): string {
   return [...new Set(links.map((link) => [...link].sort().join(' - ')))].join(', ');
 }
 
-/** `n1 n2 | n3 n4 n5` where no message crosses the cut; else which nodes receive nothing from which others. */
+/** `n1 n2 | n3 n4 n5` where no message crosses the cut; otherwise the directions in which messages are dropped. */
 function describeGrudge(grudge: Grudge): string {
   const deaf = Object.entries(grudge).filter(([, senders]) => senders.length > 0);
   const parts = partsOf(grudge);
   if (parts !== undefined) return parts.map((part) => part.join(' ')).join(' | ');
-  return deaf.map(([to, senders]) => `${to} deaf to ${[...senders].sort().join(' ')}`).join(', ');
+  return deaf.map(([to, senders]) => `${[...senders].sort().join(' ')} → ${to}`).join(', ').concat(' dropped');
 }
 
 /** The parts into which a grudge splits the nodes; undefined when it is no clean split. */

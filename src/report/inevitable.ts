@@ -20,17 +20,17 @@ export function sentencesOf(found: Inevitability): string[] {
   if (answer === 'always')
     return [
       'This failure happens under every seed tried: look at the code, not at this run.',
-      `${share(after)} futures fail in the same way (${violation.kind}), even with different randomness from the start.`,
+      `${share(after)} branches fail in the same way (${violation.kind}), even with different randomness from the start.`,
     ];
   if (answer === 'unclear')
     return [
       'No single moment made this failure inevitable: it had several small causes, or a random operation exposed it.',
-      ...found.shares.map((one) => `  from ${inSeconds(one.at)} on ${share(one)} futures fail`),
+      ...found.shares.map((one) => `  from ${inSeconds(one.at)} on ${share(one)} branches fail`),
     ];
   const doubt = found.certainty < SURE ? `Probably, though it may lie between ${range(found)}. ` : '';
   return [
     `At ${inSeconds(event!.time)} ${event!.text}.`,
-    `${doubt}From then on ${share(after)} futures fail in the same way (${shown}); of those from just before, ${share(before)}.`,
+    `${doubt}From then on ${share(after)} branches fail in the same way (${shown}); just before it, ${share(before)} do.`,
   ];
 }
 

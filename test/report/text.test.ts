@@ -170,8 +170,8 @@ test('the faults at work during the proof are shown, and no others', () => {
 test.each([
   [{ n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] }, 'n1 | n2 n3'],
   [{ n1: ['n2', 'n3'], n2: ['n1', 'n3'], n3: ['n1', 'n2'] }, 'n1 | n2 | n3'],
-  [{ n1: ['n2'], n2: [] }, 'n1 deaf to n2'],
-  [{ n1: ['n3'], n3: ['n1'], n2: [] }, 'n1 deaf to n3, n3 deaf to n1'],
+  [{ n1: ['n2'], n2: [] }, 'n2 → n1 dropped'],
+  [{ n1: ['n3'], n3: ['n1'], n2: [] }, 'n3 → n1, n1 → n3 dropped'],
 ])('the cut %j reads %j', (grudge, text) => {
   const cut: ProofFault = { kind: 'network/cut', value: { grudge }, begin: 0, end: 1 };
   expect(

@@ -75,7 +75,7 @@ function brokenValue(narrator: Narrator, violation: ValueViolation): Anomaly {
         'future-read',
         [violation.take, violation.put],
         [
-          phrase`${narrator.say(violation.take)} was over before ${narrator.say(violation.put)} began, the only one to put it in.`,
+          phrase`${narrator.say(violation.take)} had returned before ${narrator.say(violation.put)} began, the only one to put it in.`,
         ],
       );
   }
@@ -91,7 +91,7 @@ function wrongOrder(narrator: Narrator, values: ContainerValues, { early, late }
     'wrong-order',
     [put[early]!, put[late]!, take[late]!, take[early]!],
     [
-      phrase`${narrator.say(put[early]!)} was over before ${narrator.say(put[late]!)} began, so it is ahead.`,
+      phrase`${narrator.say(put[early]!)} had returned before ${narrator.say(put[late]!)} began, so it is ahead.`,
       phrase`But ${narrator.say(take[late]!)} was over ${after}.`,
     ],
   );
@@ -128,7 +128,7 @@ function crossingPair(narrator: Narrator, values: ContainerValues, elements: rea
   const late =
     take[upper]! < 0
       ? `${above} was never taken out`
-      : phrase`that was over before ${narrator.say(take[upper]!)} began`;
+      : phrase`that had returned before ${narrator.say(take[upper]!)} began`;
   return [
     phrase`${narrator.say(put[lower]!)} came before ${narrator.say(put[upper]!)}, so ${above} lay above ${under} while both were inside.`,
     phrase`But ${narrator.say(take[lower]!)} took out the one below, and ${late}.`,

@@ -112,7 +112,7 @@ function judge(intervals: Intervals, element: Element, narrator: Narrator): Moni
       'future-read',
       [first, insert],
       [
-        phrase`${narrator.say(first)} found the element inside and was over before ${narrator.say(insert)} began, the only one to add it.`,
+        phrase`${narrator.say(first)} found the element inside and had returned before ${narrator.say(insert)} began, the only one to add it.`,
       ],
     );
   }
@@ -121,7 +121,7 @@ function judge(intervals: Intervals, element: Element, narrator: Narrator): Moni
       'stale-read',
       [remove, last],
       [
-        phrase`${narrator.say(remove)} was over before ${narrator.say(last)} began, which still found the element inside; nobody added it again.`,
+        phrase`${narrator.say(remove)} had returned before ${narrator.say(last)} began, which still found the element inside; nobody added it again.`,
       ],
     );
   }
@@ -137,7 +137,7 @@ function judge(intervals: Intervals, element: Element, narrator: Narrator): Moni
     [insert, first, missed, ...(end === NEVER ? [] : [last])],
     [
       phrase`${narrator.say(missed)} found the element of ${narrator.say(insert)} absent,`,
-      phrase`though ${narrator.say(first)} was over before that began, ${until}.`,
+      phrase`though ${narrator.say(first)} had returned before that began, ${until}.`,
     ],
   );
 }

@@ -86,7 +86,7 @@ function withoutSource(evidence: Evidence, reader: number): Anomaly {
   const key = ops.key === undefined ? {} : { key: ops.key };
   const writer = whole.call[writerOf(whole, id)];
   if (writer !== undefined) {
-    const text = phrase`${saw} and was over before ${describeOp(history, writer)} began, the only operation that wrote it.`;
+    const text = phrase`${saw} and had returned before ${describeOp(history, writer)} began, the only operation that wrote it.`;
     return { kind: 'future-read', ...sentences(text), ops: [event, writer], ...key };
   }
   const failed = failedWrite(evidence, values[id]);
@@ -172,8 +172,8 @@ function chainOrder(evidence: Evidence, { early, from, late, to }: ChainOrder): 
     evidence.ops.kind[late] === READ ? 'stale-read' : 'nonlinearizable',
     [...links, early, late],
     [
-      phrase`${replaced}${seen} was over before ${say(evidence, late)} began.`,
-      `Yet that one still found ${old}, which was written only once.`,
+      phrase`${replaced}${seen} had returned before ${say(evidence, late)} began.`,
+      `Yet the later operation still found ${old}, which was written only once.`,
     ],
   );
 }
@@ -219,10 +219,10 @@ function broken(evidence: Evidence, old: Zone, young: Zone): Anomaly {
   const links = [...chainLinks(evidence, old), ...chainLinks(evidence, young)];
   const proof = [old.first, young.last, young.first, old.last, ...links];
   const core = proof.length;
-  const then = young.first === young.last ? 'that one' : say(evidence, young.first);
+  const then = young.first === young.last ? 'the second operation' : say(evidence, young.first);
   const text = [
     firstHalf(evidence, old, young),
-    phrase`But ${then} was over before ${say(evidence, old.last)} began,`,
+    phrase`But ${then} had returned before ${say(evidence, old.last)} began,`,
     stale ? `which still found ${before}.` : `so ${before} came after ${after} as well.`,
     ...(links.length === 0 ? [] : [linkSentence(evidence, links)]),
     ...writers(evidence, [old, young], proof),
@@ -238,7 +238,7 @@ function firstHalf(evidence: Evidence, old: Zone, young: Zone): Phrase {
   if (old.first < 0) {
     return phrase`The register${ofKey(evidence.ops.key)} held ${early} at the start, before ${say(evidence, young.last)}.`;
   }
-  return phrase`${say(evidence, old.first)} was over before ${say(evidence, young.last)} began, so ${early} came before ${late}.`;
+  return phrase`${say(evidence, old.first)} had returned before ${say(evidence, young.last)} began, so ${early} came before ${late}.`;
 }
 
 function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): number[] {

@@ -32,7 +32,7 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   refuseOther(run, outcome.valid, repeats, ofRun('replay', { momus, run, store: store.named }));
 
   const pool = poolOf(flags.threads);
-  const progress = () => `${counted(pool.runsDone, 'future')} tried`;
+  const progress = () => `${counted(pool.runsDone, 'branch')} tried`;
   const { result: found, interrupted } = await withPool(pool, progress, terminal, () =>
     findTurn(outcome, history, turns, { pool }),
   );
@@ -41,7 +41,7 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   const folder = recorded && dirname(recorded.specFile);
   if (folder !== undefined) writeInevitability(folder, found);
   if (flags.json) out(jsonOutput({ run, ...found }));
-  else out(`${inevitableText(found, terminal)}\n\n  ${paint.dim(`${counted(found.runs, 'future')} tried`)}`);
+  else out(`${inevitableText(found, terminal)}\n\n  ${paint.dim(`${counted(found.runs, 'branch')} tried`)}`);
   if (folder !== undefined && flags.report) {
     const file = join(folder, REPORT_FILE);
     const problem = await writePage({ file, momus, runs: [{ folder }] });

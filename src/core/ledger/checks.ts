@@ -4,6 +4,7 @@ import { runChecker } from '../../../checkers/compose.ts';
 import type { History } from '../../../histories/history.ts';
 import { CHECKING, THREAD } from '../determinism/thread-state.ts';
 import type { CheckFailure } from '../function-test/tools/backend.ts';
+import { type Semantics, worded } from '../world/semantics.ts';
 
 /** The latest result of one checker. */
 interface Check {
@@ -23,7 +24,7 @@ export class Checks {
   private readonly replaced = new Set<string>();
 
   /** Runs a checker. Returns null if it passed. */
-  run(checker: Checker, history: History): CheckFailure | null {
+  run(checker: Checker, history: History, semantics: Semantics): CheckFailure | null {
     THREAD.signs[CHECKING] = 1;
     const verdict = runChecker(checker, history, { budget: DEFAULT_BUDGET });
     THREAD.signs[CHECKING] = 0;
@@ -38,7 +39,7 @@ export class Checks {
       return null;
     }
     if (earlier?.verdict.valid !== false) this.failed.set(id, check);
-    const message = `${verdict.checker}: ${verdict.anomalies[0]?.message ?? verdict.reason ?? 'no verdict'}`;
+    const message = worded(`${verdict.checker}: ${verdict.anomalies[0]?.message ?? verdict.reason ?? 'no verdict'}`, semantics);
     this.messages.set(message, verdict.checker);
     return { message, isViolation: verdict.valid === false };
   }

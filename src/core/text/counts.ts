@@ -17,5 +17,5 @@ export function grouped(n: number): string {
 }
 
 function nouns(noun: string): string {
-  return /(s|x)$/.test(noun) ? 'es' : 's';
+  return /(s|x|ch)$/.test(noun) ? 'es' : 's';
 }

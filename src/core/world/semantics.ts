@@ -46,6 +46,10 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     ignoresShell: shell === 'ignored',
     separateKernels: world === 'virtual',
     wording: [
+      // A failed `check(...)` throws its counterexample.
+      [' had returned before ', ' was over before '],
+      ['But the second operation was over', 'But that one was over'],
+      ['Yet the later operation still found', 'Yet that one still found'],
       [
         'programs on hosts have it when they are traced (on Linux, unless the world is sim)',
         'programs on hosts have it in the virtual world (--world virtual)',

@@ -16,8 +16,8 @@ test('a stale read is blamed together with the two writes', () => {
   expect(kind).toBe('stale-read');
   expect(ops.toSorted()).toEqual([1, 3, 5]);
   expect(message).toBe(
-    "Process 1's write(5) (0 s to 1 ms) was over before process 2's write(7) (2 ms to 3 ms) began, so 5 came before 7. " +
-      "But that one was over before process 3's read() = 5 (4 ms to 5 ms) began, which still found 5.",
+    "Process 1's write(5) (0 s to 1 ms) had returned before process 2's write(7) (2 ms to 3 ms) began, so 5 came before 7. " +
+      "But the second operation had returned before process 3's read() = 5 (4 ms to 5 ms) began, which still found 5.",
   );
 });
 

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { semanticsOf } from '../../world/semantics.ts';
 import type { FailFast } from '../../../../checkers/fail-fast.ts';
 import { count } from '../../../../checkers/history/describe.ts';
 import type { History } from '../../../../histories/history.ts';
@@ -227,6 +228,7 @@ export class TestRun {
       hosts: this.hosts,
       recording: this.recording,
       ledger: this.ledger,
+      semantics: semanticsOf({ ...this.task, written: true }),
       folder: dirname(this.task.file),
       random: drawsFrom(this.random.fork('test')),
       inject: (fault, done) => this.inject(fault, caller, done),

@@ -3,6 +3,7 @@ import { explained } from '../../../../checkers/any-run/explained.ts';
 import type { Fault, NodeId } from '../../faults/fault.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
+import type { Semantics } from '../../world/semantics.ts';
 import type { Backend, Done } from '../tools/backend.ts';
 import { faultsByHand } from './faults-by-hand.ts';
 import type { Caller, Hosts } from './hosts.ts';
@@ -13,6 +14,7 @@ export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'mis
   readonly hosts: Hosts;
   readonly recording: Recording;
   readonly ledger: Ledger;
+  readonly semantics: Semantics;
   /** The folder in which programs are looked for. */
   readonly folder: string;
   /** Injects a fault, and records it. */
@@ -94,7 +96,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       caller.isAlive() ? recording.begin(where() ?? caller.program, here(), asked) : NOT_RECORDED,
     trickFor: () => null,
     end: (operation, ended) => recording.end(operation, ended),
-    check: (checker) => ledger.checks.run(checker, recording.history),
+    check: (checker) => ledger.checks.run(checker, recording.history, options.semantics),
     // The code of a killed process fails because its calls do.
     raise: (error, source) => caller.isAlive() && ledger.raise(error, source, here()),
     withdraw: (error) => void ledger.withdraw(error),
