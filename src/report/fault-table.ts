@@ -51,7 +51,10 @@ function describeGrudge(grudge: Grudge): string {
   const deaf = Object.entries(grudge).filter(([, senders]) => senders.length > 0);
   const parts = partsOf(grudge);
   if (parts !== undefined) return parts.map((part) => part.join(' ')).join(' | ');
-  return deaf.map(([to, senders]) => `${[...senders].sort().join(' ')} → ${to}`).join(', ').concat(' dropped');
+  return deaf
+    .map(([to, senders]) => `${[...senders].sort().join(' ')} → ${to}`)
+    .join(', ')
+    .concat(' dropped');
 }
 
 /** The parts into which a grudge splits the nodes; undefined when it is no clean split. */

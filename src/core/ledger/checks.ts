@@ -39,7 +39,10 @@ export class Checks {
       return null;
     }
     if (earlier?.verdict.valid !== false) this.failed.set(id, check);
-    const message = worded(`${verdict.checker}: ${verdict.anomalies[0]?.message ?? verdict.reason ?? 'no verdict'}`, semantics);
+    const message = worded(
+      `${verdict.checker}: ${verdict.anomalies[0]?.message ?? verdict.reason ?? 'no verdict'}`,
+      semantics,
+    );
     this.messages.set(message, verdict.checker);
     return { message, isViolation: verdict.valid === false };
   }

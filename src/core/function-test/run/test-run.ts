@@ -1,5 +1,4 @@
 import { dirname } from 'node:path';
-import { semanticsOf } from '../../world/semantics.ts';
 import type { FailFast } from '../../../../checkers/fail-fast.ts';
 import { count } from '../../../../checkers/history/describe.ts';
 import type { History } from '../../../../histories/history.ts';
@@ -18,6 +17,7 @@ import { Ledger } from '../../ledger/ledger.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { type RandomStream, randomOf } from '../../world/random.ts';
+import { semanticsOf } from '../../world/semantics.ts';
 import { isSimulated } from '../../world/world.ts';
 import { failFastOf } from '../judging/judge.ts';
 import type { AimedNemesis, Backend, Done } from '../tools/backend.ts';

@@ -14,7 +14,7 @@ import {
   type Time,
   u64,
 } from './fuse.ts';
-import { attributesOf, S_IFDIR, type Inode, isDirectory, S_IFREG, S_IFLNK, timeNow } from './inode.ts';
+import { attributesOf, type Inode, isDirectory, S_IFDIR, S_IFLNK, S_IFREG, timeNow } from './inode.ts';
 import type { Owned, VolatileDisk } from './volatile-disk.ts';
 
 /** State that the handlers of requests share. */
@@ -34,7 +34,11 @@ export interface Service {
 type Handler = (service: Service, request: Request, out: Buffer, at: number) => number;
 
 /** Requests that get no answer at all. */
-export const SILENT: ReadonlySet<number> = new Set([OPCODE.FUSE_FORGET, OPCODE.FUSE_BATCH_FORGET, OPCODE.FUSE_INTERRUPT]);
+export const SILENT: ReadonlySet<number> = new Set([
+  OPCODE.FUSE_FORGET,
+  OPCODE.FUSE_BATCH_FORGET,
+  OPCODE.FUSE_INTERRUPT,
+]);
 
 /**
  * Handlers of the requests that are answered at once. Others get ENOSYS, which the kernel can handle: it keeps locks itself,
@@ -57,9 +61,11 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     for (let i = 0; i < count; i++) forget(disk, u64(body, 8 + 16 * i), u64(body, 16 + 16 * i));
     return 0;
   },
-  [OPCODE.FUSE_GETATTR]: ({ disk }, { node }, out, at) => putAttrOut(out, at, attributesOf(known(disk, node))),
+  [OPCODE.FUSE_GETATTR]: ({ disk }, { node }, out, at) =>
+    putAttrOut(out, at, attributesOf(known(disk, node))),
   [OPCODE.FUSE_SETATTR]: setAttributes,
-  [OPCODE.FUSE_READLINK]: ({ disk }, { node }, out, at) => out.write(known(disk, node).target ?? '', at, 'utf8'),
+  [OPCODE.FUSE_READLINK]: ({ disk }, { node }, out, at) =>
+    out.write(known(disk, node).target ?? '', at, 'utf8'),
   [OPCODE.FUSE_SYMLINK](service, request, out, at) {
     const [name, target] = strings(request.body, 0);
     return answerEntry(create(service, request, name!, S_IFLNK | 0o777, 0, target), out, at);
@@ -218,7 +224,8 @@ function allocate({ disk }: Service, { node, body }: Request): number {
   const FALLOC_FL_KEEP_SIZE = 1;
   const FALLOC_FL_PUNCH_HOLE = 2;
   const FALLOC_FL_ZERO_RANGE = 16;
-  if ((mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) !== 0) throw new FileSystemError('EOPNOTSUPP');
+  if ((mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) !== 0)
+    throw new FileSystemError('EOPNOTSUPP');
   if (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) {
     const zeros = Math.min(length, inode.data!.size - from);
     if (zeros > 0) disk.write(inode, Buffer.alloc(zeros), from);

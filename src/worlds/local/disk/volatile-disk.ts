@@ -7,7 +7,7 @@ import { type PowerLoss, type Stamp, UnsyncedChanges } from '../../../core/fault
 import type { RandomStream } from '../../../core/world/random.ts';
 import { FileData } from './file-data.ts';
 import { FileSystemError } from './fuse.ts';
-import { S_IFDIR, type Inode, isDirectory, S_IFREG, S_IFMT, timeNow } from './inode.ts';
+import { type Inode, isDirectory, S_IFDIR, S_IFMT, S_IFREG, timeNow } from './inode.ts';
 
 /** The part of a disk's policy that is carried out here. The session delays syncs. */
 export type DiskFaults = Pick<DiskPolicy, 'eio' | 'full'>;

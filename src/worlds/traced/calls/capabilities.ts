@@ -1,11 +1,11 @@
 import { ERRNO } from '../kernel/errno.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import {
+  CAP_LAST_CAP,
   CAP_SETPCAP,
   type Capabilities,
   capability,
   isSubset,
-  CAP_LAST_CAP,
 } from '../kernel/users/capabilities.ts';
 import {
   has,
@@ -103,7 +103,9 @@ const PR_GET_SECUREBITS = 27;
 const PR_SET_SECUREBITS = 28;
 const PR_CAP_AMBIENT = 47;
 /** Changes of the ambient set that prctl(2) can make, and a question. */
-const [PR_CAP_AMBIENT_IS_SET, PR_CAP_AMBIENT_RAISE, PR_CAP_AMBIENT_LOWER, PR_CAP_AMBIENT_CLEAR_ALL] = [1, 2, 3, 4];
+const [PR_CAP_AMBIENT_IS_SET, PR_CAP_AMBIENT_RAISE, PR_CAP_AMBIENT_LOWER, PR_CAP_AMBIENT_CLEAR_ALL] = [
+  1, 2, 3, 4,
+];
 
 const SECUREBITS = 0xff;
 /** Each of them stands beside the bit that it locks. */

@@ -4,19 +4,19 @@ import { ChannelEnd } from '../descriptors/byte-channel.ts';
 import { type Description, eventsFor, POLLIN } from '../descriptors/description.ts';
 import { isSocket } from '../descriptors/socket.ts';
 import {
+  type FileWatcher,
+  IN_ACCESS,
   IN_ATTRIB,
   IN_CREATE,
   IN_DELETE,
-  type FileWatcher,
   IN_MODIFY,
   IN_MOVED_FROM,
   IN_MOVED_TO,
-  IN_ACCESS,
   Watcher,
 } from '../descriptors/watcher.ts';
 import { ERRNO } from '../kernel/errno.ts';
 import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
-import { SIGRTMAX, SIGIO, signalFrom } from '../kernel/signals.ts';
+import { SIGIO, SIGRTMAX, signalFrom } from '../kernel/signals.ts';
 
 // Kinds of owners (F_SETOWN_EX in fcntl(2)).
 const [F_OWNER_TID, F_OWNER_PID, F_OWNER_PGRP] = [0, 1, 2];
@@ -59,7 +59,8 @@ class IoSignals {
     const { kind, id } = this.owner;
     for (const process of [...this.machine.processes.values()]) {
       const thread = kind === F_OWNER_TID ? [...process.threads].find((one) => one.id === id) : undefined;
-      const isOwner = kind === F_OWNER_PGRP ? process.group === id : kind === F_OWNER_PID && process.id === id;
+      const isOwner =
+        kind === F_OWNER_PGRP ? process.group === id : kind === F_OWNER_PID && process.id === id;
       if (thread !== undefined || isOwner) process.signals.receive(signal, thread);
     }
   }
@@ -126,7 +127,8 @@ export function ioSignalCommand(thread: Thread): number | null {
   const { kind, id } = signals.owner;
   switch (command) {
     case F_SETOWN:
-      signals.owner = argument < 0 ? { kind: F_OWNER_PGRP, id: -argument } : { kind: F_OWNER_PID, id: argument };
+      signals.owner =
+        argument < 0 ? { kind: F_OWNER_PGRP, id: -argument } : { kind: F_OWNER_PID, id: argument };
       return 0;
     case F_GETOWN:
       return kind === F_OWNER_PGRP ? -id : id;

@@ -3,7 +3,7 @@ import { lookAt } from '../disk/look-at.ts';
 import { openState } from '../disk/open-state.ts';
 import { O_ACCMODE, O_PATH } from '../kernel/files/open-flags.ts';
 import type { Thread } from '../kernel/kernel.ts';
-import { CALL, AT_FDCWD } from '../trace/calls.ts';
+import { AT_FDCWD, CALL } from '../trace/calls.ts';
 
 /** Whether a descriptor that is not simulated is one of the real kernel's. */
 export function isOpen(thread: Thread, fd: number): boolean {

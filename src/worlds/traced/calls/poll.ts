@@ -1,5 +1,5 @@
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
-import { type Description, eventsFor, POLLNVAL, POLLIN, POLLOUT } from '../descriptors/description.ts';
+import { type Description, eventsFor, POLLIN, POLLNVAL, POLLOUT } from '../descriptors/description.ts';
 import { Epoll, EVENT_BYTES, EVENT_DATA } from '../descriptors/epoll.ts';
 import { CallError } from '../kernel/call-error.ts';
 import { ERRNO } from '../kernel/errno.ts';

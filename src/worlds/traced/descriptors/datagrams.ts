@@ -7,9 +7,9 @@ import {
 } from '../../sim/sockets/datagram-socket.ts';
 import { destinationOf, type NetworkStack } from '../../sim/sockets/network-stack.ts';
 import { ERRNO, errnoOf } from '../kernel/errno.ts';
-import { Description, POLLRDHUP, POLLERR, POLLIN, POLLOUT } from './description.ts';
-import { SHUT_RD, type Socket, SHUT_WR } from './socket.ts';
-import { anyAddress, type SocketAddress, AF_UNSPEC, writeSocketAddress } from './socket-address.ts';
+import { Description, POLLERR, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
+import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
+import { AF_UNSPEC, anyAddress, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 
 /** A socket of UDP. */
 export class DatagramDescription extends Description implements Socket {

@@ -17,8 +17,7 @@ const ALWAYS = POLLERR | POLLHUP | POLLNVAL;
 
 /** The events to report: those for which a descriptor is ready and that are wanted. */
 export function eventsFor(ready: number, wanted: number): number {
-  const all =
-    ready | ((ready & POLLIN) !== 0 ? POLLRDNORM : 0) | ((ready & POLLOUT) !== 0 ? POLLWRNORM : 0);
+  const all = ready | ((ready & POLLIN) !== 0 ? POLLRDNORM : 0) | ((ready & POLLOUT) !== 0 ? POLLWRNORM : 0);
   return all & (wanted | ALWAYS);
 }
 

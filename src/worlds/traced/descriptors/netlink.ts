@@ -74,7 +74,8 @@ export class NetlinkSocket extends Description implements Socket {
       this.answers.push(Buffer.concat(cards.map((card) => message(RTM_NEWLINK, link(card)))));
     else if (type === RTM_GETADDR)
       this.answers.push(Buffer.concat(cards.map((card) => message(RTM_NEWADDR, address(card)))));
-    if ([RTM_GETLINK, RTM_GETADDR, RTM_GETROUTE].includes(type)) this.answers.push(message(NLMSG_DONE, numbers(0)));
+    if ([RTM_GETLINK, RTM_GETADDR, RTM_GETROUTE].includes(type))
+      this.answers.push(message(NLMSG_DONE, numbers(0)));
     else this.answers.push(message(NLMSG_ERROR, numbers(ERRNO.EOPNOTSUPP), asked.subarray(0, NLMSG_HDRLEN)));
     this.changed();
     return bytes.length;
@@ -128,7 +129,16 @@ function link(card: NetworkCard): Buffer {
 /** `struct ifaddrmsg`, and the addresses. */
 function address(card: NetworkCard): Buffer {
   const RT_SCOPE_HOST = 254;
-  const head = Buffer.of(AF_INET, card.prefix, 0x80, card.name === 'lo' ? RT_SCOPE_HOST : 0, card.index, 0, 0, 0);
+  const head = Buffer.of(
+    AF_INET,
+    card.prefix,
+    0x80,
+    card.name === 'lo' ? RT_SCOPE_HOST : 0,
+    card.index,
+    0,
+    0,
+    0,
+  );
   return Buffer.concat([
     head,
     attribute(1, card.address),

@@ -1,9 +1,9 @@
 import { ERRNO } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
 import { ByteChannel, ChannelEnd } from './byte-channel.ts';
-import { POLLRDHUP, POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
+import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
 import type { Passage } from './passage.ts';
-import { SHUT_RD, type Socket, SHUT_WR } from './socket.ts';
+import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
 import { AF_UNIX, writeSocketAddress } from './socket-address.ts';
 
 // Kinds of sockets (socket(2)).

@@ -6,10 +6,10 @@ import type { Claim } from '../../sim/sockets/ports.ts';
 import type { Readiness, StreamSocket } from '../../sim/sockets/stream-socket.ts';
 import { ERRNO, errnoOf } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
-import { Description, POLLRDHUP, POLLERR, POLLHUP, POLLIN, POLLOUT } from './description.ts';
+import { Description, POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
 import { Passage } from './passage.ts';
-import { SHUT_RD, type Socket, SHUT_WR } from './socket.ts';
-import { anyAddress, type SocketAddress, AF_UNIX, writeSocketAddress } from './socket-address.ts';
+import { SHUT_RD, SHUT_WR, type Socket } from './socket.ts';
+import { AF_UNIX, anyAddress, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 
 const NOTHING = new Uint8Array(0);
 

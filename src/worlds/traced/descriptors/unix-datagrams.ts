@@ -1,10 +1,10 @@
 import { ERRNO } from '../kernel/errno.ts';
 import type { Identity } from '../kernel/users/credentials.ts';
-import { Description, POLLRDHUP, POLLIN, POLLOUT } from './description.ts';
+import { Description, POLLIN, POLLOUT, POLLRDHUP } from './description.ts';
 import type { Mailboxes } from './mailboxes.ts';
 import { Passage } from './passage.ts';
-import { type Socket, SHUT_WR } from './socket.ts';
-import { type SocketAddress, AF_UNIX, AF_UNSPEC, writeSocketAddress } from './socket-address.ts';
+import { SHUT_WR, type Socket } from './socket.ts';
+import { AF_UNIX, AF_UNSPEC, type SocketAddress, writeSocketAddress } from './socket-address.ts';
 
 /** Messages that wait for a socket at most, as a machine has it by default (`net.unix.max_dgram_qlen`). */
 const MAX_WAITING = 10;

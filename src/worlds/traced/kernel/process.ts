@@ -30,7 +30,7 @@ import { ProcessSignals } from './process-signals.ts';
 import { enforcedBy, type Limits, ResourceLimits } from './resource-limits.ts';
 import { releaseLocks } from './robust-list.ts';
 import type { Attachments } from './shared-memory.ts';
-import { WCOREFLAG, SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions } from './signals.ts';
+import { SIGALRM, SIGKILL, SIGPROF, SIGVTALRM, SignalActions, WCOREFLAG } from './signals.ts';
 import { LinuxThread } from './thread.ts';
 import { enforceProcessorLimit } from './time/processor-limit.ts';
 import { ProcessorTime } from './time/processor-time.ts';

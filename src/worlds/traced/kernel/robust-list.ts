@@ -19,7 +19,11 @@ export function releaseLocks(thread: Thread): void {
     return bytes.length < 8 ? 0 : Number(bytes.readBigInt64LE(0));
   };
   const [first, offset, underWay] = [word(head), word(head + 8), word(head + 16)];
-  for (let entry = first, i = 0; entry !== head && entry !== 0 && i < ROBUST_LIST_LIMIT; entry = word(plain(entry)), i++)
+  for (
+    let entry = first, i = 0;
+    entry !== head && entry !== 0 && i < ROBUST_LIST_LIMIT;
+    entry = word(plain(entry)), i++
+  )
     if (entry !== underWay) release(thread, plain(entry) + offset);
   if (underWay !== 0) release(thread, plain(underWay) + offset);
 }

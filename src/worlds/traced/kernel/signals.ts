@@ -109,8 +109,7 @@ export class PendingSignals {
 
   /** Adds a signal. False: the same one waits already, and counts for both. */
   add(signal: Signal): boolean {
-    if (signal.number < SIGRTMIN && this.signals.some(({ number }) => number === signal.number))
-      return false;
+    if (signal.number < SIGRTMIN && this.signals.some(({ number }) => number === signal.number)) return false;
     this.signals.push(signal);
     return true;
   }

@@ -4,7 +4,7 @@ import { StreamDescription } from '../descriptors/stream.ts';
 import type { DescriptorTable } from '../descriptors/table.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
 import type { PathQuestion } from '../trace/stat-cache.ts';
-import { POLLOUT as MOST, NONE, OUTGOING_BYTES } from '../trace/syscall-fast-path.ts';
+import { WRITABLE as MOST, NONE, OUTGOING_BYTES } from '../trace/syscall-fast-path.ts';
 
 /** In one stretch of so many, each call that moves data stops the program after all: else some schedules would never be seen. */
 export const PLAIN = 8;

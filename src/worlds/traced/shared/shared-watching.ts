@@ -4,10 +4,10 @@ import type { Inode } from '../../node/files/inode.ts';
 import { lookup } from '../../node/files/lookup.ts';
 import { reportChange } from '../calls/files/watching.ts';
 import {
+  type FileWatcher,
   IN_ATTRIB,
   IN_CREATE,
   IN_DELETE,
-  type FileWatcher,
   IN_MODIFY,
   IN_MOVED_FROM,
   IN_MOVED_TO,

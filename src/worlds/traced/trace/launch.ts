@@ -5,7 +5,7 @@ import { type Limits, RLIM_INFINITY } from '../kernel/resource-limits.ts';
 import type { Credentials } from '../kernel/users/credentials.ts';
 import type { Instruction } from '../processors/processor.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
-import { CALL, AT_FDCWD } from './calls.ts';
+import { AT_FDCWD, CALL } from './calls.ts';
 import { type ClockPatch, clockPatch } from './clock-page.ts';
 import { answerOwnCalls, type MapCode } from './fast-path-code.ts';
 import { callFilter } from './filter.ts';

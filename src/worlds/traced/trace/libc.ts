@@ -1,6 +1,6 @@
 import { openKoffi } from '../../../core/runtime/koffi.ts';
 import type { ResourceLimit } from '../kernel/resource-limits.ts';
-import { CALL, AT_FDCWD } from './calls.ts';
+import { AT_FDCWD, CALL } from './calls.ts';
 
 /** Errors by their numbers (errno(3)). */
 export const ESRCH = 3;
@@ -38,7 +38,9 @@ const statPath: (call: number, folder: number, path: string, into: Uint8Array, f
 /** Fills a `struct stat` with the attributes of a file. Gives 0, or an error as the kernel does: -2 for ENOENT. */
 export function attributesOf(path: string, followsLink: boolean, into: Uint8Array): number {
   const AT_SYMLINK_NOFOLLOW = 0x100;
-  const result = Number(statPath(CALL.newfstatat, AT_FDCWD, path, into, followsLink ? 0 : AT_SYMLINK_NOFOLLOW));
+  const result = Number(
+    statPath(CALL.newfstatat, AT_FDCWD, path, into, followsLink ? 0 : AT_SYMLINK_NOFOLLOW),
+  );
   return result === 0 ? 0 : -koffi.errno();
 }
 

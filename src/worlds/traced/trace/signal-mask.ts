@@ -50,7 +50,9 @@ export function changeMask(tracee: Tracee): boolean {
     return true;
   }
   const signals = given.readBigUInt64LE(0);
-  const after = { [SIG_BLOCK]: before | signals, [SIG_UNBLOCK]: before & ~signals, [SIG_SETMASK]: signals }[how];
+  const after = { [SIG_BLOCK]: before | signals, [SIG_UNBLOCK]: before & ~signals, [SIG_SETMASK]: signals }[
+    how
+  ];
   if (set !== 0 && after !== undefined) {
     tracee.alsoBlocked = after & NEVER_BLOCKED;
     mask.writeBigUInt64LE(after & ~NEVER_BLOCKED, 0);

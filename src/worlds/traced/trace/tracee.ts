@@ -90,7 +90,13 @@ export class Tracee {
   /** Takes hold of a process that runs, and stops it. */
   seize(): void {
     const options =
-      PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACECLONE | PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_EXITKILL;
+      PTRACE_O_TRACESYSGOOD |
+      PTRACE_O_TRACEFORK |
+      PTRACE_O_TRACEVFORK |
+      PTRACE_O_TRACECLONE |
+      PTRACE_O_TRACEEXEC |
+      PTRACE_O_TRACESECCOMP |
+      PTRACE_O_EXITKILL;
     if (Number(ptrace(PTRACE_SEIZE, this.tid, 0, options)) !== 0)
       throw new Error('ptrace is refused: another program can not be traced here');
     ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);

@@ -27,7 +27,10 @@ function request(opcode: number, node: number, body: Buffer): Buffer {
 }
 
 test('a request is read back, and what follows it in the buffer is not', () => {
-  const bytes = Buffer.concat([request(OPCODE.FUSE_LOOKUP, 2 ** 40, Buffer.from('name\0')), Buffer.from('rest')]);
+  const bytes = Buffer.concat([
+    request(OPCODE.FUSE_LOOKUP, 2 ** 40, Buffer.from('name\0')),
+    Buffer.from('rest'),
+  ]);
   const { opcode, unique, node, uid, gid, body } = decodeRequest(bytes);
   expect({ opcode, unique, node, uid, gid }).toEqual({
     ...{ opcode: OPCODE.FUSE_LOOKUP, unique: 0xffff_ffff_0000_0001n, node: 2 ** 40, uid: 1000, gid: 1001 },

@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest';
 import { tornBytes } from '../../../../src/core/faults/disk.ts';
 import type { UnsyncedFate } from '../../../../src/core/faults/fault.ts';
 import { type RandomStream, randomOf } from '../../../../src/core/world/random.ts';
-import { S_IFDIR, type Inode, isDirectory, S_IFREG } from '../../../../src/worlds/local/disk/inode.ts';
+import { type Inode, isDirectory, S_IFDIR, S_IFREG } from '../../../../src/worlds/local/disk/inode.ts';
 import { VolatileDisk } from '../../../../src/worlds/local/disk/volatile-disk.ts';
 
 const MEMORY = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();

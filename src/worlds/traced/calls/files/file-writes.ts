@@ -6,7 +6,7 @@ import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { O_ACCMODE, O_APPEND, O_DSYNC, O_RDWR, O_SYNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
 import { type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
-import { RLIMIT_FSIZE, RLIM_INFINITY } from '../../kernel/resource-limits.ts';
+import { RLIM_INFINITY, RLIMIT_FSIZE } from '../../kernel/resource-limits.ts';
 import { SIGXFSZ, signalFrom } from '../../kernel/signals.ts';
 import { identityOf } from '../../kernel/users/credentials.ts';
 import { CALL } from '../../trace/calls.ts';
@@ -58,7 +58,8 @@ const LONGEST_FILE = 2 ** 44;
 export function roomBelowLimit({ process }: Thread, begin: number): number {
   const { soft } = process.limits.get(RLIMIT_FSIZE)!;
   const limit = soft === RLIM_INFINITY ? LONGEST_FILE : Number(soft);
-  if (begin >= limit && soft !== RLIM_INFINITY) process.signals.receive(signalFrom(identityOf(process), SIGXFSZ));
+  if (begin >= limit && soft !== RLIM_INFINITY)
+    process.signals.receive(signalFrom(identityOf(process), SIGXFSZ));
   return Math.max(0, Math.min(limit, LONGEST_FILE) - begin);
 }
 

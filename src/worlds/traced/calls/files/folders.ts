@@ -23,7 +23,11 @@ const readLink =
       thread.put(thread.argument(place + 1), part);
       return part.length;
     }
-    const length = thread.native({ ...realPaths(thread, place), [place + 1]: ROOM_AT, [place + 2]: PATH_MAX });
+    const length = thread.native({
+      ...realPaths(thread, place),
+      [place + 1]: ROOM_AT,
+      [place + 2]: PATH_MAX,
+    });
     if (length < 0) return length;
     const real = thread.read(ROOM_AT, length).toString();
     // Pipes and sockets have numbers, too: pipe:[4026]

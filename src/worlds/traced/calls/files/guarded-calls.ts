@@ -3,18 +3,18 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import {
   O_ACCMODE,
   O_CREAT,
-  O_TRUNC,
   O_EXCL,
   O_NOATIME,
   O_PATH,
   O_RDWR,
   O_TMPFILE,
+  O_TRUNC,
   O_WRONLY,
 } from '../../kernel/files/open-flags.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { CAP_DAC_OVERRIDE, CAP_FOWNER } from '../../kernel/users/capabilities.ts';
 import { has } from '../../kernel/users/credentials.ts';
-import { X_OK, R_OK, W_OK } from '../../kernel/users/permissions.ts';
+import { R_OK, W_OK, X_OK } from '../../kernel/users/permissions.ts';
 import { CALL, type CallName, numbersOf } from '../../trace/calls.ts';
 import { Permissions, type Target } from './permissions.ts';
 import { UTIME_NOW } from './set-times.ts';

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { isWritable, lookAt, lookBehind } from '../../disk/look-at.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { O_ACCMODE, O_CREAT, O_TRUNC, O_TMPFILE, O_WRONLY } from '../../kernel/files/open-flags.ts';
+import { O_ACCMODE, O_CREAT, O_TMPFILE, O_TRUNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
 import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';

@@ -6,15 +6,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { CAP_CHOWN, CAP_FSETID } from '../../kernel/users/capabilities.ts';
 import { asRealUser, has, isMember, UNCHANGED } from '../../kernel/users/credentials.ts';
-import {
-  X_OK,
-  type Ownership,
-  owns,
-  R_OK,
-  S_ISGID,
-  S_ISUID,
-  W_OK,
-} from '../../kernel/users/permissions.ts';
+import { type Ownership, owns, R_OK, S_ISGID, S_ISUID, W_OK, X_OK } from '../../kernel/users/permissions.ts';
 import type { Handler } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
 import { idAt } from '../users.ts';

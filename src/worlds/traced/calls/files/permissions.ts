@@ -9,14 +9,7 @@ import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import { CAP_SYS_PTRACE } from '../../kernel/users/capabilities.ts';
 import { has } from '../../kernel/users/credentials.ts';
 import type { RealFile } from '../../kernel/users/file-owners.ts';
-import {
-  X_OK,
-  mayAccess,
-  mayRemove,
-  type Ownership,
-  owns,
-  W_OK,
-} from '../../kernel/users/permissions.ts';
+import { mayAccess, mayRemove, type Ownership, owns, W_OK, X_OK } from '../../kernel/users/permissions.ts';
 import { foundPath } from './real-paths.ts';
 
 /** A file to which a path leads; `about`: null where there is none. */

@@ -4,7 +4,7 @@ import type { ChangeOfFile } from '../../disk/copies.ts';
 import { O_CREAT, O_EXCL, O_NOFOLLOW } from '../../kernel/files/open-flags.ts';
 import type { FoundPath } from '../../kernel/files/paths.ts';
 import type { Thread } from '../../kernel/kernel.ts';
-import { CALL, numbersOf, AT_FDCWD } from '../../trace/calls.ts';
+import { AT_FDCWD, CALL, numbersOf } from '../../trace/calls.ts';
 import type { PathQuestion } from '../../trace/stat-cache.ts';
 
 /** Calls whose paths each lead from the folder that the argument before them names. */

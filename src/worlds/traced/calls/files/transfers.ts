@@ -142,7 +142,9 @@ export const TRANSFER_CALLS: Answers = {
     if (!isPipe(from) && !isPipe(to)) return ERRNO.EINVAL;
     if (appends(thread, to) || (isPipe(from) && channelOf(from) === channelOf(to))) return ERRNO.EINVAL;
     if ((isPipe(from) && from.offsetAt !== 0) || (isPipe(to) && to.offsetAt !== 0)) return ERRNO.ESPIPE;
-    return transfer(thread, from, to, thread.argument(4), { waits: (thread.int(5) & SPLICE_F_NONBLOCK) === 0 });
+    return transfer(thread, from, to, thread.argument(4), {
+      waits: (thread.int(5) & SPLICE_F_NONBLOCK) === 0,
+    });
   },
   tee(thread) {
     const from = endOf(thread, thread.int(0), 0, 'reads');

@@ -2,6 +2,8 @@ import { readdirSync, readlinkSync, realpathSync, type Stats, statSync } from 'n
 import { basename, dirname, join } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import {
+  type FileWatcher,
+  IN_ACCESS,
   IN_ALL_EVENTS,
   IN_ATTRIB,
   IN_CLOSE_NOWRITE,
@@ -9,21 +11,19 @@ import {
   IN_CREATE,
   IN_DELETE,
   IN_DELETE_SELF,
-  type FileWatcher,
-  IN_ONLYDIR,
+  IN_DONT_FOLLOW,
   IN_ISDIR,
   IN_MODIFY,
   IN_MOVED_FROM,
   IN_MOVED_TO,
-  IN_DONT_FOLLOW,
+  IN_ONLYDIR,
   IN_OPEN,
-  IN_ACCESS,
   Watcher,
 } from '../../descriptors/watcher.ts';
 import { lookAt, lookBehind } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { O_ACCMODE, O_CREAT, O_TRUNC, O_PATH } from '../../kernel/files/open-flags.ts';
+import { O_ACCMODE, O_CREAT, O_PATH, O_TRUNC } from '../../kernel/files/open-flags.ts';
 import { type Kernel, type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
 import { CALL, type CallName, numbersOf } from '../../trace/calls.ts';
 import { standIn } from '../descriptors.ts';
@@ -248,7 +248,11 @@ const CHANGES: Readonly<Partial<Record<CallName, Change>>> = {
     ftruncate: byDescriptor(IN_MODIFY),
     close: byDescriptor(IN_CLOSE_WRITE, IN_CLOSE_NOWRITE),
   },
-  ...{ fallocate: byDescriptor(IN_MODIFY), pwritev2: byDescriptor(IN_MODIFY), preadv2: byDescriptor(IN_ACCESS) },
+  ...{
+    fallocate: byDescriptor(IN_MODIFY),
+    pwritev2: byDescriptor(IN_MODIFY),
+    preadv2: byDescriptor(IN_ACCESS),
+  },
   ...{ sendfile: transfer(1, 0), splice: transfer(0, 2), copy_file_range: transfer(0, 2) },
   ...{ utimes: setTimes(0, 1), futimesat: setTimes(1, 2), utimensat: setTimes(1, 2) },
   fchmod: byDescriptor(IN_ATTRIB),

@@ -83,7 +83,8 @@ function waitForAny(thread: Thread): Outcome {
   }
   if (futexes.isWaiting(thread)) return WAITS;
   const [count, until, clock] = [thread.argument(1), thread.argument(3), thread.int(4)];
-  if (thread.int(2) !== 0 || count < 1 || count > FUTEX_WAITV_MAX || thread.argument(0) === 0) return ERRNO.EINVAL;
+  if (thread.int(2) !== 0 || count < 1 || count > FUTEX_WAITV_MAX || thread.argument(0) === 0)
+    return ERRNO.EINVAL;
   const time = until === 0 ? null : thread.copy(until, 16);
   if (time !== null && (!isTime(time) || (clock !== 0 && clock !== 1))) return ERRNO.EINVAL;
   const all = thread.copy(thread.argument(0), WORD_BYTES * count);
@@ -105,7 +106,11 @@ function wordAt(entry: Buffer): Word {
   const [address, flags] = [Number(entry.readBigUInt64LE(8)), entry.readUInt32LE(16)];
   const isKnown = (flags & ~FUTEX_PRIVATE_FLAG) === FUTEX_32 && (flags & FUTEX2_SIZE_MASK) === FUTEX_32;
   if (!isKnown || entry.readUInt32LE(20) !== 0 || address % 4 !== 0) throw new CallError(ERRNO.EINVAL);
-  return { address, expected: Number(entry.readBigUInt64LE(0)) | 0, isPrivate: (flags & FUTEX_PRIVATE_FLAG) !== 0 };
+  return {
+    address,
+    expected: Number(entry.readBigUInt64LE(0)) | 0,
+    isPrivate: (flags & FUTEX_PRIVATE_FLAG) !== 0,
+  };
 }
 
 function wait(thread: Thread, isPrivate: boolean): Outcome {

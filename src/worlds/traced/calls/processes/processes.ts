@@ -29,7 +29,8 @@ const CLONE_UNTRACED = 0x800000;
 
 const clone: Handler = (thread) => {
   const { process, tracee } = thread;
-  const flags = thread.call === CALL.clone ? thread.argument(0) : thread.call === CALL.vfork ? CLONE_VFORK : 0;
+  const flags =
+    thread.call === CALL.clone ? thread.argument(0) : thread.call === CALL.vfork ? CLONE_VFORK : 0;
   const { registers, layout } = PROCESSOR;
   const [inParent, inChild] = [thread.argument(2), thread.argument(layout.childId)];
   const before = new Registers().copy(tracee.registers);

@@ -6,9 +6,9 @@ import { RLIMIT_SIGPENDING } from '../../kernel/resource-limits.ts';
 import {
   bitOf,
   CODE,
-  SIGRTMIN,
-  SIGRTMAX,
   SIGCONT,
+  SIGRTMAX,
+  SIGRTMIN,
   type Signal,
   signalFrom,
   UNBLOCKABLE,

@@ -2,7 +2,7 @@ import { isVersion6 } from '../../../sim/sockets/address.ts';
 import { type Datagram, type Marks, UNMARKED } from '../../../sim/sockets/datagram-socket.ts';
 import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Socket } from '../../descriptors/socket.ts';
-import { bytesOfAddress, AF_INET, AF_INET6, AF_UNIX } from '../../descriptors/socket-address.ts';
+import { AF_INET, AF_INET6, AF_UNIX, bytesOfAddress } from '../../descriptors/socket-address.ts';
 import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import { USER } from '../../kernel/user.ts';
 import type { Identity } from '../../kernel/users/credentials.ts';

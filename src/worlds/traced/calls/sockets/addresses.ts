@@ -5,10 +5,10 @@ import type { Socket } from '../../descriptors/socket.ts';
 import {
   AF_INET,
   AF_INET6,
-  readSocketAddress,
-  type SocketAddress,
   AF_UNIX,
   AF_UNSPEC,
+  readSocketAddress,
+  type SocketAddress,
 } from '../../descriptors/socket-address.ts';
 import { lookAt } from '../../disk/look-at.ts';
 import { CallError } from '../../kernel/call-error.ts';
@@ -51,7 +51,9 @@ export function neededAddress(thread: Thread, { family }: Socket): SocketAddress
   const shortest = length < 2 ? 2 : (SHORTEST.get(thread.copy(address, 2).readUInt16LE(0)) ?? 0);
   if (length < shortest) throw new CallError(ERRNO.EINVAL);
   const fits =
-    given?.family === family || given?.family === AF_UNSPEC || (family === AF_INET6 && given?.family === AF_INET);
+    given?.family === family ||
+    given?.family === AF_UNSPEC ||
+    (family === AF_INET6 && given?.family === AF_INET);
   if (given !== null && fits) return given;
   throw new CallError(family === AF_UNIX ? ERRNO.EINVAL : ERRNO.EAFNOSUPPORT);
 }

@@ -2,13 +2,13 @@ import { DatagramDescription } from '../../descriptors/datagrams.ts';
 import type { Description } from '../../descriptors/description.ts';
 import { PairedSocket, SOCK_STREAM } from '../../descriptors/paired-socket.ts';
 import type { Socket } from '../../descriptors/socket.ts';
-import { type SocketAddress, AF_UNIX } from '../../descriptors/socket-address.ts';
+import { AF_UNIX, type SocketAddress } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { waitToRead, writeTo } from '../files/bytes.ts';
-import { after, inOnePiece, UIO_MAXIOV, type Piece, pieces, roomOf, scatter } from '../files/pieces.ts';
+import { after, inOnePiece, type Piece, pieces, roomOf, scatter, UIO_MAXIOV } from '../files/pieces.ts';
 import type { Answers } from '../handler.ts';
 import { missPart } from '../refusals.ts';
 import { timeoutAt, within } from '../time-outs.ts';
@@ -16,7 +16,7 @@ import { describeMessage, markNext } from './about-messages.ts';
 import { addressAt, giveAddress, isMissing } from './addresses.ts';
 import { ControlWriter } from './control-messages.ts';
 import { ofSocket } from './of-socket.ts';
-import { passedDescriptors, MSG_CMSG_CLOEXEC, takeDescriptors } from './passing.ts';
+import { MSG_CMSG_CLOEXEC, passedDescriptors, takeDescriptors } from './passing.ts';
 
 // Flags of messages (recv(2), send(2)).
 const MSG_OOB = 0x1;
@@ -32,7 +32,9 @@ const MSG_NOSIGNAL = 0x4000;
 
 /** Whether a socket carries a stream of bytes, and not messages, of which each read takes one. */
 function isStream(socket: Socket): boolean {
-  return socket instanceof StreamDescription || (socket instanceof PairedSocket && socket.kind === SOCK_STREAM);
+  return (
+    socket instanceof StreamDescription || (socket instanceof PairedSocket && socket.kind === SOCK_STREAM)
+  );
 }
 
 /** Receives a datagram, or bytes of a stream, according to the flags of recv(2). */

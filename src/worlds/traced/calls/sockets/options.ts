@@ -38,7 +38,8 @@ export const SOCKET_OPTION_CALLS: Answers = {
       return give(thread, Buffer.alloc(TCP_INFO_BYTES).fill(socket.state, 0, 1));
     }
     if (thread.int(1) !== SOL_SOCKET) return PASS_THROUGH;
-    if (option === SO_PEERCRED && socket.family === AF_UNIX) return give(thread, bytesOfIdentity(socket.peer));
+    if (option === SO_PEERCRED && socket.family === AF_UNIX)
+      return give(thread, bytesOfIdentity(socket.peer));
     if (BUFFERS.includes(option)) {
       // The real kernel would answer by the settings of the real machine.
       const usual = socket instanceof StreamDescription && socket.family !== AF_UNIX ? TCP_BUFFER : BUFFER;

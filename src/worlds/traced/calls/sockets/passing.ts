@@ -6,7 +6,7 @@ import { PassedFile } from '../../descriptors/passed-file.ts';
 import { isSocket, type Socket } from '../../descriptors/socket.ts';
 import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { O_CLOEXEC, O_CREAT, O_TRUNC, O_RDWR } from '../../kernel/files/open-flags.ts';
+import { O_CLOEXEC, O_CREAT, O_RDWR, O_TRUNC } from '../../kernel/files/open-flags.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
 import { openReal } from '../open-descriptor.ts';

@@ -5,7 +5,7 @@ import { POLLIN } from '../../descriptors/description.ts';
 import { AF_NETLINK, NetlinkSocket } from '../../descriptors/netlink.ts';
 import { SOCK_DGRAM, SOCK_SEQPACKET, SOCK_STREAM } from '../../descriptors/paired-socket.ts';
 import type { Socket } from '../../descriptors/socket.ts';
-import { AF_INET, AF_INET6, isWithin, AF_UNIX, AF_UNSPEC } from '../../descriptors/socket-address.ts';
+import { AF_INET, AF_INET6, AF_UNIX, AF_UNSPEC, isWithin } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
 import { UnixDatagrams } from '../../descriptors/unix-datagrams.ts';
 import { lookAt } from '../../disk/look-at.ts';
@@ -13,7 +13,7 @@ import { ERRNO } from '../../kernel/errno.ts';
 import { networkCards } from '../../kernel/interfaces.ts';
 import type { Outcome, Thread } from '../../kernel/kernel.ts';
 import { W_OK } from '../../kernel/users/permissions.ts';
-import { CALL, AT_FDCWD } from '../../trace/calls.ts';
+import { AT_FDCWD, CALL } from '../../trace/calls.ts';
 import { standIn } from '../descriptors.ts';
 import { waitToRead, waitToWrite } from '../files/bytes.ts';
 import { checkPath } from '../files/guarded-calls.ts';
@@ -31,7 +31,9 @@ const accept = (flags: number | null): Handler =>
     const wanted = flags === null ? 0 : thread.int(flags);
     const hasConnection = socket.isListening && (socket.ready & POLLIN) !== 0;
     // Without a free descriptor the connection stays in the queue.
-    const fd = hasConnection ? thread.native({ 0: socket.family, 1: SOCK_STREAM | wanted, 2: 0 }, CALL.socket) : 0;
+    const fd = hasConnection
+      ? thread.native({ 0: socket.family, 1: SOCK_STREAM | wanted, 2: 0 }, CALL.socket)
+      : 0;
     if (fd < 0) return fd;
     const accepted = socket.accept();
     if (typeof accepted === 'number')

@@ -1,7 +1,7 @@
 import { SECOND } from '../../../../core/world/nanos.ts';
 import { SIGXCPU } from '../../trace/tracee.ts';
 import type { Process } from '../kernel.ts';
-import { RLIMIT_CPU, RLIM_INFINITY } from '../resource-limits.ts';
+import { RLIM_INFINITY, RLIMIT_CPU } from '../resource-limits.ts';
 import { CODE, SIGKILL, signalFrom } from '../signals.ts';
 
 /** Kills a process at the hard limit of its processor time. From the soft limit on it gets SIGXCPU each second until then. */

@@ -189,7 +189,8 @@ export function forProgram(now: Credentials, given: GivenIds, isBound: boolean):
   const { user, group, capabilities: before } = now;
   let effectiveUser = (isBound ? null : given.user) ?? user.effective;
   let effectiveGroup = (isBound ? null : given.group) ?? group.effective;
-  const isPrivileged = (now.securebits & SECBIT_NOROOT) === 0 && (effectiveUser === ROOT || user.real === ROOT);
+  const isPrivileged =
+    (now.securebits & SECBIT_NOROOT) === 0 && (effectiveUser === ROOT || user.real === ROOT);
   const isEffective = isPrivileged && effectiveUser === ROOT;
   let permitted = isPrivileged ? before.bounding | before.inheritable : 0n;
   const isOther = effectiveUser !== user.real || effectiveGroup !== group.real;

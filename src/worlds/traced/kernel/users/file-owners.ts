@@ -122,7 +122,8 @@ function listIn(folder: string, list: string): ReadonlyMap<string, Ownership> {
       if (line === '') continue;
       const [path, user, group, mode] = JSON.parse(line) as Entry;
       const about = lstatSync(join(folder, path), { throwIfNoEntry: false });
-      if (about !== undefined) owners.set(keyOf(about), { user, group, mode: (mode ?? about.mode) & ALLPERMS });
+      if (about !== undefined)
+        owners.set(keyOf(about), { user, group, mode: (mode ?? about.mode) & ALLPERMS });
     }
   });
   LISTED.set(list, owners);

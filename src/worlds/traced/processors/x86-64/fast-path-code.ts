@@ -4,6 +4,7 @@ import {
   HEADER,
   INCOMING_AT,
   MAX_WRITTEN,
+  NONE,
   OUTGOING_AT,
   OUTGOING_BYTES,
   OWN_CALLS_AT,
@@ -22,9 +23,6 @@ const SAVED = 4 * (WORDS.writable + WRITABLE + 1);
 
 /** The offset from r11 of a word in the shared memory. */
 const word = (name: keyof typeof WORDS) => 4 * WORDS[name];
-
-/** A value that no file descriptor has. */
-const NONE = -(2 ** 31);
 
 /**
  * Code in the place of a `syscall`, which answers the call within the program where it can (`syscall-fast-path.ts`). System V AMD64 ABI: a `syscall` overwrites rcx and r11. Only one thread of a machine runs at
