@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { fingerprint } from '../../../histories/fingerprint.ts';
-import { SERVERS } from '../../../src/worlds/hosts/virtual-time/traced/servers.ts';
+import { SERVERS } from '../../../src/worlds/hosts/installed-programs/servers.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { placeOf } from '../../../src/worlds/local/programs/required.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';

@@ -20,7 +20,7 @@ import { type Mount, surrounded } from './surroundings.ts';
 const ASK_EVERY = 50;
 const READY_WITHIN = 60_000;
 
-export interface LifeOptions {
+export interface ProcessInstanceOptions {
   readonly site: NodeSite;
   readonly program: HostProgram;
   readonly mounts: readonly Mount[];
@@ -39,7 +39,7 @@ export class ProcessInstance {
   readonly processes: NodeProcesses;
   /** Whether a fault has ended it, so that a start brings it back. */
   isKilled = false;
-  private readonly options: LifeOptions;
+  private readonly options: ProcessInstanceOptions;
   /** All that it has printed. */
   readonly log: ProcessLog;
   private exit: UnexpectedExit | null = null;
@@ -49,7 +49,7 @@ export class ProcessInstance {
   private end!: (exit: UnexpectedExit | null) => void;
   private waiting = 0;
 
-  constructor(options: LifeOptions) {
+  constructor(options: ProcessInstanceOptions) {
     this.options = options;
     const { site, program, group, namespace, logs } = options;
     const environment = { ...options.environment, [PROGRAM_MARK]: options.mark };
@@ -60,7 +60,11 @@ export class ProcessInstance {
         this.output && resolve(this.output.end(program.name, site.id, exit, this.log.file));
     });
     this.processes = new NodeProcesses({
-      ...{ site, group, namespace, environment, logs },
+      site,
+      group,
+      namespace,
+      environment,
+      logs,
       findCommand: commandsWith([]),
       user: program.user,
       onExit: (exit) => {
@@ -93,13 +97,9 @@ export class ProcessInstance {
     this.exit = null;
     this.isKilled = false;
     this.log.beginLife();
-    this.processes.start([
-      {
-        ...{ name, env },
-        command:
-          user === undefined ? surrounded(command, site, mounts, project?.folder ?? site.home) : command,
-      },
-    ]);
+    const folder = project?.folder ?? (program.runsInData ? site.data : site.home);
+    const whole = user === undefined ? surrounded(command, site, mounts, folder) : command;
+    this.processes.start([{ name, env, command: whole }]);
   }
 
   async kill(): Promise<boolean> {
@@ -128,7 +128,7 @@ export class ProcessInstance {
   private async untilReady(): Promise<void> {
     const { site, program } = this.options;
     const { ready, readyWithin = READY_WITHIN } = program;
-    const patience = new Deadline(readyWithin);
+    const deadline = new Deadline(readyWithin);
     let answer = '';
     const calm = new Calm();
     while (!this.isKilled) {
@@ -149,7 +149,7 @@ export class ProcessInstance {
         const pids = processesMarked(`${PROGRAM_MARK}=${this.options.mark}`);
         if (isListening(pids) || calm.has(pids)) return;
       }
-      if (patience.isOver)
+      if (deadline.isOver)
         throw new Error(
           `${program.name} on ${site.id} was not ready within ${readyWithin / 1e3} s${answer === '' ? '' : `: ${answer}`}`,
         );

@@ -10,6 +10,8 @@ export interface HostProgram {
   readonly user?: string | undefined;
   /** The project to which it belongs, and its working directory there. */
   readonly project?: { readonly root: string; readonly folder: string } | undefined;
+  /** Whether its working directory is the host's data directory, which disk faults hit, and not its home. Ignored with `user`. */
+  readonly runsInData?: boolean;
   /** A test waits for its end, so nothing starts it again. */
   readonly isCommand?: boolean;
   /** Makes what it needs before its first start. `run` runs a command on the host. */

@@ -1,13 +1,17 @@
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { UsageError } from '../../../../core/errors/usage-error.ts';
 import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts';
 import { own } from '../../../../core/world/own.ts';
+import type { NodeSite } from '../../../../core/world/process-deployment.ts';
 import type { HostProgram } from '../../../local/hosts/program.ts';
+import { howToGet } from '../../../local/programs/missing.ts';
+import { placeOf } from '../../../local/programs/required.ts';
+import { refuseOutOfReach } from '../../../local/programs/within-reach.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
+import { SERVERS, type ServerRecipe } from '../../installed-programs/servers.ts';
 import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
 import { pathOfTests } from '../../installed-programs/test-path.ts';
-import { SERVERS } from './servers.ts';
 
 /** Finds the program for `start(...)`: a file beside the test, a server by its name, or any program of this machine. */
 export function programFor(asked: ProgramToStart, started: StartedPrograms): HostProgram {
@@ -24,7 +28,7 @@ function find(asked: ProgramToStart, started: StartedPrograms): HostProgram {
   const server = own(SERVERS, file);
   if (server !== undefined) {
     started.addCommand(file, [], folder);
-    return server(asked);
+    return serverProgram(server, asked);
   }
   const found = commandFor(file, args, folder);
   if (typeof found === 'string') throw new UsageError(found);
@@ -34,6 +38,26 @@ function find(asked: ProgramToStart, started: StartedPrograms): HostProgram {
     env: { PATH: pathOfTests(folder).join(delimiter), ...env },
     project: { root: projectOf(folder), folder },
     command: () => found.command,
+  };
+}
+
+function serverProgram(recipe: ServerRecipe, { file, args, env }: ProgramToStart): HostProgram {
+  const { program, user, ready, files = {} } = recipe;
+  const binary = placeOf(program);
+  if (binary === null) throw new UsageError(howToGet([program]));
+  if (user !== undefined) refuseOutOfReach([program], user);
+  const directoriesOf = ({ data, home }: NodeSite) => ({ data, home, sockets: home });
+  return {
+    name: file,
+    user,
+    ready,
+    runsInData: true,
+    command: (site) => [binary, ...recipe.args(directoriesOf(site)), ...args],
+    async prepare(site, run) {
+      for (const [name, text] of Object.entries(files)) writeFileSync(join(site.home, name), text);
+      const setup = recipe.setup?.(binary, directoriesOf(site), env);
+      if (setup !== undefined) await run(setup.command);
+    },
   };
 }
 

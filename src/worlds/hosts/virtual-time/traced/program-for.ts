@@ -8,7 +8,8 @@ import type { ProgramToRun } from '../../../node/process/program.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import { HOME, SHARED_HOME, type TracedProgram } from '../../../traced/traced-host.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
-import { SERVERS } from './servers.ts';
+import { SERVERS } from '../../installed-programs/servers.ts';
+import { FAST_START, installServer } from './servers.ts';
 
 /**
  * Finds the program for `start(...)`: a file beside the test, a server by its name, or any program of this machine. A text says why there is none, and
@@ -30,8 +31,8 @@ export function programFor(
   if (server !== undefined) {
     const binary = placeOf(server.program);
     if (binary === null) return howToGet([server.program]);
-    const settings = separateKernels ? [] : (server.settings ?? []);
-    const started = server.prepare(binary, [...settings, ...args], env, files);
+    const settings = separateKernels ? [] : (own(FAST_START, file) ?? []);
+    const started = [...installServer(server, binary, env, files), ...settings, ...args];
     return { file, args, cwd: home, env: surroundings, command: [binary, ...started], ready: server.ready };
   }
   const found = commandFor(file, args, cwd, path);

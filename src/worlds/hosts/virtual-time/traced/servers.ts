@@ -1,50 +1,34 @@
-import { writeFileSync } from 'node:fs';
-import type { ServerBinary } from '../../../../core/world/process-deployment.ts';
-import { POSTGRES } from '../../../servers/postgres.ts';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
-import { MQTT, READY, REDIS } from '../../installed-programs/servers.ts';
-import { placeDatabase } from './postgres-files.ts';
+import { placeMade } from '../../../traced/made-folder.ts';
+import type { ServerDirectories, ServerRecipe } from '../../installed-programs/servers.ts';
 
-/** A server that a test starts by its name, as it is installed on this machine. */
-export interface Server {
-  readonly program: ServerBinary;
-  /** Text that it prints once it takes requests. */
-  readonly ready: string;
-  /** Arguments that let it start with fewer system calls, and change nothing that clients can see. They are left out under `Semantics.separateKernels`. */
-  readonly settings?: readonly string[];
-  /** Puts its files on a machine that hasn't them yet, and gives all its arguments, those of the test included. */
-  prepare(
-    binary: string,
-    args: readonly string[],
-    env: Readonly<Record<string, string>>,
-    files: MachineFiles,
-  ): readonly string[];
-}
+const DIRECTORIES: ServerDirectories = { data: '/node/data', home: '/node/home', sockets: '/tmp' };
 
-export const SERVERS: Readonly<Record<string, Server>> = {
-  postgres: {
-    program: POSTGRES,
-    ready: READY.postgres,
-    settings: [
-      // It tries how many files it may have open, one by one.
-      ...['-c', 'max_files_per_process=100'],
-      // Its default. In files of its own folder it writes each page of shared memory at first.
-      ...['-c', 'dynamic_shared_memory_type=posix'],
-    ],
-    prepare: (binary, args, env, files) => [...placeDatabase(binary, env, files), ...args],
-  },
-  redis: {
-    program: REDIS,
-    ready: READY.redis,
-    prepare: (_, args) => ['--protected-mode', 'no', ...args],
-  },
-  mqtt: {
-    program: MQTT,
-    ready: READY.mqtt,
-    prepare(_, args, __, files) {
-      const settings = '/node/home/mosquitto.conf';
-      writeFileSync(files.real(settings), 'listener 1883\nallow_anonymous true\n');
-      return ['-c', settings, ...args];
-    },
-  },
+/** Arguments that let a server start with fewer system calls, and change nothing that clients can see. Not used under `Semantics.separateKernels`. */
+export const FAST_START: Readonly<Record<string, readonly string[]>> = {
+  postgres: [
+    // PostgreSQL probes the limit of open files by opening them one by one.
+    ...['-c', 'max_files_per_process=100'],
+    // Its default. With `mmap` it first writes every page of shared memory.
+    ...['-c', 'dynamic_shared_memory_type=posix'],
+  ],
 };
+
+/** Puts a server's files on a host, and returns the server's own arguments. */
+export function installServer(
+  recipe: ServerRecipe,
+  binary: string,
+  env: Readonly<Record<string, string>>,
+  files: MachineFiles,
+): readonly string[] {
+  for (const [name, text] of Object.entries(recipe.files ?? {}))
+    writeFileSync(files.real(join(DIRECTORIES.home, name)), text);
+  const setup = recipe.setup?.(binary, DIRECTORIES, env);
+  if (setup !== undefined && !existsSync(files.real(setup.creates))) {
+    const command = { path: '/bin/sh', args: setup.command, env: { PATH: '/usr/bin:/bin', LANG: 'C' } };
+    placeMade(setup.creates, command, files, setup.uses);
+  }
+  return recipe.args(DIRECTORIES);
+}
