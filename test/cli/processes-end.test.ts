@@ -45,7 +45,7 @@ test.runIf(process.platform === 'linux').each(['SIGINT', 'SIGTERM', 'SIGKILL'] a
 );
 
 test('a process for tests in real time that has nothing to undo ends by itself with whoever started it', async () => {
-  const child = fork(join(DIST, 'function-test/real-time/serve.js'), [], {
+  const child = fork(join(DIST, 'worlds/hosts/real-time/serve.js'), [], {
     stdio: ['ignore', 'ignore', 'ignore', 'ipc', 'pipe'],
   });
   child.disconnect();

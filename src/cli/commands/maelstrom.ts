@@ -13,7 +13,7 @@ import type { MaelstromFlags } from '../flags/flags.ts';
 import { readCount } from '../flags/read-count.ts';
 import type { TestFlags } from '../flags/test-flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { runTests } from './test/test.ts';
+import { runInDetail } from './test/test.ts';
 import { readTest } from './test/test-input.ts';
 
 const DEFAULT_NODES = 5;
@@ -25,7 +25,7 @@ export async function maelstromTest(
   terminal: Terminal,
 ): Promise<number> {
   const resolved = await readTest('maelstrom', testFlags(args, flags));
-  return runTests(resolved, flags, terminal, (results) => {
+  return runInDetail(resolved, flags, terminal, (results) => {
     if (flags.logStderr) printLogs(results, resolved.spec.nodes, new Store(flags.store), terminal);
   });
 }

@@ -12,30 +12,17 @@ export async function performFunctionTest(
   { spec, declared, file }: FunctionTest,
   listeners: WorkerListeners,
 ): Promise<Performed> {
-  const {
-    workload: test,
-    systemParameters,
-    seed,
-    timeLimit,
-    script,
-    branch,
-    steering,
-    switches,
-    schedule,
-    traced,
-    images,
-    variables,
-    looks,
-    shell,
-    failFast,
-  } = spec;
-  const { date, timeZone, fileSystem } = declared;
+  const { name: test, date, timeZone, fileSystem } = declared;
   const world = spec.world as TestWorld;
-  const parameters = systemParameters as Counts;
+  const parameters = spec.systemParameters as Counts;
   const task = {
-    ...{ file: file.file, test, seed, world, parameters, script, switches, traced, images, failFast },
-    ...{ schedule, variables, looks, shell, branch, steering, timeLimit, date, fileSystem },
-    semantics: spec.semantics,
+    ...spec,
+    file: file.file,
+    test,
+    world,
+    parameters,
+    date,
+    fileSystem,
     sabotage: sabotageOf(spec),
   };
   const result = await (isReal(world)

@@ -23,7 +23,7 @@ import { exitCode } from '../../exit-codes.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { runTests } from '../test/test.ts';
+import { runInDetail } from '../test/test.ts';
 import { comparisonText } from './comparison.ts';
 import { confirmFix, otherRunsAsked } from './confirm.ts';
 import { eventLog } from './event-log.ts';
@@ -133,7 +133,7 @@ async function runAgain(
     throw new UsageError(
       `${flags.log ? '--log' : '--diagram'}: only runs in virtual time report each message and step`,
     );
-  const code = await runTests(resolved, { ...flags, runs: '1', report: true }, terminal);
+  const code = await runInDetail(resolved, { ...flags, runs: '1', report: true }, terminal);
   if (flags.json || recorded === undefined) return code;
   const before = recorded.valid;
   const was = before === undefined ? 'has no verdict' : `was ${VALIDITY[String(before)]}`;

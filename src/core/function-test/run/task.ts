@@ -6,56 +6,50 @@ import type { Moments } from '../../coverage/coverage.ts';
 import type { Sabotage, SabotageLog } from '../../faults/sabotage/sabotage.ts';
 import type { LedgerEvidence } from '../../ledger/ledger.ts';
 import type { LastOutput, Printed, Servers } from '../../spec/outcome.ts';
-import type { Script, ScriptedFault } from '../../spec/script.ts';
+import type { ScriptedFault } from '../../spec/script.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
 import type { Counts, FileSystemName, TestWorld } from '../../world/function-tests.ts';
 import type { Halt } from '../../world/halt.ts';
 import type { HappeningListener } from '../../world/happening.ts';
 import type { Nanos } from '../../world/nanos.ts';
-import type { Branch, Seed } from '../../world/random.ts';
-import type { Steering } from '../../world/steering.ts';
+import type { Seed } from '../../world/random.ts';
 import type { UsedProgram } from '../../world/used-program.ts';
 import type { ThrownInside } from './failure.ts';
 
-/** A test that is to be run, and how. Plain data. */
-export interface TestTask {
+/** The settings of a spec that a function test uses as they are. */
+type Setting =
+  | 'timeLimit'
+  | 'failFast'
+  | 'script'
+  | 'branch'
+  | 'steering'
+  | 'traced'
+  | 'switches'
+  | 'schedule'
+  | 'semantics'
+  | 'looks'
+  | 'shell'
+  | 'images'
+  | 'variables';
+
+/** One run of a function test: the settings of its spec, and the options that the test declares. Plain data. */
+export interface TestTask extends Optional<Pick<TestSpec, Setting>> {
   /** Absolute path of the file that declares the test. */
   readonly file: string;
   readonly test: string;
   readonly seed: Seed;
   /** The world of its hosts; default: the simulator. */
   readonly world?: TestWorld | undefined;
-  /** The programs that run traced in the simulator; default: none. */
-  readonly traced?: TestSpec['traced'];
-  /** Images that services of compose files use; default: those for which their names stand now. */
-  readonly images?: TestSpec['images'] | undefined;
-  /** Variables that the test and its compose files read in place of those of this process. */
-  readonly variables?: TestSpec['variables'] | undefined;
-  /** Also switches threads of real programs between two system calls. */
-  readonly switches?: 'instructions' | undefined;
-  /** Threads of real programs go on by priorities. */
-  readonly schedule?: 'priorities' | undefined;
-  /** Version of the semantics; default: the newest. `looks` and `shell` belong to version 1 (`semantics.ts`). */
-  readonly semantics?: number | undefined;
-  readonly shell?: 'ignored' | undefined;
-  readonly looks?: 'timed' | undefined;
-  /** Ends the run as soon as a promise is broken or a program crashes. */
-  readonly failFast?: boolean | undefined;
   /** The date at which the run begins, ms since 1970; default: a Monday morning. */
   readonly date?: number | undefined;
-  /** Virtual time after which a test that still runs has failed; default: an hour. */
-  readonly timeLimit?: Nanos | undefined;
   /** The file system of all hosts; default: the seed draws one for each. */
   readonly fileSystem?: FileSystemName | undefined;
   /** Parameters in place of those that the test declares. */
   readonly parameters?: Counts | undefined;
-  /** The faults that `faults(...)` injects in place of those that it would draw. */
-  readonly script?: Script | undefined;
-  /** The moment from which on it has other chance than its seed gives it. */
-  readonly branch?: Branch | undefined;
-  readonly steering?: Steering | undefined;
   readonly sabotage?: Sabotage | undefined;
 }
+
+type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 
 export interface TestListeners {
   /** Receives each event of the history; may return `stop`. */

@@ -1,0 +1,75 @@
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import type { Seed } from '../../../core/world/random.ts';
+import { wholeRun } from '../../../report/judged-run.ts';
+import { testHeader } from '../../../report/test-header.ts';
+import type { RunResult } from '../../../run/pool/run-task.ts';
+import type { Store } from '../../../store/store.ts';
+import { VERSION } from '../../../version.ts';
+import { manyRuns, type RunDescriptions } from '../../reports/many-runs.ts';
+import { showServers } from '../../reports/run-results.ts';
+import { showPrinted } from '../../reports/show-printed.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import type { ChosenTest } from './chosen-tests.ts';
+import type { Reporter, RunFlags } from './run-tests.ts';
+
+/** Lines that are shown of the output of a single run. */
+const MAX_PRINTED = 1_000;
+
+/** Reports one test: a header with its settings, then the whole run or a summary of all seeds. */
+export function detailReporter(
+  { resolved, seeds }: ChosenTest,
+  flags: RunFlags,
+  terminal: Terminal,
+): Reporter {
+  return {
+    onStart() {
+      const range = flags.explore ? `explored from seed ${seeds[0]} on` : seedsText(seeds);
+      terminal.out(`${testHeader(resolved, range, terminal)}\n`);
+    },
+    onEnd([test], store) {
+      const { results, descriptions } = test!;
+      if (seeds.length > 1) {
+        terminal.out(manyRuns(results, seeds.length, descriptions, terminal));
+        showServers(results, terminal);
+        return;
+      }
+      // A run whose thread had to be terminated has no result.
+      const stopped = { state: 'stopped', seed: resolved.spec.seed, run: undefined } as const;
+      printOne(resolved, results[0] ?? stopped, descriptions, store, terminal);
+    },
+  };
+}
+
+function printOne(
+  resolved: ResolvedSpec,
+  result: RunResult,
+  { record, replay }: RunDescriptions,
+  store: Store,
+  terminal: Terminal,
+): void {
+  const { paint } = terminal;
+  if (result.state === 'judged') {
+    const all = result.run === undefined ? replay(result) : `${replay(result)} --log`;
+    if (showPrinted(result, MAX_PRINTED, all, terminal)) terminal.err('');
+    if (resolved.spec.bugs.length > 0 && result.outcome.valid === true)
+      terminal.out(`${paint.yellow('the bug did not show with this seed; --runs 50 tries more')}\n`);
+    terminal.out(wholeRun(record(result), terminal));
+    return;
+  }
+  if (result.state === 'stopped') {
+    terminal.out('stopped before the end, so there is no verdict');
+  } else {
+    const { blame, error } = result;
+    terminal.err(`${paint.red(blame === 'servers' ? '✗ no verdict' : '✗ crashed')}\n${error}`);
+    if (blame === 'momus')
+      terminal.err(
+        `\nMomus ${VERSION} or the system under test failed; please report it with the lines above`,
+      );
+  }
+  if (result.run !== undefined) terminal.out(`  ${paint.dim('kept in')}  ${store.folderOf(result.run)}`);
+  terminal.out(`  ${paint.dim('replay')}  ${replay(result)}`);
+}
+
+function seedsText(seeds: readonly Seed[]): string {
+  return seeds.length === 1 ? `seed ${seeds[0]}` : `seeds ${seeds[0]} to ${seeds.at(-1)}`;
+}

@@ -1,0 +1,44 @@
+import { columnAfter, nameText } from '../../../report/layout.ts';
+import { blindSpotList, manyRuns } from '../../reports/many-runs.ts';
+import { showServers } from '../../reports/run-results.ts';
+import { showPrinted } from '../../reports/show-printed.ts';
+import { testLine } from '../../reports/test-line.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import type { ChosenTest } from './chosen-tests.ts';
+import type { FinishedTest, Reporter, RunFlags } from './run-tests.ts';
+
+/** Lines that are shown of what a test printed. */
+const MAX_PRINTED = 10;
+
+/** Reports the function tests of a file: one line for each test, then the failures. */
+export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, terminal: Terminal): Reporter {
+  const column = columnAfter(tests.map(({ resolved }) => resolved.spec.workload));
+  return {
+    onStart: () => terminal.out(`${terminal.paint.bold(nameText(tests[0]!.resolved.spec.system))}\n`),
+    onTestEnd({ resolved, seeds, results, descriptions }) {
+      terminal.out(testLine(resolved.spec.workload, results, seeds.length, column, terminal));
+      // The output of all seeds would hide the results. An explored run cannot be replayed from its seed.
+      const [first] = results;
+      if (first?.state === 'judged' && !flags.explore)
+        showPrinted(first, MAX_PRINTED, descriptions.replay(first), terminal);
+    },
+    onEnd(finished) {
+      showServers(
+        finished.flatMap(({ results }) => results),
+        terminal,
+      );
+      for (const test of finished) explain(test, terminal);
+    },
+  };
+}
+
+/** Prints why a test failed and how to repeat it, or why its pass proves little. */
+function explain({ resolved, seeds, results, descriptions }: FinishedTest, terminal: Terminal): void {
+  const blindSpots = blindSpotList(results, terminal);
+  // That a test was stopped stands in its line.
+  const ended = results.filter(({ state }) => state !== 'stopped');
+  const isValid = ended.every((result) => result.state === 'judged' && result.outcome.valid === true);
+  if (isValid && blindSpots === '') return;
+  terminal.out(`\n${terminal.paint.bold(nameText(resolved.spec.workload))}`);
+  terminal.out(isValid ? blindSpots : manyRuns(results, seeds.length, descriptions, terminal));
+}

@@ -1,0 +1,147 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { canBeExplored } from '../../../core/spec/test-spec.ts';
+import { isSimulated } from '../../../core/world/world.ts';
+import { explore } from '../../../run/explore/explore.ts';
+import { acrossRuns } from '../../../run/judging/across-runs.ts';
+import type { RunResult } from '../../../run/pool/run-task.ts';
+import { Store } from '../../../store/store.ts';
+import { EXIT } from '../../exit-codes.ts';
+import type { TestFlags } from '../../flags/test-flags.ts';
+import { poolFor } from '../../flags/threads.ts';
+import { failuresOf, writeFailurePages } from '../../reports/failure-pages.ts';
+import type { RunDescriptions } from '../../reports/many-runs.ts';
+import { descriptionsOf } from '../../reports/run-descriptions.ts';
+import {
+  endOfStopped,
+  noteRates,
+  printJson,
+  refuseUsage,
+  warnOfLostRecords,
+  worst,
+} from '../../reports/run-results.ts';
+import { interruptible } from '../../terminal/interrupt.ts';
+import { type PrintAbove, withProgress } from '../../terminal/progress.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import type { ChosenTest } from './chosen-tests.ts';
+import { verifyDeterminism } from './verify-determinism.ts';
+
+export type RunFlags = Pick<
+  TestFlags,
+  'explore' | 'threads' | 'store' | 'json' | 'verifyDeterminism' | 'report'
+>;
+
+/** A test whose runs have ended. */
+export interface FinishedTest extends ChosenTest {
+  readonly results: readonly RunResult[];
+  readonly descriptions: RunDescriptions;
+}
+
+/** Prints the results as text. Not used with `--json`. */
+export interface Reporter {
+  onStart(): void;
+  /** Called for each test, in order, as soon as it and all tests before it have ended. */
+  onTestEnd?(test: FinishedTest): void;
+  onEnd(tests: readonly FinishedTest[], store: Store): void;
+}
+
+/** Runs spec tests or function tests, each with its seeds, then stores and reports the results. Returns the exit code. */
+export async function runTests(
+  tests: readonly ChosenTest[],
+  textReporter: Reporter,
+  flags: RunFlags,
+  terminal: Terminal,
+  /** Called with the results before the summary is printed. */
+  onResults?: (results: readonly RunResult[]) => void,
+): Promise<number> {
+  for (const test of tests) refuseModes(test, flags);
+  const specs = tests.map(({ resolved }) => resolved.spec);
+  const pool = poolFor(specs, flags.threads);
+  for (const { resolved } of tests) warnOfLateVerdict(resolved, terminal);
+  if (flags.verifyDeterminism) return verifyDeterminism(tests[0]!.resolved, terminal);
+
+  const store = new Store(flags.store);
+  store.prepare();
+  const reporter = flags.json ? undefined : textReporter;
+  reporter?.onStart();
+  const total = tests.reduce((sum, { seeds }) => sum + seeds.length, 0);
+  const shared = {
+    store: store.folder,
+    keep: total === 1 ? 'all' : 'failures',
+    untilInvalid: false,
+  } as const;
+  const perform = async (above: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
+    const running = tests.map(({ resolved, seeds }) =>
+      flags.explore
+        ? explore(resolved, { pool, runs: seeds.length, ...shared })
+        : pool.run({ spec: resolved.spec, seeds, ...shared }),
+    );
+    const finished: FinishedTest[] = [];
+    for (const [i, { resolved, seeds }] of tests.entries()) {
+      const results = acrossRuns(await running[i]!);
+      const descriptions = descriptionsOf(
+        resolved,
+        store,
+        terminal,
+        flags.explore ? seeds.length : undefined,
+      );
+      const test = { resolved, seeds, results, descriptions };
+      finished.push(test);
+      if (reporter?.onTestEnd !== undefined) above(() => reporter.onTestEnd?.(test));
+    }
+    return finished;
+  };
+  const { result: finished, interrupted } = await interruptible(
+    () => pool.stop(),
+    terminal,
+    () =>
+      total === 1
+        ? perform()
+        : withProgress({ total, unit: 'runs', done: () => pool.runsDone }, terminal, perform),
+  );
+  await pool.close();
+
+  const results = finished.flatMap((test) => test.results);
+  refuseUsage(results);
+  warnOfLostRecords(results, terminal);
+  // Exploration is biased towards failures, so its rates mean nothing.
+  for (const test of finished) if (test.seeds.length > 1 && !flags.explore) noteRates(test.results, store);
+  onResults?.(results);
+  if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
+  reporter?.onEnd(finished, store);
+  if (flags.report && !interrupted) await writeFailurePages(failuresOf(results), store, flags, terminal);
+  // The records name the pages that were just written.
+  if (flags.json) for (const test of finished) printJson(test.results, test.descriptions, terminal);
+  return interrupted ? EXIT.interrupted : worst(results);
+}
+
+function refuseModes({ resolved, seeds }: ChosenTest, flags: RunFlags): void {
+  if (flags.verifyDeterminism && !isSimulated(resolved.spec.world))
+    throw new UsageError(
+      '--verify-determinism: the linux world is not deterministic; the sim and virtual worlds are',
+    );
+  if (flags.explore) refuseExploring(resolved, seeds.length);
+}
+
+function refuseExploring({ spec }: ResolvedSpec, runs: number): void {
+  if (!isSimulated(spec.world)) throw new UsageError('--explore: only runs in virtual time can be steered');
+  if (runs === 1) throw new UsageError('--explore: say how many runs it may take, as in --runs 500');
+  if (!canBeExplored(spec))
+    throw new UsageError(
+      '--explore: this spec describes a single run; leave out its script, branch or steering',
+    );
+}
+
+/** Warns where no checker can detect a violation before the end: what is missing now may come with the final reads. */
+function warnOfLateVerdict(resolved: ResolvedSpec, terminal: Terminal): void {
+  if (!resolved.spec.failFast || resolved.kind === 'function') return;
+  const { workload, workloadOptions } = resolved;
+  const checkers = workload.checkers(workloadOptions);
+  if (checkers.some((checker) => checker.online !== undefined)) return;
+  const names = checkers.map(({ name }) => name).join(' and ');
+  terminal.err(
+    terminal.paintErr.yellow(
+      `--fail-fast has no effect: in workload ${workload.name}, ${names} can only check a whole run`,
+    ),
+  );
+}
