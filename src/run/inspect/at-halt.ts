@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import { THREAD } from '../../core/determinism/thread-state.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { say } from '../../worlds/hosts/worker-process/conversation.ts';
+import { sendToParent } from '../../worlds/hosts/worker-process/conversation.ts';
 import { setBeforeCode } from '../../worlds/node/process/current-process.ts';
 import { internals } from '../../worlds/node/realm/internals.ts';
 import type { AtHalt, HaltedRun } from '../../worlds/sim/moments/halt.ts';
@@ -34,7 +34,7 @@ function permission(server: Worker): Promise<boolean> {
   return new Promise((resolve, reject) => {
     server.on('error', reject);
     server.on('message', (message: ServerMessage) => {
-      if ('news' in message) say(message.news);
+      if ('news' in message) sendToParent(message.news);
       else if ('refused' in message) reject(new UsageError(message.refused));
       else resolve(message.stops);
     });

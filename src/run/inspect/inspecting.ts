@@ -7,10 +7,10 @@ export function inspecting(
   at: Nanos,
   inspection: Inspection,
   onNews: (news: InspectionNews) => void,
-): Pick<PerformListeners, 'halt' | 'onSaid' | 'nodeFlags'> {
+): Pick<PerformListeners, 'halt' | 'onMessage' | 'nodeFlags'> {
   return {
     halt: { at, module: new URL('./at-halt.js', import.meta.url).href, task: inspection },
-    onSaid: (news) => onNews(news as InspectionNews),
+    onMessage: (news) => onNews(news as InspectionNews),
     // V8 can't pass over functions that come from Node's snapshot.
     nodeFlags: ['--no-node-snapshot'],
   };

@@ -1,7 +1,7 @@
 // Works at a halt of a run, in the process of the run: a command in the past.
 import type { NodeId } from '../../core/faults/fault.ts';
 import { formatDuration, MINUTE, type Nanos } from '../../core/world/nanos.ts';
-import { ask, say } from '../../worlds/hosts/worker-process/conversation.ts';
+import { askParent, sendToParent } from '../../worlds/hosts/worker-process/conversation.ts';
 import {
   type AtHalt,
   type Evaluated,
@@ -19,10 +19,10 @@ const LONGEST: Nanos = 10 * MINUTE;
 const NOT_RUN = 127;
 const KILLED = 137;
 
-const send = (message: FromPast) => say(message);
+const send = (message: FromPast) => sendToParent(message);
 
 export const atHalt: AtHalt = async (run, given) => {
-  await ask({ what: 'reached' } satisfies FromPast);
+  await askParent({ what: 'reached' } satisfies FromPast);
   const task = given as PastTask;
   const { sim, hosts } = run;
   // From here on the run is another one. It goes on until the work is done, whatever becomes of the test.
@@ -162,7 +162,7 @@ class Visit {
 
   private askForInput(): Promise<string | null> {
     const { host, run } = this;
-    return ask({ what: 'input', host: host!, now: run.sim.now } satisfies FromPast);
+    return askParent({ what: 'input', host: host!, now: run.sim.now } satisfies FromPast);
   }
 
   private endLater(name: string): void {

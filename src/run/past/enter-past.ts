@@ -45,7 +45,7 @@ export async function enterPast(
   let builder = new HistoryBuilder();
   let end: PastEnd | undefined;
   let refused: string | undefined;
-  const onSaid = async (message: FromPast, answer: (reply: unknown) => void) => {
+  const onMessage = async (message: FromPast, answer: (reply: unknown) => void) => {
     switch (message.what) {
       case 'reached':
         listener.onReached(recorded && differenceBefore(at, recorded, builder.build()));
@@ -66,7 +66,7 @@ export async function enterPast(
   try {
     await performTest(await mayTrace(resolved), {
       halt: { at, module: MODULE, task, evaluates: task.expression !== undefined },
-      onSaid: (said, answer) => void onSaid(said as FromPast, answer),
+      onMessage: (message, reply) => void onMessage(message as FromPast, reply),
       onEvent: (event) => void builder.append(event),
       onRestart: () => {
         builder = new HistoryBuilder();

@@ -2,10 +2,9 @@
 import { once } from 'node:events';
 import { jsonOf } from '../../../histories/plain-value.ts';
 import { resolveSpec } from '../../core/spec/resolve.ts';
-import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { Request, WorkerMessage } from '../../worlds/hosts/worker-process/protocol.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { describeError } from './describe-error.ts';
-import type { OtherProcessMessage } from './other-process-message.ts';
 import { runSpec } from './run-spec.ts';
 
 /** Distance to another year, month, weekday and hour. They lie in the past, so that no cache counts as outdated. */
@@ -14,7 +13,7 @@ const AGO = 400 * 24 * 3_600_000 + 7 * 3_600_000;
 /** Number of events in a message. */
 const BATCH = 10_000;
 
-const [spec] = (await once(process, 'message')) as [TestSpec];
+const [{ spec }] = (await once(process, 'message')) as [Extract<Request, { readonly type: 'repeat' }>];
 beginEarlier();
 try {
   const resolved = resolveSpec(spec, await registryWith(spec));
@@ -22,20 +21,20 @@ try {
   const { outcome } = await runSpec(resolved, {
     onHappening(happening) {
       if (events.push(jsonOf(happening)) < BATCH) return;
-      void send({ events });
+      void send({ type: 'message', value: events });
       events = [];
     },
   });
-  await send({ events });
-  await send({ fingerprint: outcome.fingerprint });
+  await send({ type: 'message', value: events });
+  await send({ type: 'result', result: { fingerprint: outcome.fingerprint } });
 } catch (error) {
-  await send({ error: describeError(error) });
+  await send({ type: 'error', message: describeError(error), blame: 'momus' });
 }
 // Ends timers and connections that the program has left open.
 process.exit();
 
 /** Resolves once the message is sent, so that it isn't lost with the process. */
-function send(message: OtherProcessMessage): Promise<void> {
+function send(message: WorkerMessage): Promise<void> {
   return new Promise((resolve) => process.send!(message, () => resolve()));
 }
 

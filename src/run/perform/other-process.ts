@@ -1,7 +1,5 @@
-import { fork } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import type { OtherProcessMessage } from './other-process-message.ts';
+import { TestProcess } from '../../worlds/hosts/worker-process/test-process.ts';
 
 const PROGRAM = new URL('./other-process-main.js', import.meta.url);
 
@@ -18,27 +16,10 @@ export function runInOtherProcess(
   onEvent: (json: string) => void,
 ): Promise<{ readonly fingerprint: string } | { readonly error: string }> {
   const language = LANGUAGES.find((one) => one !== process.env.LC_ALL) ?? LANGUAGES[0];
-  const child = fork(fileURLToPath(PROGRAM), [], {
-    execArgv: [],
-    env: {
-      ...process.env,
-      TZ: ZONES.find((zone) => zone !== process.env.TZ) ?? ZONES[0],
-      LANG: language,
-      LC_ALL: language,
-    },
-    // The output of the program has been shown by the first run.
-    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    serialization: 'advanced',
-  });
-  return new Promise((resolve, reject) => {
-    child.on('message', (message: OtherProcessMessage) => {
-      if ('events' in message) message.events.forEach(onEvent);
-      else resolve(message);
-    });
-    child.on('error', reject);
-    child.on('exit', (code, signal) =>
-      resolve({ error: `its process ended with ${signal ?? `exit code ${code}`}` }),
-    );
-    child.send(spec);
-  });
+  const zone = ZONES.find((one) => one !== process.env.TZ) ?? ZONES[0];
+  return new TestProcess(PROGRAM, [], { TZ: zone, LANG: language, LC_ALL: language })
+    .request({ type: 'repeat', spec }, (notification) => {
+      if (notification.type === 'message') for (const json of notification.value as string[]) onEvent(json);
+    })
+    .catch((error: Error) => ({ error: error.message }));
 }

@@ -8,7 +8,7 @@ import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec
 import { randomOf } from '../../core/world/random.ts';
 import { NO_STEERING } from '../../core/world/steering.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import type { SpecQuestion } from '../../worlds/hosts/worker-process/messages.ts';
+import type { RunSpecRequest } from '../../worlds/hosts/worker-process/protocol.ts';
 import { performInWorker, type WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { seesInternals } from '../../worlds/node/realm/internals.ts';
 import { checkersOf, type Performed } from '../judging/judge.ts';
@@ -23,7 +23,7 @@ import { planFor } from './test-plan.ts';
 
 export interface PerformListeners
   extends Omit<WorldListeners, 'coverage' | 'lineFileOf'>,
-    Pick<WorkerListeners, 'onSaid' | 'nodeFlags'> {
+    Pick<WorkerListeners, 'onMessage' | 'nodeFlags'> {
   /** Whether the coverage of programs that are written for the simulator is noted, also in a run that is not steered. */
   readonly coverage?: boolean | undefined;
   /** Receives each event of the history; may answer `stop`. */
@@ -42,7 +42,7 @@ export async function performTest(
 ): Promise<Performed> {
   if (resolved.kind === 'function') return performFunctionTest(resolved, listeners);
   const { spec } = resolved;
-  const needsProcess = resolved.servers || listeners.onSaid !== undefined;
+  const needsProcess = resolved.servers || listeners.onMessage !== undefined;
   if (needsProcess && isSimulated(spec.world) && !seesInternals())
     return performInWorker({ module: import.meta.url, spec, folder: listeners.folder }, listeners);
   const ledger = new ProgramLedger();
@@ -85,7 +85,7 @@ async function performHere(
 
 /** Performs a spec in the process of its own that `performTest` has asked: one that sees Node's internal bindings. */
 export async function perform(
-  { spec, folder }: SpecQuestion,
+  { spec, folder }: RunSpecRequest,
   listeners: Pick<PerformListeners, 'onEvent' | 'onHappening' | 'halt'>,
 ): Promise<Pick<Performed, 'counts' | 'endedBy' | 'moments' | 'ledger' | 'sabotaged'>> {
   const resolved = resolveSpec(spec, await registryWith(spec));

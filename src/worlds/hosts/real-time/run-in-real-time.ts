@@ -26,16 +26,15 @@ export async function runInRealTime(
   };
   const stopListening = onAbort(signal, stop);
   try {
-    const answer = await process.ask({ run: task, world }, (news) => {
-      if (!('events' in news)) return;
-      for (const event of news.events) {
+    const result = await process.request({ type: 'runTest', task: { ...task, world } }, (notification) => {
+      if (notification.type !== 'events') return;
+      for (const event of notification.events) {
         history.append(event);
         if (onEvent?.(event) === 'stop') stop();
       }
     });
     if (signal?.aborted) throw new Error('the run was stopped');
-    if (!('verdicts' in answer)) throw new Error('the process of the test gave an answer to something else');
-    return { ...answer, history: history.build() };
+    return { ...result, history: history.build() };
   } finally {
     stopListening();
   }
@@ -43,8 +42,7 @@ export async function runInRealTime(
 
 /** Reads which tests a file declares that can't be loaded into the simulator. */
 export async function declaredInRealTime(file: string): Promise<readonly DeclaredTest[]> {
-  const answer = await newProcess().ask({ declaredIn: file });
-  return 'declared' in answer ? answer.declared : [];
+  return newProcess().request({ type: 'listTests', file });
 }
 
 function newProcess(timeZone?: string): TestProcess {

@@ -9,11 +9,17 @@ import { TESTER } from '../../../core/function-test/run/tester.ts';
 import type { Declared } from '../../../core/function-test/test-file/declared-tests.ts';
 import { StartedPrograms } from '../installed-programs/started-programs.ts';
 import { recordEnvironment } from '../shell/real-environment.ts';
-import { answering, failedBy, watchProcess } from '../worker-process/answering.ts';
-import type { Answer, News } from '../worker-process/messages.ts';
+import {
+  errorResponse,
+  type Notification,
+  type ParentMessage,
+  type Request,
+  type Response,
+  type ResultOf,
+} from '../worker-process/protocol.ts';
+import { watchProcess, whileBusy } from '../worker-process/watch-process.ts';
 import { loadTests } from './load-tests.ts';
-import type { RealQuestion } from './messages.ts';
-import { providerFor } from './providers.ts';
+import { providerFor, type RealWorld } from './providers.ts';
 import { RealHosts } from './real-hosts.ts';
 
 /** Time to undo all faults once the parent process is gone, ms; a test may loop for ever. */
@@ -37,7 +43,7 @@ const failures: Parameters<TestRun['fail']>[] = [];
 let fail: TestRun['fail'] = (...failure) => void failures.push(failure);
 
 const send = process.send!.bind(process);
-const report = (news: News) => void (process.connected && send(news));
+const notify = (notification: Notification) => void (process.connected && send(notification));
 const exit = process.exit.bind(process);
 
 // Ctrl-C at the terminal reaches this process too, but its parent decides when it ends.
@@ -58,15 +64,13 @@ for (const stream of [process.stdout, process.stderr])
     return true;
   }) as typeof stream.write;
 
-process.on('message', (question: RealQuestion | 'stop') => {
-  if (question === 'stop') {
-    stopping.abort();
-    return;
-  }
-  isRunning = 'run' in question;
-  answering(() => answer(question))
-    .catch(failedBy)
-    .then((news) => (process.connected ? send(news, () => exit(0)) : exit(0)));
+process.on('message', (message: ParentMessage) => {
+  if (message.type === 'stop') stopping.abort();
+  if (message.type === 'stop' || message.type === 'reply') return;
+  isRunning = message.type === 'runTest';
+  whileBusy(() => handle(message))
+    .then((result): Response => ({ type: 'result', result }), errorResponse)
+    .then((response) => (process.connected ? send(response, () => exit(0)) : exit(0)));
 });
 
 if (!process.connected) leave();
@@ -77,25 +81,28 @@ function leave(): void {
   else exit(0);
 }
 
-async function answer(question: RealQuestion): Promise<Answer> {
-  file = 'run' in question ? question.run.file : question.declaredIn;
-  const shell = recordEnvironment(file, 'run' in question ? question.run.variables : undefined);
+async function handle(request: Request): Promise<ResultOf> {
+  if (request.type !== 'runTest' && request.type !== 'listTests')
+    throw new Error(`unsupported request: ${request.type}`);
+  const { file: testFile, variables } = request.type === 'runTest' ? request.task : request;
+  file = testFile;
+  const shell = recordEnvironment(file, variables);
   const tests = await loadTests(file).catch((error) => {
     throw new UsageError(mistakeIn(file, failureOf(error)));
   });
-  if (!('run' in question)) return { declared: tests.map(({ act, text, running, ...declared }) => declared) };
-  const { run, world } = question;
-  const test = tests.find(({ name }) => name === run.test) as Declared;
+  if (request.type === 'listTests') return tests.map(({ act, text, running, ...declared }) => declared);
+  const { task } = request;
+  const test = tests.find(({ name }) => name === task.test) as Declared;
   const started = new StartedPrograms();
   started.add(file);
   const options = {
     test,
-    open: providerFor(world, test, started),
+    open: providerFor(task.world as RealWorld, test, started),
     signal: stopping.signal,
     ownsProcess: true,
   };
   const testRun = new TestRun(
-    { ...run, onEvent: (event: Op) => report({ events: [event] }) },
+    { ...task, onEvent: (event: Op) => notify({ type: 'events', events: [event] }) },
     (of) => new RealHosts(of, options),
     printed,
   );

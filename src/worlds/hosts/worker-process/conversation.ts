@@ -1,41 +1,33 @@
-// How a module that works at a halt of a run (`AtHalt`) talks to the process that has asked for the run.
+// How a module that works at a halt of a run (`AtHalt`) talks to the parent process.
 
 import { EVENTS, THREAD } from '../../../core/determinism/thread-state.ts';
+import type { Notification, ParentMessage } from './protocol.ts';
 
-/** A message to that module. */
-export interface Reply {
-  readonly reply: unknown;
+let flushEvents = () => {};
+
+/** Sets the function that sends all buffered events of the run before each message. */
+export function flushBeforeMessages(flush: () => void): void {
+  flushEvents = flush;
 }
 
-export function isReply(message: unknown): message is Reply {
-  return typeof message === 'object' && message !== null && 'reply' in message;
+/** Sends a message to the parent's `onMessage`. */
+export function sendToParent(value: unknown): void {
+  flushEvents();
+  process.send!({ type: 'message', value } satisfies Notification);
 }
 
-let passEvents = () => {};
-
-/** Has all events of the run so far passed on before each message. */
-export function sayAfter(pass: () => void): void {
-  passEvents = pass;
-}
-
-/** Sends a message to the process that has asked for the run. */
-export function say(said: unknown): void {
-  passEvents();
-  process.send!({ said });
-}
-
-/** Sends a question, and resolves to the answer. */
-export function ask<Answer>(question: unknown): Promise<Answer> {
-  // However long somebody thinks about it, the run doesn't hang.
-  const signs = setInterval(() => Atomics.add(THREAD.signs, EVENTS, 1), 1_000);
+/** Sends a message, and resolves to the parent's reply. */
+export function askParent<Reply>(value: unknown): Promise<Reply> {
+  // Waiting for the user is not a hang.
+  const heartbeat = setInterval(() => Atomics.add(THREAD.signs, EVENTS, 1), 1_000);
   return new Promise((resolve) => {
-    const listener = (message: unknown) => {
-      if (!isReply(message)) return;
-      clearInterval(signs);
+    const listener = (message: ParentMessage) => {
+      if (message.type !== 'reply') return;
+      clearInterval(heartbeat);
       process.off('message', listener);
-      resolve(message.reply as Answer);
+      resolve(message.value as Reply);
     };
     process.on('message', listener);
-    say(question);
+    sendToParent(value);
   });
 }

@@ -1,23 +1,25 @@
-// Lets another thread ask the processes of this one. They have loaded the tests and compiled their code; a new process takes twice as long for a run.
+// Lets another thread use the worker processes of this one. They have loaded the tests and compiled their code; a new process takes twice as long for a run.
 import { randomUUID } from 'node:crypto';
 import { deserialize, serialize } from 'node:v8';
 import { BroadcastChannel } from 'node:worker_threads';
-import { StartError } from '../../../core/errors/start-error.ts';
-import { UsageError } from '../../../core/errors/usage-error.ts';
-import type { Answer, News, Question } from './messages.ts';
-import { type AskedProcess, errorOf, type NewsListener } from './test-process.ts';
+import {
+  errorResponse,
+  isResponse,
+  type Request,
+  type Response,
+  resultOf,
+  type WorkerMessage,
+} from './protocol.ts';
+import type { WorkerHandle } from './test-process.ts';
 
 /** Calls `act` with a process that has this time zone, and does nothing else meanwhile. */
-export type InProcess = <T>(timeZone: string, act: (process: AskedProcess) => Promise<T>) => Promise<T>;
+export type InProcess = <T>(timeZone: string, act: (process: WorkerHandle) => Promise<T>) => Promise<T>;
 
-/** A message of the borrowing thread. */
-type Request =
-  | { readonly question: Question; readonly timeZone: string }
-  | { readonly reply: unknown }
-  | 'kill';
-
-/** A message of the lending thread. */
-type Response = { readonly news: Exclude<News, Answer> } | { readonly answer: Answer };
+/** A message of the borrowing thread. The lending thread forwards the worker's messages as they are. */
+type BorrowerMessage =
+  | { readonly type: 'request'; readonly request: Request; readonly timeZone: string }
+  | { readonly type: 'reply'; readonly value: unknown }
+  | { readonly type: 'kill' };
 
 export interface Loan {
   /** The name by which the other thread borrows. */
@@ -26,25 +28,28 @@ export interface Loan {
   end(): void;
 }
 
-/** Lends processes to one thread, which asks one question at a time. */
+/** Lends processes to one thread, which sends one request at a time. */
 export function lend(inProcess: InProcess): Loan {
   const name = `momus-${randomUUID()}`;
-  let lent: AskedProcess | undefined;
+  let lent: WorkerHandle | undefined;
   let isOver = false;
-  const channel = open<Response, Request>(name, (request) => {
-    if (request === 'kill') lent?.kill();
-    else if ('reply' in request) lent?.reply(request.reply);
-    else void answer(request.question, request.timeZone).then((answer) => send({ answer }));
+  const channel = open<WorkerMessage, BorrowerMessage>(name, (message) => {
+    if (message.type === 'kill') lent?.kill();
+    else if (message.type === 'reply') lent?.reply(message.value);
+    else void forward(message.request, message.timeZone).then(send);
   });
-  const send = (response: Response) => {
-    if (!isOver) channel.send(response);
+  const send = (message: WorkerMessage) => {
+    if (!isOver) channel.send(message);
   };
-  const answer = (question: Question, timeZone: string) =>
-    inProcess(timeZone, async (process) => {
+  const forward = (request: Request, timeZone: string) =>
+    inProcess(timeZone, async (process): Promise<Response> => {
       if (isOver) throw new Error('stopped');
       lent = process;
-      return process.ask(question, (news) => send({ news })).finally(() => (lent = undefined));
-    }).catch(failedWith);
+      return {
+        type: 'result',
+        result: await process.request(request, send).finally(() => (lent = undefined)),
+      };
+    }).catch((error: Error) => errorResponse(error, error.message));
   return {
     name,
     end() {
@@ -58,21 +63,16 @@ export function lend(inProcess: InProcess): Loan {
 /** The processes of the thread that has made the loan of this name. */
 export function borrow(name: string): InProcess {
   return async (timeZone, act) => {
-    let receive: (response: Response) => void = () => {};
-    const channel = open<Request, Response>(name, (response) => receive(response));
-    const ask = (question: Question, onNews: NewsListener = () => {}) =>
-      new Promise<Answer>((resolve, reject) => {
-        receive = (response) => {
-          if ('news' in response) onNews(response.news);
-          else if ('failed' in response.answer) reject(errorOf(response.answer));
-          else resolve(response.answer);
-        };
-        channel.send({ question, timeZone });
-      });
-    const process = {
-      ask,
-      reply: (reply: unknown) => channel.send({ reply }),
-      kill: () => channel.send('kill'),
+    let receive: (message: WorkerMessage) => void = () => {};
+    const channel = open<BorrowerMessage, WorkerMessage>(name, (message) => receive(message));
+    const process: WorkerHandle = {
+      request: (request, onNotification) =>
+        new Promise<Response>((resolve) => {
+          receive = (message) => (isResponse(message) ? resolve(message) : onNotification?.(message));
+          channel.send({ type: 'request', request, timeZone });
+        }).then(resultOf<typeof request>),
+      reply: (value) => channel.send({ type: 'reply', value }),
+      kill: () => channel.send({ type: 'kill' }),
     };
     return act(process).finally(channel.close);
   };
@@ -83,10 +83,4 @@ function open<Sent, Received>(name: string, receive: (message: Received) => void
   const channel = new BroadcastChannel(name);
   channel.onmessage = (event) => receive(deserialize(event.data));
   return { send: (message: Sent) => channel.postMessage(serialize(message)), close: () => channel.close() };
-}
-
-/** The answer of which `errorOf` makes this error again. */
-function failedWith(error: Error): Answer {
-  const blame = error instanceof UsageError ? 'user' : error instanceof StartError ? 'servers' : 'momus';
-  return { failed: error.message, blame };
 }

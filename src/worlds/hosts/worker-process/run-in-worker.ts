@@ -5,8 +5,13 @@ import { onAbort } from '../../../core/runtime/on-abort.ts';
 import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import { INTERNALS_FLAGS } from '../../node/realm/internals.ts';
 import { borrow, type InProcess, type Loan, lend } from './lending.ts';
-import type { Answer, Extras, RunQuestion, SpecQuestion, SpecResult } from './messages.ts';
-import { type AskedProcess, type NewsListener, TestProcess, WorkerCrashedError } from './test-process.ts';
+import type { ResultOf, RunSpecRequest, RunTestRequest, SpecResult } from './protocol.ts';
+import {
+  type NotificationListener,
+  TestProcess,
+  WorkerCrashedError,
+  type WorkerHandle,
+} from './test-process.ts';
 
 export interface WorkerListeners extends TestListeners {
   /** Ends the run at once. */
@@ -14,7 +19,7 @@ export interface WorkerListeners extends TestListeners {
   /** Further flags for Node, with which the run gets a process to itself. */
   readonly nodeFlags?: readonly string[] | undefined;
   /** Receives the messages of the module that works at the halt, and may answer them. */
-  readonly onSaid?: ((said: unknown, answer: (reply: unknown) => void) => void) | undefined;
+  readonly onMessage?: ((message: unknown, reply: (value: unknown) => void) => void) | undefined;
 }
 
 /**
@@ -40,7 +45,7 @@ const idle = new Map<string, TestProcess[]>();
 /** Where this thread gets its processes. */
 let inProcess: InProcess = inIdleProcess;
 
-/** Starts the process that the first question will need, so that it loads its modules while this thread does. */
+/** Starts the process that the first request will need, so that it loads its modules while this thread does. */
 export function prepareProcess(): void {
   if (!idle.has(UTC)) idle.set(UTC, [newProcess(UTC)]);
 }
@@ -61,48 +66,39 @@ export async function runInWorker(
   listeners: WorkerListeners = {},
   timeZone?: string,
 ): Promise<TestResult> {
-  const question = { run: task, ...extrasFor(listeners) };
-  const { history, answer } = await follow(question, listeners, timeZone);
-  if (answer === null) return { history, verdicts: [], counts: {}, faults: [], faultsBegan: [], output: {} };
-  if (!('verdicts' in answer)) throw new Error('the process of the test gave an answer to something else');
-  return { ...answer, history };
+  const { history, result } = await follow({ type: 'runTest', task }, listeners, timeZone);
+  return { ...(result ?? { verdicts: [], counts: {}, faults: [], faultsBegan: [], output: {} }), history };
 }
 
 /** Performs a spec whose servers are Node programs in such a process. */
 export async function performInWorker(
-  asked: Omit<SpecQuestion, keyof Extras>,
+  request: Pick<RunSpecRequest, 'module' | 'spec' | 'folder'>,
   listeners: WorkerListeners,
 ): Promise<SpecResult & { readonly history: History }> {
-  const question = { ...asked, ...extrasFor(listeners) };
-  const { history, answer } = await follow(question, listeners);
-  if (answer === null) return { history, counts: {}, endedBy: undefined };
-  if ('verdicts' in answer || !('endedBy' in answer))
-    throw new Error('the process of the servers gave an answer to something else');
-  return { ...answer, history };
+  const { history, result } = await follow({ type: 'runSpec', ...request }, listeners);
+  return { ...(result ?? { counts: {}, endedBy: undefined }), history };
 }
 
-function extrasFor({ onHappening, halt }: WorkerListeners): Extras {
-  return { happenings: onHappening !== undefined, halt };
-}
-
-/** Asks for a run, passes its events on and collects its history; the answer is null if a listener has stopped it. */
-function follow(
-  question: RunQuestion | SpecQuestion,
-  { onEvent, onHappening, onRestart, onSaid, signal, nodeFlags }: WorkerListeners,
+/** Requests a run, passes its events on and collects its history. The result is null if a listener stopped the run. */
+function follow<R extends RunTestRequest | RunSpecRequest>(
+  request: R,
+  { onEvent, onHappening, onRestart, onMessage, halt, signal, nodeFlags }: WorkerListeners,
   timeZone = UTC,
-): Promise<{ readonly history: History; readonly answer: Answer | null }> {
-  const perform = async (process: AskedProcess) => {
+): Promise<{ readonly history: History; readonly result: ResultOf<R> | null }> {
+  const perform = async (process: WorkerHandle) => {
     let builder = new HistoryBuilder();
     let isStopped = false;
-    const receive: NewsListener = (news) => {
+    const receive: NotificationListener = (notification) => {
       if (isStopped) return;
-      if ('restarted' in news) {
+      if (notification.type === 'restarted') {
         builder = new HistoryBuilder();
         onRestart?.();
-      } else if ('said' in news) onSaid?.(news.said, (reply) => process.reply(reply));
-      else if ('happenings' in news) for (const happening of news.happenings) onHappening?.(happening);
+      } else if (notification.type === 'message')
+        onMessage?.(notification.value, (value) => process.reply(value));
+      else if (notification.type === 'happenings')
+        for (const happening of notification.happenings) onHappening?.(happening);
       else
-        isStopped = news.events.some((event) => {
+        isStopped = notification.events.some((event) => {
           builder.append(event);
           return onEvent?.(event) === 'stop';
         });
@@ -110,10 +106,13 @@ function follow(
     };
     const stopListening = onAbort(signal, () => process.kill());
     try {
-      const answer = await process.ask(question, receive);
-      return { history: builder.build(), answer };
+      const result = await process.request<R>(
+        { ...request, halt, happenings: onHappening !== undefined },
+        receive,
+      );
+      return { history: builder.build(), result };
     } catch (error) {
-      if (isStopped) return { history: builder.build(), answer: null };
+      if (isStopped) return { history: builder.build(), result: null };
       throw error;
     } finally {
       stopListening();
@@ -122,7 +121,7 @@ function follow(
   if (nodeFlags !== undefined) return inOwnProcess(nodeFlags, timeZone, perform);
   return inProcess(timeZone, perform).catch((error) => {
     // The run is the same in a new process, but a trace can't be taken back.
-    if (!(error instanceof WorkerCrashedError) || onHappening !== undefined || onSaid !== undefined)
+    if (!(error instanceof WorkerCrashedError) || onHappening !== undefined || onMessage !== undefined)
       throw error;
     onRestart?.();
     return inOwnProcess([], timeZone, perform);
@@ -134,10 +133,7 @@ export function declaredInWorker(
   file: string,
   variables?: TestTask['variables'],
 ): Promise<readonly DeclaredTest[]> {
-  return inProcess(UTC, async (process) => {
-    const answer = await process.ask({ declaredIn: file, variables });
-    return 'declared' in answer ? answer.declared : [];
-  });
+  return inProcess(UTC, (process) => process.request({ type: 'listTests', file, variables }));
 }
 
 async function inIdleProcess<T>(timeZone: string, act: (process: TestProcess) => Promise<T>): Promise<T> {
@@ -171,8 +167,7 @@ async function idleProcess(timeZone: string): Promise<TestProcess | undefined> {
     if (process === undefined) return undefined;
     if (process.isOver) continue;
     if (process.runs === 0) return process;
-    const answer = await process.ask('is outdated');
-    if ('isOutdated' in answer && !answer.isOutdated) return process;
+    if (!(await process.request({ type: 'isOutdated' }))) return process;
     process.kill();
   }
 }

@@ -4,55 +4,65 @@ import { outsider } from '../../../core/determinism/thread-state.ts';
 import type { TestListeners } from '../../../core/function-test/run/task.ts';
 import { projectsHaveChanged } from '../../node/files/project-folders.ts';
 import { declaredIn, runInVirtualTime } from '../virtual-time/run-in-virtual-time.ts';
-import { answering, failedBy, watchProcess } from './answering.ts';
-import { isReply, type Reply, sayAfter } from './conversation.ts';
-import type { Answer, News, Question, RunQuestion, SpecQuestion, SpecResult } from './messages.ts';
+import { flushBeforeMessages } from './conversation.ts';
+import {
+  errorResponse,
+  type ParentMessage,
+  type Request,
+  type ResultOf,
+  type RunSpecRequest,
+  type RunTestRequest,
+  type SpecResult,
+  type WorkerMessage,
+} from './protocol.ts';
+import { watchProcess, whileBusy } from './watch-process.ts';
 
 /** Events that are sent together. */
 const BATCH = 500;
 
 watchProcess();
 
-const send = process.send!.bind(process);
-const report = (news: News) => void send(news);
-process.on('message', (question: Question | Reply) => {
-  if (isReply(question)) return;
-  answering(() => answer(question)).catch((error) => report(failedBy(error)));
+const sendRaw = process.send!.bind(process);
+const send = (message: WorkerMessage) => void sendRaw(message);
+process.on('message', (message: ParentMessage) => {
+  if (message.type === 'reply' || message.type === 'stop') return;
+  const respond = async () => send({ type: 'result', result: await handle(message) });
+  whileBusy(respond).catch((error) => send(errorResponse(error)));
 });
 
-async function answer(question: Question): Promise<void> {
-  if (question === 'is outdated') return report({ isOutdated: projectsHaveChanged() });
-  if ('declaredIn' in question)
-    return report({ declared: await declaredIn(question.declaredIn, question.variables) });
-  const events = inBatches((some) => report({ events: some }));
-  const all = inBatches((some) => report({ happenings: some }));
-  sayAfter(events.flush);
-  const result = await run(question, {
+async function handle(request: Request): Promise<ResultOf> {
+  if (request.type === 'isOutdated') return projectsHaveChanged();
+  if (request.type === 'listTests') return declaredIn(request.file, request.variables);
+  if (request.type === 'repeat') throw new Error(`unsupported request: ${request.type}`);
+  const events = inBatches((batch) => send({ type: 'events', events: batch }));
+  const all = inBatches((batch) => send({ type: 'happenings', happenings: batch }));
+  flushBeforeMessages(events.flush);
+  const result = await run(request, {
     onEvent: outsider(events.add),
-    onHappening: question.happenings ? outsider(all.add) : undefined,
-    halt: question.halt,
+    onHappening: request.happenings ? outsider(all.add) : undefined,
+    halt: request.halt,
     onRestart() {
       events.flush();
-      report({ restarted: true });
+      send({ type: 'restarted' });
     },
   });
   events.flush();
   all.flush();
-  report(result);
+  return result;
 }
 
-async function run(question: RunQuestion | SpecQuestion, listeners: TestListeners): Promise<Answer> {
-  if ('run' in question) {
-    const { history: _, ...result } = await runInVirtualTime({ ...question.run, ...listeners });
+async function run(request: RunTestRequest | RunSpecRequest, listeners: TestListeners): Promise<ResultOf> {
+  if (request.type === 'runTest') {
+    const { history: _, ...result } = await runInVirtualTime({ ...request.task, ...listeners });
     return result;
   }
-  const { perform } = (await import(question.module)) as SpecPerformer;
-  return perform(question, listeners);
+  const { perform } = (await import(request.module)) as SpecPerformer;
+  return perform(request, listeners);
 }
 
 /** A module that performs specs. */
 interface SpecPerformer {
-  perform(question: SpecQuestion, listeners: TestListeners): Promise<SpecResult>;
+  perform(request: RunSpecRequest, listeners: TestListeners): Promise<SpecResult>;
 }
 
 function inBatches(pass: (some: never[]) => void) {

@@ -6,29 +6,29 @@ import { TESTER } from '../../../core/function-test/run/tester.ts';
 import { describeHang } from '../../../core/watchdog/hang.ts';
 import { watchThread } from '../../../core/watchdog/standstill.ts';
 import { whereIsMain } from '../../../core/watchdog/where.ts';
-import { PIPE_OF_LIFE } from './messages.ts';
+import { PARENT_PIPE } from './protocol.ts';
 
 /** Data that it shares with the other thread. */
 export interface WatchTask {
   /** Time for which the process goes on once its parent is gone, ms. */
   readonly grace: number;
   readonly thread: number;
-  /** Not 0 while a question is being answered. */
-  readonly asked: Int32Array;
-  /** Signs of life of that thread. */
+  /** Not 0 while a request is being handled. */
+  readonly busy: Int32Array;
+  /** Progress counters of that thread. */
   readonly signs: Int32Array;
 }
 
-const { grace, thread, asked, signs } = workerData as WatchTask;
+const { grace, thread, busy, signs } = workerData as WatchTask;
 
-const starter = new Socket({ fd: PIPE_OF_LIFE });
-starter.resume().on('close', () => setTimeout(() => process.kill(process.pid, 'SIGKILL'), grace));
+const parent = new Socket({ fd: PARENT_PIPE });
+parent.resume().on('close', () => setTimeout(() => process.kill(process.pid, 'SIGKILL'), grace));
 
 watchThread(
   {
     number: () => thread,
-    progress: () => (asked[0] === 0 ? null : signs[EVENTS]!),
+    progress: () => (busy[0] === 0 ? null : signs[EVENTS]!),
     isChecking: () => signs[CHECKING] !== 0,
   },
-  async (how) => void starter.write(JSON.stringify(describeHang(how, await whereIsMain(), TESTER))),
+  async (how) => void parent.write(JSON.stringify(describeHang(how, await whereIsMain(), TESTER))),
 );

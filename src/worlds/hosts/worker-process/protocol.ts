@@ -1,0 +1,118 @@
+// The protocol between a parent and a worker process. The parent sends one request at a time. The worker answers it
+// with any number of notifications and then exactly one response.
+
+import type { Verdict } from '../../../../checkers/checker.ts';
+import type { EarlyEnd } from '../../../../checkers/fail-fast.ts';
+import type { Op } from '../../../../histories/op.ts';
+import type { Moments } from '../../../core/coverage/coverage.ts';
+import { StartError } from '../../../core/errors/start-error.ts';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { SabotageLog } from '../../../core/faults/sabotage/sabotage.ts';
+import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import type { DeclaredTest } from '../../../core/world/function-tests.ts';
+import type { Halt } from '../../../core/world/halt.ts';
+import type { Happening } from '../../../core/world/happening.ts';
+
+/** A worker's descriptor of a pipe that closes when the parent is gone. The worker reports a hang through it. */
+export const PARENT_PIPE = 4;
+
+export type Request =
+  /** Have files changed that the worker has loaded? */
+  | { readonly type: 'isOutdated' }
+  | { readonly type: 'listTests'; readonly file: string; readonly variables?: TestTask['variables'] }
+  | RunTestRequest
+  | RunSpecRequest
+  /** Runs a spec for `--verify-determinism`. */
+  | { readonly type: 'repeat'; readonly spec: TestSpec };
+
+/** Options of a run in virtual time. */
+export interface RunOptions {
+  /** Whether the worker sends every event of the simulator. */
+  readonly happenings?: boolean;
+  readonly halt?: Halt | undefined;
+}
+
+export interface RunTestRequest extends RunOptions {
+  readonly type: 'runTest';
+  readonly task: TestTask;
+}
+
+export interface RunSpecRequest extends RunOptions {
+  readonly type: 'runSpec';
+  /** The URL of the module whose `perform` runs the spec. */
+  readonly module: string;
+  readonly spec: TestSpec;
+  /** The directory for the logs of the servers. */
+  readonly folder: string | undefined;
+}
+
+/** The result of each type of request. */
+interface Results {
+  readonly isOutdated: boolean;
+  readonly listTests: readonly DeclaredTest[];
+  readonly runTest: Omit<TestResult, 'history'>;
+  readonly runSpec: SpecResult;
+  readonly repeat: { readonly fingerprint: string };
+}
+
+export type ResultOf<R extends Request = Request> = Results[R['type']];
+
+/** The result of a spec, besides its history. */
+export interface SpecResult {
+  readonly counts: Readonly<Record<string, number>>;
+  readonly endedBy: EarlyEnd | undefined;
+  readonly moments?: Moments | undefined;
+  readonly sabotaged?: SabotageLog | undefined;
+  readonly ledger?: readonly Verdict[] | undefined;
+}
+
+/** A message of the parent. Only a request gets a response. */
+export type ParentMessage =
+  | Request
+  /** Answers a `message` notification. */
+  | { readonly type: 'reply'; readonly value: unknown }
+  /** Asks a run in real time to undo its faults and end. */
+  | { readonly type: 'stop' };
+
+export type Notification =
+  | { readonly type: 'events'; readonly events: readonly Op[] }
+  | { readonly type: 'happenings'; readonly happenings: readonly Happening[] }
+  /** The run starts again; discard its events so far. */
+  | { readonly type: 'restarted' }
+  /** Data that only the requester interprets, such as the output of a command at a halt (`conversation.ts`). */
+  | { readonly type: 'message'; readonly value: unknown };
+
+export type Response = { readonly type: 'result'; readonly result: ResultOf } | ErrorResponse;
+
+export interface ErrorResponse {
+  readonly type: 'error';
+  readonly message: string;
+  /** The party that can fix the error: the user, the author of the servers, or Momus. */
+  readonly blame: 'user' | 'servers' | 'momus';
+}
+
+export type WorkerMessage = Notification | Response;
+
+export function isResponse(message: WorkerMessage): message is Response {
+  return message.type === 'result' || message.type === 'error';
+}
+
+/** The response for an error. `details`: the text for an error of Momus; default: the stack. */
+export function errorResponse(error: unknown, details?: string): ErrorResponse {
+  if (error instanceof UsageError) return { type: 'error', message: error.message, blame: 'user' };
+  if (error instanceof StartError) return { type: 'error', message: error.message, blame: 'servers' };
+  return {
+    type: 'error',
+    message: details ?? String((error as Error | undefined)?.stack ?? error),
+    blame: 'momus',
+  };
+}
+
+/** Returns the result of a response, or throws its error with the class that it had in the worker. */
+export function resultOf<R extends Request>(response: Response): ResultOf<R> {
+  if (response.type === 'result') return response.result as ResultOf<R>;
+  const { message, blame } = response;
+  if (blame === 'user') throw new UsageError(message.split('\n'));
+  throw blame === 'servers' ? new StartError(message) : new Error(message);
+}

@@ -1,0 +1,23 @@
+import { Worker } from 'node:worker_threads';
+import { THREAD } from '../../../core/determinism/thread-state.ts';
+import { threadNumber } from '../../../core/watchdog/cpu-time.ts';
+import type { WatchTask } from './watch-thread.ts';
+
+/** Not 0 while this process handles a request. The watching thread reads it. */
+const busy = new Int32Array(new SharedArrayBuffer(4));
+
+/** Starts a thread that ends this process `grace` ms after its parent is gone, and reports to the parent when an endless loop blocks a response. */
+export function watchProcess(grace = 0): void {
+  const task: WatchTask = { grace, thread: threadNumber(), busy, signs: THREAD.signs };
+  new Worker(new URL('./watch-thread.js', import.meta.url), { workerData: task, execArgv: [] }).unref();
+}
+
+/** Handles a request. An idle process makes no progress either, so hangs are detected only during this call. */
+export async function whileBusy<T>(handle: () => Promise<T>): Promise<T> {
+  busy[0] = 1;
+  try {
+    return await handle();
+  } finally {
+    busy[0] = 0;
+  }
+}
