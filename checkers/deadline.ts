@@ -77,7 +77,7 @@ export function livenessVerdict(
       notes: [fallenAway(history, tolerates!)],
     };
   const { notes = [], details } = found;
-  const bound = within === 0 ? [] : [`promised within ${formatTime(within)} of the last fault and change`];
+  const bound = within === 0 ? [] : [`expected within ${formatTime(within)} of the last fault and change`];
   return { ...found, ...shared, notes: [...bound, ...notes], details: { ...details, within } };
 }
 
@@ -89,7 +89,7 @@ export function isDemanded(history: History, tolerates: number | undefined): boo
 function fallenAway(history: History, tolerates: number): string {
   const gone = list([...goneForGood(history)].sort());
   const nodes = tolerates === 0 ? 'a node has' : `${tolerates + 1} nodes have`;
-  return `not promised where ${nodes} crashed for good, as ${gone} had`;
+  return `not guaranteed where ${nodes} crashed for good, as ${gone} had`;
 }
 
 /** The part of a verdict about one of the two properties. */

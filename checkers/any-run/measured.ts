@@ -16,9 +16,9 @@ export function measured(checker: Checker): Checker {
       const { anomalies, counts, valid, reason } = verdict;
       const kinds = [...new Set(anomalies.map(({ kind }) => kind))];
       const found = {
-        true: 'not promised, but held in this run',
-        false: `not promised, and did not hold: ${list(kinds)}`,
-        unknown: `not promised, and not known: ${reason}`,
+        true: 'not guaranteed, but held in this run',
+        false: `not guaranteed, and did not hold: ${list(kinds)}`,
+        unknown: `not guaranteed, and not known: ${reason}`,
       }[`${valid}`];
       const first = anomalies[0] === undefined ? [] : [anomalies[0].message];
       return {

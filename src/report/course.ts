@@ -41,7 +41,7 @@ function lineOf(history: History, i: number): [where: string, what: string] | nu
 }
 
 const LOSES: Readonly<Record<UnsyncedFate, string>> = {
-  lost: 'what was not synced is lost',
+  lost: 'unsynced writes are lost',
   prefix: 'the latest unsynced writes are lost',
   torn: 'the latest unsynced writes are lost, and one is torn',
 };
@@ -72,7 +72,7 @@ function inWords(f: string, value: unknown): [where: string, what: string] {
         `has a disk that fails ${Math.round(100 * fault.probability)} % of writes and syncs`,
       ];
     case 'disk/slow':
-      return [fault.node, `has a slow disk: ${fault.fsync / MILLISECOND} ms more for a sync`];
+      return [fault.node, `has a slow disk: ${fault.fsync / MILLISECOND} ms extra per sync`];
     case 'network/cut':
       return ['', `the network is cut: ${describeFault({ kind: f, value })}`];
     case 'network/reset':

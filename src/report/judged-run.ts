@@ -40,7 +40,7 @@ function figures({ model, counts, fingerprint, spec }: RunRecord): string {
 function drawnBySwarm({ spec: { nemeses }, injected }: RunRecord): string | undefined {
   const isSwarm = Array.isArray(nemeses) && nemeses.some(({ name }) => name === 'swarm');
   const kinds = Object.entries(injected).map(([kind, times]) => `${grouped(times)} ${kind}`);
-  return isSwarm && kinds.length > 0 ? `swarm drew ${kinds.join(', ')}` : undefined;
+  return isSwarm && kinds.length > 0 ? `swarm chose ${kinds.join(', ')}` : undefined;
 }
 
 /** Messages between nodes: what an algorithm costs. */

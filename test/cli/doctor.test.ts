@@ -41,7 +41,7 @@ test.each([
   [['test', 'raft', '--world', 'mars'], '--world: no "mars"; choose from sim, virtual, linux'],
   [
     ['test', 'etcd', '--world', 'sim'],
-    "etcd can't be deployed in the sim world, which runs nothing but Node programs; it can in linux, virtual",
+    "etcd can't be deployed in the sim world, which runs only Node programs; it can in linux, virtual",
   ],
   [['test', 'raft', '--capture'], 'capture: only in the linux world'],
   [['test', 'etcd', '--disk', 'wet'], '--disk: no "wet"; choose from faulty, plain'],

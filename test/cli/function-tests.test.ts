@@ -86,7 +86,7 @@ test('a test is chosen by a part of its name, and a run of it is the same in ano
 test('what a test says itself is refused, and so is a test that is not there', async () => {
   const rated = await run(...['test', file, '--rate', '5', '--beyond-model', '--timing', 'synchronous']);
   for (const setting of ['rate', 'beyondModel', 'model'])
-    expect(rated.err).toContain(`${setting}: a test that is a function says this itself`);
+    expect(rated.err).toContain(`${setting}: a function test sets this in its code`);
   const misspelt = await run('test', file, '-t', 'it anwers');
   expect(misspelt.err).toContain('no test has "it anwers" in its name (did you mean "it answers"?)');
   const dry = await run('test', file, '--dry-run');

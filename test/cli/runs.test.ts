@@ -91,7 +91,7 @@ test('a run whose controller was killed is replayed as far as it was recorded', 
   for (const [path] of kept) rmSync(path);
   truncateSync(history, 20_000);
   const { out } = await momus('replay', id, '--store', store);
-  expect(out).toMatch(/✓ the run was cut short; the replay agrees with all [\d,]+ events of it/);
+  expect(out).toMatch(/✓ the run was cut short; the replay agrees with all [\d,]+ recorded events/);
   for (const [path, content] of kept) writeFileSync(path, content);
   writeFileSync(history, whole);
 });

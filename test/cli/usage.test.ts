@@ -63,7 +63,7 @@ test.each([
   [['replay'], "missing required argument 'run'"],
   [['replay', 'none', '--store', '/nowhere'], 'no run "none" in /nowhere/runs; no run is stored there'],
   [['list'], 'say what to list: systems, bugs'],
-  [['explain'], 'say what to explain'],
+  [['explain'], 'name a topic to explain'],
   [['explain', 'rfat'], 'nothing is called "rfat" (did you mean "raft"?)'],
   [['list', 'sytems'], 'list: no "sytems" (did you mean "systems"?)'],
   [['list', 'bugs', 'rfat'], 'list bugs: no "rfat" (did you mean "raft"?)'],

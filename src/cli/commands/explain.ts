@@ -9,13 +9,13 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 /** `momus explain`: prints all that a name stands for. */
 export async function explain(name: string | undefined, json: boolean, terminal: Terminal): Promise<number> {
-  if (name === undefined) throw new UsageError('say what to explain: a system, a bug, a model or an anomaly');
+  if (name === undefined) throw new UsageError('name a topic to explain: a system, a bug, a model or an anomaly');
   const topics = topicsOf(await registryWith({ system: name }));
   const found = topics.get(name);
   if (found === undefined) {
     const hint = didYouMean(name, topics.keys());
     throw new UsageError(
-      `nothing is called ${inQuotes(name)}${hint}; momus list names the systems, bugs, workloads, nemeses and checkers`,
+      `unknown topic ${inQuotes(name)}${hint}; momus list names the systems, bugs, workloads, nemeses and checkers`,
     );
   }
   const explanations = found.map((explained) => explained());

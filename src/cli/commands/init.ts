@@ -29,14 +29,14 @@ export function init(kind: string, { dir }: InitFlags, terminal: Terminal): numb
   const files = readdirSync(examples);
   const there = files.filter((file) => existsSync(join(dir, file)));
   if (there.length > 0)
-    throw new UsageError(`${join(dir, there[0]!)} is there already; name another folder with --dir`);
+    throw new UsageError(`${join(dir, there[0]!)} already exists; choose another directory with --dir`);
   mkdirSync(dir, { recursive: true });
   for (const file of files) copyFileSync(join(examples, file), join(dir, file));
   const shown = quoted(`./${relative('', join(dir, run))}`);
   out(`wrote ${files.map((file) => join(dir, file)).join(' and ')}\n`);
   out(`  ${paint.bold(`${momus} test ${shown} ${flags}`.trimEnd())}`);
   out(
-    `\nfinds a bug. Then put your own ${kind} in the place of the example: ${fileURLToPath(new URL(page, ROOT))}`,
+    `\nfinds a bug. Then replace the example with your own ${kind}: ${fileURLToPath(new URL(page, ROOT))}`,
   );
   return EXIT.valid;
 }
@@ -47,11 +47,11 @@ function initCompose(file: string, dir: string, { out, err, momus, paint, paintE
   for (const note of project.notes) err(paintErr.yellow(note));
   const folder = dir === '.' ? dirname(file) : dir;
   const test = join(folder, `${basename(file).replace(/\.ya?ml$/, '')}.test.mjs`);
-  if (existsSync(test)) throw new UsageError(`${test} is there already; name another folder with --dir`);
+  if (existsSync(test)) throw new UsageError(`${test} already exists; choose another directory with --dir`);
   mkdirSync(folder, { recursive: true });
   writeFileSync(test, firstTest(project, relative(folder, file).replaceAll(sep, '/')));
   out(`wrote ${test}\n`);
   out(`  ${paint.bold(`${momus} test ${quoted(`./${relative('', test)}`)}`)}`);
-  out(`\nwhat else such a test can do: ${fileURLToPath(new URL('docs/compose.md', ROOT))}`);
+  out(`\nmore about testing compose files: ${fileURLToPath(new URL('docs/compose.md', ROOT))}`);
   return EXIT.valid;
 }

@@ -45,8 +45,8 @@ export class Container {
       `${options.client} could not start the container:`,
       ...(why.length === 0 ? [shortMessage] : why).map((line) => `  ${line}`),
       isUnshared
-        ? 'the engine has to run on this computer and to share that folder with its virtual machine; your home folder usually is shared'
-        : 'momus doctor --in-container says what the engine can do',
+        ? 'the engine must run on this computer and share that directory with its virtual machine; your home directory is usually shared'
+        : 'run momus doctor --in-container to check the engine',
     ]);
   }
 

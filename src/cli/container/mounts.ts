@@ -27,7 +27,7 @@ export function bindFlags(shared: readonly Shared[], platform: NodeJS.Platform):
     const target = inside(one.path, platform);
     if (OF_THE_IMAGE.test(target))
       throw new UsageError(
-        `${one.path}: the container needs a folder of its own in that place; keep the project and what Momus writes in another folder`,
+        `${one.path}: this path is reserved in the container; move the project and the output of Momus to another directory`,
       );
     return bindFlag(one, target);
   });

@@ -179,7 +179,7 @@ async function locked({ root }: Project, { owner }: Site, note: Note): Promise<F
   for (let looks = 0; ; looks++) {
     const lock = lockFile(file, String(process.pid));
     if (lock !== undefined) return lock;
-    if (looks === 0) note(`waiting for another Momus, which installs the packages of ${root}`);
+    if (looks === 0) note(`waiting for another Momus process to install the packages of ${root}`);
     await setTimeout(LOOKS_EVERY);
   }
 }

@@ -23,9 +23,9 @@ export interface Project {
 const SETTINGS = z.strictObject({
   image: z
     .string()
-    .regex(/^\w[\w.:/@-]*$/, 'is no name of an image')
+    .regex(/^\w[\w.:/@-]*$/, 'is not a valid image name')
     .optional(),
-  packages: z.array(z.string().regex(/^[a-z0-9][a-z0-9+.-]+$/, 'is no name of a Debian package')).optional(),
+  packages: z.array(z.string().regex(/^[a-z0-9][a-z0-9+.-]+$/, 'is not a valid Debian package name')).optional(),
 });
 
 /** `momus.container` in `package.json`: another image of Node to begin with, and more Debian packages. */
@@ -124,7 +124,7 @@ function commandsFor(
   if (lockfile === 'yarn.lock') {
     if (/^__metadata:/m.test(readFileSync(join(root, lockfile), 'utf8')))
       throw new UsageError(
-        `${join(root, lockfile)}: the container can't install packages with Yarn 2 or later; npm install --package-lock-only writes a lockfile that it takes`,
+        `${join(root, lockfile)}: the container can't install packages with Yarn 2 or later; npm install --package-lock-only writes a supported lockfile`,
       );
     return {
       install: [...fetched('yarn', '1'), 'install', '--frozen-lockfile', '--ignore-scripts'],

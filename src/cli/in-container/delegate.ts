@@ -63,7 +63,7 @@ export async function delegate(
   if (obstacle !== undefined) {
     if (isAsked || !needs.hasStandIns || (needs.simulatesNode && place === undefined))
       throw new UsageError(obstacle);
-    const instead = 'stand-ins run in their place; --world sim chooses those without this note';
+    const instead = 'emulators run instead; --world sim selects them without this note';
     terminal.err(terminal.paintErr.yellow(`${[...obstacle.slice(0, 2), instead].join('\n')}\n`));
     if (!needs.simulatesNode) return undefined;
   }
@@ -84,8 +84,8 @@ async function withoutTracing(
   if (support === true) return undefined;
   return [
     `${what}: no virtual time in ${runner.name}: ${support}`,
-    '--world linux runs the real programs in that engine in real time, where a seed does not repeat the run',
-    '--world sim runs Node programs in virtual time, with stand-ins for PostgreSQL, Redis and MQTT',
+    '--world linux runs the real programs in that engine in real time, where a seed does not reproduce the run',
+    '--world sim runs Node programs in virtual time, with emulators for PostgreSQL, Redis and MQTT',
   ];
 }
 

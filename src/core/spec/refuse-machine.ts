@@ -24,7 +24,7 @@ export function refuseRealTime(
   if (switches === 'instructions' && !mayTrace) mistakes.add(['switches'], `switches: ${onlyTraced}`);
   if (schedule === 'priorities' && !mayTrace) mistakes.add(['schedule'], `schedule: ${onlyTraced}`);
   if (branch !== undefined && !isSimulated(world))
-    mistakes.add(['branch'], 'branch: only runs in virtual time can be repeated up to a moment');
+    mistakes.add(['branch'], 'branch: only runs in virtual time can be replayed up to a moment');
   if (steering !== undefined && !isSimulated(world))
     mistakes.add(['steering'], 'steering: only runs in virtual time can be steered');
 }
@@ -72,7 +72,7 @@ export function refuseMachine(
   if (isPrograms && assumes.timing === 'synchronous')
     mistakes.add(
       ['world'],
-      `${name} assumes that nothing is ever late (timing synchronous), which no real machine promises; test it in the sim world`,
+      `${name} assumes that nothing is ever late (timing synchronous), which no real machine guarantees; test it in the sim world`,
     );
   // A spec that was resolved already has the default written out.
   if (!isPrograms && (linux?.transport ?? LINUX_DEFAULTS.transport) !== LINUX_DEFAULTS.transport)

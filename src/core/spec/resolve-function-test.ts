@@ -55,7 +55,7 @@ export function resolveFunctionTest(
   const test = mistakes.named('test', name, byName, ['workload']);
   for (const [setting, instead] of CALLS)
     if (isGiven(setting === 'model' ? otherModel(input.model) : input[setting]))
-      mistakes.add([setting], `${setting}: a test that is a function says this itself: ${instead}`);
+      mistakes.add([setting], `${setting}: a function test sets this in its code: ${instead}`);
   // A stored spec lists the programs that were traced, and replays that way even if the test now declares another world.
   const isPinned = input.world === AUTO && input.traced !== undefined;
   const chosen = isPinned ? 'sim' : (chosenWorld(input.world) ?? test?.world);
@@ -64,7 +64,7 @@ export function resolveFunctionTest(
   if (!TEST_WORLDS.includes(world as TestWorld))
     mistakes.add(
       ['world'],
-      `${input.system}: tests that are functions don't run in the ${world} world; they do in ${[AUTO, ...TEST_WORLDS].join(', ')}`,
+      `${input.system}: function tests don't run in the ${world} world; they run in ${[AUTO, ...TEST_WORLDS].join(', ')}`,
     );
   refuseRealTime(
     input,

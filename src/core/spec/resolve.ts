@@ -198,7 +198,7 @@ function resolveWorld(system: System, input: SpecInput, mistakes: Mistakes): Wor
   const worlds = worldsOf(system);
   const world = chosenWorld(input.world) ?? autoWorld(system, input);
   if (!worlds.includes(world)) {
-    const why = world === 'sim' ? ', which runs nothing but Node programs' : '';
+    const why = world === 'sim' ? ', which runs only Node programs' : '';
     mistakes.add(
       ['world'],
       `${system.name} can't be deployed in the ${world} world${why}; it can in ${worlds.join(', ')}`,

@@ -1,12 +1,12 @@
 /** Safety properties that a system may promise, each with its meaning in a clause. Workloads choose their checkers by them. */
 export const GUARANTEES = {
-  linearizable: 'every operation takes effect at one instant between its call and its answer',
-  'strict-serializable': 'every transaction takes effect at one instant between its call and its answer',
+  linearizable: 'every operation takes effect at one instant between its invocation and its completion',
+  'strict-serializable': 'every transaction takes effect at one instant between its invocation and its completion',
   serializable: 'transactions take effect one by one, in some order',
   'repeatable-read': 'as serializable, except for phantoms: rows that a condition would match',
   'snapshot-isolation':
-    'a transaction reads the state of one instant, and no other has since written what it writes',
-  'read-committed': 'a transaction reads only what others have committed, in its last version',
+    'a transaction reads the state of one instant, and commits only if no concurrent transaction wrote the same keys',
+  'read-committed': 'a transaction never reads uncommitted or intermediate writes of other transactions',
   regular: 'a read returns the last write that was complete when it began, or one that overlaps it',
   causal: 'a client that sees a write also sees every write that causally precedes it',
   eventual: 'once updates and faults have ended, all replicas converge and hold every acknowledged update',
@@ -17,22 +17,22 @@ export const GUARANTEES = {
   'weak-list':
     'no element of a text is lost, and elements that are visible together have the same order on every replica',
   'atomic-commitment':
-    'a transaction takes effect at all its nodes or at none, and only if each has said yes',
+    'a transaction takes effect at all its nodes or at none, and only if each has voted yes',
   consensus: 'all nodes decide the same value, once, and it is one that was proposed',
   'mutual-exclusion': 'a lock is held by one client at a time',
   fencing: 'a client that has lost a lock can no longer change what it protects',
-  'byzantine-agreement': 'all correct nodes decide the same, and what the commander ordered if he is correct',
+  'byzantine-agreement': 'all correct nodes decide the same value, which is the order of the commander if the commander is correct',
   'coordinated-attack': 'all generals attack, or none does',
   'clock-bound':
-    'a clock is as close to true time as it claims, steps back only where it must correct much, and measures elapsed time correctly',
-  'clock-condition': 'an event that led to another has the smaller timestamp',
-  'strong-clock-condition': 'an event has the smaller timestamp if and only if it led to the other',
+    'a clock is as close to true time as it claims, steps back only for large corrections, and measures elapsed time correctly',
+  'clock-condition': 'if event a happens before event b, then a has the smaller timestamp',
+  'strong-clock-condition': 'event a has a smaller timestamp than event b if and only if a happens before b',
   'best-effort-broadcast':
     'every live node delivers what a live node broadcasts, exactly once, and nothing else',
-  'reliable-broadcast': 'what one live node delivers, every live node delivers, even if the sender crashes',
+  'reliable-broadcast': 'if one live node delivers a message, every live node does, even if the sender crashes',
   'fifo-broadcast': "reliable, and every node delivers each sender's messages in the sender's order",
   'causal-broadcast':
-    'FIFO, and every node delivers a message after all that its sender had delivered before',
+    'FIFO, and every node delivers a message after all messages that its sender had delivered',
   'total-order-broadcast': 'reliable, and all nodes deliver in the same order',
   'fifo-total-order-broadcast': "total order, and each sender's messages keep the sender's order in it",
 } as const satisfies Readonly<Record<string, string>>;

@@ -22,7 +22,7 @@ export const LIVENESS = {
     within: 3 * SECOND,
   },
   availability: {
-    about: 'a live node always answers, even while it can reach no other',
+    about: 'a live node always responds, even while it can reach no other node',
     within: 0,
   },
   termination: {
@@ -34,11 +34,11 @@ export const LIVENESS = {
     within: 5 * SECOND,
   },
   delivery: {
-    about: 'what a live node has broadcast, or any node has delivered, reaches every live node',
+    about: 'a message that a live node has broadcast, or any node has delivered, reaches every live node',
     within: 5 * SECOND,
   },
   convergence: {
-    about: 'once updates and faults have ended, all replicas converge and hold what was acknowledged',
+    about: 'once updates and faults have ended, all replicas converge and hold every acknowledged update',
     within: 5 * SECOND,
   },
   synchronization: {

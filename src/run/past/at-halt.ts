@@ -93,7 +93,7 @@ function noteState({ sim }: HaltedRun, hosts: HostsOfRun, host: NodeId): void {
   if (why !== null)
     send({ what: 'note', text: `${host} is down at that moment: ${why}; its files are there` });
   if (sim.machines.get(host)?.resume())
-    send({ what: 'note', text: `${host} is paused at that moment, and goes on from here` });
+    send({ what: 'note', text: `${host} is paused at that moment, and resumes from here` });
 }
 
 /** Work on a host, from the moment of the halt to its end. */

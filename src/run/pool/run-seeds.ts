@@ -49,7 +49,7 @@ function serialized(result: RunResult): Uint8Array {
     return serialize(result);
   } catch (error) {
     const { seed, run } = result;
-    const why = `what came of the run can't leave its thread: ${errorMessage(error)}`;
+    const why = `the result of the run can't be sent from its worker thread: ${errorMessage(error)}`;
     return serialize({ state: 'crashed', seed, error: why, blame: 'momus', run } satisfies RunResult);
   }
 }

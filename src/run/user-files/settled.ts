@@ -19,7 +19,7 @@ export async function settled(exports: Promise<object>, file: string): Promise<o
     giveUp = () =>
       reject(
         new UsageError(
-          `${shownFile(file)}: never finishes loading; is there an await at the top level that nothing ends?`,
+          `${shownFile(file)}: never finishes loading; is there an await at the top level that never resolves?`,
         ),
       );
   });

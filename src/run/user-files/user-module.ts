@@ -38,7 +38,7 @@ function moduleAt(path: string, what: string): string {
     throw new UsageError(`${path}: no such file; name a module that exports a ${what}`);
   if (!found.isFile() || !MODULE.test(file))
     throw new UsageError(
-      `${path}: ${found.isDirectory() ? 'a folder' : 'no JavaScript or TypeScript'}; name a module that exports a ${what}`,
+      `${path}: ${found.isDirectory() ? 'is a directory' : 'not JavaScript or TypeScript'}; name a module that exports a ${what}`,
     );
   return file;
 }

@@ -45,7 +45,7 @@ export function composeSystem(files: string | URL | readonly (string | URL)[], a
   const guest = project.services.find(({ name, host }) => name !== host);
   if (guest !== undefined)
     throw new UsageError(
-      `${guest.place}: ${guest.name} shares the network of ${guest.host}; only compose(...) in a test that is a function can do that`,
+      `${guest.place}: ${guest.name} shares the network of ${guest.host}; only compose(...) in a function test can do that`,
     );
   const nodeNames = project.services.map(({ name }) => name);
   return {

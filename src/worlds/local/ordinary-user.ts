@@ -43,7 +43,7 @@ export function namespacesSupport(): true | string {
       return `this machine gives namespaces to root only: sudo sysctl -w ${name}=${permits}, or run it with sudo`;
   }
   const why = error?.message ?? stderr.trim().split('\n').at(-1);
-  return `needs root, or namespaces of one's own, which this machine refuses (${why}); run it with sudo`;
+  return `needs root or user namespaces, which this machine does not allow (${why}); run it with sudo`;
 }
 
 /** The value of a setting of the kernel; null where there is none. */

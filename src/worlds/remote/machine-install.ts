@@ -11,7 +11,7 @@ const INSTALL = String.raw`
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 export PATH LC_ALL=C DEBIAN_FRONTEND=noninteractive
 command -v apt-get >/dev/null || ${fail('there is no apt-get')} >&2
-[ "$(id -u)" = 0 ] || ${fail('it takes root, or a user whose sudo asks for no password')} >&2
+[ "$(id -u)" = 0 ] || ${fail('it needs root, or a user with passwordless sudo')} >&2
 installed() { dpkg-query --show --showformat='${'$'}{db:Status-Status} ${'$'}{binary:Package}\n' | sed -n 's/^installed //p'; }
 get() { SYSTEMD_OFFLINE=1 RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 "$@" >"$log" 2>&1 </dev/null; }
 wanted() { get install -y --no-install-recommends --no-remove "$@"; }

@@ -10,5 +10,5 @@ test('what is only measured accuses nobody, and is told', () => {
   expect(stale).toMatchObject({ valid: true, anomalies: [], counts: { violations: 1 } });
   expect(stale.notes?.[0]).toContain('did not hold');
   const fresh = check(measured(linearizable()), historyWith(write, { process: 1, f: 'read', result: 1 }));
-  expect(fresh).toMatchObject({ valid: true, notes: ['not promised, but held in this run'] });
+  expect(fresh).toMatchObject({ valid: true, notes: ['not guaranteed, but held in this run'] });
 });

@@ -141,7 +141,7 @@ test('an engine whose processor the tracer refuses says so before anything is bu
   expect(stderr).toContain('python3: no virtual time in docker 27.4.0 (OrbStack): not on this processor');
   expect(stderr).toContain('--world linux runs the real programs');
   const withStandIns = await momus('test', 'db.test.mjs');
-  expect(withStandIns.stderr).toContain('stand-ins run in their place');
+  expect(withStandIns.stderr).toContain('emulators run instead');
   expect(withStandIns.stdout).toContain('holds');
   expect(engine.takeCalls().filter(([verb]) => verb === 'build' || verb === 'exec')).toEqual([]);
   expect((await momus('test', 'python.test.mjs', '--world', 'linux')).stdout).toBe('said in the container');
@@ -164,7 +164,7 @@ test('without an engine servers have stand-ins, and all else is refused with its
   expect(refused.stderr).toContain(
     'the virtual world: needs a Linux container, but docker: Cannot connect to the Docker daemon; ',
   );
-  expect((await momus('test', 'db.test.mjs')).stderr).toContain('stand-ins run in their place');
+  expect((await momus('test', 'db.test.mjs')).stderr).toContain('emulators run instead');
   expect((await momus('doctor')).stdout).toMatch(/✗ +engine +docker: Cannot connect/);
 });
 
@@ -172,7 +172,7 @@ test.each<[string, Behaviour, number, string]>([
   ['dies', { ends: 'engine' }, 70, 'the container ended before the command did'],
   ['runs out of memory', { ends: 137 }, 70, 'has enough memory'],
   ['runs Windows', { info: { OSType: 'windows' } }, 64, 'Switch to Linux containers'],
-  ['has not the folder', { refuses: 'bind source path does not exist' }, 64, 'share that folder'],
+  ['has not the folder', { refuses: 'bind source path does not exist' }, 64, 'share that directory'],
   ['lacks a package', { lacksPackages: true }, 64, 'npm error code E404'],
 ])('an engine that %s gives no verdict', async (_, behaviour, code, words) => {
   const { exitCode, stderr } = await project(behaviour).momus('test', 'python.test.mjs');

@@ -87,7 +87,7 @@ test('what a command reads and writes outside its project is mounted, each folde
 test.each(['/', '/usr', '/usr/local/bin', '/etc'])(
   '%s of the computer never hides that of the image',
   (path) => {
-    expect(() => bindFlags([{ path, isWritable: true }], 'darwin')).toThrow('in another folder');
+    expect(() => bindFlags([{ path, isWritable: true }], 'darwin')).toThrow('to another directory');
   },
 );
 

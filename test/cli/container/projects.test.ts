@@ -42,11 +42,11 @@ test.each([
 test.each([
   [
     { 'package.json': { momus: { container: { packages: ['a; rm x'] } } } },
-    'momus.container.packages.0: is no name of a Debian package',
+    'momus.container.packages.0: is not a valid Debian package name',
   ],
   [
     { 'package.json': { momus: { container: { image: 'a\nRUN b' } } } },
-    'momus.container.image: is no name of an image',
+    'momus.container.image: is not a valid image name',
   ],
   [{ 'package.json': '{' }, "package.json: can't be read"],
   [{ 'package.json': WITH_PG, 'yarn.lock': '__metadata:\n' }, 'Yarn 2 or later'],

@@ -13,7 +13,7 @@ const laughs = Array.from({ length: 12 }, (_, i) => {
 /** What stands in the file, and what is said of it: its place, what is wrong, what to do. */
 const ODD: readonly (readonly [name: string, text: string | Buffer, said: string | RegExp])[] = [
   ['an alias bomb', laughs.join('\n'), /^:6:10: aliases stand for more than 100000 values here; write out/],
-  ['an alias of nothing', 'bugs: *x', ':1:7: nothing before this is called &x'],
+  ['an alias of nothing', 'bugs: *x', ':1:7: undefined anchor &x'],
   ['an alias within itself', 'bugs: &a [*a]', ':1:11: *a stands within itself'],
   [
     'binary data',
@@ -21,9 +21,9 @@ const ODD: readonly (readonly [name: string, text: string | Buffer, said: string
     ':1:17: the type "!!binary" is no setting\'s; write a plain value',
   ],
   ['a set', 'bugs: !!set {a, b}', ':1:13: the type "!!set" is no setting\'s; write a plain value'],
-  ['a time stamp', 'seed: !!timestamp 2001-01-01', /^:1:19: the type "!!timestamp" is no setting's/],
+  ['a time stamp', 'seed: !!timestamp 2001-01-01', /^:1:19: the type "!!timestamp" is not supported/],
   ['a merge key', '<<: {nodes: 3}', ':1:1: settings can not be merged (<<); write them out'],
-  ['a setting that stands there twice', 'seed: 1\nseed: 2', /^:2:1: "seed" stands here a second time/],
+  ['a setting that stands there twice', 'seed: 1\nseed: 2', /^:2:1: "seed" is a duplicate key/],
   ['a name that is a list', '? [a]\n: 1', ':1:3: the name of a setting must be a plain text'],
   ['a number that would be rounded', 'seed: 12345678901234567890', /^:1:7: .* put it in quotes$/],
   ['brackets in brackets', `bugs: ${'['.repeat(100_000)}`, ':1: nested more than 500 deep'],

@@ -101,7 +101,7 @@ test.each([
 
 test('what is no YAML is refused with its place', () => {
   expect(mistakes('system: "echo')[0]).toMatch(/^t\.yaml:1:14: Missing closing "quote/);
-  expect(mistakes('a: 1\na: 2')[0]).toMatch(/^t\.yaml:2:1: "a" stands here a second time/);
+  expect(mistakes('a: 1\na: 2')[0]).toMatch(/^t\.yaml:2:1: "a" is a duplicate key/);
 });
 
 test('two unknown settings are two lines', () => {

@@ -57,7 +57,7 @@ test.each([
   [{ systemParameters: { words: 13 } }, 'echo: words=13 brings bad luck'],
   [
     { world: 'linux' },
-    'echo assumes that nothing is ever late (timing synchronous), which no real machine promises; test it in the sim world',
+    'echo assumes that nothing is ever late (timing synchronous), which no real machine guarantees; test it in the sim world',
   ],
   [
     { system: 'patient', linux: { transport: 'udp' }, world: 'linux' },
@@ -69,7 +69,7 @@ test.each([
   ],
   [
     { system: 'server', world: 'sim' },
-    "server can't be deployed in the sim world, which runs nothing but Node programs; it can in linux",
+    "server can't be deployed in the sim world, which runs only Node programs; it can in linux",
   ],
   [{ linux: { capture: true } }, 'capture: only in the linux world'],
   [{ system: 'server', nodes: 5 }, 'server runs on 2 to 3 nodes, not on 5'],

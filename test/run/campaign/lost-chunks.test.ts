@@ -93,7 +93,7 @@ test.runIf(NO_REDIS === undefined)('a campaign can be ended while Redis is away'
   const executor = await queueExecutor(redis.url, 'nightly');
   const performed = executor.perform(chunk);
   await redis.stop();
-  await expect.poll(() => executor.where, { timeout: 60_000 }).toBe('no worker: Redis does not answer');
+  await expect.poll(() => executor.where, { timeout: 60_000 }).toBe('no worker: Redis is not responding');
   await executor.stop();
   expect(await performed).toEqual([]);
   await executor.close();

@@ -80,6 +80,6 @@ test('a worker runs built-in systems, and files of its folder wherever links lea
     expect(own(path)).toBe(
       `runs systems in ${realpathSync(folder)} only (--systems), and ${path} is ${realpathSync(outside)} there`,
     );
-  expect(own(join(folder, 'none.mjs'))).toMatch(/^finds no file /);
+  expect(own(join(folder, 'none.mjs'))).toMatch(/^cannot find /);
   expect(() => onlySystemsIn(join(folder, 'mine.mjs'))).toThrow(/^--systems: .* is not a directory/);
 });

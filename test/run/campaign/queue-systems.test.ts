@@ -75,7 +75,7 @@ test(
     expect(imported).toBe(false);
     expect(ended.exitCode).toBe(64);
     expect(ended.stderr).toMatch(
-      /^momus: worker \S+:\d+ runs built-in systems only, not \S+mine\.mjs; start it with --systems and the folder/m,
+      /^momus: worker \S+:\d+ runs built-in systems only, not \S+mine\.mjs; start it with --systems and the directory/m,
     );
     expect(worker.stderr).toMatch(/this worker runs built-in systems only, not \S+mine\.mjs/);
   },

@@ -86,7 +86,7 @@ const MODULES: Readonly<Record<string, readonly [text: string, mistake: string]>
   ],
   'never.mjs': [
     'await new Promise(() => {});',
-    'never.mjs: never finishes loading; is there an await at the top level that nothing ends?',
+    'never.mjs: never finishes loading; is there an await at the top level that never resolves?',
   ],
 };
 

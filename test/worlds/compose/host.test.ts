@@ -164,6 +164,6 @@ volumes: { shared: , own: }
   expect([...sharedVolumes(project.services)]).toEqual([['shared', ['a', 'b']]]);
   expect([...sharedNotes(project), ...copyNotes(project)]).toEqual([
     'no disk fault hits the volume shared, which a and b share',
-    expect.stringContaining('a gets a copy of this folder at /f'),
+    expect.stringContaining('a gets a copy of this directory at /f'),
   ]);
 });

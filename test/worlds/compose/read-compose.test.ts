@@ -123,7 +123,7 @@ services:
   expect(names({ services: ['app'] })).toEqual(['app']);
   expect(refusal(file, { env: { COMPOSE_PROFILES: 'tools' } })[0]).toMatch(/^compose.yaml:4:\d+: privileged/);
   expect(refusal(file, { services: ['tol'] })).toEqual([
-    'no service is called "tol" (did you mean "tool"?); there are app, tool, other',
+    'unknown service "tol" (did you mean "tool"?); there are app, tool, other',
   ]);
 });
 
@@ -168,13 +168,13 @@ test('what no host can have is refused, each with its place and the reason', () 
 networks: { front: , back: }
 `),
   ).toEqual([
-    expect.stringMatching(/^compose.yaml:4:5: privileged: .* all rights over this machine/),
+    expect.stringMatching(/^compose.yaml:4:5: privileged: .* full control of this machine/),
     expect.stringMatching(/^compose.yaml:5:5: devices of this machine/),
     expect.stringMatching(
       /^compose.yaml:13:5: network_mode: container:other: only a service of this project can share its network/,
     ),
     expect.stringMatching(/^compose.yaml:10:9: .*container engine's own socket/),
-    expect.stringMatching(/^compose.yaml:8:17: no network is called frnt \(did you mean "front"\?\)/),
+    expect.stringMatching(/^compose.yaml:8:17: unknown network frnt \(did you mean "front"\?\)/),
     expect.stringMatching(/^compose.yaml:8:25: the service gets another address in each run/),
   ]);
 });
@@ -227,21 +227,21 @@ volumes: { data: }
 volumes: { data: }
 `),
   ).toEqual([
-    'compose.yaml:5:18: a depends on c, which is no service (did you mean "a"?)',
+    'compose.yaml:5:18: a depends on c, which is not a service (did you mean "a"?)',
     'compose.yaml:3:5: a service has no setting "imagee" (did you mean "image"?)',
     'compose.yaml:2:3: a has neither an image nor a build',
     expect.stringMatching(
       /^compose.yaml:4:5: no shell reads the command, so compose leaves out "&& npm start"/,
     ),
-    'compose.yaml:6:5: no.env: no such file; required: false lets it be missing',
-    'compose.yaml:7:15: no volume is called dta (did you mean "data"?); name it under volumes:',
+    'compose.yaml:6:5: no.env: no such file; required: false makes it optional',
+    'compose.yaml:7:15: unknown volume dta (did you mean "data"?); name it under volumes:',
   ]);
 });
 
 test.each([
   ['a: 1', 'compose.yaml: it has no services'],
   ['services:\n  a: "x', /^compose.yaml:2:\d+: /],
-  ['services:\n  a:', 'compose.yaml:2:3: the service a says nothing; give it an image or a build'],
+  ['services:\n  a:', 'compose.yaml:2:3: the service a is empty; give it an image or a build'],
   [
     'services:\n  a: { image: a, extends: b }',
     /^compose.yaml:2:\d+: a extends "b", which compose.yaml has not/,
@@ -299,7 +299,7 @@ test('a service that shares the network of another is on its host', () => {
   ]);
   expect(services.at(-1)!.dependsOn.map(({ service }) => service)).toEqual(['db', 'proxy']);
   expect(refusal('services: { a: { image: a, network_mode: service:b }, bb: { image: b } }')).toEqual([
-    expect.stringMatching(/a depends on b, which is no service/),
+    expect.stringMatching(/a depends on b, which is not a service/),
   ]);
 });
 

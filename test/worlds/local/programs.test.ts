@@ -56,7 +56,7 @@ test('what comes with a server is never taken from another version', () => {
   rmSync(join(root, 'new/momus-ctl'));
   expect(placeOf(STORED)).toBeNull();
   expect(() => refuseMissingPrograms([STORED])).toThrow(
-    `${join(root, 'new/momus-stored')} is the momus-stored on your PATH, but what comes with it is not all there (momus-ctl)`,
+    `${join(root, 'new/momus-stored')} is the momus-stored on your PATH, but its installation is incomplete (momus-ctl)`,
   );
 });
 
@@ -84,7 +84,7 @@ test('servers do not see what else the user has on the PATH', () => {
 test('a missing server is refused with what brings it', () => {
   onPath();
   expect(() => refuseMissingPrograms([STORED])).toThrow(
-    "momus-stored is neither on your PATH nor in the system's folders: install it (on Debian apt-get install stored), or add the folder that has it to the PATH",
+    "momus-stored is neither on your PATH nor in the system directories: install it (on Debian apt-get install stored), or add the directory that contains it to the PATH",
   );
   expect(() => refuseMissingPrograms([{ binary: 'sh', package: 'dash' }])).not.toThrow();
 });

@@ -71,6 +71,6 @@ onHosts('momus doctor says which faults a host can have, and which programs it l
 
 test('momus doctor installs nothing in containers', async () => {
   const { code, err } = await momus('doctor', '--install', '--host', 'docker://api');
-  expect(err).toContain('servers are for machines that ssh reaches, not for docker://api');
+  expect(err).toContain('servers can only be installed over ssh, not on docker://api');
   expect(code).toBe(64);
 });

@@ -43,7 +43,7 @@ export async function judgeFile(task: Omit<CheckTask, 'from'>): Promise<JudgedFi
     const read = messages.find((news) => news.news === 'read');
     if (read === undefined) {
       if (end.how === 'died') throw end.error;
-      const reason = `${task.file}: memory was used up before all of it was read; ${moreMemory()}`;
+      const reason = `${task.file}: ran out of memory while reading it; ${moreMemory()}`;
       return { state: 'unread', reason };
     }
     for (const news of messages) {

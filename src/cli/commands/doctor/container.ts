@@ -79,7 +79,7 @@ async function examine(
   return [
     ...found,
     finding('image of Node', true, name),
-    finding('virtual time', await tracingSupport(runner, computer, name), 'its processor can be traced'),
+    finding('virtual time', await tracingSupport(runner, computer, name), 'its CPU supports tracing'),
     ...(install === undefined ? [] : await examineNodes(runner, computer, install.packages, install.note)),
   ];
 }

@@ -35,7 +35,7 @@ export async function examineHosts(
   const remotes = (flags.host ?? []).map(remoteAt);
   const other = remotes.find(({ isMachine }) => isMachine !== true);
   if (other !== undefined && (flags.install || names.length > 0))
-    throw new UsageError(`doctor: servers are for machines that ssh reaches, not for ${other.url}`);
+    throw new UsageError(`doctor: servers can only be installed over ssh, not on ${other.url}`);
   const hosts: Examined[] = [];
   for (const remote of remotes) {
     if (flags.install) await connected(remote, flags, (host) => installMissing(host, requires, terminal));

@@ -26,7 +26,7 @@ export function comparisonText(
   if (compared.same && compared.events === 0)
     return `  ${paint.yellow('?')} ${compared.cutShort ? 'the run was cut short before its first event' : 'the history is empty'}, so there is nothing to compare; momus test --verify-determinism compares all that happens`;
   if (compared.same) {
-    const cutShort = `the run was cut short; the replay agrees with all ${grouped(compared.events)} events of it`;
+    const cutShort = `the run was cut short; the replay agrees with all ${grouped(compared.events)} recorded events`;
     // Another version may have computed it in another way.
     const hash = record?.fingerprint === fingerprint ? `, fingerprint ${fingerprint}` : '';
     const same = `the same run: ${grouped(compared.events)} events${hash}`;

@@ -64,7 +64,7 @@ export async function inspector(
         missed(`the run was over before ${inSeconds(moment)}, so it waited for no debugger`);
       else if (inspection.stops && last === 'attached' && !hasStopped)
         missed(
-          `the run didn't stop: no file of yours had work on ${node ?? 'any host'} from ${inSeconds(moment)} on`,
+          `the run didn't stop: none of your code ran on ${node ?? 'any host'} from ${inSeconds(moment)} on`,
         );
     },
   };
@@ -90,7 +90,7 @@ function textOf(
   const port = listening.slice(listening.lastIndexOf(':') + 1);
   const real = kind === 'function' ? realPrograms(spec) : '';
   return [
-    `Debugger listening on ${listening}; until one is attached the run stands still at ${inSeconds(moment)}`,
+    `Debugger listening on ${listening}; until one attaches, the run is paused at ${inSeconds(moment)}`,
     `  Chrome    open chrome://inspect${port === String(USUAL.port) ? '' : `, and add port ${port} under "Configure"`}`,
     `  VS Code   attach with { "type": "node", "request": "attach", "port": ${port} } in .vscode/launch.json`,
     `  WebStorm  run a configuration "Attach to Node.js/Chrome" with port ${port}`,

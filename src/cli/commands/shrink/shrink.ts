@@ -116,7 +116,7 @@ async function searchWatched(
     );
     return { ...result, rows, interrupted };
   } catch (error) {
-    if (smallest.isWritten) terminal.err(`the smallest test so far is kept; go on: ${smallest.goOn}`);
+    if (smallest.isWritten) terminal.err(`the smallest test so far is saved; to continue: ${smallest.goOn}`);
     throw error;
   }
 }

@@ -26,7 +26,7 @@ export class SmallestFile {
     this.file = file;
     this.goOn = `${ofRun('shrink', { momus, run: file })} --to ${quoted(file)}`;
     if (isNamed || !existsSync(file)) return;
-    const unfinished = isUnfinished(file) ? `; ${this.goOn} goes on from it` : '';
+    const unfinished = isUnfinished(file) ? `; ${this.goOn} continues from it` : '';
     throw new UsageError(
       `${file} exists; name another file with --to, or the same to replace it${unfinished}`,
     );

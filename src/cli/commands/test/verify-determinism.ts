@@ -9,7 +9,7 @@ import { EXIT } from '../../exit-codes.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
 /** Where a run that differs from the first took place, and what that means. */
-const HERE = 'both ran in this process: a module may keep something from one run to the next';
+const HERE = 'both ran in this process: a module may keep state between runs';
 const ELSEWHERE =
   'the second ran in another process, with another time zone, language and date: the program depends on one of these, or on the process itself';
 

@@ -127,7 +127,7 @@ function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Co
     const system = mistakes.named('system', entry.system, registry.systems, ['systems', i]);
     if (system === undefined) continue;
     if (entry.eachBug && entry.bugs !== undefined)
-      mistakes.add(['systems', i, 'eachBug'], 'bugs and eachBug exclude each other; make two entries of it');
+      mistakes.add(['systems', i, 'eachBug'], 'bugs and eachBug exclude each other; use two entries');
     for (const bugs of entry.eachBug ? Object.keys(system.bugs).map((bug) => [bug]) : [entry.bugs])
       for (const combination of combinations(data, system, i, bugs)) {
         out.push(combination);

@@ -90,7 +90,7 @@ export function oddities(document: Document): Oddity[] {
     if (node.tag !== undefined && node.tag !== '!' && !PLAIN_TAGS.has(node.tag))
       add(
         node,
-        `the type ${inQuotes(node.tag.replace('tag:yaml.org,2002:', '!!'))} is no setting's; write a plain value`,
+        `the type ${inQuotes(node.tag.replace('tag:yaml.org,2002:', '!!'))} is not supported; write a plain value`,
       );
     const size = 1 + sizeWithin(node);
     if (anchor !== undefined) anchors.set(anchor, size);
@@ -98,7 +98,7 @@ export function oddities(document: Document): Oddity[] {
   };
   const aliasSize = (alias: Node & { readonly source: string }): number => {
     const size = anchors.get(alias.source);
-    if (size === undefined) add(alias, `nothing before this is called &${alias.source}`);
+    if (size === undefined) add(alias, `undefined anchor &${alias.source}`);
     else if (size === 'open') add(alias, `*${alias.source} stands within itself`);
     else {
       if (repeated <= MAX_REPEATED && repeated + size > MAX_REPEATED)
@@ -126,7 +126,7 @@ export function oddities(document: Document): Oddity[] {
         const name = String(key.value);
         if (name === '<<') add(key, 'settings can not be merged (<<); write them out');
         else if (names.has(name))
-          add(key, `${inQuotes(name)} stands here a second time; delete one of the two`);
+          add(key, `${inQuotes(name)} is a duplicate key; delete one of the two`);
         names.add(name);
       }
       size += sizeOf(key) + sizeOf(value);

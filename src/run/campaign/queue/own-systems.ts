@@ -16,10 +16,10 @@ export function onlySystemsIn(folder: string | undefined): Refuse {
   return (system) => {
     if (!isPath(system)) return undefined;
     if (root === undefined)
-      return `runs built-in systems only, not ${system}; start it with --systems and the folder that holds this file there`;
+      return `runs built-in systems only, not ${system}; start it with --systems and the directory that contains this file`;
     const file = resolve(system);
     const real = realFile(file);
-    if (real === undefined) return `finds no file ${file}; put it there, in the folder of --systems`;
+    if (real === undefined) return `cannot find ${file}; copy it to the --systems directory of that worker`;
     const inside = relative(root, real);
     if (inside.startsWith('..') || isAbsolute(inside))
       return `runs systems in ${root} only (--systems), and ${system} is ${real} there`;

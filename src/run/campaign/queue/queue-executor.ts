@@ -60,7 +60,7 @@ class QueueExecutor implements Executor {
   }
 
   get where(): string {
-    if (this.server.redis.status !== 'ready') return 'no worker: Redis does not answer';
+    if (this.server.redis.status !== 'ready') return 'no worker: Redis is not responding';
     const ours = this.workers.filter((worker) => worker.build === build());
     const refused = this.workers.filter((worker) => worker.build !== build());
     const others = refused.map(

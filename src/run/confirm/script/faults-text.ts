@@ -9,7 +9,7 @@ import { refuseScript } from './refuse-script.ts';
 
 /** Why a fault can't be written as plain code, where that says more than its name. */
 const REASONS: Readonly<Record<string, string>> = {
-  'disk/lose-unsynced': 'a power loss takes what was not synced, and no plain program can do that',
+  'disk/lose-unsynced': 'a power loss discards unsynced writes, which a plain script cannot do',
 };
 
 /**

@@ -33,7 +33,7 @@ export function scriptableTest({ file: { file: path }, spec }: FunctionTest) {
   const file = readModule(sourceOf(path));
   const found =
     findTest(file, spec.workload) ??
-    refuseScript('its test is no async function at the top level of a formatted file');
+    refuseScript('its test is not an async function at the top level of a formatted file');
   const unknown = found.tools.find((tool) => !KNOWN_TOOLS.includes(tool));
   if (unknown !== undefined) refuseScript(`its test uses ${unknown}(), which takes more than a few lines`);
   const runner = file.imports.find(({ from }) => from === 'vitest');
@@ -99,7 +99,7 @@ export function plainScript(run: ScriptedRun, name: string): string {
     injects,
     ...helpers.map(local),
     hasPrograms ? programsText(programs, local, setsClock) : '',
-    `// What follows stands in for the tools of the test.`,
+    `// Minimal implementations of the tools that the test uses.`,
     parameters,
     ...plain.map(({ code }) => code),
     tools,
@@ -157,7 +157,7 @@ function programsOf(body: string, folder: string) {
     if (SERVERS.includes(program)) continue;
     const path = join(folder, program);
     if (!/\.[cm]?js$/.test(program) || !existsSync(path))
-      refuseScript(`it needs ${program}, which is no Node program`);
+      refuseScript(`it needs ${program}, which is not a Node program`);
     const text = sourceOf(path);
     const module = readModule(text);
     programs[program] = module;
@@ -166,7 +166,7 @@ function programsOf(body: string, folder: string) {
   }
   const [ofMomus] = Object.entries(programs).find(([, { imports }]) => imports.some(isOfMomus)) ?? [];
   if (hasFiles && ofMomus !== undefined)
-    refuseScript(`${ofMomus} uses Momus, and can't stand in one file with the test`);
+    refuseScript(`${ofMomus} uses Momus, and can't be inlined into the script`);
   return { programs, hasFiles };
 }
 
@@ -245,7 +245,7 @@ function folderText(text: string, folder: string): string {
     writes.length === 0
       ? `if (!process.send) ${enter}`
       : `if (!process.send) {\n  ${enter}\n${writes.join('\n')}\n}`;
-  return `// Programs work in a folder of their own.\n${inside}`;
+  return `// Programs run in their own directory.\n${inside}`;
 }
 
 /** Ends the script: a broken promise with 1, any other error with 2. */

@@ -9,7 +9,7 @@ export const abdCas: System = {
   about: 'atomic register with compare-and-set: reads by majorities, every next version decided by consensus',
   lecture: 'replica consistency',
   how: [
-    'Reads are those of the ABD register: the latest of a majority, written back. Compare-and-set cannot be had from timestamps alone, because it must agree on who comes next.',
+    'Reads are those of the ABD register: the latest of a majority, written back. Timestamps alone cannot implement compare-and-set, because it requires consensus on the next version.',
     'So each version of a key is decided by a consensus of its own (Paxos), and a compare-and-set proposes the version after the one that it saw.',
   ],
   sources: [
@@ -22,13 +22,13 @@ export const abdCas: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'a majority of the nodes hear each other, for long enough that no rival outbids a change',
+        given: 'a majority of the nodes can communicate, for long enough that no competing proposer preempts a change',
       },
     ],
   },
   bugs: {
     'no-write-back': {
-      about: 'a read answers after its first phase: the version that it saw may be at a minority only',
+      about: 'a read skips the write-back phase, so it may return a version that only a minority stores',
       workload: 'register',
       nemeses: ['partition:kinds=bridge+random-halves', 'packet'],
     },
@@ -48,7 +48,7 @@ export const abdCas: System = {
     resend: {
       type: 'duration',
       default: 100 * MILLISECOND,
-      about: 'unanswered messages are sent again after this',
+      about: 'retransmission interval for unanswered messages',
     },
   },
   deploy({ bugs, parameters }) {

@@ -19,22 +19,22 @@ export const abd: System = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: {
     safety: ['linearizable'],
-    liveness: [{ property: 'progress', given: 'a majority of the nodes hear each other' }],
+    liveness: [{ property: 'progress', given: 'a majority of the nodes can communicate' }],
   },
   bugs: {
     'no-write-back': {
-      about: 'a read answers after its first phase: the value that it saw may be at a minority only',
+      about: 'a read skips the write-back phase, so it may return a value that only a minority stores',
       workload: 'register',
       nemeses: ['partition:kinds=bridge+random-halves', 'packet'],
     },
     'timestamp-without-client': {
       about:
-        'timestamps are bare counters: two writers pick the same, and replicas disagree whose value it stands for',
+        'timestamps are bare counters: two writers pick the same timestamp, and replicas disagree about its value',
       workload: 'register',
       nemeses: ['packet'],
     },
     'acks-counted-twice': {
-      about: "a repeated answer of one node counts as another node's: a majority that isn't one",
+      about: 'duplicate responses from one node count separately, so a minority passes for a quorum',
       workload: 'register',
       nemeses: ['packet', 'partition'],
     },
@@ -44,7 +44,7 @@ export const abd: System = {
     resend: {
       type: 'duration',
       default: 100 * MILLISECOND,
-      about: 'unanswered messages are sent again after this',
+      about: 'retransmission interval for unanswered messages',
     },
   },
   deploy({ bugs, parameters }) {

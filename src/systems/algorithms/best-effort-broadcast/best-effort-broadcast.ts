@@ -9,8 +9,8 @@ export const bestEffortBroadcast: System = {
   about: 'the sender sends its message to each node until that acknowledges it',
   lecture: 'broadcast',
   how: [
-    'A lossy link becomes a reliable one when what is not acknowledged is sent again, and what comes twice is dropped (stubborn links, then perfect links).',
-    'A sender that dies halfway leaves some nodes with its message and others without: best effort promises nothing about that. A node that comes back goes on from its disk.',
+    'A lossy link becomes a reliable one when unacknowledged messages are retransmitted and duplicates are dropped (stubborn links, then perfect links).',
+    'A sender that dies halfway leaves some nodes with its message and others without: best-effort broadcast allows that. A restarted node recovers its state from disk.',
   ],
   sources: [
     'Cachin, Guerraoui and Rodrigues, Reliable and Secure Distributed Programming, 2011, §3.2 and §3.6',
@@ -20,17 +20,17 @@ export const bestEffortBroadcast: System = {
     safety: ['best-effort-broadcast'],
     liveness: [
       { property: 'progress', given: 'a node is up' },
-      { property: 'delivery', given: 'its sender and receiver are up and hear each other now and then' },
+      { property: 'delivery', given: 'its sender and receiver are up and can communicate intermittently' },
     ],
   },
   bugs: {
     'no-retry': {
-      about: 'each message is sent once: what the network loses never arrives',
+      about: 'messages are not retransmitted, so a dropped message never arrives',
       workload: 'broadcast',
       nemeses: ['packet:kinds=loss'],
     },
     'no-dedupe': {
-      about: 'a message that comes twice, as it does when an acknowledgement is lost, is delivered twice',
+      about: 'duplicates are not filtered: a message is delivered twice when its acknowledgement is lost',
       workload: 'broadcast',
       nemeses: ['packet:kinds=loss+duplicate'],
     },

@@ -20,7 +20,7 @@ export const byzantineGenerals: System = {
   how: [
     'A commander sends his order to all others, his lieutenants. Each of them tells all others what he heard, who tell what they heard that he heard, and so on for as many rounds as there may be traitors and one more. In the end each takes, from the inside out, what the majority says.',
     'A lieutenant alone can not find out whether the commander or another lieutenant lied to him. With more than three times as many generals as traitors the loyal ones outvote them at every step; with three times as many there is no algorithm at all.',
-    'Messages are oral: who gets one knows who sent it, and nothing more. With signed messages fewer generals are enough: see byzantine-generals-signed.',
+    'Messages are oral: the receiver knows who sent it, and nothing more. With signed messages fewer generals are enough: see byzantine-generals-signed.',
   ],
   sources: [
     'Lamport, Shostak and Pease, The Byzantine Generals Problem, TOPLAS 1982',
@@ -32,14 +32,14 @@ export const byzantineGenerals: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'no more nodes are traitors than it tolerates: one round for each, and one more',
+        given: 'there are at most m traitors; agreement takes m + 1 rounds',
       },
     ],
   },
   bugs: {
     'n-is-3f': {
       about:
-        'takes three times as many generals as traitors for enough: two loyal ones against a liar among three',
+        'assumes that n = 3f generals are enough: two loyal ones against a liar among three',
       workload: 'generals',
       nemeses: ['byzantine'],
     },

@@ -13,7 +13,7 @@ export const PARAMETERS = {
   round: {
     type: 'duration',
     default: 20 * MILLISECOND,
-    about: 'the length of a round: what is sent at its beginning has arrived by its end',
+    about: 'the length of a round: messages sent at its start arrive by its end',
   },
 } as const satisfies Parameters;
 

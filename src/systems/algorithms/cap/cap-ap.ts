@@ -5,10 +5,10 @@ import { PARAMETERS } from './parameters.ts';
 /** The register that stays available under partition, and whose sides part until they can hear each other again. */
 export const capAp: System = {
   name: 'cap-ap',
-  about: 'one register, available under partition: a node without a majority goes on alone (CAP without C)',
+  about: 'one register, available under partition: a node without a majority continues alone (CAP without C)',
   lecture: 'replica consistency',
   how: [
-    'The same register, but a node that cannot reach a majority answers from what it has and tells the others later: both sides of a partition are available, and they disagree until it heals.',
+    'The same register, but a node that cannot reach a majority responds from its local state and updates the others later: both sides of a partition are available, and they disagree until it heals.',
   ],
   sources: [
     "Gilbert and Lynch, Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services, SIGACT News 2002",
@@ -19,12 +19,12 @@ export const capAp: System = {
     liveness: [
       { property: 'availability', given: 'a node is up, whatever the network does' },
       { property: 'progress', given: 'a node is up' },
-      { property: 'convergence', given: 'replicas hear each other' },
+      { property: 'convergence', given: 'replicas can communicate' },
     ],
   },
   bugs: {
     'waits-for-majority': {
-      about: 'a node that finds no majority refuses: consistent, and no longer available',
+      about: 'a node without a majority rejects requests: consistent, and no longer available',
       workload: 'cap',
       nemeses: ['partition'],
     },
@@ -32,7 +32,7 @@ export const capAp: System = {
   serves: { cap: ['read', 'write'] },
   parameters: PARAMETERS,
   tries: [
-    ['--nemesis partition', 'both sides answer all; that it is not linearizable is measured beside it'],
+    ['--nemesis partition', 'both sides respond to every request; the output also shows that it is not linearizable'],
   ],
   deploy: (options) => capRegister(options, options.bugs.has('waits-for-majority') ? 'refuse' : 'go-on'),
 };

@@ -6,10 +6,10 @@ import { PARAMETERS } from './parameters.ts';
 export const capCp: System = {
   name: 'cap-cp',
   about:
-    'one register, consistent under partition: a node without a majority refuses requests (CAP without A)',
+    'one register, consistent under partition: a node without a majority rejects requests (CAP without A)',
   lecture: 'replica consistency',
   how: [
-    "One register over majorities. A node that cannot reach a majority refuses: the minority's side of a partition is consistent but not available.",
+    "One register over majorities. A node that cannot reach a majority rejects requests: the minority's side of a partition is consistent but not available.",
   ],
   sources: [
     "Gilbert and Lynch, Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services, SIGACT News 2002",
@@ -17,12 +17,12 @@ export const capCp: System = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: {
     safety: ['linearizable'],
-    liveness: [{ property: 'progress', given: 'a node and a majority hear each other' }],
+    liveness: [{ property: 'progress', given: 'a node and a majority can communicate' }],
   },
   bugs: {
     'goes-on-alone': {
       about:
-        'a node that finds no majority goes on with the nodes that answer: available, and no longer consistent',
+        'a node that finds no majority continues with the nodes that respond: available, and no longer consistent',
       workload: 'cap',
       nemeses: ['partition'],
     },
@@ -32,7 +32,7 @@ export const capCp: System = {
   tries: [
     [
       '--nemesis partition',
-      'linearizable; the share of operations that succeeded on each side stands beside it',
+      'linearizable; the share of operations that succeeded on each side is shown too',
     ],
   ],
   deploy: (options) => capRegister(options, options.bugs.has('goes-on-alone') ? 'go-on' : 'refuse'),

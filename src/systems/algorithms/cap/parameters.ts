@@ -6,12 +6,12 @@ export const PARAMETERS = {
   patience: {
     type: 'duration',
     default: 300 * MILLISECOND,
-    about: 'a node that finds no majority for this long makes its choice',
+    about: 'how long a node waits for a majority before it chooses consistency or availability',
   },
   resend: {
     type: 'duration',
     default: 100 * MILLISECOND,
-    about: 'unanswered messages are sent again after this',
+    about: 'retransmission interval for unanswered messages',
   },
   gossip: {
     type: 'duration',

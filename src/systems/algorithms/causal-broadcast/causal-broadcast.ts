@@ -6,11 +6,11 @@ import { CausalOrder } from './causal-order.ts';
 /** Reliable broadcast with dependency vectors. */
 export const causalBroadcast: System = {
   name: 'causal-broadcast',
-  about: 'reliable broadcast that delivers a message after all that its sender had seen',
+  about: 'reliable broadcast that delivers a message after its causal predecessors',
   lecture: 'broadcast',
   how: [
-    'A message carries a vector: of each node, how many of its messages the sender had delivered. A node holds it back until it has delivered at least as many (≤ in each place) itself.',
-    'Messages whose senders knew nothing of each other may be delivered in different orders.',
+    'A message carries a vector clock: for each node, the number of its messages that the sender had delivered. A node holds it back until it has delivered at least as many (≤ in each place) itself.',
+    'Concurrent messages may be delivered in different orders.',
   ],
   sources: [
     'Birman, Schiper and Stephenson, Lightweight Causal and Atomic Group Multicast, TOCS 1991',
@@ -24,7 +24,7 @@ export const causalBroadcast: System = {
       {
         property: 'delivery',
         given:
-          'a node that is up hears, now and then, one that lives and has the message and all that led to it',
+          'a live node can intermittently reach another live node that has the message and its causal predecessors',
       },
     ],
   },
@@ -36,7 +36,7 @@ export const causalBroadcast: System = {
       nemeses: ['packet'],
     },
     'strict-comparison': {
-      about: '< where ≤ is due: a message waits for more than its sender had seen, and may wait for ever',
+      about: 'vector clocks are compared with < instead of ≤: a message waits for more than its sender had seen, and may wait for ever',
       workload: 'broadcast',
       nemeses: ['packet'],
     },

@@ -37,7 +37,7 @@ export const causalKv: System = {
     safety: ['causal', 'eventual'],
     liveness: [
       { property: 'progress', given: 'a session stays with a node that is up' },
-      { property: 'convergence', given: 'replicas hear each other' },
+      { property: 'convergence', given: 'replicas can communicate' },
     ],
   },
   bugs: {
@@ -49,7 +49,7 @@ export const causalKv: System = {
     },
     'moves-without-vector': {
       about:
-        'a session turns to another replica without telling what it has seen, and finds itself in the past',
+        'a session moves to another replica without its version vector, and reads older state',
       workload: 'register',
       nemeses: ['partition'],
     },

@@ -11,7 +11,7 @@ export const collabText: System = {
   how: [
     'An edit names a place in the text that its author saw, and takes effect there at once. The server (the first node) puts all edits in one order; one whose author had not seen others before it is transformed, so that it does after them what it would have done instead.',
     'A replica does the same with the edits that come from the server and its own that the server has not placed yet. Both sides come to the same text if transformation closes the diamond: a, then b past a, is the same as b, then a past b. Two inserts at one place need a rule that both sides know: here the lesser author goes first.',
-    'Beside rga: places instead of names, no tombstones, but a server that all edits must pass through. And a weaker promise: two elements that are never seen together may stand in an order that a third contradicts.',
+    'Unlike rga, it uses positions instead of ids and needs no tombstones, but all edits must pass through a server. Its guarantee is weaker: two elements that are never seen together may be in an order that a third contradicts.',
   ],
   sources: [
     'Ellis and Gibbs, Concurrency Control in Groupware Systems, SIGMOD 1989',
@@ -23,7 +23,7 @@ export const collabText: System = {
     safety: ['strong-eventual', 'weak-list'],
     liveness: [
       { property: 'progress', given: 'a node is up' },
-      { property: 'delivery', given: 'replicas hear the server', tolerates: 0 },
+      { property: 'delivery', given: 'replicas can reach the server', tolerates: 0 },
     ],
   },
   bugs: {
@@ -35,7 +35,7 @@ export const collabText: System = {
     },
     'no-dedupe': {
       about:
-        'the server takes an edit that is sent again, because the answer was lost, for a new one: it is done twice',
+        'the server treats a retransmitted edit as a new one, so it is applied twice',
       workload: 'text',
       nemeses: ['packet'],
     },
@@ -45,7 +45,7 @@ export const collabText: System = {
     sync: {
       type: 'duration',
       default: 100 * MILLISECOND,
-      about: 'mean time between two times that a replica asks the server what is new',
+      about: 'mean interval at which a replica polls the server',
     },
   },
   deploy({ bugs, parameters }) {

@@ -32,7 +32,7 @@ export const eventualKv: System = {
   how: [
     'Every replica answers by itself, at once. A write is a rumor: whoever hears it for the first time tells it to a few random peers. Rumors may die out before all have heard them, so each replica also compares what it has with a random peer now and then, and both take what is later.',
     'Writes are stamped by a hybrid logical clock: the wall clock where that is ahead of all that the replica has seen, else one more than that. So a write that follows another is the later one whatever the wall clock says.',
-    'Nothing keeps a client that moves between replicas from finding itself in the past: which session guarantees held, is measured.',
+    'A client that moves between replicas may read older state. The test reports which session guarantees held.',
   ],
   sources: [
     'Demers et al., Epidemic Algorithms for Replicated Database Maintenance, PODC 1987',
@@ -45,13 +45,13 @@ export const eventualKv: System = {
     safety: ['eventual'],
     liveness: [
       { property: 'progress', given: 'a node is up' },
-      { property: 'convergence', given: 'replicas hear each other' },
+      { property: 'convergence', given: 'replicas can communicate' },
     ],
   },
   bugs: {
     'wall-clock': {
       about:
-        'writes are stamped by the wall clock alone: set back, it makes an acknowledged later write the older one',
+        'timestamps come from the wall clock alone: after it jumps back, a later acknowledged write loses to an earlier one',
       workload: 'register',
       nemeses: ['clock:kinds=bump'],
     },

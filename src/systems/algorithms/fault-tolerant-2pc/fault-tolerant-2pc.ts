@@ -10,7 +10,7 @@ const PARAMETERS = {
   'vote-timeout': {
     type: 'duration',
     default: 500 * MILLISECOND,
-    about: 'a node that misses votes for this long votes no in the name of those who are silent',
+    about: 'how long a node waits for votes before it votes no on behalf of the silent nodes',
   },
 } as const satisfies Parameters;
 
@@ -22,7 +22,7 @@ export const faultTolerant2pc: System = {
   lecture: 'replica consistency',
   how: [
     'The coordinator only asks for votes. Each shard broadcasts its vote in total order, so all nodes count the same votes in the same order and come to the same decision: commit once every participant has said yes, abort with the first no.',
-    'Whoever waits too long for a vote broadcasts a no in the name of the silent node. Of a node the first vote that is delivered counts: if its own yes came first, the suspicion changes nothing; if not, everybody aborts alike.',
+    'Whoever waits too long for a vote broadcasts a no on behalf of the silent node. Only the first delivered vote for each node counts: if its own yes came first, the suspicion changes nothing; if not, everybody aborts alike.',
     'The broadcast is that of state-machine-replication, which keeps nothing on disk: so a node that crashes does not come back.',
   ],
   sources: [
@@ -36,24 +36,24 @@ export const faultTolerant2pc: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'a majority hear each other in less than the time of suspicion, whoever else has crashed',
+        given: 'a majority can communicate within the failure detector timeout, whoever else has crashed',
       },
       {
         property: 'non-blocking',
-        given: 'a majority hear each other in less than the time of suspicion, whoever else has crashed',
+        given: 'a majority can communicate within the failure detector timeout, whoever else has crashed',
       },
     ],
   },
   bugs: {
     'votes-without-order': {
       about:
-        'votes are counted as they come in: a late yes and the no of somebody impatient arrive here in one order, there in the other',
+        'votes are counted as they come in: a late yes and a no cast after a timeout reach different nodes in different orders',
       workload: 'transfer',
       nemeses: ['packet:kinds=delay,delay=400ms', 'partition'],
     },
     'waits-for-the-dead': {
       about:
-        'nobody votes in the name of a silent node: a node that has voted yes is blocked by one that has crashed',
+        'no node votes on behalf of a silent node: a node that has voted yes is blocked by one that has crashed',
       workload: 'transfer',
       nemeses: ['kill:restart=no'],
     },

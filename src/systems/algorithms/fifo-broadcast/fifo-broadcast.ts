@@ -10,7 +10,7 @@ export const fifoBroadcast: System = {
   lecture: 'broadcast',
   how: [
     'A sender numbers its messages. A node that gets one before its turn holds it back until those before it have come.',
-    'Numbers and what was delivered are on the disk: a node that comes back goes on counting where it stopped.',
+    'Sequence numbers and deliveries are stored on disk, so a restarted node continues counting where it stopped.',
   ],
   sources: [
     'Hadzilacos and Toueg, A Modular Approach to Fault-Tolerant Broadcasts and Related Problems, 1994',
@@ -23,7 +23,7 @@ export const fifoBroadcast: System = {
       { property: 'progress', given: 'a node is up' },
       {
         property: 'delivery',
-        given: 'a node that is up hears, now and then, one that lives and has the message and all before it',
+        given: 'a live node can intermittently reach another live node that has the message and all before it',
       },
     ],
   },
@@ -34,7 +34,7 @@ export const fifoBroadcast: System = {
       nemeses: ['packet'],
     },
     'sequence-reset': {
-      about: 'a node that comes back numbers its messages from 1 again: the others take them for old ones',
+      about: 'a restarted node numbers its messages from 1 again, so the others drop them as duplicates',
       workload: 'broadcast',
       nemeses: ['kill'],
     },

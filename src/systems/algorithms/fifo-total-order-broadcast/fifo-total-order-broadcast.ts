@@ -23,8 +23,8 @@ export const fifoTotalOrderBroadcast: System = {
   guarantees: {
     safety: ['fifo-total-order-broadcast'],
     liveness: [
-      { property: 'progress', given: 'a majority hear each other in less than the time of suspicion' },
-      { property: 'delivery', given: 'a majority hear each other in less than the time of suspicion' },
+      { property: 'progress', given: 'a majority can communicate within the failure detector timeout' },
+      { property: 'delivery', given: 'a majority can communicate within the failure detector timeout' },
     ],
   },
   bugs: {

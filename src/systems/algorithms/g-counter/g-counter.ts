@@ -9,13 +9,13 @@ export const gCounter: System = stateBasedSystem({
     'grow-only counter: each replica counts its own additions, the merge keeps the greater count of each',
   how: [
     'The state has an entry for each replica, which only that replica increases; the value is their sum. The merge takes the greater of two counts for the same replica, which is the later one.',
-    'A single sum would not do: of two sums nobody can tell what they have in common.',
+    'A single sum would not work: the merge could not tell which additions two sums share.',
   ],
   sources: ['Shapiro et al., A comprehensive study of CRDTs, INRIA 2011, specification 6'],
   bugs: {
     'merge-adds': {
       about:
-        'the merge adds up the counts of two replicas that differ, instead of taking the greater: it is not idempotent, and counts again what it has met before',
+        'the merge adds up the counts of two replicas that differ, instead of taking the greater: it is not idempotent, and counts the same additions again',
       workload: 'replicated-counter',
       nemeses: ['packet'],
     },

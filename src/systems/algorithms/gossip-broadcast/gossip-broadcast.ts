@@ -26,11 +26,11 @@ const PARAMETERS = {
 export const gossipBroadcast: System = {
   name: 'gossip-broadcast',
   about:
-    'epidemic broadcast: each node tells a few others of what is new, and now and then compares with one',
+    'epidemic broadcast: each node forwards new messages to a few peers, and periodically runs anti-entropy with one',
   lecture: 'broadcast',
   how: [
     'A node that hears a rumour for the first time tells a few others, drawn at random: a message reaches nearly all nodes in few steps, at a cost that each node shares, and needs no acknowledgements.',
-    'Nearly all is not all. So each node now and then tells another what it has, and each sends the other what it lacks: anti-entropy, which goes on until all are alike.',
+    'To reach the remaining nodes, each node periodically compares its messages with a peer, and the two exchange the missing ones. This anti-entropy continues until all nodes have the same messages.',
   ],
   sources: [
     'Demers et al., Epidemic Algorithms for Replicated Database Maintenance, PODC 1987',
@@ -43,13 +43,13 @@ export const gossipBroadcast: System = {
       { property: 'progress', given: 'a node is up' },
       {
         property: 'delivery',
-        given: 'all hear each other: with probability 1, and after about log n rounds',
+        given: 'all can communicate: with probability 1, and after about log n rounds',
       },
     ],
   },
   bugs: {
     'no-anti-entropy': {
-      about: 'rumours only: a node that every one of them passes by never gets the message',
+      about: 'no anti-entropy: a node that the rumours miss never gets the message',
       workload: 'broadcast',
       nemeses: ['partition'],
     },

@@ -8,7 +8,7 @@ const PARAMETERS = {
   retry: {
     type: 'duration',
     default: 100 * MILLISECOND,
-    about: 'a call without a result is sent again after this',
+    about: 'retry interval for calls without a result',
   },
   'try-timeout': {
     type: 'duration',
@@ -20,12 +20,12 @@ const PARAMETERS = {
 /** Retries make a call happen at least once, a table of what was done at most once; both together, once. */
 export const idempotentRpc: System = {
   name: 'idempotent-rpc',
-  about: 'remote procedure calls that take effect exactly once: ids, retries and a table of what was done',
+  about: 'remote procedure calls that take effect exactly once: request ids, retries and a deduplication table',
   lecture: 'replication',
   how: [
     'Clients call through any node; the first node is the server, which holds a counter and who likes what. A call that gets no answer is sent again, also through another node: it may have been lost, or its answer, or the server may have crashed.',
-    'Each try carries the same id. The server keeps, for each client, the id and the answer of its last request: what it has done already it answers from there. That table is on the disk in the same records as the state, before any answer leaves.',
-    'Adding to a set twice does no harm, to a counter it does; and even to a set, if somebody has removed the element in between. So idempotent operations are no substitute for the table.',
+    'Each try carries the same id. The server keeps, for each client, the id and the response of its last request, and serves duplicates from that table. The table is written to disk in the same records as the state, before any response is sent.',
+    'Repeating an addition corrupts a counter. It also corrupts a set if the element was removed in between. So idempotent operations are no substitute for the table.',
   ],
   sources: [
     'Birrell and Nelson, Implementing Remote Procedure Calls, TOCS 1984',
@@ -37,7 +37,7 @@ export const idempotentRpc: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'a node and the server are up and hear each other now and then',
+        given: 'a node and the server are up and can communicate intermittently',
         tolerates: 0,
       },
     ],
@@ -55,7 +55,7 @@ export const idempotentRpc: System = {
       nemeses: ['packet'],
     },
     'dedupe-lost-at-crash': {
-      about: 'the table lives in memory only: what is retried after a crash of the server is done again',
+      about: 'the table lives in memory only: a call that is retried after a server crash is executed again',
       workload: 'likes',
       nemeses: [
         'packet:kinds=loss,loss=0.5,interval=300ms',

@@ -10,8 +10,8 @@ export const lamportClock: System = {
     'Lamport clocks: a counter on each node that gives every event a number, greater than those of its causes',
   lecture: 'time',
   how: [
-    'A node increments its counter at each event. A message carries the number of its sending; who receives it first sets its counter to that if it is greater, and then increments it.',
-    'So an event that leads to another has the smaller number: along the events of one node the counter grows, and from a sending to its receipt too. The converse does not hold: a smaller number may belong to an event that led nowhere near.',
+    'A node increments its counter at each event. A message carries the timestamp of its send event. The receiver raises its counter to at least that timestamp, and then increments it.',
+    'So an event that leads to another has the smaller number: along the events of one node the counter grows, and from a sending to its receipt too. The converse does not hold: a smaller number may belong to a concurrent event.',
   ],
   sources: ['Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 1978'],
   assumes: { network: 'reliable', nodes: 'crash-stop', timing: 'asynchronous' },

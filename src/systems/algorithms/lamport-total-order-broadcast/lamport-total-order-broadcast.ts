@@ -12,7 +12,7 @@ export const lamportTotalOrderBroadcast: System = {
     "Every message carries its sender's Lamport clock; messages are delivered in the order of their timestamps, those of the same time in the order of their senders' names.",
     'When may the first of them be delivered? When every node has been heard with its time or a later one: its links being FIFO, nothing earlier can follow. A node that has nothing to say tells its time now and then.',
     'So one node that is gone stops all the others; to go on without it they would have to agree that it is gone, which takes consensus.',
-    'It runs on reliable FIFO broadcast, so that all hear the same of a node that dies. A client has its answer when its own node has delivered the message.',
+    'It runs on reliable FIFO broadcast, so that all nodes receive the same messages from a node that crashes. A client gets its response when its own node has delivered the message.',
   ],
   sources: ['Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 1978'],
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
@@ -20,7 +20,7 @@ export const lamportTotalOrderBroadcast: System = {
     safety: ['fifo-total-order-broadcast'],
     liveness: [
       { property: 'progress', given: 'every node is up', tolerates: 0 },
-      { property: 'delivery', given: 'every node is up: one that dies for good stops all', tolerates: 0 },
+      { property: 'delivery', given: 'every node is up: one permanent crash blocks all nodes', tolerates: 0 },
     ],
   },
   bugs: {

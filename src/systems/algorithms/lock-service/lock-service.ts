@@ -24,19 +24,19 @@ export const lockService: System = {
       {
         property: 'progress',
         given:
-          'a majority hear each other in less than a lease of the leader; a lock whose holder is gone comes free after its lease',
+          'a majority can communicate within a leader lease; a lock whose holder is gone comes free after its lease',
       },
     ],
   },
   bugs: {
     'no-fencing': {
       about:
-        "the resource ignores fencing tokens: a write that was long on its way takes effect after the next holder's",
+        "the resource ignores fencing tokens: a delayed write takes effect after the next holder's",
       workload: 'lock',
       nemeses: ['pause:targets=leader'],
     },
     'lease-by-wall-clock': {
-      about: 'leases are measured by the wall clock: set forward, it gives a lock away that is still held',
+      about: 'leases are measured by the wall clock: after it jumps forward, a lock that is still held is granted again',
       workload: 'lock',
       nemeses: ['clock:kinds=bump'],
     },

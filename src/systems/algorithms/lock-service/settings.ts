@@ -7,7 +7,7 @@ export const PARAMETERS = {
     type: 'duration',
     default: 400 * MILLISECOND,
     about:
-      'a lock whose holder has not released it comes free after this; the holder itself relies on it for half as long',
+      'lease duration: an unreleased lock expires after this time; the holder relies on it for half as long',
   },
   ...MULTI_PAXOS,
 } as const satisfies Parameters;

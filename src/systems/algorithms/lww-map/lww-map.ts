@@ -21,13 +21,13 @@ export const lwwMap: System = {
     safety: ['eventual'],
     liveness: [
       { property: 'progress', given: 'a node is up' },
-      { property: 'convergence', given: 'replicas hear each other' },
+      { property: 'convergence', given: 'replicas can communicate' },
     ],
   },
   bugs: {
     'wall-clock': {
       about:
-        'writes are stamped by the wall clock: set back, it makes an acknowledged later write the older one',
+        'timestamps come from the wall clock: after it jumps back, a later acknowledged write loses to an earlier one',
       workload: 'register',
       nemeses: ['clock:kinds=bump'],
     },

@@ -28,7 +28,7 @@ export const multiPaxos: System = {
   }),
   guarantees: {
     safety: ['linearizable'],
-    liveness: [{ property: 'progress', given: 'a majority hear each other in less than a lease' }],
+    liveness: [{ property: 'progress', given: 'a majority can communicate within a lease' }],
   },
   bugs: {
     'gap-filled-with-new-value': {
@@ -44,7 +44,7 @@ export const multiPaxos: System = {
     },
     'commits-other-ballot': {
       about:
-        "a follower takes whatever it has accepted for decided once the leader's decisions have passed that slot",
+        "a follower treats whatever it has accepted as decided once the leader's decisions have passed that slot",
       workload: 'set',
       nemeses: ['partition:kinds=leader'],
     },

@@ -26,7 +26,7 @@ export const ntpClock: System = {
       { property: 'progress', given: 'a node is up' },
       {
         property: 'synchronization',
-        given: 'a client gets answers: to half a round trip and what the server is wrong itself',
+        given: 'a client gets responses; its bound is half a round trip plus the error of the server',
         tolerates: 0,
       },
     ],

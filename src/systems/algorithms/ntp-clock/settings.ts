@@ -2,7 +2,7 @@ import { MILLISECOND, MINUTE, SECOND } from '../../../core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
 
 export const PARAMETERS = {
-  poll: { type: 'duration', default: SECOND, about: 'time between two questions to the server' },
+  poll: { type: 'duration', default: SECOND, about: 'interval at which a client polls the server' },
   'server-error': {
     type: 'duration',
     default: 2 * MILLISECOND,
@@ -12,7 +12,7 @@ export const PARAMETERS = {
     type: 'duration',
     default: 30 * MINUTE,
     about:
-      'how wrong the clock of a node may be when its process starts, but for the server; small offsets are as likely as large',
+      'maximum initial clock offset of a client; small offsets are as likely as large',
   },
 } as const satisfies Parameters;
 

@@ -20,7 +20,7 @@ export const orSet: System = stateBasedSystem({
   about: 'observed-remove set: a remove takes out the adds that it has seen, so a concurrent add wins',
   how: [
     'Each add gets a tag of its own. A remove moves the tags of the element that its replica has seen among the tombstones; the element is there as long as a tag of it lives. So an add that the remover had not seen survives it.',
-    'Tombstones are never forgotten here: one may go only when every replica has met it, or a replica that has slept brings the element back.',
+    'Tombstones are never forgotten here: a tombstone may be dropped only when every replica has seen it, or a stale replica brings the element back.',
   ],
   sources: [
     'Shapiro et al., A comprehensive study of CRDTs, INRIA 2011, specification 15',
@@ -35,13 +35,13 @@ export const orSet: System = stateBasedSystem({
     },
     'tags-not-unique': {
       about:
-        'tags are counted in memory and begin anew after a crash: a new add bears the tag of one that was removed, and is dead from the start',
+        'tags are counted in memory and restart after a crash: a new add reuses the tag of a removed one, and is never visible',
       workload: 'replicated-set',
       nemeses: ['kill'],
     },
     'tombstones-collected': {
       about:
-        'only the latest tombstones are kept, whether or not everybody has met them: a replica that was away brings a removed element back',
+        'only the latest tombstones are kept, whether or not every replica has seen them: a replica that was away brings a removed element back',
       workload: 'replicated-set',
       nemeses: ['partition'],
     },

@@ -10,7 +10,7 @@ export const paxos: System = {
   lecture: 'consensus',
   how: [
     'A proposer asks a majority to promise a ballot; an acceptor that promises tells what it has accepted before, and will accept nothing of a lower ballot.',
-    'The proposer then proposes the value of the highest accepted ballot it heard of, its own only if there is none; a value that a majority accepts is decided. Promises and accepted values are synced before they are answered for.',
+    'The proposer then proposes the value of the highest accepted ballot it heard of, its own only if there is none; a value that a majority accepts is decided. Promises and accepted values are synced to disk before the node responds.',
   ],
   sources: ['Lamport, The Part-Time Parliament, TOCS 1998', 'Lamport, Paxos Made Simple, 2001'],
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
@@ -19,11 +19,11 @@ export const paxos: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'a majority hear each other for long enough, and no rival outbids a proposal',
+        given: 'a majority can communicate for long enough, and no competing proposer preempts a proposal',
       },
       {
         property: 'termination',
-        given: 'a majority hear each other for long enough, and no rival outbids a proposal',
+        given: 'a majority can communicate for long enough, and no competing proposer preempts a proposal',
       },
     ],
   },
@@ -64,7 +64,7 @@ export const paxos: System = {
     resend: {
       type: 'duration',
       default: 100 * MILLISECOND,
-      about: 'unanswered messages are sent again after this',
+      about: 'retransmission interval for unanswered messages',
     },
   },
   deploy({ bugs, parameters }) {

@@ -14,7 +14,7 @@ export const pnCounter: System = stateBasedSystem({
   name: 'pn-counter',
   about: 'counter that goes up and down: two grow-only counters, one for each direction',
   how: [
-    'What only grows can be merged by taking the greater; what goes up and down can not. So additions and subtractions are counted apart, each as in a g-counter, and the value is the difference.',
+    'A value that only grows can be merged by taking the maximum, but a value that also shrinks cannot. So additions and subtractions are counted apart, each as in a g-counter, and the value is the difference.',
   ],
   sources: ['Shapiro et al., A comprehensive study of CRDTs, INRIA 2011, specification 7'],
   bugs: {

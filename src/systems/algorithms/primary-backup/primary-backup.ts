@@ -10,7 +10,7 @@ const PARAMETERS = {
   'try-timeout': {
     type: 'duration',
     default: 500 * MILLISECOND,
-    about: 'a client that waits this long for an answer asks another node',
+    about: 'how long a client waits for a response before it tries another node',
   },
 } as const satisfies Parameters;
 
@@ -31,7 +31,7 @@ export const primaryBackup: System = {
   guarantees: {
     safety: ['linearizable'],
     liveness: [
-      { property: 'progress', given: 'a majority hear each other in less than the time of suspicion' },
+      { property: 'progress', given: 'a majority can communicate within the failure detector timeout' },
     ],
   },
   bugs: {

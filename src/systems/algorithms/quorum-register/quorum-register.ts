@@ -11,12 +11,12 @@ const PARAMETERS = {
   patience: {
     type: 'duration',
     default: 2 * SECOND,
-    about: 'an operation that finds no quorum for this long is refused',
+    about: 'how long an operation waits for a quorum before it fails',
   },
   resend: {
     type: 'duration',
     default: 100 * MILLISECOND,
-    about: 'unanswered messages are sent again after this',
+    about: 'retransmission interval for unanswered messages',
   },
   gossip: {
     type: 'duration',
@@ -44,7 +44,7 @@ export const quorumRegister: System = {
     safety: ['regular', 'eventual'],
     liveness: [
       { property: 'progress', given: 'max(r, w) of the replicas of a key answer', tolerates: 0 },
-      { property: 'convergence', given: 'replicas hear each other' },
+      { property: 'convergence', given: 'replicas can communicate' },
     ],
   },
   bugs: {
@@ -61,7 +61,7 @@ export const quorumRegister: System = {
     },
     'wall-clock': {
       about:
-        'writes are stamped by the wall clock: set back, it makes an acknowledged later write the older one',
+        'timestamps come from the wall clock: after it jumps back, a later acknowledged write loses to an earlier one',
       workload: 'register',
       nemeses: ['clock:kinds=bump'],
     },

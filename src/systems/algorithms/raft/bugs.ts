@@ -12,7 +12,7 @@ export const BUGS = {
   },
   'log-not-fsynced': {
     about:
-      'entries are acknowledged once written, not once synced: a power loss takes back what was promised',
+      'entries are acknowledged once written, before they are synced: a power loss discards acknowledged entries',
     workload: 'register',
     nemeses: ['disk:kinds=lose-unsynced'],
   },
@@ -23,7 +23,7 @@ export const BUGS = {
     nemeses: ['partition:kinds=leader,interval=10ms,duration=200ms'],
   },
   'stale-leader-read': {
-    about: 'a leader answers reads at once, without asking a majority whether it still leads',
+    about: 'a leader serves reads without confirming its leadership with a majority',
     workload: 'register',
     nemeses: ['partition'],
   },
@@ -33,7 +33,7 @@ export const BUGS = {
     nemeses: ['partition', 'kill'],
   },
   'truncate-committed': {
-    about: 'a follower cuts its log after what an AppendEntries brings, even if that message is old',
+    about: 'a follower truncates its log after the entries of an AppendEntries, even if that message is stale',
     workload: 'register',
     nemeses: [
       'packet:kinds=reorder+duplicate,interval=100ms',
@@ -41,7 +41,7 @@ export const BUGS = {
     ],
   },
   'apply-before-commit': {
-    about: 'a leader applies and answers what is in its own log, before a majority has it',
+    about: 'a leader applies and acknowledges entries before a majority has stored them',
     workload: 'register',
     nemeses: ['partition'],
   },
@@ -55,7 +55,7 @@ export const BUGS = {
   },
   'never-resends': {
     about:
-      'a leader takes what it has sent for received: who missed an entry never gets it, nor any after it',
+      'a leader assumes that sent entries arrive: a follower that misses an entry never gets it, or any later one',
     workload: 'register',
     nemeses: ['packet:kinds=loss,targets=all'],
   },

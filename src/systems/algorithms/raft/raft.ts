@@ -12,7 +12,7 @@ export const raft: System = {
   lecture: 'consensus',
   how: [
     "A leader, elected by a majority for a term, appends the clients' commands to its log and sends them on; an entry that a majority stores, of the leader's own term, is committed, and every node applies the committed entries in order.",
-    'A node votes once a term, and only for a candidate whose log is at least as up to date as its own, so the next leader has every committed entry. Term, vote and log are synced before they are answered for.',
+    'A node votes once a term, and only for a candidate whose log is at least as up to date as its own, so the next leader has every committed entry. Term, vote and log are synced to disk before the node responds.',
     "A read asks a majority whether the leader still leads (read-index); a snapshot replaces the log's head; members change one at a time.",
   ],
   sources: [
@@ -25,7 +25,7 @@ export const raft: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'a majority of the members hear each other in less than an election time-out',
+        given: 'a majority of the members can communicate within an election timeout',
         // Who was long silent may be removed though it lives, and the least membership bears the loss of one.
         tolerates: (LEAST_MEMBERS - 1) >> 1,
       },

@@ -6,7 +6,7 @@ export const PARAMETERS = {
   'election-timeout': {
     type: 'duration',
     default: 150 * MILLISECOND,
-    about: 'a follower that hears from no leader for this long, or up to twice as long, stands for election',
+    about: 'a follower that hears from no leader for this long, or up to twice as long, starts an election',
   },
   heartbeat: { type: 'duration', default: 50 * MILLISECOND, about: 'how often a leader sends heartbeats' },
   'step-down-after': {
@@ -28,7 +28,7 @@ export const PARAMETERS = {
   'try-timeout': {
     type: 'duration',
     default: 500 * MILLISECOND,
-    about: 'a client that waits this long for an answer asks another node',
+    about: 'how long a client waits for a response before it tries another node',
   },
 } as const satisfies Parameters;
 

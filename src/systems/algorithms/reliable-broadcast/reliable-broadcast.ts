@@ -9,7 +9,7 @@ export const reliableBroadcast: System = {
   about: 'eager reliable broadcast: a node that gets a message for the first time forwards it to all others',
   lecture: 'broadcast',
   how: [
-    'A node that gets a message for the first time delivers it and sends it on to all others, as if it were its own: so if one node that lives has it, all get it, though the sender has died.',
+    'A node that gets a message for the first time delivers it and sends it on to all others, as if it were its own: so if one live node has the message, all get it, even if the sender has crashed.',
     'For n nodes that takes n² messages for each broadcast, acknowledgements not counted.',
   ],
   sources: [
@@ -23,7 +23,7 @@ export const reliableBroadcast: System = {
       { property: 'progress', given: 'a node is up' },
       {
         property: 'delivery',
-        given: 'a node that is up hears, now and then, one that lives and has the message',
+        given: 'a live node can intermittently reach another live node that has the message',
       },
     ],
   },

@@ -19,7 +19,7 @@ export const rga: System = operationBasedSystem({
   bugs: {
     'siblings-unordered': {
       about:
-        'an insert goes right behind its element, not past the rivals with greater ids: what stands first depends on what came last',
+        'an insert goes right behind its element, not past the rivals with greater ids: the order of elements depends on the order of delivery',
       workload: 'text',
       nemeses: ['partition'],
     },

@@ -31,7 +31,7 @@ export const spanner: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'a majority of the nodes hear each other in less than a lease of the leaders',
+        given: 'a majority of the nodes can communicate within a leader lease',
       },
     ],
   },

@@ -20,7 +20,7 @@ export const stateMachineReplication: System = {
   guarantees: {
     safety: ['linearizable', 'strict-serializable'],
     liveness: [
-      { property: 'progress', given: 'a majority hear each other in less than the time of suspicion' },
+      { property: 'progress', given: 'a majority can communicate within the failure detector timeout' },
     ],
   },
   bugs: {

@@ -24,8 +24,8 @@ export const totalOrderBroadcast: System = {
   guarantees: {
     safety: ['total-order-broadcast'],
     liveness: [
-      { property: 'progress', given: 'a majority hear each other in less than the time of suspicion' },
-      { property: 'delivery', given: 'a majority hear each other in less than the time of suspicion' },
+      { property: 'progress', given: 'a majority can communicate within the failure detector timeout' },
+      { property: 'delivery', given: 'a majority can communicate within the failure detector timeout' },
     ],
   },
   bugs: {

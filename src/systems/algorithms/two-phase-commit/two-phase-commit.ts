@@ -8,7 +8,7 @@ const PARAMETERS = {
   resend: {
     type: 'duration',
     default: 100 * MILLISECOND,
-    about: 'unanswered messages are sent again after this, and who is in doubt asks',
+    about: 'retransmission interval for unanswered messages, and who is in doubt asks',
   },
   'vote-timeout': {
     type: 'duration',
@@ -42,13 +42,13 @@ export const twoPhaseCommit: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'all nodes that took part in a transaction are back and hear each other',
+        given: 'all nodes that took part in a transaction are back and can communicate',
         tolerates: 0,
       },
       {
         property: 'termination',
         given:
-          'all who took part are back and hear each other; while the coordinator is away, a node that has voted yes is blocked',
+          'all who took part are back and can communicate; while the coordinator is away, a node that has voted yes is blocked',
         tolerates: 0,
       },
     ],
@@ -77,7 +77,7 @@ export const twoPhaseCommit: System = {
   tries: [
     [
       '--node-faults crash-stop --nemesis kill:restart=no --runs 5',
-      'coordinators that never come back: an end is not promised then, and votes may get no decision; compare ' +
+      'coordinators that never come back: termination is not guaranteed then, and votes may get no decision; compare ' +
         'fault-tolerant-2pc under the same',
     ],
   ],

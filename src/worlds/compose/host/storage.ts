@@ -26,7 +26,7 @@ export function copyNotes({ services }: ComposeProject): string[] {
       .filter((mount) => mount.type === 'bind' && !mount.readOnly && kindOf(mount.source) === 'folder')
       .map(
         ({ target, place }) =>
-          `${place}: ${name} gets a copy of this folder at ${target}; your files stay as they are, and no disk fault hits the copy`,
+          `${place}: ${name} gets a copy of this directory at ${target}; your files stay as they are, and no disk fault hits the copy`,
       ),
   );
 }

@@ -54,7 +54,7 @@ export async function prepareAll(
       const advice = earlier?.includes('@') ? [`to get it: docker pull ${earlier}`] : [];
       const found = await orRefuse(
         pulled,
-        `${service.place}: the image ${what} is neither here nor to be pulled`,
+        `${service.place}: the image ${what} is not available locally and cannot be pulled`,
         ...advice,
       );
       images.set(service.name, { ...found, name });

@@ -24,7 +24,7 @@ const HOST = /^(?:\[[0-9a-f:]+\]|[a-z0-9]+(?:[.-]+[a-z0-9]+)*)(?::\d{1,5})?$/i;
 /** Reads `postgres`, `postgres:15`, `registry:5000/shop/api:2@sha256:...` as Docker does. Throws a `UsageError`. */
 export function parseReference(name: string): ImageReference {
   const refuse = (why: string): never => {
-    throw new UsageError(`${JSON.stringify(name)} is no name of an image: ${why}`);
+    throw new UsageError(`${JSON.stringify(name)} is not a valid image name: ${why}`);
   };
   if (/^[./~]|\.(tar|tar\.gz|tgz)$/.test(name))
     refuse(`load it with momus images load ${name}, and name the image`);

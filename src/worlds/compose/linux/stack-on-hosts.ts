@@ -21,7 +21,7 @@ export interface LinuxStack extends Stack {
 export async function prepareForHosts(project: ComposeProject, asked?: UsedImages): Promise<LinuxStack> {
   if (isRootAlone())
     throw new UsageError(
-      'compose files need root, since images have users of their own: run it with sudo --preserve-env',
+      'compose files need root, since images define their own users: run it with sudo --preserve-env',
     );
   const onMachine = project.services.find(({ isOnMachine }) => isOnMachine);
   if (onMachine !== undefined)

@@ -63,7 +63,7 @@ function canonicalServices(data: DataMap, findings: Findings): DataMap {
   return mapOf(
     entriesOf(mapAt(data, 'services')).flatMap(([name, service, place]) => {
       if (isMap(service)) return [[name, canonical(service, findings), place] as const];
-      findings.refuse(place, `the service ${name} says nothing; give it an image or a build`);
+      findings.refuse(place, `the service ${name} is empty; give it an image or a build`);
       return [];
     }),
   );

@@ -38,7 +38,7 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
   // Its text was refused.
   if (type === null && target === null) return undefined;
   if (target === null)
-    return void findings.refuse(place, 'a volume needs a target: the folder at which the service finds it');
+    return void findings.refuse(place, 'a volume needs a target: its mount point in the service');
   const common = { target, place: place?.text ?? '', readOnly: isTrue(map.read_only) };
   if (type === 'tmpfs') {
     const size = volume.within('tmpfs').text('size');
@@ -52,7 +52,7 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
   if (type !== 'volume')
     return void findings.refuse(
       place,
-      `volumes of type ${type} are not to be had here; volume, bind and tmpfs are`,
+      `volumes of type ${type} are not supported; use volume, bind or tmpfs`,
     );
   const subpath = volume.within('volume').text('subpath') ?? '';
   if (subpath.split('/').includes('..'))
@@ -62,7 +62,7 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
   if (!Object.hasOwn(volumes, source))
     return void findings.refuse(
       place,
-      `no volume is called ${source}${didYouMean(source, Object.keys(volumes))}; name it under volumes:`,
+      `unknown volume ${source}${didYouMean(source, Object.keys(volumes))}; name it under volumes:`,
     );
   const options = new Settings(volumes[source], findings).within('driver_opts');
   const device = options.text('device');

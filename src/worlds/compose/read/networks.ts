@@ -37,7 +37,7 @@ export function networksOf(
       if (key !== 'default' && !Object.hasOwn(declared, key))
         findings.refuse(
           place,
-          `no network is called ${key}${didYouMean(key, Object.keys(declared))}; name it under networks:`,
+          `unknown network ${key}${didYouMean(key, Object.keys(declared))}; name it under networks:`,
         );
       const settings = networks.within(key);
       if (settings.text('ipv4_address') !== null)

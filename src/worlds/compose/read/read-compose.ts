@@ -47,7 +47,7 @@ export function readCompose(files: readonly string[], options: ComposeOptions = 
   for (const part of ['services', 'volumes'])
     for (const [name, , place] of entriesOf(mapAt(project, part)))
       if (!NAME.test(name))
-        findings.refuse(place, `${JSON.stringify(name)} is no name: it may have letters, digits, _, . and -`);
+        findings.refuse(place, `${JSON.stringify(name)} is not a valid name: it may have letters, digits, _, . and -`);
   findings.settle();
   // Merging with nothing removes what `!reset` marks, also where no other file has it.
   const merged = changed(mapAt(project, 'services'), (service) => merge(mapOf([]), service));
@@ -106,7 +106,7 @@ function chosen(
   for (const name of asked ?? [])
     if (!all.includes(name))
       throw new UsageError(
-        `no service is called ${JSON.stringify(name)}${didYouMean(name, all)}; there are ${all.join(', ')}`,
+        `unknown service ${JSON.stringify(name)}${didYouMean(name, all)}; there are ${all.join(', ')}`,
       );
   if (asked !== undefined) return [...asked];
   return all.filter((name) => {
@@ -132,7 +132,7 @@ function inOrder(services: DataMap, names: readonly string[], findings: Findings
       else if (!isMap(how) || how.required === undefined || isTrue(how.required))
         findings.refuse(
           place,
-          `${name} depends on ${other}, which is no service${didYouMean(other, Object.keys(services))}`,
+          `${name} depends on ${other}, which is not a service${didYouMean(other, Object.keys(services))}`,
         );
     }
     order.push(name);

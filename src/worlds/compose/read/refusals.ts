@@ -83,7 +83,7 @@ const REFUSED: Readonly<Record<string, Refusal>> = {
   },
   privileged: (value) =>
     isTrue(value)
-      ? 'privileged: it would get all rights over this machine; leave it out, or leave the service out of the test'
+      ? 'privileged: it would get full control of this machine; leave it out, or leave the service out of the test'
       : undefined,
   devices: (value) =>
     isEmpty(value) ? undefined : "devices of this machine can't be given to a host of a test",

@@ -100,7 +100,7 @@ function environmentOf(service: Settings, { lookup, findings }: MountOptions): R
     const path = pathAt(file.text('path') ?? '', place);
     if (!existsSync(path)) {
       if (file.map.required === undefined || isTrue(file.map.required))
-        findings.refuse(place, `${shownFile(path)}: no such file; required: false lets it be missing`);
+        findings.refuse(place, `${shownFile(path)}: no such file; required: false makes it optional`);
       continue;
     }
     Object.assign(
@@ -171,7 +171,7 @@ function dependenciesOf(service: Settings): Dependency[] {
   return Object.keys(all.map).map((name) => {
     const condition = all.within(name).text('condition') ?? 'service_started';
     if (!Object.hasOwn(UNTIL, condition))
-      all.refuse(name, `no condition is called ${condition}; ${Object.keys(UNTIL).join(', ')} are`);
+      all.refuse(name, `unknown condition ${condition}; use one of ${Object.keys(UNTIL).join(', ')}`);
     return { service: name, until: UNTIL[condition] ?? 'started' };
   });
 }

@@ -53,7 +53,7 @@ export function readYamlData(text: string, options: YamlOptions): DataMap {
   if (wrong.length > 0) throw new UsageError(wrong.map(({ offset, message }) => `${at(offset)}: ${message}`));
   const data = new Converter(document, at, options).convert(document.contents as Node | null);
   if (data === null) return mapOf([]);
-  if (!isDataMap(data)) throw new UsageError(`${file}: no compose file; it should begin with services:`);
+  if (!isDataMap(data)) throw new UsageError(`${file}: not a compose file; it should begin with services:`);
   return data;
 }
 
@@ -76,7 +76,7 @@ class Converter {
     const before = this.done.get(node);
     if (before !== undefined) return before;
     if (this.open.has(node))
-      throw new UsageError(`${this.placeOf(node).text}: an alias within what it stands for`);
+      throw new UsageError(`${this.placeOf(node).text}: an alias refers to itself`);
     this.open.add(node);
     const data = this.fresh(node);
     this.open.delete(node);

@@ -14,12 +14,12 @@ export function howToGet(missing: readonly ServerBinary[]): string {
   for (const { binary, beside = [] } of missing) {
     const found = findProgram(binary);
     if (found !== null)
-      return `${found} is the ${binary} on your PATH, but what comes with it is not all there (${beside.join(', ')}): install the whole of it, or put another one before it on the PATH`;
+      return `${found} is the ${binary} on your PATH, but its installation is incomplete (${beside.join(', ')}): install the full package, or put a complete one earlier on the PATH`;
   }
   const names = missing.map(({ binary }) => binary).join(', ');
   const packages = [...new Set(missing.map(({ package: name }) => name))].join(' ');
   const [is, it] = missing.length === 1 ? ['is', 'it'] : ['are', 'them'];
-  return `${names} ${is} neither on your PATH nor in the system's folders: install ${it} (on Debian apt-get install ${packages}), or add the folder that has ${it} to the PATH${sudoHint()}`;
+  return `${names} ${is} neither on your PATH nor in the system directories: install ${it} (on Debian apt-get install ${packages}), or add the directory that contains ${it} to the PATH${sudoHint()}`;
 }
 
 function sudoHint(): string {

@@ -41,7 +41,7 @@ export function remoteAt(url: string): Remote {
   // A program would take it for an option.
   if (hostname === '' || /^-/.test(decodeURIComponent(hostname)) || username.startsWith('-'))
     throw new UsageError(`${inQuotes(url)} names no host`);
-  if (password !== '') throw new UsageError('an address of a host has no password: let ssh use a key');
+  if (password !== '') throw new UsageError('a host address must not contain a password: use an ssh key');
   const known = ['address', 'clients', ...(remote.takes ?? [])];
   for (const name of searchParams.keys())
     if (!known.includes(name))
@@ -49,7 +49,7 @@ export function remoteAt(url: string): Remote {
   const parameters: Place['parameters'] = Object.fromEntries(searchParams);
   const { clients, data } = parameters;
   if (data !== undefined && !data.startsWith('/'))
-    throw new UsageError(`${inQuotes(url)}: "data" is the whole path of a folder, as in /var/lib/etcd`);
+    throw new UsageError(`${inQuotes(url)}: "data" must be the absolute path of a directory, as in /var/lib/etcd`);
   const place = {
     ...{ url, port, parameters },
     host: decodeURIComponent(hostname).replace(/^\[(.*)\]$/, '$1'),

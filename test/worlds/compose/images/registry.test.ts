@@ -97,7 +97,7 @@ test.each([
 test.each(['./shop.tar', 'Postgres', 'a:b:c', 'a/../b', 'a@sha256:1', 'evil.example/?x=/a', ''])(
   '%j is no image',
   (name) => {
-    expect(() => parseReference(name)).toThrow('is no name of an image');
+    expect(() => parseReference(name)).toThrow('is not a valid image name');
   },
 );
 

@@ -6,6 +6,6 @@ export const FLOODING_PARAMETERS = {
   resend: {
     type: 'duration',
     default: 100 * MILLISECOND,
-    about: 'what was not acknowledged is sent again after this',
+    about: 'retransmission interval for unacknowledged messages',
   },
 } as const satisfies Parameters;

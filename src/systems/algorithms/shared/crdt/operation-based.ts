@@ -162,7 +162,7 @@ export function operationBasedSystem<E extends object>({
       safety: ['strong-eventual', ...safety],
       liveness: [
         { property: 'progress', given: 'a node is up' },
-        { property: 'delivery', given: 'replicas hear each other' },
+        { property: 'delivery', given: 'replicas can communicate' },
       ],
     },
     parameters: FLOODING_PARAMETERS,

@@ -142,7 +142,7 @@ export function stateBasedSystem<S>({ how, sources, object, ...rest }: StateBase
       safety: ['strong-eventual'],
       liveness: [
         { property: 'progress', given: 'a node is up' },
-        { property: 'delivery', given: 'replicas hear each other' },
+        { property: 'delivery', given: 'replicas can communicate' },
       ],
     },
     parameters: PARAMETERS,

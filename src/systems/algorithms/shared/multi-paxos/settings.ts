@@ -6,7 +6,7 @@ export const PARAMETERS = {
     type: 'duration',
     default: 150 * MILLISECOND,
     about:
-      'a node that has heard a leader helps nobody else to lead for this long, and stands itself within as much again',
+      'after hearing from a leader, a node supports no other candidate for this long, and starts an election within twice this time',
   },
   reads: {
     type: 'choice',
@@ -19,13 +19,13 @@ export const PARAMETERS = {
     type: 'integer',
     default: 200,
     min: 0,
-    about: 'parts in a million that a clock runs too fast or too slow at most',
+    about: 'maximum clock drift, in parts per million',
   },
   heartbeat: { type: 'duration', default: 50 * MILLISECOND, about: 'how often a leader sends heartbeats' },
   'try-timeout': {
     type: 'duration',
     default: 500 * MILLISECOND,
-    about: 'a client that waits this long for an answer asks another node',
+    about: 'how long a client waits for a response before it tries another node',
   },
 } as const satisfies Parameters;
 

@@ -53,7 +53,7 @@ function clientSettings(): ClientSettings {
   try {
     return JSON.parse(text) ?? {};
   } catch (cause) {
-    throw new UsageError(`${file}: is no JSON, and has the passwords of registries`, { cause });
+    throw new UsageError(`${file}: invalid JSON in the registry credentials file`, { cause });
   }
 }
 
@@ -71,7 +71,7 @@ async function askHelper(helper: string, server: string): Promise<Credentials | 
   });
   if (code === 'ENOENT')
     throw new UsageError(
-      `${program}, which has the passwords of registries by ~/.docker/config.json, is not on the PATH`,
+      `${program}, the credential helper named in ~/.docker/config.json, is not on the PATH`,
     );
   // It has none for this registry.
   if (failed) return undefined;

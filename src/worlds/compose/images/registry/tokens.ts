@@ -29,7 +29,7 @@ export async function authorize(
     return basic(credentials);
   }
   if (scheme !== 'bearer' || parameters.realm === undefined)
-    throw new RegistryError(`${registry} wants a proof of a kind that Momus does not know: ${wanted}`);
+    throw new RegistryError(`${registry} requires an unsupported authentication scheme: ${wanted}`);
   const realm = new URL(parameters.realm);
   const isOpen = addresses.some((address) => address.startsWith('http:'));
   if (realm.protocol !== 'https:' && !isOpen)
