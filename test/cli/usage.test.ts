@@ -64,7 +64,7 @@ test.each([
   [['replay', 'none', '--store', '/nowhere'], 'no run "none" in /nowhere/runs; no run is stored there'],
   [['list'], 'say what to list: systems, bugs'],
   [['explain'], 'name a topic to explain'],
-  [['explain', 'rfat'], 'nothing is called "rfat" (did you mean "raft"?)'],
+  [['explain', 'rfat'], 'unknown topic "rfat" (did you mean "raft"?)'],
   [['list', 'sytems'], 'list: no "sytems" (did you mean "systems"?)'],
   [['list', 'bugs', 'rfat'], 'list bugs: no "rfat" (did you mean "raft"?)'],
   [['list', 'systems', 'raft'], 'only bugs are listed by system'],

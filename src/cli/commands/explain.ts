@@ -9,7 +9,8 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 /** `momus explain`: prints all that a name stands for. */
 export async function explain(name: string | undefined, json: boolean, terminal: Terminal): Promise<number> {
-  if (name === undefined) throw new UsageError('name a topic to explain: a system, a bug, a model or an anomaly');
+  if (name === undefined)
+    throw new UsageError('name a topic to explain: a system, a bug, a model or an anomaly');
   const topics = topicsOf(await registryWith({ system: name }));
   const found = topics.get(name);
   if (found === undefined) {

@@ -35,9 +35,7 @@ export function init(kind: string, { dir }: InitFlags, terminal: Terminal): numb
   const shown = quoted(`./${relative('', join(dir, run))}`);
   out(`wrote ${files.map((file) => join(dir, file)).join(' and ')}\n`);
   out(`  ${paint.bold(`${momus} test ${shown} ${flags}`.trimEnd())}`);
-  out(
-    `\nfinds a bug. Then replace the example with your own ${kind}: ${fileURLToPath(new URL(page, ROOT))}`,
-  );
+  out(`\nfinds a bug. Then replace the example with your own ${kind}: ${fileURLToPath(new URL(page, ROOT))}`);
   return EXIT.valid;
 }
 

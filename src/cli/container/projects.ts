@@ -25,7 +25,9 @@ const SETTINGS = z.strictObject({
     .string()
     .regex(/^\w[\w.:/@-]*$/, 'is not a valid image name')
     .optional(),
-  packages: z.array(z.string().regex(/^[a-z0-9][a-z0-9+.-]+$/, 'is not a valid Debian package name')).optional(),
+  packages: z
+    .array(z.string().regex(/^[a-z0-9][a-z0-9+.-]+$/, 'is not a valid Debian package name'))
+    .optional(),
 });
 
 /** `momus.container` in `package.json`: another image of Node to begin with, and more Debian packages. */

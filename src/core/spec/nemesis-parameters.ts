@@ -20,7 +20,9 @@ export function readNemesisParameters(nemesis: Nemesis, given: PlainParameters):
       : formatPlain(between);
   const declared = links === undefined && between !== undefined ? { ...others, between } : others;
   if (hosts !== undefined && links !== undefined)
-    throw new UsageError(`${where}: faults hit either hosts or the links between them; set only one of the two`);
+    throw new UsageError(
+      `${where}: faults hit either hosts or the links between them; set only one of the two`,
+    );
   const values = readPlainParameters(nemesis.parameters, declared, where);
   if (hosts !== undefined) return { ...values, hosts: formatPlain(hosts) };
   if (links === undefined) return values;

@@ -1,7 +1,8 @@
 /** Safety properties that a system may promise, each with its meaning in a clause. Workloads choose their checkers by them. */
 export const GUARANTEES = {
   linearizable: 'every operation takes effect at one instant between its invocation and its completion',
-  'strict-serializable': 'every transaction takes effect at one instant between its invocation and its completion',
+  'strict-serializable':
+    'every transaction takes effect at one instant between its invocation and its completion',
   serializable: 'transactions take effect one by one, in some order',
   'repeatable-read': 'as serializable, except for phantoms: rows that a condition would match',
   'snapshot-isolation':
@@ -21,7 +22,8 @@ export const GUARANTEES = {
   consensus: 'all nodes decide the same value, once, and it is one that was proposed',
   'mutual-exclusion': 'a lock is held by one client at a time',
   fencing: 'a client that has lost a lock can no longer change what it protects',
-  'byzantine-agreement': 'all correct nodes decide the same value, which is the order of the commander if the commander is correct',
+  'byzantine-agreement':
+    'all correct nodes decide the same value, which is the order of the commander if the commander is correct',
   'coordinated-attack': 'all generals attack, or none does',
   'clock-bound':
     'a clock is as close to true time as it claims, steps back only for large corrections, and measures elapsed time correctly',
@@ -29,7 +31,8 @@ export const GUARANTEES = {
   'strong-clock-condition': 'event a has a smaller timestamp than event b if and only if a happens before b',
   'best-effort-broadcast':
     'every live node delivers what a live node broadcasts, exactly once, and nothing else',
-  'reliable-broadcast': 'if one live node delivers a message, every live node does, even if the sender crashes',
+  'reliable-broadcast':
+    'if one live node delivers a message, every live node does, even if the sender crashes',
   'fifo-broadcast': "reliable, and every node delivers each sender's messages in the sender's order",
   'causal-broadcast':
     'FIFO, and every node delivers a message after all messages that its sender had delivered',

@@ -18,9 +18,9 @@ const ODD: readonly (readonly [name: string, text: string | Buffer, said: string
   [
     'binary data',
     'bugs: [!!binary aGk=]',
-    ':1:17: the type "!!binary" is no setting\'s; write a plain value',
+    ':1:17: the type "!!binary" is not supported; write a plain value',
   ],
-  ['a set', 'bugs: !!set {a, b}', ':1:13: the type "!!set" is no setting\'s; write a plain value'],
+  ['a set', 'bugs: !!set {a, b}', ':1:13: the type "!!set" is not supported; write a plain value'],
   ['a time stamp', 'seed: !!timestamp 2001-01-01', /^:1:19: the type "!!timestamp" is not supported/],
   ['a merge key', '<<: {nodes: 3}', ':1:1: settings can not be merged (<<); write them out'],
   ['a setting that stands there twice', 'seed: 1\nseed: 2', /^:2:1: "seed" is a duplicate key/],

@@ -192,8 +192,8 @@ test('settings of the whole machine are refused, those of a network are not', ()
 test('names and subpaths that lead out of the folders of a run are refused', () => {
   const service = '{ type: volume, source: data, target: /data, volume: { subpath: a/../../b } }';
   expect(refusal('services: { ../a: { image: a } }\nvolumes: { ..: }')).toEqual([
-    expect.stringContaining('"../a" is no name'),
-    expect.stringContaining('".." is no name'),
+    expect.stringContaining('"../a" is not a valid name'),
+    expect.stringContaining('".." is not a valid name'),
   ]);
   expect(refusal(`services: { a: { image: a, volumes: [${service}] } }\nvolumes: { data: }`)).toEqual([
     expect.stringContaining('subpath: a/../../b may lead out of the volume'),

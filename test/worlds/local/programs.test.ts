@@ -84,7 +84,7 @@ test('servers do not see what else the user has on the PATH', () => {
 test('a missing server is refused with what brings it', () => {
   onPath();
   expect(() => refuseMissingPrograms([STORED])).toThrow(
-    "momus-stored is neither on your PATH nor in the system directories: install it (on Debian apt-get install stored), or add the directory that contains it to the PATH",
+    'momus-stored is neither on your PATH nor in the system directories: install it (on Debian apt-get install stored), or add the directory that contains it to the PATH',
   );
   expect(() => refuseMissingPrograms([{ binary: 'sh', package: 'dash' }])).not.toThrow();
 });

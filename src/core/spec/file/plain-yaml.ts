@@ -125,8 +125,7 @@ export function oddities(document: Document): Oddity[] {
       else {
         const name = String(key.value);
         if (name === '<<') add(key, 'settings can not be merged (<<); write them out');
-        else if (names.has(name))
-          add(key, `${inQuotes(name)} is a duplicate key; delete one of the two`);
+        else if (names.has(name)) add(key, `${inQuotes(name)} is a duplicate key; delete one of the two`);
         names.add(name);
       }
       size += sizeOf(key) + sizeOf(value);

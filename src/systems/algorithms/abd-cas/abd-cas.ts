@@ -22,7 +22,8 @@ export const abdCas: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'a majority of the nodes can communicate, for long enough that no competing proposer preempts a change',
+        given:
+          'a majority of the nodes can communicate, for long enough that no competing proposer preempts a change',
       },
     ],
   },

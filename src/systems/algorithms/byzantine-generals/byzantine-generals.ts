@@ -38,8 +38,7 @@ export const byzantineGenerals: System = {
   },
   bugs: {
     'n-is-3f': {
-      about:
-        'assumes that n = 3f generals are enough: two loyal ones against a liar among three',
+      about: 'assumes that n = 3f generals are enough: two loyal ones against a liar among three',
       workload: 'generals',
       nemeses: ['byzantine'],
     },

@@ -32,7 +32,10 @@ export const capAp: System = {
   serves: { cap: ['read', 'write'] },
   parameters: PARAMETERS,
   tries: [
-    ['--nemesis partition', 'both sides respond to every request; the output also shows that it is not linearizable'],
+    [
+      '--nemesis partition',
+      'both sides respond to every request; the output also shows that it is not linearizable',
+    ],
   ],
   deploy: (options) => capRegister(options, options.bugs.has('waits-for-majority') ? 'refuse' : 'go-on'),
 };

@@ -30,10 +30,7 @@ export const capCp: System = {
   serves: { cap: ['read', 'write'] },
   parameters: PARAMETERS,
   tries: [
-    [
-      '--nemesis partition',
-      'linearizable; the share of operations that succeeded on each side is shown too',
-    ],
+    ['--nemesis partition', 'linearizable; the share of operations that succeeded on each side is shown too'],
   ],
   deploy: (options) => capRegister(options, options.bugs.has('goes-on-alone') ? 'go-on' : 'refuse'),
 };

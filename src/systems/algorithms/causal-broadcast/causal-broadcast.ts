@@ -36,7 +36,8 @@ export const causalBroadcast: System = {
       nemeses: ['packet'],
     },
     'strict-comparison': {
-      about: 'vector clocks are compared with < instead of ≤: a message waits for more than its sender had seen, and may wait for ever',
+      about:
+        'vector clocks are compared with < instead of ≤: a message waits for more than its sender had seen, and may wait for ever',
       workload: 'broadcast',
       nemeses: ['packet'],
     },

@@ -48,8 +48,7 @@ export const causalKv: System = {
       nemeses: ['packet', 'partition:kinds=bridge+ring'],
     },
     'moves-without-vector': {
-      about:
-        'a session moves to another replica without its version vector, and reads older state',
+      about: 'a session moves to another replica without its version vector, and reads older state',
       workload: 'register',
       nemeses: ['partition'],
     },

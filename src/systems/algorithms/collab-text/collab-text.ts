@@ -34,8 +34,7 @@ export const collabText: System = {
       nemeses: ['packet'],
     },
     'no-dedupe': {
-      about:
-        'the server treats a retransmitted edit as a new one, so it is applied twice',
+      about: 'the server treats a retransmitted edit as a new one, so it is applied twice',
       workload: 'text',
       nemeses: ['packet'],
     },

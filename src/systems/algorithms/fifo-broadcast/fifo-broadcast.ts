@@ -23,7 +23,8 @@ export const fifoBroadcast: System = {
       { property: 'progress', given: 'a node is up' },
       {
         property: 'delivery',
-        given: 'a live node can intermittently reach another live node that has the message and all before it',
+        given:
+          'a live node can intermittently reach another live node that has the message and all before it',
       },
     ],
   },

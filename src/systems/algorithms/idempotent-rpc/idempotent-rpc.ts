@@ -20,7 +20,8 @@ const PARAMETERS = {
 /** Retries make a call happen at least once, a table of what was done at most once; both together, once. */
 export const idempotentRpc: System = {
   name: 'idempotent-rpc',
-  about: 'remote procedure calls that take effect exactly once: request ids, retries and a deduplication table',
+  about:
+    'remote procedure calls that take effect exactly once: request ids, retries and a deduplication table',
   lecture: 'replication',
   how: [
     'Clients call through any node; the first node is the server, which holds a counter and who likes what. A call that gets no answer is sent again, also through another node: it may have been lost, or its answer, or the server may have crashed.',

@@ -30,13 +30,13 @@ export const lockService: System = {
   },
   bugs: {
     'no-fencing': {
-      about:
-        "the resource ignores fencing tokens: a delayed write takes effect after the next holder's",
+      about: "the resource ignores fencing tokens: a delayed write takes effect after the next holder's",
       workload: 'lock',
       nemeses: ['pause:targets=leader'],
     },
     'lease-by-wall-clock': {
-      about: 'leases are measured by the wall clock: after it jumps forward, a lock that is still held is granted again',
+      about:
+        'leases are measured by the wall clock: after it jumps forward, a lock that is still held is granted again',
       workload: 'lock',
       nemeses: ['clock:kinds=bump'],
     },

@@ -11,8 +11,7 @@ export const PARAMETERS = {
   'boot-offset': {
     type: 'duration',
     default: 30 * MINUTE,
-    about:
-      'maximum initial clock offset of a client; small offsets are as likely as large',
+    about: 'maximum initial clock offset of a client; small offsets are as likely as large',
   },
 } as const satisfies Parameters;
 

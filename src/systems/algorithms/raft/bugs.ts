@@ -33,7 +33,8 @@ export const BUGS = {
     nemeses: ['partition', 'kill'],
   },
   'truncate-committed': {
-    about: 'a follower truncates its log after the entries of an AppendEntries, even if that message is stale',
+    about:
+      'a follower truncates its log after the entries of an AppendEntries, even if that message is stale',
     workload: 'register',
     nemeses: [
       'packet:kinds=reorder+duplicate,interval=100ms',

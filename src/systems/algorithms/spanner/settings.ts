@@ -6,7 +6,7 @@ export const PARAMETERS = {
   epsilon: {
     type: 'duration',
     default: 4 * MILLISECOND,
-    about: 'how far from true time a wall clock may be: the half of the width of a TrueTime interval',
+    about: 'how far from true time a wall clock may be: half the width of a TrueTime interval',
   },
   groups: {
     type: 'integer',
@@ -18,7 +18,7 @@ export const PARAMETERS = {
   resend: {
     type: 'duration',
     default: 100 * MILLISECOND,
-    about: 'unanswered messages between groups are sent again after this',
+    about: 'retransmission interval for unanswered messages between groups',
   },
   'vote-timeout': {
     type: 'duration',
@@ -28,7 +28,7 @@ export const PARAMETERS = {
   idle: {
     type: 'duration',
     default: 2 * SECOND,
-    about: 'the locks of a transaction that has asked for nothing more for this long are freed',
+    about: 'how long a transaction may be idle before its locks are released',
   },
   ...MULTI_PAXOS,
 } as const satisfies Parameters;

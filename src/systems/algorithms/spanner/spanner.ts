@@ -11,7 +11,7 @@ export const spanner: System = {
   lecture: 'case studies',
   how: [
     'The keys are divided among groups; each group is a Paxos log, replicated on all nodes. A transaction that writes takes its locks from the leaders of its groups (two-phase locking, wound-wait) and commits by two-phase commit among these leaders, each step being an entry in a log: so no crash of a node blocks it.',
-    'The coordinator gives the transaction a time s that no clock in the world has surely passed: TT.now().latest. Then it waits until TT.after(s) (commit wait): whoever hears of the commit hears of it after s. So a transaction that begins after another has ended has a later time, on whatever node.',
+    'The coordinator gives the transaction a time s that no clock in the world has surely passed: TT.now().latest. Then it waits until TT.after(s) (commit wait): no client learns of the commit before s. So a transaction that begins after another has ended has a later time, on whatever node.',
     'A transaction that only reads takes no locks: it reads the versions as of TT.now().latest, on any replica, once that has everything up to there (its safe time): no entry to come is of that time or before, and no transaction prepared before it is still open.',
     'All of it rests on one bound: no wall clock is further than epsilon from true time. The model of a test says so (--clock-error), and faults keep within it.',
   ],
@@ -45,14 +45,14 @@ export const spanner: System = {
       ],
     },
     'epsilon-understated': {
-      about: 'the clocks are believed to be ten times as good as they are',
+      about: 'the clock error bound is ten times too small',
       workload: 'append',
       nemeses: [
         'clock:kinds=bump+strobe,bump=4ms,strobe=4ms,interval=50ms,duration=1s,targets=minority+majority+all',
       ],
     },
     'ignores-safe-time': {
-      about: 'a replica reads at a time for which it has not yet got everything',
+      about: 'a replica serves reads at a timestamp beyond its safe time',
       workload: 'append',
       nemeses: ['partition', 'packet'],
     },

@@ -31,7 +31,7 @@ export const stateMachineReplication: System = {
       nemeses: ['clock:kinds=bump', 'packet:kinds=delay'],
     },
     'local-read': {
-      about: 'a replica answers reads from its own state, whatever the others have performed already',
+      about: 'a replica serves reads from its local state, which may be stale',
       workload: 'register',
       nemeses: ['partition', 'packet'],
     },

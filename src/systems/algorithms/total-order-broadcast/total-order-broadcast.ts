@@ -13,7 +13,7 @@ export const totalOrderBroadcast: System = {
   lecture: 'broadcast',
   how: [
     'A node that wants to broadcast asks the leader, which puts the message in the next place of its log and sends it to all. It is delivered when a majority has it there, and no earlier: then every later leader finds it in the logs of the majority that elects it.',
-    'When nobody hears of the leader the next node in turn takes over, with the most advanced log of a majority. So total-order broadcast is as hard as consensus: each place of the log is one.',
+    'When the leader is suspected, the next node in turn takes over, with the most advanced log of a majority. So total-order broadcast is as hard as consensus: each log position is one instance of consensus.',
     "Two messages of one sender may be ordered the other way round, if the first was lost on its way to the leader. Lamport's clocks give a total order without a leader: see lamport-total-order-broadcast.",
   ],
   sources: [

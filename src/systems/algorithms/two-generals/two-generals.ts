@@ -19,7 +19,7 @@ export const twoGenerals: System = {
   about: 'two generals who must attack together or not at all: impossible if messengers may be lost',
   lecture: 'models',
   how: [
-    'One general sends a plan, the other confirms it, the first confirms the confirmation, and so on k times. Who sends the last messenger attacks, and who gets him attacks.',
+    'One general sends a plan, the other confirms it, the first confirms the confirmation, and so on k times. The sender of the last messenger attacks, and the receiver attacks if that messenger arrives.',
     'With a reliable network that works, however slow it is. If a messenger may be lost, no number of confirmations is enough: the last one may be lost as well, and its sender can not know. Were it not needed, it could be left out, and the one before would be the last; so, one by one, all could, and with no messenger at all nobody can agree. The mistake is not in the program. For any k, see: momus test two-generals --network fair-loss --nemesis packet:kinds=loss.',
   ],
   sources: [

@@ -8,7 +8,7 @@ const PARAMETERS = {
   resend: {
     type: 'duration',
     default: 100 * MILLISECOND,
-    about: 'retransmission interval for unanswered messages, and who is in doubt asks',
+    about: 'retransmission interval for unanswered messages and for the queries of participants in doubt',
   },
   'vote-timeout': {
     type: 'duration',
@@ -29,7 +29,7 @@ export const twoPhaseCommit: System = {
   lecture: 'replica consistency',
   how: [
     'Phase 1: the node that the client asked is the coordinator and asks every shard of the transaction for its vote. A shard that can commit whatever happens locks what it needs, syncs its yes, and from then on may not abort by itself. Phase 2: with a yes from all the coordinator syncs the decision to commit and tells it; one no, or no vote in time, and it aborts.',
-    'Between its yes and the decision a shard is in doubt: it keeps its locks and can only ask. If the coordinator is away, it is blocked for so long; how long that was is reported. An abort needs no record: a coordinator that knows nothing of a transaction says that it was aborted (presumed abort).',
+    'Between its yes and the decision a shard is in doubt: it keeps its locks and can only ask. It is blocked for as long as the coordinator is unreachable, and the test reports that time. An abort needs no record: a coordinator that knows nothing of a transaction says that it was aborted (presumed abort).',
   ],
   sources: [
     'Gray, Notes on Data Base Operating Systems, 1978',
@@ -48,20 +48,20 @@ export const twoPhaseCommit: System = {
       {
         property: 'termination',
         given:
-          'all who took part are back and can communicate; while the coordinator is away, a node that has voted yes is blocked',
+          'all participants are back and can communicate; while the coordinator is away, a node that has voted yes is blocked',
         tolerates: 0,
       },
     ],
   },
   bugs: {
     'participant-forgets-yes': {
-      about: 'a yes lives in memory only: a restarted shard knows of nothing that it could commit',
+      about: 'a yes lives in memory only: a restarted shard forgets the transactions that it has prepared',
       workload: 'transfer',
       nemeses: ['kill:interval=300ms,duration=100ms', 'packet:kinds=delay,delay=40ms'],
     },
     'coordinator-forgets-decision': {
       about:
-        'the decision to commit is told without a record: restarted, the coordinator says it was an abort',
+        'the commit decision is announced without being logged: after a restart, the coordinator reports an abort',
       workload: 'transfer',
       nemeses: ['kill:interval=300ms,duration=100ms', 'packet:kinds=loss,loss=0.5'],
     },

@@ -10,8 +10,8 @@ export const vectorClock: System = {
     'vector clocks: timestamps that show of any two events which causally precedes the other, or that they are concurrent',
   lecture: 'time',
   how: [
-    'A node counts its own events, and keeps for every other node how many of its events it knows of. A message carries these counts; who receives it takes the greater of both, entry by entry, and counts the receipt as an event of its own.',
-    'A timestamp is the smaller one if no entry is greater and one is less. That is so exactly if the event led to the other: only over messages does one node learn of the counts of another.',
+    'A node counts its own events, and keeps for every other node how many of its events it knows of. A message carries these counts; the receiver takes the maximum of each entry, and counts the receipt as an event of its own.',
+    'A timestamp is the smaller one if no entry is greater and one is less. This holds exactly when the first event happens before the second, because nodes learn the counts of other nodes only through messages.',
   ],
   sources: [
     'Mattern, Virtual Time and Global States of Distributed Systems, 1989',

@@ -8,7 +8,7 @@ export const antietcd: System = {
   lecture: 'real servers',
   how: [
     'The nodes elect a leader as Raft does, but there is no log: the leader sends each change to its followers, and a node that joins gets the whole state.',
-    'Each node writes its state into one file, by default before a change is acknowledged. With --param persist-interval=500ms it does so at most every half second: then a majority is enough as long as somebody lives, but what was acknowledged last is gone when all nodes are killed at once. It is judged as if it promised to keep it.',
+    'Each node writes its state into one file, by default before a change is acknowledged. With --param persist-interval=500ms it does so at most every half second: then writes survive as long as some node stays up, but the latest acknowledged writes are lost when all nodes are killed at once. The test still checks for durability.',
     'A read asks the leader whether it still leads; with --param stale-reads=true it does not, and may be old. A compare-and-set always asks the leader.',
   ],
   sources: [
@@ -19,7 +19,7 @@ export const antietcd: System = {
   guarantees: {
     safety: ['linearizable'],
     liveness: [
-      'operations end while a majority can hear each other, some ten seconds after a leader is lost',
+      'operations complete while a majority can communicate, about ten seconds after a leader is lost',
     ],
   },
   bugs: {},

@@ -13,7 +13,7 @@ export const PARAMETERS = {
   'persist-interval': {
     type: 'duration',
     default: 0,
-    about: 'how long a change may wait until it is on the disk; 0: it is before it is acknowledged',
+    about: 'maximum delay before a change is written to disk; 0: written before it is acknowledged',
   },
   'stale-reads': {
     type: 'boolean',

@@ -7,10 +7,10 @@ export const etcd: System = {
   about: 'the key-value store under Kubernetes: a log replicated by Raft, on real servers',
   lecture: 'case studies',
   how: [
-    'Every write goes through one log that Raft replicates to a majority; a node that lost the leader can answer nothing that needs it.',
-    'A linearizable read waits until the leader has heard a majority once more and the node has applied what was committed by then (ReadIndex). A serializable read (--param reads=serializable) is answered from what the node has applied so far: cheap, possible without a leader, and stale where the node lags. It is judged as if it promised linearizability, to show what is given away.',
+    'Every write goes through one log that Raft replicates to a majority; a node that cannot reach the leader cannot serve requests that need it.',
+    'A linearizable read waits until a majority has confirmed the leader and the node has applied what was committed by then (ReadIndex). A serializable read (--param reads=serializable) is answered from what the node has applied so far: cheap, possible without a leader, and stale where the node lags. The test still checks for linearizability, to show the trade-off.',
     'Transactions compare revisions and then write: here a transaction reads its keys at once, and commits only if none of them has changed since.',
-    'A lock is a key with a lease, its fencing token the revision that made it; the resource refuses a writer with an older token than it has seen.',
+    'A lock is a key with a lease, its fencing token the revision that made it; the resource rejects a writer whose token is older than one it has seen.',
   ],
   sources: [
     'Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, USENIX ATC 2014',
@@ -20,7 +20,7 @@ export const etcd: System = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: {
     safety: ['linearizable', 'strict-serializable', 'mutual-exclusion', 'fencing'],
-    liveness: ['operations end while a majority can hear each other, some seconds after a leader is lost'],
+    liveness: ['operations complete while a majority can communicate, some seconds after a leader is lost'],
   },
   bugs: {},
   serves: {

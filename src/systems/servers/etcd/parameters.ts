@@ -6,7 +6,7 @@ export const PARAMETERS = {
     type: 'choice',
     of: ['linearizable', 'serializable'],
     default: 'linearizable',
-    about: 'whether a read asks the leader or only the node at hand',
+    about: 'whether a read goes through the leader or is served by the local node',
   },
   lease: { type: 'duration', default: 3 * SECOND, about: 'for how long a lock is granted' },
 } as const satisfies Parameters;

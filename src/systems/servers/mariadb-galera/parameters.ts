@@ -18,7 +18,7 @@ export const PARAMETERS = {
     type: 'choice',
     of: JUDGED,
     default: 'snapshot-isolation',
-    about: 'what the run is judged by; strict-serializable forbids stale reads too',
+    about: 'the consistency model to check; strict-serializable forbids stale reads too',
   },
 } as const satisfies Parameters;
 

@@ -7,7 +7,8 @@ export const PARAMETERS = {
     type: 'choice',
     of: JUDGED,
     default: 'linearizable',
-    about: 'what registers and the set are judged by: eventual permits stale reads, and no loss',
+    about:
+      'the consistency model to check for registers and the set: eventual permits stale reads, but no lost writes',
   },
 } as const satisfies Parameters;
 

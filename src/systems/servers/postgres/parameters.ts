@@ -13,7 +13,7 @@ export const PARAMETERS = {
     type: 'choice',
     of: LEVELS,
     default: 'serializable',
-    about: 'isolation level that the run is judged by',
+    about: 'isolation level to check',
   },
   replication: {
     type: 'choice',

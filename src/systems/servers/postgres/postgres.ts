@@ -14,8 +14,8 @@ export const postgres: System = {
   about: 'the relational database: one server, or several that Patroni fails over',
   lecture: 'real servers',
   how: [
-    'Transactions read snapshots (MVCC). At --param isolation=serializable PostgreSQL watches who missed whose writes and aborts one transaction of each dangerous pattern (SSI); at repeatable-read it gives snapshot isolation, which permits write skew; at read-committed each statement has a snapshot of its own, so that updates are lost. --param judged-as says by which level the run is judged.',
-    'With --param replication=async or sync each node runs PostgreSQL, Patroni and etcd: Patroni holds a lease in etcd for the primary, and promotes a standby when it runs out. What an asynchronous standby had not received by then is lost; a synchronous one has every commit that was acknowledged.',
+    'Transactions read snapshots (MVCC). At --param isolation=serializable PostgreSQL tracks read-write dependencies and aborts one transaction of each dangerous pattern (SSI); at repeatable-read it gives snapshot isolation, which permits write skew; at read-committed each statement has a snapshot of its own, so that updates are lost. --param judged-as says by which level the run is judged.',
+    'With --param replication=async or sync each node runs PostgreSQL, Patroni and etcd: Patroni holds a lease in etcd for the primary, and promotes a standby when it runs out. Commits that an asynchronous standby had not received by then are lost; a synchronous one has every commit that was acknowledged.',
   ],
   sources: [
     'Ports and Grittner, Serializable Snapshot Isolation in PostgreSQL, VLDB 2012',
@@ -26,7 +26,7 @@ export const postgres: System = {
   guarantees: {
     safety: ['serializable'],
     liveness: [
-      'operations end once the primary is up, or Patroni, half a minute later, has promoted another',
+      'operations complete once the primary is up, or Patroni, half a minute later, has promoted another',
     ],
   },
   promises: (parameters) => PROMISES[(parameters as Settings)['judged-as']],

@@ -8,7 +8,7 @@ export const redisCluster: System = {
   lecture: 'real servers',
   how: [
     'Each key belongs to one of 16,384 slots, each slot to one primary. A primary answers a write at once and sends it to its replica later. When a majority of the primaries agree that one of them is gone, its replica takes its place.',
-    'What a primary had acknowledged and not yet sent on is lost then, as are the writes that a primary takes after it was cut off and before it notices. Redis says so in its own documentation. It is judged as if it promised linearizability, to show how much.',
+    'A failover loses the writes that the primary had acknowledged but not yet replicated, and the writes that a primary accepts after it was cut off and before it notices. Redis says so in its own documentation. The test still checks for linearizability, to show how many writes are lost.',
     'With --param wait=N a write counts as acknowledged once N replicas have it (WAIT), which makes the loss rarer.',
   ],
   sources: [
@@ -19,7 +19,7 @@ export const redisCluster: System = {
   guarantees: {
     safety: ['linearizable'],
     liveness: [
-      'operations end some seconds after each slot has a primary, or a replica, that a majority can hear',
+      'operations complete a few seconds after each slot has a primary, or a replica, that a majority can reach',
     ],
   },
   bugs: {},

@@ -8,7 +8,7 @@ export const redisSentinel: System = {
   lecture: 'real servers',
   how: [
     'The primary answers a write at once and sends it to its replicas later. When a majority of the sentinels agree that the primary can not be reached, they make a replica the primary and tell the others to follow it.',
-    'A primary that is cut off from the majority goes on taking writes until the network heals; then it becomes a replica of the new one and throws away what only it had. So acknowledged writes are lost: Redis says so in its own documentation. It is judged as if it promised linearizability, to show how much.',
+    'A primary that is cut off from the majority keeps accepting writes until the network heals; then it becomes a replica of the new primary and discards its unreplicated writes. So acknowledged writes are lost: Redis says so in its own documentation. The test still checks for linearizability, to show how many writes are lost.',
     'With --param wait=N a write counts as acknowledged once N replicas have it (WAIT), which makes the loss rarer.',
   ],
   sources: [
@@ -19,7 +19,7 @@ export const redisSentinel: System = {
   guarantees: {
     safety: ['linearizable'],
     liveness: [
-      'operations end some seconds after a majority of the sentinels can hear each other and a replica',
+      'operations complete a few seconds after a majority of the sentinels can reach each other and a replica',
     ],
   },
   bugs: {},

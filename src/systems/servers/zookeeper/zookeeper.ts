@@ -9,10 +9,10 @@ export const zookeeper: System = {
   lecture: 'case studies',
   how: [
     'Every write goes to the leader, which puts all into one order and commits each once a majority has it.',
-    'A read is answered by the server at hand from what it has applied so far. A client sees its own writes, and never goes back, but what it sees may be old. With --param sync=true each read is preceded by a sync, which waits until the server has everything that the leader had committed; with sync=false it is not. Either is judged as if it promised linearizability, to show what is given away.',
-    'With --param force-sync=false servers acknowledge writes that are not on their disks yet, as administrators set it to make slow disks bearable. When all lose their power, what was acknowledged last is gone.',
+    'The server that a client is connected to serves reads from its local state. A client sees its own writes and its reads are monotonic, but they may be stale. With --param sync=true each read is preceded by a sync, which waits until the server has everything that the leader had committed; with sync=false it is not. In both cases the test checks for linearizability, to show the trade-off.',
+    'With --param force-sync=false servers acknowledge writes that are not on their disks yet, a setting that administrators use with slow disks. When all servers lose power, the latest acknowledged writes are lost.',
     'A compare-and-set reads a node, and changes it only if its version is still the same. Before it reads, it writes to the root, so that the server has all that was committed: a mismatch, or an empty queue, is never concluded from old data, whatever sync says of reads. An element of the queue is a node whose name ends in a number that only grows; whoever deletes the first has it.',
-    'A lock is an ephemeral node, which goes with the session that made it. Here each grant has a session of its own that nobody keeps up, so that it is a lease; its fencing token is the number of the transaction that made the node, and the resource refuses a writer with an older token than it has seen.',
+    'A lock is an ephemeral node, which is deleted when its session ends. Here each grant has its own session, which is never renewed and so acts as a lease; its fencing token is the number of the transaction that made the node, and the resource rejects a writer whose token is older than one it has seen.',
   ],
   sources: [
     'Hunt, Konar, Junqueira and Reed, ZooKeeper: Wait-free coordination for Internet-scale systems, USENIX ATC 2010',
@@ -22,7 +22,7 @@ export const zookeeper: System = {
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: {
     safety: ['linearizable', 'mutual-exclusion', 'fencing'],
-    liveness: ['operations end while a majority can hear each other, some seconds after a leader is lost'],
+    liveness: ['operations complete while a majority can communicate, some seconds after a leader is lost'],
   },
   bugs: {},
   serves: {

@@ -47,7 +47,10 @@ export function readCompose(files: readonly string[], options: ComposeOptions = 
   for (const part of ['services', 'volumes'])
     for (const [name, , place] of entriesOf(mapAt(project, part)))
       if (!NAME.test(name))
-        findings.refuse(place, `${JSON.stringify(name)} is not a valid name: it may have letters, digits, _, . and -`);
+        findings.refuse(
+          place,
+          `${JSON.stringify(name)} is not a valid name: it may have letters, digits, _, . and -`,
+        );
   findings.settle();
   // Merging with nothing removes what `!reset` marks, also where no other file has it.
   const merged = changed(mapAt(project, 'services'), (service) => merge(mapOf([]), service));

@@ -75,8 +75,7 @@ class Converter {
     if (node === null) return null;
     const before = this.done.get(node);
     if (before !== undefined) return before;
-    if (this.open.has(node))
-      throw new UsageError(`${this.placeOf(node).text}: an alias refers to itself`);
+    if (this.open.has(node)) throw new UsageError(`${this.placeOf(node).text}: an alias refers to itself`);
     this.open.add(node);
     const data = this.fresh(node);
     this.open.delete(node);

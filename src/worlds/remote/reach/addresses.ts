@@ -49,7 +49,9 @@ export function remoteAt(url: string): Remote {
   const parameters: Place['parameters'] = Object.fromEntries(searchParams);
   const { clients, data } = parameters;
   if (data !== undefined && !data.startsWith('/'))
-    throw new UsageError(`${inQuotes(url)}: "data" must be the absolute path of a directory, as in /var/lib/etcd`);
+    throw new UsageError(
+      `${inQuotes(url)}: "data" must be the absolute path of a directory, as in /var/lib/etcd`,
+    );
   const place = {
     ...{ url, port, parameters },
     host: decodeURIComponent(hostname).replace(/^\[(.*)\]$/, '$1'),
