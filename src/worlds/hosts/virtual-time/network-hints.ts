@@ -6,7 +6,7 @@ import { isLoopback } from '../../sim/sockets/address.ts';
 import type { RefusalListener } from '../../sim/sockets/surroundings.ts';
 
 /** The machines of a test, with the state of their programs. */
-export interface KnownMachines {
+export interface HostStates {
   all(): Iterable<Host>;
   /** Says whether programs run there, and whether the test still waits for their start. */
   stateOf(host: Host): 'idle' | 'starting' | 'running';
@@ -34,11 +34,11 @@ const MOST = 1_000;
  * are on real machines.
  */
 export class NetworkHints {
-  private readonly machines: KnownMachines;
+  private readonly machines: HostStates;
   /** Refused connections, by `address:port` and by the host that opened them. */
   private readonly refusals = new Map<string, Refusal>();
 
-  constructor(machines: KnownMachines) {
+  constructor(machines: HostStates) {
     this.machines = machines;
   }
 

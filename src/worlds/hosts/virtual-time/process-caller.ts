@@ -2,14 +2,14 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Caller } from '../../../core/function-test/run/hosts.ts';
 import type { Recording } from '../../../core/function-test/run/recording.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
+import type { Host } from '../../node/machine/host.ts';
 import type { Process } from '../../node/process/process.ts';
 import { perform } from '../../sim/faults/inject.ts';
 import type { Simulation } from '../../sim/simulation.ts';
-import type { Machines } from './machines.ts';
 
 export interface CallerOptions {
   readonly sim: Simulation;
-  readonly machines: Machines;
+  readonly hosts: { add(name: NodeId): Host };
   readonly recording: Recording;
 }
 
@@ -17,7 +17,7 @@ export interface CallerOptions {
 export function processCaller(
   process: Process,
   host: NodeId,
-  { sim, machines, recording }: CallerOptions,
+  { sim, hosts, recording }: CallerOptions,
 ): Caller {
   return {
     host,
@@ -26,13 +26,13 @@ export function processCaller(
     setWhere(where) {
       process.elsewhere = () => {
         const name = where();
-        return name === undefined ? undefined : machines.get(name);
+        return name === undefined ? undefined : hosts.add(name);
       };
     },
     visit: (name, killed) =>
-      machines.get(name).receive(() => {
+      hosts.add(name).receive(() => {
         recording.lose(name, name, 'killed');
-        process.lose(machines.get(name));
+        process.lose(hosts.add(name));
         process.enter(killed);
       }),
     entering(done) {
@@ -46,7 +46,7 @@ export function processCaller(
     inject(fault, begin, done) {
       const strike = () => begin()(perform(sim, fault));
       if (fault.kind !== 'process/kill' && fault.kind !== 'disk/lose-unsynced') strike();
-      else machines.get(fault.node).strikeAmid(() => process.wait(process.kernel.now), strike);
+      else hosts.add(fault.node).strikeAmid(() => process.wait(process.kernel.now), strike);
       done(null);
     },
   };

@@ -1,36 +1,92 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { mistakeIn } from '../../../core/function-test/run/failure.ts';
+import { mistakeIn, type Place } from '../../../core/function-test/run/failure.ts';
 import type { TestListeners, TestResult, TestTask } from '../../../core/function-test/run/task.ts';
 import { TestRun } from '../../../core/function-test/run/test-run.ts';
-import type { DeclaredTest, TestWorld } from '../../../core/world/function-tests.ts';
-import { schedulingOf, type ThreadSettings } from '../../traced/schedule/scheduling.ts';
+import type { DeclaredTest } from '../../../core/world/function-tests.ts';
+import type { Happening } from '../../../core/world/happening.ts';
 import { refuseWithoutSupport, virtualSupport } from '../../traced/support.ts';
 import { MachineInputs } from './machine-inputs.ts';
-import { runMixed } from './mixed/run-mixed.ts';
-import { performRun } from './perform-run.ts';
-import type { MakePrograms } from './programs.ts';
-import { SimulatedPrograms } from './simulated/simulated-programs.ts';
+import { Tracing, type TracingOptions } from './tracing.ts';
 import { VirtualHosts } from './virtual-hosts.ts';
 
-/** Ways to start programs by the worlds in virtual time. They reject with a `UsageError` where this machine can't run any there. */
-const PROGRAMS: Partial<Record<TestWorld, (task: ThreadSettings) => Promise<MakePrograms>>> = {
-  sim: async () => (sim, options) => new SimulatedPrograms(sim, options),
-  async virtual(task) {
-    await refuseWithoutSupport();
-    const { TracedPrograms } = await import('./traced/traced-programs.ts');
-    return (sim, options) => new TracedPrograms(sim, { ...options, scheduling: schedulingOf(task) });
-  },
-};
+type Task = TestTask & TestListeners;
+
+/** The tracer, or why this machine has none. Undefined until a run needs it, since loading it takes longer than a small run. */
+let tracer: Pick<TracingOptions, 'launcher' | 'unsupported'> | undefined;
+
+async function loadTracer(): Promise<void> {
+  if (tracer !== undefined) return;
+  const support = await virtualSupport();
+  tracer =
+    support === true
+      ? { launcher: (await import('./traced/traced-launcher.ts')).TracedLauncher }
+      : { unsupported: support };
+}
 
 /** Runs a test with one seed. Only in a thread that sees Node's internals. */
-export async function runInVirtualTime(task: TestTask & TestListeners): Promise<TestResult> {
-  const { world = 'sim', traced } = task;
-  // A stored run that traced nothing needs the tracer only for a command at a halt.
-  const mayTrace =
-    traced !== undefined &&
-    (traced.length > 0 || (task.halt !== undefined && (await virtualSupport()) === true));
-  if (world === 'sim' && mayTrace) return runMixed({ ...task, traced });
-  return performRun(task, await PROGRAMS[world]!(task));
+export async function runInVirtualTime(task: Task): Promise<TestResult> {
+  const asked = task.world === 'virtual' ? 'all' : task.traced;
+  // A command at a halt may need the tracer, and cannot wait for another attempt.
+  if (asked !== undefined && task.halt !== undefined) await loadTracer();
+  if (asked === 'as needed') return runTracingAsNeeded(task);
+  const mayRunCommand = task.halt !== undefined && tracer?.launcher !== undefined;
+  if (asked === undefined || (asked.length === 0 && !mayRunCommand)) return attempt(task, new Tracing());
+  await refuseWithoutSupport();
+  await loadTracer();
+  return attempt(task, new Tracing({ asked, ...tracer }));
+}
+
+/**
+ * Runs a test in the `auto` world. That a Node.js program needs tracing shows only when it uses a feature that the simulator lacks. The attempt is
+ * then discarded, and the run restarts with that program traced. So a run depends on its seed alone, and not on what other runs have found out.
+ */
+async function runTracingAsNeeded(task: Task): Promise<TestResult> {
+  const { onHappening } = task;
+  const rejected = new Set<string>();
+  for (;;) {
+    let run: TestRun | undefined;
+    let isDiscarded = false;
+    const onNeeded = (name: string) => {
+      if (isDiscarded) return;
+      rejected.add(name);
+      isDiscarded = true;
+      run?.end();
+    };
+    // Trace events are passed on once it is certain that this attempt counts.
+    const held: Happening[] = [];
+    const result = await attempt(
+      { ...task, ...(onHappening && { onHappening: (happening) => void held.push(happening) }) },
+      new Tracing({ asked: 'as needed', rejected, onNeeded, ...tracer }),
+      (begun) => {
+        run = begun;
+      },
+    );
+    if (!isDiscarded) {
+      for (const happening of held) onHappening?.(happening);
+      return result;
+    }
+    task.onRestart?.();
+    await loadTracer();
+  }
+}
+
+/** Performs the run once. `onBegin` receives the run before it starts. */
+async function attempt(task: Task, tracing: Tracing, onBegin?: (run: TestRun) => void): Promise<TestResult> {
+  const findPlace = async (): Promise<Place> => {
+    const { onEvent: _, onHappening: __, halt: ___, ...same } = task;
+    const options = { inputs: new MachineInputs(task), tracing, isWatched: true };
+    const again = new TestRun(same, (run) => new VirtualHosts(run, options));
+    await again.perform();
+    const { at = null, stack = [] } = again.failure ?? {};
+    return { at, stack };
+  };
+  const inputs = new MachineInputs(task);
+  const run = new TestRun(task, (of) => new VirtualHosts(of, { inputs, tracing, findPlace }));
+  onBegin?.(run);
+  const result = inputs.addTo(await run.perform(), run.failure?.error);
+  return tracing.isOff || task.world === 'virtual'
+    ? result
+    : { ...result, traced: [...tracing.names].sort() };
 }
 
 /** Reads which tests a file declares; none is run. Rejects with a `UsageError` if it can't be loaded. `variables`: those of a recorded run. */
@@ -38,8 +94,7 @@ export async function declaredIn(
   file: string,
   variables?: TestTask['variables'],
 ): Promise<readonly DeclaredTest[]> {
-  const programs = await PROGRAMS.sim!({});
-  const options = { ...new MachineInputs({ file, variables }).forHosts(programs), onlyLoads: true };
+  const options = { inputs: new MachineInputs({ file, variables }), tracing: new Tracing(), onlyLoads: true };
   let hosts!: VirtualHosts;
   const run = new TestRun({ file, test: '', seed: 1 }, (of) => {
     hosts = new VirtualHosts(of, options);
@@ -47,5 +102,7 @@ export async function declaredIn(
   });
   await run.perform();
   if (run.failure !== undefined) throw new UsageError(mistakeIn(file, run.failure));
-  return structuredClone(hosts.testFile.declared.map(({ act, text, running, ...declared }) => declared));
+  return structuredClone(
+    hosts.tester.testFile.declared.map(({ act, text, running, ...declared }) => declared),
+  );
 }

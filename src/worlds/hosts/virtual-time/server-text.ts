@@ -1,5 +1,5 @@
 import { versionOf } from '../../traced/platform.ts';
-import type { StartedServer } from './programs.ts';
+import type { StartedServer } from './launcher.ts';
 
 /** Names of servers as people write them, by their programs. */
 const TITLES: Readonly<Record<string, string>> = {

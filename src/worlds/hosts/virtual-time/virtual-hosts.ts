@@ -1,51 +1,54 @@
 import { basename, dirname, resolve } from 'node:path';
 import { coverHappenings } from '../../../core/coverage/happenings.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
-import { thrownBy } from '../../../core/errors/thrown.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { KEPT_APART } from '../../../core/function-test/judging/database-events.ts';
-import { messageRecorder } from '../../../core/function-test/program-messages/message-recorder.ts';
-import { failureByExitCode, type Place, uncaughtIn } from '../../../core/function-test/run/failure.ts';
+import type { Place } from '../../../core/function-test/run/failure.ts';
 import type { Hosts, ProgramToStart } from '../../../core/function-test/run/hosts.ts';
 import type { TestRun } from '../../../core/function-test/run/test-run.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
 import type { Done } from '../../../core/function-test/tools/backend.ts';
-import { isDiskError } from '../../../core/ledger/classify.ts';
 import type { Servers } from '../../../core/spec/outcome.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
-import type { CommandEnd } from '../../../core/world/command-end.ts';
-import { usualTimeLimit } from '../../../core/world/function-tests.ts';
+import { type CommandEnd, neverBegun } from '../../../core/world/command-end.ts';
 import { allOf } from '../../../core/world/happening.ts';
-import { formatDuration, type Nanos } from '../../../core/world/nanos.ts';
-import { semanticsOf } from '../../../core/world/semantics.ts';
-import type { Cancel, Observation, World } from '../../../core/world/world.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { semanticsOf, worded } from '../../../core/world/semantics.ts';
+import type { Cancel, World } from '../../../core/world/world.ts';
+import type { HostFolder } from '../../node/files/host-folder.ts';
 import { hostFoldersOf } from '../../node/files/project-folders.ts';
-import { BEGINNING } from '../../node/machine/host.ts';
+import { BEGINNING, Host, type HostListener } from '../../node/machine/host.ts';
+import { lanIn } from '../../node/machine/lan-in.ts';
 import { keepScopes } from '../../node/modules/scopes.ts';
 import { evaluateOn } from '../../node/process/evaluate.ts';
-import { pendingWorkOf } from '../../node/process/pending-work.ts';
 import type { Process } from '../../node/process/process.ts';
-import type { ProcessEnd } from '../../node/process/process-end.ts';
+import type { ProgramToRun } from '../../node/process/program.ts';
 import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
 import { runSimulation } from '../../sim/run.ts';
 import { Simulation } from '../../sim/simulation.ts';
+import type { Lan } from '../../sim/sockets/lan.ts';
 import { worldOf } from '../../sim/world.ts';
 import { lookBehind } from '../../traced/disk/look-at.ts';
 import { runStateOf } from '../../traced/kernel/run-state.ts';
-import { Machines, type MachinesListener } from './machines.ts';
-import type { NetworkHints } from './network-hints.ts';
+import { schedulingOf } from '../../traced/schedule/scheduling.ts';
+import type { OutputListener } from './commands.ts';
+import type { StartListener } from './launcher.ts';
+import type { MachineInputs } from './machine-inputs.ts';
+import { NetworkHints } from './network-hints.ts';
 import { observeProcesses } from './observe-processes.ts';
 import { processCaller } from './process-caller.ts';
-import type { MakePrograms, RunOfPrograms } from './programs.ts';
-import { provideModules, provideTestModules, type TestFile } from './provide-modules.ts';
-import { serverText } from './server-text.ts';
+import { type ProgramListener, ProgramStates } from './program-states.ts';
+import { provideModules } from './provide-modules.ts';
+import { recordPrograms } from './record-programs.ts';
+import { NodeLauncher } from './simulated/node-launcher.ts';
 import { DatabaseWatch } from './simulated/services/transactions/database-watch.ts';
-import { StuckTest } from './stuck-test.ts';
+import { TesterProcess } from './tester-process.ts';
+import type { HostRoot, TracedLauncher } from './traced/traced-launcher.ts';
+import { nameOf, type Tracing } from './tracing.ts';
 
 export interface VirtualHostsOptions {
-  readonly programs: MakePrograms<RunOfPrograms>;
-  /** Called with the process of the test before its file is loaded. */
-  readonly onTester: (process: Process) => void;
+  readonly inputs: MachineInputs;
+  readonly tracing: Tracing;
   /** Whether the file of the test is loaded, to know its tests, and none is run. */
   readonly onlyLoads?: boolean;
   /** Whether the lines at which the test waits are noted from its beginning. */
@@ -54,33 +57,40 @@ export interface VirtualHostsOptions {
   readonly findPlace?: () => Promise<Place>;
 }
 
-/** Simulated machines, with the test's function as a process on one of them. */
+/** The hosts of a function test in virtual time. Each program on them is either simulated or traced. */
 export class VirtualHosts implements Hosts {
-  readonly hints: NetworkHints;
+  readonly tester: TesterProcess;
+  readonly notes: string[] = [];
+  readonly hints = new NetworkHints({
+    all: () => this.hosts.values(),
+    stateOf: (host) => this.states.stateOf(host),
+  });
   private readonly run: TestRun;
   private readonly options: VirtualHostsOptions;
   private readonly sim: Simulation;
-  private readonly machines: Machines;
-  private readonly stuck: StuckTest;
-  /** The process in which the file of the test is loaded. */
-  private tester!: Process;
-  testFile!: TestFile;
-  /** Keeps that process alive until the test is over. */
-  private readonly stays = { keepsAlive: true, abandon() {} };
+  private readonly lan: Lan;
+  private readonly date: number;
+  private readonly folders: readonly HostFolder[];
+  private readonly hosts = new Map<NodeId, Host>();
+  private readonly roots = new Map<Host, HostRoot>();
+  private readonly states: ProgramStates;
+  private readonly listener: HostListener;
+  private readonly simulated: NodeLauncher;
+  /** Created for the first traced program, since many runs have none. */
+  private traced: TracedLauncher | undefined;
+  /** Simulated programs other than emulators, each as the test named it. */
+  private readonly asked = new Map<ProgramToRun, ProgramToRun>();
   /** Images of the services that `compose` has started. */
   private usedImages: TestSpec['images'];
   private usedVariables: TestSpec['variables'];
-  readonly notes: string[] = [];
-  /** Whether the test doesn't ask what transactions do to each other. */
-  private allowsSerialTransactions = false;
   private readonly databases = new DatabaseWatch((observation) => {
-    if (observation.f !== KEPT_APART || !this.allowsSerialTransactions)
+    if (observation.f !== KEPT_APART || !this.tester.allowsSerialTransactions)
       this.run.recording.observe(observation);
   });
 
   constructor(run: TestRun, options: VirtualHostsOptions) {
-    const { task, random, recording, coverage } = run;
-    const { file, date = BEGINNING, fileSystem, script, halt } = task;
+    const { task, random, coverage } = run;
+    const { file, date = BEGINNING, script, halt } = task;
     const onHappening = allOf([task.onHappening, coverage && coverHappenings(coverage)]);
     this.run = run;
     this.options = options;
@@ -91,22 +101,23 @@ export class VirtualHosts implements Hosts {
       coverage,
       ...(onHappening && { onHappening }),
     });
-    this.stuck = new StuckTest(this.sim, (failure) => run.end(failure));
-    this.machines = new Machines(this.sim, {
-      folders: hostFoldersOf(file),
-      date,
-      fileSystem,
-      programs: options.programs,
-      listener: this.listener(),
-      recording,
-    });
-    this.hints = this.machines.hints;
+    this.tester = new TesterProcess(run, this.sim);
+    this.date = date;
+    this.folders = hostFoldersOf(file);
+    this.lan = lanIn(this.sim);
+    this.lan.onRefused = this.hints.onRefused;
+    this.states = new ProgramStates(this.sim, (host) => [
+      ...host.running,
+      ...(this.traced?.runningOn(host) ?? []),
+    ]);
+    this.listener = this.states.observe(this.programListener());
+    this.simulated = new NodeLauncher(this.sim, options.inputs);
     keepScopes(halt?.evaluates ?? false);
     haltIn({ sim: this.sim, hosts: this.hostsAtHalt() }, halt);
   }
 
   get names(): readonly NodeId[] {
-    return this.machines.names;
+    return [...this.hosts.keys()];
   }
 
   now(): Nanos {
@@ -117,22 +128,51 @@ export class VirtualHosts implements Hosts {
     return this.asWorld().after(delay, wake);
   }
 
-  add(name: NodeId): void {
-    this.machines.get(name);
+  /** Returns the host with this name, and creates it if it is new. */
+  add(name: NodeId): Host {
+    const known = this.hosts.get(name);
+    if (known !== undefined) return known;
+    const { sim, date, folders, listener, options } = this;
+    const host = new Host(sim, {
+      name,
+      network: this.lan.join(name, sim.join(name)),
+      random: sim.random.fork(`machine/${name}`),
+      fileSystem: this.run.task.fileSystem,
+      date,
+      folders,
+      listener,
+    });
+    host.waits = !sim.semantics.separateKernels;
+    if (options.tracing.isMixed) host.installedIn = options.inputs.path;
+    sim.machines.set(name, host);
+    this.hosts.set(name, host);
+    this.traced?.updateHostsFiles();
+    return host;
   }
 
   addressOf(host: NodeId): string {
-    return this.machines.get(host).network.address;
+    return this.add(host).network.address;
   }
 
-  setRoot(host: NodeId, folder: string, kept: readonly string[]): string | null {
+  setRoot(name: NodeId, folder: string, kept: readonly string[]): string | null {
     if (!outside(() => lookBehind(folder))?.isDirectory()) return `there is no folder ${folder}`;
-    const root = { folder, owners: null, mounts: [], readOnly: false, hostname: host };
-    return this.machines.setRoot(host, root, kept);
+    const host = this.add(name);
+    const known = this.roots.get(host)?.root.folder;
+    if (known !== undefined) return known === folder ? null : `${name} has another root already: ${known}`;
+    if (host.isUsed) return `${name} can't get a root any more: something has run there`;
+    if (this.options.tracing.isOff) {
+      const why = 'its programs are real ones, and here all are simulated: leave out --world sim';
+      return worded(`${name} has a root of its own, so ${why}`, this.sim.semantics);
+    }
+    this.roots.set(host, {
+      root: { folder, owners: null, mounts: [], readOnly: false, hostname: name },
+      kept,
+    });
+    return null;
   }
 
   isUsed(host: NodeId): boolean {
-    return this.machines.get(host).isUsed;
+    return this.add(host).isUsed;
   }
 
   outputOf(host: NodeId): string {
@@ -140,25 +180,46 @@ export class VirtualHosts implements Hosts {
   }
 
   start(host: NodeId, { folder, ...program }: ProgramToStart, done: Done): void {
-    this.machines.start(host, { ...program, cwd: folder }, done);
+    this.launch(
+      this.add(host),
+      { ...program, cwd: folder },
+      {
+        begun: (running, server) => {
+          this.states.awaitReady(running, done);
+          if (server !== undefined) this.states.addServer(host, server);
+        },
+        refused: done,
+      },
+    );
   }
 
-  execute(host: NodeId, { folder, ...program }: ProgramToStart, done: (end: CommandEnd) => void): void {
-    this.machines.execute(host, { ...program, cwd: folder }, done);
+  execute(
+    host: NodeId,
+    { folder, ...program }: ProgramToStart & Pick<ProgramToRun, 'input'>,
+    done: (end: CommandEnd) => void,
+    onOutput?: OutputListener,
+  ): void {
+    this.launch(
+      this.add(host),
+      { ...program, cwd: folder, isCommand: true },
+      {
+        begun: (running) => this.states.commands.add(running, basename(program.file), done, onOutput),
+        refused: (why) => done(neverBegun(why)),
+      },
+    );
   }
 
   ready(host: NodeId, done: Done): void {
-    this.machines.awaitAll(host, done);
+    this.states.awaitAll(this.add(host), done);
   }
 
-  stillReady(host: NodeId, done: Done): void {
-    this.machines.lookAgain(host, done);
+  stillReady(name: NodeId, done: Done): void {
+    const host = this.add(name);
+    this.states.awaitStillReady(host, (running) => this.traced?.lookAgain(host, running) ?? false, done);
   }
 
   servers(): Servers {
-    return Object.fromEntries(
-      [...this.machines.servers].map(([name, servers]) => [name, [...servers].map(serverText).join(' · ')]),
-    );
+    return this.states.servers();
   }
 
   images(): TestSpec['images'] {
@@ -170,22 +231,30 @@ export class VirtualHosts implements Hosts {
   }
 
   readonly compose: Hosts['compose'] = (files, options, done) => {
-    const { sim, machines, run } = this;
-    const { file } = run.task;
-    const makeContainer = machines.containers(files.map((path) => basename(path)).join(' '));
-    if (typeof makeContainer === 'string') done(makeContainer, []);
-    if (typeof makeContainer !== 'function') return;
-    const paths = files.map((path) => resolve(dirname(file), path));
+    const { sim, run, states, lan, date } = this;
+    const { tracing } = this.options;
+    const name = files.map((path) => basename(path)).join(' ');
+    const unavailable = tracing.whyNoContainers();
+    if (unavailable !== undefined) return done(unavailable, []);
+    const launcher = this.tracedLauncher(() => name);
+    if (launcher === undefined) return;
+    tracing.names.add(name);
+    const paths = files.map((path) => resolve(dirname(run.task.file), path));
     sim.needsHost = true;
     sim.hostWork.push(async () => {
       // Loaded only here, since few tests have services of compose files.
       const { composeIn } = await import('./composed/compose-in.ts');
       const { recording, task } = run;
-      const stack = await composeIn({ sim, machines, recording, makeContainer }, paths, options, {
-        images: task.images,
-        variables: task.variables,
-        done,
-      });
+      const stack = await composeIn(
+        { sim, hosts: this, lan, date, states, recording, launcher },
+        paths,
+        options,
+        {
+          images: task.images,
+          variables: task.variables,
+          done,
+        },
+      );
       this.usedImages = { ...this.usedImages, ...stack?.images };
       const variables = { ...this.usedVariables, ...stack?.project.variables };
       if (Object.keys(variables).length > 0) this.usedVariables = variables;
@@ -195,7 +264,7 @@ export class VirtualHosts implements Hosts {
 
   asWorld(): World {
     return worldOf(this.sim, {
-      nodes: this.machines.names.filter((name) => name !== TESTER),
+      nodes: this.names.filter((name) => name !== TESTER),
       client() {
         throw new Error('a test that is a function has its own clients');
       },
@@ -203,152 +272,123 @@ export class VirtualHosts implements Hosts {
   }
 
   play(ended: Promise<void>): Promise<void> {
+    const { run, tester, options } = this;
+    const { file } = run.task;
     return runSimulation(this.sim, () => {
-      this.load(() => (this.options.onlyLoads ? this.run.end() : this.callTest()));
+      tester.limitTime();
+      // A file that cannot be loaded is reported when the process ends.
+      this.states.awaitReady(
+        this.add(TESTER).run({ file, args: [], env: {}, cwd: dirname(file) }),
+        (error) => {
+          if (error !== null) return;
+          if (options.onlyLoads) run.end();
+          else tester.callTest(options.isWatched ?? false);
+        },
+      );
       return ended;
     });
   }
 
   pendingWork(): readonly string[] {
-    return pendingWorkOf(this.tester, this.stays);
+    return this.tester.pendingWork();
   }
 
   async stop(): Promise<Readonly<Record<string, number>>> {
-    this.machines.close();
-    const { events, now, network } = this.sim;
+    this.traced?.close();
+    const { events, now: nanos, network } = this.sim;
     const { sent, lost } = network;
-    return {
-      events,
-      sent,
-      lost,
-      nanos: now,
-      hosts: this.machines.names.length - 1,
-      ...runStateOf(this.sim).counts,
-    };
+    return { events, sent, lost, nanos, hosts: this.hosts.size - 1, ...runStateOf(this.sim).counts };
   }
 
   async findPlace(): Promise<Partial<Place>> {
-    return (this.stuck.isEnded && (await this.options.findPlace?.())) || {};
+    return (this.tester.wasStuck && (await this.options.findPlace?.())) || {};
   }
 
-  /** Loads the file of the test into its process, then goes on with `next`. What goes wrong is reported when that process ends. */
-  private load(next: () => void): void {
-    const { file, timeLimit = usualTimeLimit('sim') } = this.run.task;
-    const tooLong = `the test has not ended after ${formatDuration(timeLimit)} of virtual time`;
-    this.sim.at(timeLimit, () => this.stuck.endSoon(this.tester, tooLong));
-    this.machines.run(TESTER, { file, args: [], env: {}, cwd: dirname(file) }, (error) => {
-      if (error === null) next();
-    });
+  /** Hands a program to the launcher that can run it. */
+  private launch(host: Host, program: ProgramToRun, { begun, refused: reject }: StartListener): void {
+    const { inputs, tracing } = this.options;
+    const refused = (reason: string) => {
+      const why = worded(reason, this.sim.semantics);
+      outside(() => inputs.started.cannotStart(why, program.cwd));
+      reject(why);
+    };
+    // A program in an image differs from one of the same name elsewhere, which may be simulated.
+    const inRoot =
+      this.roots.has(host) || this.traced?.isContainer(host) ? `${host.name}: ${program.file}` : null;
+    if (inRoot !== null) tracing.names.add(inRoot);
+    if (inRoot === null && !tracing.traces(program))
+      this.simulated.start(host, program, {
+        refused,
+        begun: (running, server) => {
+          if (server === undefined && tracing.isMixed) this.asked.set(running.program, program);
+          begun(running, server);
+        },
+      });
+    else if (tracing.options.unsupported !== undefined)
+      refused(`${host.name} has a root of its own: ${tracing.options.unsupported}`);
+    else this.tracedLauncher(() => inRoot ?? nameOf(program))?.start(host, program, { begun, refused });
   }
 
-  private callTest(): void {
-    const { testFile, tester, run } = this;
-    const { file, test, parameters = {} } = run.task;
-    if (this.options.isWatched) this.stuck.watch(tester);
-    this.stuck.endWithoutHope(tester, this.stays);
-    const declared = testFile.declared.find(({ name }) => name === test);
-    if (declared === undefined) throw new Error(`${file} has no test "${test}"`);
-    this.allowsSerialTransactions = declared.serialTransactions === true;
-    tester.enter(() =>
-      testFile.run(declared, parameters, (thrown) =>
-        thrown
-          ? run.fail(thrown.error)
-          : run.returned(this.stuck.late ?? failureByExitCode(tester.realm.process.exitCode)),
-      ),
-    );
+  /** Returns undefined if the tracer is not loaded yet. The run then restarts, with the named program traced. */
+  private tracedLauncher(name: () => string): TracedLauncher | undefined {
+    const { sim, run, date, listener, roots } = this;
+    const { launcher: Launcher, onNeeded } = this.options.tracing.options;
+    const { path, started } = this.options.inputs;
+    const scheduling = schedulingOf(run.task);
+    if (Launcher === undefined) onNeeded?.(name());
+    else
+      this.traced ??= new Launcher(sim, {
+        path,
+        started,
+        date,
+        listener,
+        roots,
+        scheduling,
+        recording: run.recording,
+      });
+    return this.traced;
   }
 
   private hostsAtHalt(): HostsOfRun {
-    const { machines, run } = this;
-    const cwd = dirname(run.task.file);
+    const { hosts, states } = this;
+    const folder = dirname(this.run.task.file);
     return {
       get names() {
-        return machines.names.filter((name) => name !== TESTER);
+        return [...hosts.keys()].filter((name) => name !== TESTER);
       },
-      hasPrograms: (host) => machines.hasPrograms(host),
-      whyDown: (host) => machines.whyDown(host),
-      evaluate: (host, expression, done) => evaluateOn(machines.get(host), expression, done),
+      hasPrograms: (host) => states.hasPrograms(this.add(host)),
+      whyDown: (host) => states.whyDown(this.add(host)),
+      evaluate: (host, expression, done) => evaluateOn(this.add(host), expression, done),
       execute: (host, { command: [file, ...args], input, onOutput, onEnd }) =>
-        machines.execute(host, { file, args, env: {}, cwd, input }, onEnd, onOutput),
+        this.execute(host, { file, args, env: {}, folder, input }, onEnd, onOutput),
     };
   }
 
-  private listener(): MachinesListener {
-    const { recording, ledger, outputs } = this.run;
-    const recorder = messageRecorder(recording, ledger);
+  private programListener(): ProgramListener {
+    const { run, sim, states, hints, tester } = this;
     return {
-      onLine: ({ name }, running, line) => recorder.line(running, basename(running.program.file), name, line),
+      ...recordPrograms(run, { sim, states, hints, tester }),
       observer: observeProcesses(this.run, (process, isDescendant) => this.provide(process, isDescendant)),
-      onStart() {},
-      onOutput: ({ name }, running, stream, text) => {
-        outputs.add(name, text, this.sim.now, !this.machines.isStartingServer(running));
-        const level = stream === 'stderr' ? 'error' : 'log';
-        this.sim.tracer?.record({ what: 'console', node: name, level, text });
-      },
-      onEnd: ({ name }, running, end, isAwaited) => {
-        const { process, program } = running;
-        recording.lose(process ?? running, name, 'its program has ended');
-        if (process === this.tester) this.endByProcess(end);
-        else if (end.code !== 0) recording.observe(this.crashOf(name, program.file, end, isAwaited));
-      },
-      onKilled: (host, running) => {
-        recording.lose(running.process ?? running, host.name, 'killed');
-        recording.lose(host.name, host.name, 'killed');
+      onRefused: (_, { program }) => {
+        const asked = this.asked.get(program);
+        if (asked !== undefined) this.options.tracing.options.onNeeded?.(nameOf(asked));
       },
     };
   }
 
-  /** Gives a process what it can import of Momus. */
+  /** Gives a process the modules of Momus that it can import. */
   private provide(process: Process, isDescendant: boolean): void {
-    const { run, machines, sim } = this;
-    const { recording } = run;
+    const { run, sim } = this;
     const host = process.kernel.name;
-    const backend = run.backendFor(processCaller(process, host, { sim, machines, recording }));
-    if (host !== TESTER || isDescendant) {
+    const backend = run.backendFor(
+      processCaller(process, host, { sim, hosts: this, recording: run.recording }),
+    );
+    if (host === TESTER && !isDescendant) {
+      this.options.inputs.showShellTo(process);
+      this.tester.attach(process, backend);
+    } else {
       provideModules(process, backend, run.task.file);
       process.modules.provide('momus/service', () => this.databases.reportsOf(host));
-      return;
     }
-    this.tester = process;
-    this.options.onTester(process);
-    process.handles.add(this.stays);
-    provideTestModules(process, backend, run.task.file, (testFile) => {
-      this.testFile = testFile;
-    });
-  }
-
-  /** The test's own process has ended: by `process.exit`, by an error that nobody caught, or since its file can't be loaded. */
-  private endByProcess({ code, error, how, on }: ProcessEnd): void {
-    const { run } = this;
-    if (on === undefined)
-      run.fail(error ?? new Error(`the test ended its own process with exit code ${code}`));
-    else run.fail(error, uncaughtIn(run.task.file, how, on));
-  }
-
-  /** Describes a program that ended by itself, with an error. Where the test awaited its start, the test decides what that means. */
-  private crashOf(node: NodeId, file: string, end: ProcessEnd, isAwaited: boolean): Observation {
-    const { code, error, how, printed } = end;
-    // Stopping is a legitimate reaction to a failing disk, unlike an unrelated exception.
-    const diskFault =
-      error === undefined || isDiskError(error) ? this.run.ledger.diskFaults.of(node) : undefined;
-    if (diskFault !== undefined && !isAwaited)
-      this.run.ledger.addNote(`${basename(file)} on ${node} stopped, which is legitimate: ${diskFault}`);
-    const reason = end.expected ?? (isAwaited ? 'its start was awaited' : diskFault);
-    const expected = reason === undefined ? {} : { expected: reason };
-    const process = basename(file);
-    const hintFor = (text: string) => {
-      const hint = this.hints.explain(text, node);
-      return hint === undefined ? {} : { hint };
-    };
-    if (error === undefined) {
-      // Its output is all that there is to say why.
-      const log = printed?.log ?? this.run.outputs.lastLines()[node] ?? [];
-      const why = printed?.error ?? `ended with exit code ${code}`;
-      const value = { process, code, log, ...expected, ...hintFor(why) };
-      return { f: 'process/exit', node, value, error: why };
-    }
-    const { error: what, at = null, stack } = thrownBy(error);
-    const value = { at, stack, ...expected, ...(how && { how: `${how} in ${process}` }), ...hintFor(what) };
-    return { f: 'process/crash', node, value, error: what };
   }
 }

@@ -5,7 +5,7 @@ import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
 import type { ProgramEnd } from '../../../traced/readiness-watch.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';
-import type { Surroundings } from '../programs.ts';
+import type { Surroundings } from '../launcher.ts';
 import { programInRoot } from '../traced/program-in-root.ts';
 import { type RunCommand, readinessOf } from './readiness.ts';
 
@@ -15,7 +15,7 @@ const LONGEST_PAUSE: Nanos = MINUTE;
 const RUNS_WELL: Nanos = 10 * SECOND;
 
 /** The container of a service, whose programs are to be run. */
-export interface ServiceMachine {
+export interface ServiceContainer {
   readonly machine: VirtualKernel;
   readonly root: MachineRoot;
   readonly surroundings: Surroundings;
@@ -24,7 +24,7 @@ export interface ServiceMachine {
 /** The program of a service on its machine; a text says why it can't be run. `onRestart`: called when it ended with an error, and is started again. */
 export function programOf(
   planned: PlannedService,
-  { machine, root, surroundings }: ServiceMachine,
+  { machine, root, surroundings }: ServiceContainer,
   onRestart: (end: ProgramEnd) => void,
 ): TracedProgram | string {
   const { files } = machine;

@@ -10,26 +10,31 @@ import { sharedVolumes } from '../../../compose/host/storage.ts';
 import { type Stack, startInOrder, withNotes } from '../../../compose/stack.ts';
 import type { Host } from '../../../node/machine/host.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
+import type { Lan } from '../../../sim/sockets/lan.ts';
 import { lookAt } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { Printed, TracedHost } from '../../../traced/traced-host.ts';
-import type { Machines } from '../machines.ts';
-import type { MakeContainer } from '../programs.ts';
+import type { ProgramStates } from '../program-states.ts';
+import type { TracedLauncher } from '../traced/traced-launcher.ts';
 import { rootOf } from './machine-root.ts';
 import { namesOf } from './names.ts';
-import { programOf, type ServiceMachine } from './service-program.ts';
+import { programOf, type ServiceContainer } from './service-program.ts';
 import { volumesAfterStart } from './volumes-after-start.ts';
 
 /** The parts of a run in which services start. */
 export interface RunOfServices {
   readonly sim: Simulation;
-  readonly machines: Machines;
+  readonly hosts: { readonly names: readonly NodeId[]; add(name: NodeId): Host };
+  readonly lan: Lan;
+  /** The date at which the run begins, ms since 1970. */
+  readonly date: number;
+  readonly states: ProgramStates;
   readonly recording: Recording;
-  readonly makeContainer: MakeContainer;
+  readonly launcher: TracedLauncher;
 }
 
-interface NewContainer extends ServiceMachine {
+interface NewContainer extends ServiceContainer {
   readonly host: TracedHost;
   /** Output of its program at the first start, before this run. */
   readonly output: readonly Printed[];
@@ -40,18 +45,18 @@ interface NewContainer extends ServiceMachine {
  * all are ready.
  */
 export async function startServices(
-  { sim, machines, recording, makeContainer }: RunOfServices,
+  { sim, hosts, lan, date, states, recording, launcher }: RunOfServices,
   { project, services, notes }: Stack,
 ): Promise<readonly NodeId[]> {
   for (const value of notes) recording.observe({ f: 'note', value });
   const names = project.services.filter(({ name, host }) => name === host).map(({ name }) => name);
-  const used = names.find((name) => machines.get(name).isUsed);
+  const used = names.find((name) => hosts.add(name).isUsed);
   if (used !== undefined)
     throw new StartError(`${used} can't become a service any more: something has run there`);
-  const hosts = new Map(names.map((name): [string, Host] => [name, machines.get(name)]));
-  const addressOf = (name: string) => hosts.get(name)!.network.address;
+  const ofServices = new Map(names.map((name): [string, Host] => [name, hosts.add(name)]));
+  const addressOf = (name: string) => ofServices.get(name)!.network.address;
   const meanings = namesOf(services);
-  for (const [name, its] of meanings) machines.hostNames.define(name, its);
+  for (const [name, its] of meanings) lan.names.define(name, its);
   const folder = outside(newRunFolder);
   const shared = sharedVolumes(project.services);
   const made = new Map<string, NewContainer>();
@@ -66,7 +71,7 @@ export async function startServices(
     );
     const { environment: env, user, workingDir } = container;
     const surroundings = { env, user, folder: workingDir };
-    const own = hosts.get(name);
+    const own = ofServices.get(name);
     if (own !== undefined) {
       own.network.apart = new Set(apart.map(addressOf));
       own.network.published = new Map(
@@ -79,13 +84,18 @@ export async function startServices(
     const { root, output } = isAlone
       ? outside(() =>
           volumesAfterStart({
-            ...{ name, planned, root: image, surroundings, names: meanings },
-            ...{ machines: machines.names, date: machines.date },
+            name,
+            planned,
+            root: image,
+            surroundings,
+            names: meanings,
+            machines: hosts.names,
+            date,
           }),
         )
       : { root: image, output: [] };
     const host = own
-      ? outside(() => makeContainer(own, root, surroundings))
+      ? outside(() => launcher.makeContainer(own, root, surroundings))
       : made.get(container.service.host)!.host;
     const machine = own ? host.linux : outside(() => host.addContainer(name, root));
     outside(() => makeFolder(workingDir, machine.files));
@@ -98,19 +108,19 @@ export async function startServices(
     const container = made.get(name)!;
     const program = programOf(planned, container, ({ code, error, log }) =>
       recording.observe({
-        ...{ f: 'process/exit', node: planned.container.service.host, error },
+        f: 'process/exit',
+        node: planned.container.service.host,
+        error,
         value: { process: name, code, log, expected: 'its restart policy starts it again' },
       }),
     );
     if (typeof program === 'string') throw new StartError(program);
     const over = new Promise<void>((resolve, reject) => {
       // The answer comes amid an event of a machine, in which no promise of ours may settle.
-      machines.awaitContainer(
-        planned.container.service.host,
-        container.host.run(program, container.output),
-        imageOf(planned),
-        (error) => sim.wakeAt(sim.now, () => (error === null ? resolve() : reject(new StartError(error)))),
+      states.awaitReady(container.host.run(program, container.output), (error) =>
+        sim.wakeAt(sim.now, () => (error === null ? resolve() : reject(new StartError(error)))),
       );
+      states.addServer(planned.container.service.host, imageOf(planned));
     });
     over.catch(() => {});
     ready.set(name, over);

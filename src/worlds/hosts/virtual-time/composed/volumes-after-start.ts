@@ -7,7 +7,7 @@ import type { Meaning } from '../../../sim/names/host-names.ts';
 import { lookAt } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
-import type { Surroundings } from '../programs.ts';
+import type { Surroundings } from '../launcher.ts';
 import { afterFirstStart, type KeptStart } from '../traced/first-start.ts';
 import { programOf } from './service-program.ts';
 

@@ -7,7 +7,7 @@ import { lookAt } from '../../../traced/disk/look-at.ts';
 import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';
-import type { Surroundings } from '../programs.ts';
+import type { Surroundings } from '../launcher.ts';
 
 /** Folders in which programs of an image are looked for, as in a container whose image says nothing else. */
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

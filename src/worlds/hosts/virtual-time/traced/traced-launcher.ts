@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { outside } from '../../../../core/determinism/thread-state.ts';
+import type { Recording } from '../../../../core/function-test/run/recording.ts';
 import { own } from '../../../../core/world/own.ts';
-import type { Host, Running } from '../../../node/machine/host.ts';
+import type { Host, HostListener, Running } from '../../../node/machine/host.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
@@ -12,7 +13,7 @@ import type { Scheduling } from '../../../traced/schedule/scheduling.ts';
 import { stayOnCore } from '../../../traced/trace/core.ts';
 import { TracedHost } from '../../../traced/traced-host.ts';
 import { SERVER_PROGRAMS } from '../../installed-programs/servers.ts';
-import type { MakeContainer, Programs, ProgramsOptions, StartListener, Surroundings } from '../programs.ts';
+import type { Launcher, LauncherOptions, StartListener, Surroundings } from '../launcher.ts';
 import { withFirstStart } from './first-start.ts';
 import { programFor } from './program-for.ts';
 import { programInRoot, programText } from './program-in-root.ts';
@@ -21,19 +22,30 @@ import { withoutMessages } from './without-messages.ts';
 /** Folder of the nodes of built-in systems, which are written for the simulator and run there in this world, too. */
 const OWN = fileURLToPath(new URL('../../../../run/', import.meta.url));
 
-export interface TracedOptions extends ProgramsOptions {
-  readonly scheduling?: Scheduling;
+/** An image that a test has given a host as its root directory. */
+export interface HostRoot {
+  readonly root: MachineRoot;
+  /** Directories in which the host's first program finds the files that its first start creates. */
+  readonly kept: readonly string[];
 }
 
-/** Starts any programs of this machine, traced, in virtual time. A host gets its machine when its first program starts. */
-export class TracedPrograms implements Programs {
+export interface TracedOptions extends LauncherOptions {
+  /** The date at which the run begins, ms since 1970. */
+  readonly date: number;
+  readonly listener: HostListener;
+  readonly recording: Recording;
+  readonly scheduling: Scheduling;
+  readonly roots: ReadonlyMap<Host, HostRoot>;
+}
+
+/** Starts any program of this machine under ptrace, in virtual time. A host gets its kernel when its first traced program starts. */
+export class TracedLauncher implements Launcher {
   private readonly sim: Simulation;
   private readonly options: TracedOptions;
-  private readonly machines = new Map<Host, TracedHost>();
+  private readonly tracedHosts = new Map<Host, TracedHost>();
+  /** Roots of containers, and roots that have received the files of a first start. They take precedence over `options.roots`. */
   private readonly roots = new Map<Host, MachineRoot>();
   private readonly surroundings = new Map<Host, Surroundings>();
-  /** Folders of roots in which the first program finds what its first start makes. */
-  private readonly kept = new Map<Host, readonly string[]>();
   private readonly folder = newRunFolder();
   private readonly leaveCore = stayOnCore();
 
@@ -42,14 +54,10 @@ export class TracedPrograms implements Programs {
     this.options = options;
   }
 
-  addHost(added: Host): void {
-    if (this.sim.semantics.separateKernels) added.waits = false;
-    for (const [host, machine] of this.machines) this.nameHosts(machine, host);
-  }
-
-  setRoot(host: Host, root: MachineRoot, kept: readonly string[] = []): void {
-    this.roots.set(host, root);
-    this.kept.set(host, kept);
+  /** Lets traced programs resolve the names of all hosts. To be called after a host was added. */
+  updateHostsFiles(): void {
+    for (const [{ name, network }, traced] of this.tracedHosts)
+      traced.nameHosts(network.names.hostsFile(name));
   }
 
   start(host: Host, asked: ProgramToRun, listener: StartListener): void {
@@ -61,9 +69,9 @@ export class TracedPrograms implements Programs {
     // To make its files may take a while in real time: not while the test is at work.
     this.sim.at(this.sim.now, () => {
       this.prepareRoot(host, program);
-      const machine = this.machineOf(host);
-      const { files } = machine.linux;
-      const root = this.roots.get(host);
+      const traced = this.tracedHostOf(host);
+      const { files } = traced.linux;
+      const root = this.rootOf(host);
       const found = outside(() =>
         root === undefined
           ? programFor(program, files, this.sim.semantics, this.options.path)
@@ -75,7 +83,7 @@ export class TracedPrograms implements Programs {
           outside(() => this.options.started.addCommand(program.file, found.command, program.cwd));
         const server =
           root === undefined ? own(SERVER_PROGRAMS, program.file) : outside(() => programText(found, files));
-        listener.begun(machine.run({ ...found, isCommand: program.isCommand, input: program.input }), server);
+        listener.begun(traced.run({ ...found, isCommand: program.isCommand, input: program.input }), server);
       }
     });
   }
@@ -89,59 +97,65 @@ export class TracedPrograms implements Programs {
     return { ...program, env: { ...client, ...program.env } };
   }
 
-  containers(): MakeContainer {
-    return (host, root, surroundings) => {
-      this.surroundings.set(host, surroundings);
-      this.setRoot(host, root);
-      return this.machineOf(host);
-    };
+  /** Gives a host on which nothing has run yet the file system of a container. */
+  makeContainer(host: Host, root: MachineRoot, surroundings: Surroundings): TracedHost {
+    this.surroundings.set(host, surroundings);
+    this.roots.set(host, root);
+    return this.tracedHostOf(host);
   }
 
+  isContainer(host: Host): boolean {
+    return this.surroundings.has(host);
+  }
+
+  /** Repeats the readiness check of a program; false if it has none. */
   lookAgain(host: Host, running: Running): boolean {
-    return this.machines.get(host)?.lookAgain(running) ?? false;
+    return this.tracedHosts.get(host)?.lookAgain(running) ?? false;
   }
 
   runningOn(host: Host): Iterable<Running> {
-    return [...host.running, ...(this.machines.get(host)?.running ?? [])];
+    return this.tracedHosts.get(host)?.running ?? [];
   }
 
+  /** Ends all programs, and removes their files. */
   close(): void {
-    for (const machine of this.machines.values()) machine.close();
+    for (const traced of this.tracedHosts.values()) traced.close();
     this.leaveCore();
     removeRunFolder(this.folder);
   }
 
+  private rootOf(host: Host): MachineRoot | undefined {
+    return this.roots.get(host) ?? this.options.roots.get(host)?.root;
+  }
+
   private prepareRoot(host: Host, program: ProgramToRun): void {
-    const [root, kept = []] = [this.roots.get(host), this.kept.get(host)];
-    if (root === undefined || kept.length === 0 || this.machines.has(host)) return;
+    const { root, kept = [] } = this.options.roots.get(host) ?? {};
+    if (root === undefined || kept.length === 0 || this.tracedHosts.has(host)) return;
     this.roots.set(
       host,
       outside(() => withFirstStart(host.name, root, program, kept)),
     );
   }
 
-  private machineOf(host: Host): TracedHost {
-    const known = this.machines.get(host);
+  private tracedHostOf(host: Host): TracedHost {
+    const known = this.tracedHosts.get(host);
     if (known !== undefined) return known;
-    const folder = join(this.folder, String(this.machines.size));
+    const folder = join(this.folder, String(this.tracedHosts.size));
     const { sim, options } = this;
     const { listener, recording } = options;
     const own = {
-      ...{ folder, date: options.date, ...options.scheduling },
-      root: this.roots.get(host),
+      folder,
+      date: options.date,
+      ...options.scheduling,
+      root: this.rootOf(host),
       // Files in the folder of the run were made by its own programs.
       onExecute: (path: string) => path.startsWith(this.folder) || options.started.add(path),
       ...reportOddities(sim, host.name, (oddity) => recording.observe(oddity)),
     };
-    const machine = new TracedHost(sim, host, withoutMessages(listener), own);
-    this.machines.set(host, machine);
-    this.sim.machines.set(host.name, machine);
-    this.nameHosts(machine, host);
-    return machine;
-  }
-
-  /** Lets its programs find all hosts by their names. */
-  private nameHosts(machine: TracedHost, { name, network }: Host): void {
-    machine.nameHosts(network.names.hostsFile(name));
+    const traced = new TracedHost(sim, host, withoutMessages(listener), own);
+    this.tracedHosts.set(host, traced);
+    this.sim.machines.set(host.name, traced);
+    traced.nameHosts(host.network.names.hostsFile(host.name));
+    return traced;
   }
 }

@@ -1,24 +1,22 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import type { Host, Running } from '../../../node/machine/host.ts';
+import type { Host } from '../../../node/machine/host.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
 import { commandFor } from '../../installed-programs/command-for.ts';
 import { fileAt } from '../../installed-programs/test-path.ts';
-import type { Programs, ProgramsOptions, StartListener } from '../programs.ts';
+import type { Launcher, LauncherOptions, StartListener } from '../launcher.ts';
 import { nodeProgram, packageProgram } from './node-program.ts';
 import { missingFor, type Service, serviceCalled } from './services/services.ts';
 
-/** Node programs as simulated processes, and services that are such programs. */
-export class SimulatedPrograms implements Programs {
+/** Starts Node.js programs, and the emulators of servers, as simulated processes. */
+export class NodeLauncher implements Launcher {
   private readonly sim: Simulation;
-  private readonly options: ProgramsOptions;
+  private readonly options: LauncherOptions;
 
-  constructor(sim: Simulation, options: ProgramsOptions) {
+  constructor(sim: Simulation, options: LauncherOptions) {
     this.sim = sim;
     this.options = options;
   }
-
-  addHost(): void {}
 
   start(host: Host, program: ProgramToRun, listener: StartListener): void {
     const service = serviceCalled(program.file);
@@ -30,16 +28,6 @@ export class SimulatedPrograms implements Programs {
     if (typeof found === 'string') listener.refused(found);
     else listener.begun(host.run(found));
   }
-
-  containers(): string {
-    return 'compose() runs real programs, and this run was asked to have none: leave out --world sim';
-  }
-
-  runningOn({ running }: Host): Iterable<Running> {
-    return running;
-  }
-
-  close(): void {}
 
   private find(program: ProgramToRun): ProgramToRun | string {
     const { path, started } = this.options;

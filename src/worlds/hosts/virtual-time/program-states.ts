@@ -1,0 +1,184 @@
+import { basename } from 'node:path';
+import { explained } from '../../../../checkers/any-run/explained.ts';
+import { thrownBy } from '../../../core/errors/thrown.ts';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import { TESTER } from '../../../core/function-test/run/tester.ts';
+import type { Done } from '../../../core/function-test/tools/backend.ts';
+import type { Servers } from '../../../core/spec/outcome.ts';
+import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import type { Host, HostListener, Running } from '../../node/machine/host.ts';
+import type { ProcessEnd } from '../../node/process/process-end.ts';
+import type { Simulation } from '../../sim/simulation.ts';
+import { SERVER_PROGRAMS } from '../installed-programs/servers.ts';
+import { Commands } from './commands.ts';
+import type { StartedServer } from './launcher.ts';
+import { serverText } from './server-text.ts';
+
+/** Time after which a program that has run to its end and doesn't listen counts as started. */
+const LISTENS_WITHIN: Nanos = SECOND;
+
+/** Time after which a program that never comes to its end counts as started, such as a worker that asks for work in a loop. */
+const LOADS_WITHIN: Nanos = 5 * SECOND;
+
+export interface ProgramListener
+  extends Pick<HostListener, 'observer' | 'onOutput' | 'onLine' | 'onRefused' | 'onKilled'> {
+  /** `isAwaited`: the test was waiting for the program to start, and gets the error. */
+  onEnd(host: Host, running: Running, end: ProcessEnd, isAwaited: boolean): void;
+}
+
+/** Tracks which programs of a run are starting, ready or ended, and calls back the code that waits for them. */
+export class ProgramStates {
+  readonly commands = new Commands();
+  private readonly sim: Simulation;
+  private readonly runningOn: (host: Host) => readonly Running[];
+  /** Callbacks for programs that are not ready yet. */
+  private readonly waiting = new Map<Running, Done>();
+  /** Programs that have been ready at least once. */
+  private readonly wereReady = new WeakSet<Running>();
+  /** Why each program has ended, by host and file; null: it exited with code 0. */
+  private readonly ends = new Map<NodeId, Map<string, string | null>>();
+  /** Programs that ran where the test named a server. */
+  private readonly startedServers = new Map<NodeId, Set<StartedServer>>();
+
+  constructor(sim: Simulation, runningOn: (host: Host) => readonly Running[]) {
+    this.sim = sim;
+    this.runningOn = runningOn;
+  }
+
+  /** Makes the listener for all hosts. It updates the states, and then calls `listener`. */
+  observe(listener: ProgramListener): HostListener {
+    return {
+      ...listener,
+      onStart: (host, running) => {
+        if (host.name !== TESTER) this.readyWithin(LOADS_WITHIN, running);
+      },
+      onLoaded: (_, running) => this.readyWithin(LISTENS_WITHIN, running),
+      onListening: (_, running) => this.answer(running, null),
+      onUnready: (_, running, why) => this.answer(running, why),
+      onOutput: (host, running, stream, text) => {
+        this.commands.print(running, stream, text);
+        listener.onOutput(host, running, stream, text);
+      },
+      onEnd: (host, running, end) => {
+        const how = (when: string) => (end.code === 0 ? null : howItFailed(host.name, end, when));
+        if (this.commands.end(running, how(''), end.code)) {
+          listener.onEnd(host, running, end, true);
+          return;
+        }
+        const isAwaited = this.answer(running, nameBefore(running, how(' before it was ready')));
+        this.noteEnd(host, running, end.code === 0 ? null : `has ended with exit code ${end.code}`);
+        listener.onEnd(host, running, end, isAwaited);
+      },
+      onKilled: (host, running) => {
+        this.commands.end(running, `was killed with ${host.name}`, null);
+        this.answer(running, null);
+        this.noteEnd(host, running, 'was killed');
+        listener.onKilled(host, running);
+      },
+    };
+  }
+
+  /** Calls `done` once a program that has just started is ready, or has failed. */
+  awaitReady(running: Running, done: Done): void {
+    this.waiting.set(running, done);
+  }
+
+  addServer(host: NodeId, server: StartedServer): void {
+    this.startedServers.set(host, (this.startedServers.get(host) ?? new Set()).add(server));
+  }
+
+  servers(): Servers {
+    return Object.fromEntries(
+      [...this.startedServers].map(([host, servers]) => [host, [...servers].map(serverText).join(' · ')]),
+    );
+  }
+
+  stateOf(host: Host): 'idle' | 'starting' | 'running' {
+    const running = this.runningOn(host);
+    if (running.length === 0) return 'idle';
+    return running.some((one) => this.waiting.has(one)) ? 'starting' : 'running';
+  }
+
+  /** Whether a program is a server that the test started by name and that is not ready yet. Its output until then is the same in every run. */
+  isStartingServer(running: Running): boolean {
+    return this.waiting.has(running) && Object.hasOwn(SERVER_PROGRAMS, running.program.file);
+  }
+
+  /** Calls back once all programs that now run on a host are ready. */
+  awaitAll(host: Host, done: Done): void {
+    this.awaitEach(this.startedOn(host), done);
+  }
+
+  /** Calls back once all programs of a host are ready again. `recheck` repeats a program's readiness check, and returns false if it has none. */
+  awaitStillReady(host: Host, recheck: (running: Running) => boolean, done: Done): void {
+    const { name } = host;
+    const running = this.startedOn(host);
+    const names = new Set(running.map(({ program }) => program.file));
+    const missing = [...(this.ends.get(name) ?? [])].find(([file, why]) => why !== null && !names.has(file));
+    if (missing !== undefined) {
+      const [file, why] = missing;
+      done(`${name} is not ready: ${file === name ? 'it' : basename(file)} ${why}`);
+      return;
+    }
+    this.awaitEach(
+      running.filter((one) => recheck(one) || !this.wereReady.has(one)),
+      done,
+    );
+  }
+
+  /** Whether the test has ever started a program on a host. */
+  hasPrograms(host: Host): boolean {
+    return this.ends.has(host.name) || this.startedOn(host).length > 0;
+  }
+
+  /** Why nothing runs any more on a host that had programs; null if one still runs, or all have exited with code 0. */
+  whyDown(host: Host): string | null {
+    if (this.startedOn(host).length > 0) return null;
+    const [file, why] = [...(this.ends.get(host.name) ?? [])].find(([, why]) => why !== null) ?? [];
+    return file === undefined ? null : `${basename(file)} ${why}`;
+  }
+
+  /** The programs that run on a host, without commands. */
+  private startedOn(host: Host): Running[] {
+    return this.runningOn(host).filter((one) => !this.commands.has(one));
+  }
+
+  private awaitEach(running: readonly Running[], done: Done): void {
+    let left = running.length;
+    if (left === 0) done(null);
+    for (const one of running)
+      this.waiting.set(one, (error) => {
+        if (error !== null) left = 0;
+        if (--left <= 0) done(error);
+      });
+  }
+
+  private noteEnd({ name }: Host, { program }: Running, why: string | null): void {
+    this.ends.set(name, (this.ends.get(name) ?? new Map()).set(program.file, why));
+  }
+
+  private readyWithin(time: Nanos, running: Running): void {
+    this.sim.at(this.sim.now + time, () => this.answer(running, null));
+  }
+
+  /** Calls back about the start of a program; false where nothing waits for it. */
+  private answer(running: Running, error: string | null): boolean {
+    const done = this.waiting.get(running);
+    if (error === null) this.wereReady.add(running);
+    this.waiting.delete(running);
+    done?.(error);
+    return done !== undefined;
+  }
+}
+
+function nameBefore({ program }: Running, how: string | null): string | null {
+  return how && `${basename(program.file)} ${how}`;
+}
+
+function howItFailed(host: NodeId, { code, error, how, printed }: ProcessEnd, when: string): string {
+  const ended = `on ${host} ended with exit code ${code}${when}`;
+  if (printed !== undefined) return `${ended}: ${printed.error}`;
+  if (error === undefined) return ended;
+  const { error: what, at } = thrownBy(error);
+  return `${ended}: ${explained(what, { how })}${at === undefined ? '' : ` at ${at}`}`;
+}

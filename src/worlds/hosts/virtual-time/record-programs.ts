@@ -1,0 +1,82 @@
+import { basename } from 'node:path';
+import { thrownBy } from '../../../core/errors/thrown.ts';
+import type { NodeId } from '../../../core/faults/fault.ts';
+import { messageRecorder } from '../../../core/function-test/program-messages/message-recorder.ts';
+import type { NetworkExplanations } from '../../../core/function-test/run/hosts.ts';
+import type { TestRun } from '../../../core/function-test/run/test-run.ts';
+import { isDiskError } from '../../../core/ledger/classify.ts';
+import type { Observation } from '../../../core/world/world.ts';
+import type { ProcessEnd } from '../../node/process/process-end.ts';
+import type { Simulation } from '../../sim/simulation.ts';
+import type { ProgramListener, ProgramStates } from './program-states.ts';
+import type { TesterProcess } from './tester-process.ts';
+
+export interface RecordOptions {
+  readonly sim: Simulation;
+  readonly states: ProgramStates;
+  readonly hints: NetworkExplanations;
+  readonly tester: TesterProcess;
+}
+
+/** Makes a listener that records the output, the messages and the ends of programs in a run. */
+export function recordPrograms(run: TestRun, { sim, states, hints, tester }: RecordOptions): ProgramListener {
+  const { recording, ledger, outputs } = run;
+  const recorder = messageRecorder(recording, ledger);
+  return {
+    onLine: ({ name }, running, line) => recorder.line(running, basename(running.program.file), name, line),
+    onOutput: ({ name }, running, stream, text) => {
+      outputs.add(name, text, sim.now, !states.isStartingServer(running));
+      const level = stream === 'stderr' ? 'error' : 'log';
+      sim.tracer?.record({ what: 'console', node: name, level, text });
+    },
+    onEnd: ({ name }, running, end, isAwaited) => {
+      const { process, program } = running;
+      recording.lose(process ?? running, name, 'its program has ended');
+      if (process === tester.process) tester.onEnd(end);
+      else if (end.code !== 0)
+        recording.observe(crashOf({ node: name, file: program.file, end, isAwaited }, run, hints));
+    },
+    onKilled: (host, running) => {
+      recording.lose(running.process ?? running, host.name, 'killed');
+      recording.lose(host.name, host.name, 'killed');
+    },
+  };
+}
+
+interface FailedProgram {
+  readonly node: NodeId;
+  readonly file: string;
+  readonly end: ProcessEnd;
+  /** The test was waiting for the program to start, so the test decides what the failure means. */
+  readonly isAwaited: boolean;
+}
+
+/** The history event for a program that exited with an error. */
+function crashOf(
+  { node, file, end, isAwaited }: FailedProgram,
+  run: TestRun,
+  hints: NetworkExplanations,
+): Observation {
+  const { code, error, how, printed } = end;
+  // Stopping is a legitimate reaction to a failing disk, unlike an unrelated exception.
+  const diskFault = error === undefined || isDiskError(error) ? run.ledger.diskFaults.of(node) : undefined;
+  if (diskFault !== undefined && !isAwaited)
+    run.ledger.addNote(`${basename(file)} on ${node} stopped, which is legitimate: ${diskFault}`);
+  const reason = end.expected ?? (isAwaited ? 'its start was awaited' : diskFault);
+  const expected = reason === undefined ? {} : { expected: reason };
+  const process = basename(file);
+  const hintFor = (text: string) => {
+    const hint = hints.explain(text, node);
+    return hint === undefined ? {} : { hint };
+  };
+  if (error === undefined) {
+    // Its output is all that there is to say why.
+    const log = printed?.log ?? run.outputs.lastLines()[node] ?? [];
+    const why = printed?.error ?? `ended with exit code ${code}`;
+    const value = { process, code, log, ...expected, ...hintFor(why) };
+    return { f: 'process/exit', node, value, error: why };
+  }
+  const { error: what, at = null, stack } = thrownBy(error);
+  const value = { at, stack, ...expected, ...(how && { how: `${how} in ${process}` }), ...hintFor(what) };
+  return { f: 'process/crash', node, value, error: what };
+}

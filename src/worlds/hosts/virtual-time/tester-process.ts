@@ -1,0 +1,82 @@
+import { failureByExitCode, uncaughtIn } from '../../../core/function-test/run/failure.ts';
+import type { TestRun } from '../../../core/function-test/run/test-run.ts';
+import type { Backend } from '../../../core/function-test/tools/backend.ts';
+import { usualTimeLimit } from '../../../core/world/function-tests.ts';
+import { formatDuration } from '../../../core/world/nanos.ts';
+import { pendingWorkOf } from '../../node/process/pending-work.ts';
+import type { Process } from '../../node/process/process.ts';
+import type { ProcessEnd } from '../../node/process/process-end.ts';
+import type { Simulation } from '../../sim/simulation.ts';
+import { provideTestModules, type TestFile } from './provide-modules.ts';
+import { StuckTest } from './stuck-test.ts';
+
+/** The simulated process that loads the test file and runs the test's function. */
+export class TesterProcess {
+  /** Set once the process has started. */
+  process!: Process;
+  testFile!: TestFile;
+  /** Whether the test ignores how transactions affect each other. */
+  allowsSerialTransactions = false;
+  private readonly run: TestRun;
+  private readonly sim: Simulation;
+  private readonly stuck: StuckTest;
+  /** Keeps the process alive until the test is over. */
+  private readonly keepAlive = { keepsAlive: true, abandon() {} };
+
+  constructor(run: TestRun, sim: Simulation) {
+    this.run = run;
+    this.sim = sim;
+    this.stuck = new StuckTest(sim, (failure) => run.end(failure));
+  }
+
+  /** Whether the test was ended because it could not finish. */
+  get wasStuck(): boolean {
+    return this.stuck.isEnded;
+  }
+
+  /** Schedules the end of the test at its time limit. */
+  limitTime(): void {
+    const { timeLimit = usualTimeLimit('sim') } = this.run.task;
+    const tooLong = `the test has not ended after ${formatDuration(timeLimit)} of virtual time`;
+    this.sim.at(timeLimit, () => this.stuck.endSoon(this.process, tooLong));
+  }
+
+  /** Takes over the process before it loads the test file. */
+  attach(process: Process, backend: Backend): void {
+    this.process = process;
+    process.handles.add(this.keepAlive);
+    provideTestModules(process, backend, this.run.task.file, (testFile) => {
+      this.testFile = testFile;
+    });
+  }
+
+  /** Calls the test's function. `isWatched`: record the lines at which it waits, from the start. */
+  callTest(isWatched: boolean): void {
+    const { testFile, process, run, stuck } = this;
+    const { file, test, parameters = {} } = run.task;
+    if (isWatched) stuck.watch(process);
+    stuck.endWithoutHope(process, this.keepAlive);
+    const declared = testFile.declared.find(({ name }) => name === test);
+    if (declared === undefined) throw new Error(`${file} has no test "${test}"`);
+    this.allowsSerialTransactions = declared.serialTransactions === true;
+    process.enter(() =>
+      testFile.run(declared, parameters, (thrown) =>
+        thrown
+          ? run.fail(thrown.error)
+          : run.returned(stuck.late ?? failureByExitCode(process.realm.process.exitCode)),
+      ),
+    );
+  }
+
+  pendingWork(): readonly string[] {
+    return pendingWorkOf(this.process, this.keepAlive);
+  }
+
+  /** Fails the test because its process has ended: by `process.exit`, by an uncaught error, or because the file cannot be loaded. */
+  onEnd({ code, error, how, on }: ProcessEnd): void {
+    const { run } = this;
+    if (on === undefined)
+      run.fail(error ?? new Error(`the test ended its own process with exit code ${code}`));
+    else run.fail(error, uncaughtIn(run.task.file, how, on));
+  }
+}
