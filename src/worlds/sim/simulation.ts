@@ -9,6 +9,7 @@ import { DiskError, type Effect, StoppedError } from '../../core/world/node-prog
 import type { RandomStream } from '../../core/world/random.ts';
 import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
 import type { Observation } from '../../core/world/world.ts';
+import { ActorRunner } from './actor-runner.ts';
 import { type Chance, SteadyChance, streamOfChance } from './chance.ts';
 import { SimClient } from './client.ts';
 import { SimCoverage } from './coverage/sim-coverage.ts';
@@ -29,7 +30,6 @@ import type { Machine } from './machine.ts';
 import { Stops } from './moments/stops.ts';
 import { Network } from './network.ts';
 import { NodeProcess, SimNode, type SyncEnd, type Timer } from './node.ts';
-import { NodeProgramMachine } from './node-program-machine.ts';
 import type { Answer, Request } from './requests.ts';
 import type { SimulationOptions } from './simulation-options.ts';
 import { Tracer } from './trace/tracer.ts';
@@ -98,7 +98,7 @@ export class Simulation {
       const random = this.random.fork(`disk/${id}`);
       return new SimNode(id, i, trueClock(EPOCH), new SimDisk(random, chance(random, 1)));
     });
-    this.machines = new Map(this.nodes.map((node) => [node.id, new NodeProgramMachine(this, node)]));
+    this.machines = new Map(this.nodes.map((node) => [node.id, new ActorRunner(this, node)]));
     this.coverage = options.coverage ? new SimCoverage(options.coverage, this.nodes) : null;
     this.tracer = onHappening === undefined ? null : new Tracer(this, onHappening, states);
     if (options.ntp !== undefined) for (const node of this.nodes) this.keepCorrect(node, options.ntp);

@@ -8,7 +8,7 @@ import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import { stayOnCore } from './trace/core.ts';
 import { ignoreStops } from './trace/libc.ts';
-import { TracedMachine } from './traced-machine.ts';
+import { TracedServers } from './traced-servers.ts';
 
 export interface VirtualOptions extends Omit<ServersOptions, 'machine'> {
   readonly scheduling?: Scheduling;
@@ -26,7 +26,7 @@ export function virtualWorld({ scheduling, ...options }: VirtualOptions): World 
     ...options,
     machine(one) {
       state = runStateOf(one.sim);
-      return new TracedMachine(one, { folder: join(folder, one.site.id), ...scheduling }, findCommand);
+      return new TracedServers(one, { folder: join(folder, one.site.id), ...scheduling }, findCommand);
     },
   });
   return {

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Message } from '../shared/broadcast/message.ts';
-import type { Spread, SpreadHost } from '../shared/broadcast/spread.ts';
+import type { Spread, SpreadContext } from '../shared/broadcast/spread.ts';
 
 export type GossipPacket<P> =
   | { readonly type: 'messages'; readonly messages: readonly Message<P>[] }
@@ -38,11 +38,11 @@ interface Known<P> {
  * and both make up for what they lack (anti-entropy, §1.3).
  */
 export class Gossip<P> implements Spread<P, GossipPacket<P>> {
-  private readonly host: SpreadHost<P, GossipPacket<P>>;
+  private readonly host: SpreadContext<P, GossipPacket<P>>;
   private readonly options: GossipOptions;
   private readonly known = new Map<NodeId, Known<P>>();
 
-  constructor(host: SpreadHost<P, GossipPacket<P>>, options: GossipOptions) {
+  constructor(host: SpreadContext<P, GossipPacket<P>>, options: GossipOptions) {
     this.host = host;
     this.options = options;
   }

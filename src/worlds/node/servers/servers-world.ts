@@ -24,10 +24,10 @@ import { BEGINNING, Host, type HostListener } from '../machine/host.ts';
 import { lanIn } from '../machine/lan-in.ts';
 import { keepScopes } from '../modules/scopes.ts';
 import { evaluateOn } from '../process/evaluate.ts';
-import { CONTROL, ControlMachine } from './control-machine.ts';
+import { CONTROL, ControlNode } from './control-node.ts';
 import type { ControlTask, SimulationCalls } from './control-process/protocol.ts';
-import type { NodeListener, NodeMachine, NodeMachineOptions } from './node-machine.ts';
-import { ServerMachine } from './server-machine.ts';
+import type { NodeListener, NodeServers, NodeServersOptions } from './node-servers.ts';
+import { SimulatedServers } from './simulated-servers.ts';
 
 export interface ServersOptions
   extends Pick<ControlTask, 'module' | 'system' | 'workload' | 'bugs' | 'parameters'> {
@@ -51,8 +51,8 @@ export interface ServersOptions
   readonly faultyClients?: boolean | undefined;
   /** Folder for the servers' logs; null: they are not kept. */
   readonly folder: string | null;
-  /** Makes the machine of a node; default: one for Node programs (`ServerMachine`). */
-  readonly machine?: ((options: NodeMachineOptions) => NodeMachine) | undefined;
+  /** Creates the servers of a node; default: `SimulatedServers`. */
+  readonly machine?: ((options: NodeServersOptions) => NodeServers) | undefined;
 }
 
 /** Folders of a node on its machine. The real disk is unlikely to have such paths, which programs would see there. */
@@ -68,9 +68,9 @@ export function serversWorld(options: ServersOptions): World {
 class ServersRun {
   private readonly options: ServersOptions;
   private readonly sim: Simulation;
-  private readonly control: ControlMachine;
+  private readonly control: ControlNode;
   private readonly controlHost: Host;
-  private readonly machines = new Map<NodeId, NodeMachine>();
+  private readonly machines = new Map<NodeId, NodeServers>();
   private readonly sites: readonly NodeSite[];
   private readonly trouble = new DiskFaultLog();
   private leaders: readonly NodeId[] = [];
@@ -87,14 +87,14 @@ class ServersRun {
       ...(onHappening && { onHappening }),
     });
     this.sim = sim;
-    this.control = new ControlMachine(sim);
+    this.control = new ControlNode(sim);
     const lan = lanIn(sim);
     const networks = [...nodes, CLIENTS].map((name) => lan.join(name, sim.join(name)));
     this.sites = nodes.map((id, i) => ({
       ...{ id, number: i + 1, address: networks[i]!.address, data: DATA, home: HOME },
     }));
     const folders = hostFoldersOf(CONTROL, module, ...programsOf(deployment, this.sites));
-    const { machine = (one) => new ServerMachine(one, folders) } = options;
+    const { machine = (one) => new SimulatedServers(one, folders) } = options;
     for (const [i, site] of this.sites.entries()) {
       const logs = folder === null ? null : join(folder, 'logs', site.id);
       const made = machine({

@@ -17,7 +17,7 @@ export interface HostsOfRun {
   hasPrograms(host: NodeId): boolean;
   /** Why nothing runs on a host that had programs; null: something does, or they have come to their end. */
   whyDown(host: NodeId): string | null;
-  execute(host: NodeId, command: CommandOnHost): void;
+  execute(host: NodeId, command: CommandAtHalt): void;
   /** Evaluates an expression in the simulated Node program of a host. A text says why it can't. Absent: there are no such programs. */
   evaluate?(host: NodeId, expression: string, done: (result: Evaluated) => void): string | null;
 }
@@ -28,7 +28,7 @@ export interface Evaluated {
   readonly isError: boolean;
 }
 
-export interface CommandOnHost {
+export interface CommandAtHalt {
   readonly command: readonly [program: string, ...args: string[]];
   /** Its standard input; absent: there is none. */
   readonly input?: AskForInput | undefined;

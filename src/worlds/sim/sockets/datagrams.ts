@@ -4,17 +4,17 @@ import { type Endpoint, isBroadcast, isMulticast } from './address.ts';
 import type { Datagram, DatagramSocket } from './datagram-socket.ts';
 import type { Ports } from './ports.ts';
 import { shown } from './segment.ts';
-import { BARE, type Host, type Wires } from './wires.ts';
+import { BARE, type Peer, type Wires } from './wires.ts';
 
 /** A machine that receives datagrams. */
-export interface Receiver extends Host {
+export interface Receiver extends Peer {
   readonly datagramPorts: Ports<DatagramSocket>;
 }
 
 /** Sends a datagram to one machine, where it arrives once, twice or never. */
 export function sendDatagram(
   wires: Wires,
-  { socket, host, source }: { socket: DatagramSocket; host: Host; source: Endpoint },
+  { socket, host, source }: { socket: DatagramSocket; host: Peer; source: Endpoint },
   receiver: Receiver,
   to: Endpoint,
   bytes: Uint8Array,

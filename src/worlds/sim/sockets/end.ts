@@ -1,11 +1,11 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NetworkError } from './errors.ts';
 import type { SegmentKind } from './segment.ts';
-import type { Host } from './wires.ts';
+import type { Peer } from './wires.ts';
 
 /** One end of a connection, as its two directions (`Flow`) use it. */
 export interface End {
-  readonly host: Host;
+  readonly host: Peer;
   readonly port: number;
   /** False once its kernel has forgotten the connection and answers packets by a reset. */
   readonly known: boolean;

@@ -20,7 +20,7 @@ import { Listener } from './listener.ts';
 import { type Claim, Ports } from './ports.ts';
 import { StreamSocket } from './stream-socket.ts';
 import { UnixSockets } from './unix-sockets.ts';
-import type { Host, Wires } from './wires.ts';
+import type { Peer, Wires } from './wires.ts';
 
 /** Time after which a connection to an address that no machine has fails (no answer to ARP). */
 const ARP_TIMEOUT = 3 * SECOND;
@@ -64,7 +64,7 @@ export class NetworkStack implements Callee, Receiver {
   constructor(
     wires: Wires,
     neighbours: Neighbours,
-    { name, number }: Pick<Host, 'name' | 'number'>,
+    { name, number }: Pick<Peer, 'name' | 'number'>,
     address: string,
   ) {
     this.wires = wires;
@@ -213,7 +213,7 @@ export class NetworkStack implements Callee, Receiver {
   }
 
   /** Its connections with another machine. */
-  *connectionsWith(other: Host): Iterable<StreamSocket> {
+  *connectionsWith(other: Peer): Iterable<StreamSocket> {
     for (const socket of [...this.connections.keys()])
       if (this.reach(socket.remote.address) === other) yield socket;
   }

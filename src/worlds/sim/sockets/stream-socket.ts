@@ -7,7 +7,7 @@ import { type Flow, RECEIVE_BUFFER } from './flow.ts';
 import { KeepAlive, type KeepAliveOptions } from './keep-alive.ts';
 import type { Sign } from './probe.ts';
 import { DATA, FIN, OPEN, type SegmentKind } from './segment.ts';
-import type { Host, Wires } from './wires.ts';
+import type { Peer, Wires } from './wires.ts';
 
 /**
  * State of a socket that its owner is notified of, once each time that it begins: the owner can read (data, the end, or an
@@ -16,7 +16,7 @@ import type { Host, Wires } from './wires.ts';
 export type Readiness = 'connected' | 'readable' | 'writable' | 'broken';
 
 /** The part of a network stack that its connections use. */
-export interface Kernel extends Host {
+export interface Kernel extends Peer {
   /** Drops a connection that is over. */
   forget(socket: StreamSocket): void;
 }

@@ -6,7 +6,7 @@ import type { Alarm } from '../event-queue.ts';
 import type { Links, PacketListener, RefusalListener, Surroundings } from './surroundings.ts';
 
 /** A machine as packets see it. */
-export interface Host {
+export interface Peer {
   readonly name: NodeId;
   /** Its number in the table of links. */
   readonly number: number;
@@ -68,7 +68,7 @@ export class Wires {
   }
 
   /** Arrival of a TCP packet that is sent now, or `LOST`. A corrupted one is lost, too, by its checksum. */
-  carry(from: Host, to: Host, packet: Uint8Array): Nanos {
+  carry(from: Peer, to: Peer, packet: Uint8Array): Nanos {
     const { now } = this.surroundings;
     if (from === to) return this.within(from);
     const at = this.links.arrival(from.number, to.number, now, packet);
@@ -77,7 +77,7 @@ export class Wires {
   }
 
   /** Arrival of a datagram that is sent now, or `LOST`. It is lost with any of its fragments. */
-  carryDatagram(from: Host, to: Host, bytes: Uint8Array): Nanos {
+  carryDatagram(from: Peer, to: Peer, bytes: Uint8Array): Nanos {
     if (from === to) {
       // Nothing overtakes there.
       const at = Math.max(this.within(from), this.lastWithin.get(from.number) ?? 0);
@@ -96,36 +96,36 @@ export class Wires {
   }
 
   /** Arrival of a second copy of a datagram, or `LOST` if there is none. */
-  again(from: Host, to: Host): Nanos {
+  again(from: Peer, to: Peer): Nanos {
     return from === to ? LOST : this.links.secondArrival(from.number, to.number, this.surroundings.now);
   }
 
   /** The datagram as it arrives, perhaps corrupted. */
-  carried(from: Host, to: Host, bytes: Uint8Array): Uint8Array {
+  carried(from: Peer, to: Peer, bytes: Uint8Array): Uint8Array {
     if (from === to) return bytes;
     return this.links.carried(from.number, to.number, bytes, this.surroundings.now) as Uint8Array;
   }
 
   /** Arrival of a packet that a machine sends to itself now. */
-  within(host: Host): Nanos {
+  within(host: Peer): Nanos {
     const { now } = this.surroundings;
     return now + LOOPBACK_LATENCY + this.chance.at(host.number, now).int(LOOPBACK_JITTER);
   }
 
   /** Whether every packet arrives at present, so that acknowledgements need not be simulated. */
-  faultless(from: Host, to: Host): boolean {
+  faultless(from: Peer, to: Peer): boolean {
     if (from === to) return true;
     const { cut, loss, corrupt } = this.links.policy(from.number, to.number);
     return cut === 'none' && loss === 0 && corrupt === 0;
   }
 
   /** Whether the link resets connections, which both ends notice. */
-  resets(from: Host, to: Host): boolean {
+  resets(from: Peer, to: Peer): boolean {
     return from !== to && this.links.policy(from.number, to.number).cut === 'reset';
   }
 
   /** Most data that are sent at once (bytes): on a slow link as much as passes in some 10 ms. */
-  longest(from: Host, to: Host): number {
+  longest(from: Peer, to: Peer): number {
     if (from === to) return LONGEST;
     const { bandwidth } = this.links.policy(from.number, to.number);
     return bandwidth === 0 ? LONGEST : Math.min(LONGEST, Math.max(SEGMENT, Math.floor(bandwidth / 100)));
@@ -135,7 +135,7 @@ export class Wires {
    * Length of the first piece of data that arrive at `at`. In up to half of the cases there is a second piece, which comes later.
    * Programs that take the bytes of one read for a whole message fail here, as they do on real networks.
    */
-  border(from: Host, to: Host, length: number, at: Nanos): number {
+  border(from: Peer, to: Peer, length: number, at: Nanos): number {
     const segment = from === to ? LOOPBACK_SEGMENT : SEGMENT;
     const packets = Math.ceil(length / segment);
     if (packets === 1) return length;
@@ -143,7 +143,7 @@ export class Wires {
   }
 
   /** Time between the arrivals of both pieces. */
-  gap(to: Host, at: Nanos): Nanos {
+  gap(to: Peer, at: Nanos): Nanos {
     return 1 + this.chance.at(to.number, at).int(GAP);
   }
 }

@@ -7,13 +7,13 @@ import type { Query } from '../request-client.ts';
 import { DeliveryLog } from './delivery-log.ts';
 import type { Message, Payload } from './message.ts';
 import type { Order } from './order.ts';
-import type { Spread, SpreadHost } from './spread.ts';
+import type { Spread, SpreadContext } from './spread.ts';
 
 export interface BroadcastOptions<P extends Payload, K> {
   /** Mistakes: `sequence-reset`, and those of the parts. */
   readonly bugs: ReadonlySet<string>;
   readonly order: Order<P>;
-  readonly spread: (host: SpreadHost<P, K>) => Spread<P, K>;
+  readonly spread: (host: SpreadContext<P, K>) => Spread<P, K>;
   /** When a client hears that its message is broadcast: at once, or when the node itself has delivered it. */
   readonly answer: 'at-once' | 'at-delivery';
   /** How often what may be lost is sent again. */

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import { StubbornLinks } from '../stubborn-links.ts';
 import { idOf, type Message } from './message.ts';
-import type { Spread, SpreadHost } from './spread.ts';
+import type { Spread, SpreadContext } from './spread.ts';
 
 export type FloodPacket<P> =
   | { readonly type: 'messages'; readonly messages: readonly Message<P>[] }
@@ -21,13 +21,13 @@ export interface FloodingOptions {
  * crashes halfway (eager reliable broadcast, §3.3.3).
  */
 export class Flooding<P> implements Spread<P, FloodPacket<P>> {
-  private readonly host: SpreadHost<P, FloodPacket<P>>;
+  private readonly host: SpreadContext<P, FloodPacket<P>>;
   private readonly options: FloodingOptions;
   private readonly links: StubbornLinks<Message<P>>;
   /** The ids of all messages that have come here. */
   private readonly known = new Set<string>();
 
-  constructor(host: SpreadHost<P, FloodPacket<P>>, options: FloodingOptions) {
+  constructor(host: SpreadContext<P, FloodPacket<P>>, options: FloodingOptions) {
     this.host = host;
     this.options = options;
     this.links = new StubbornLinks((to, messages) => host.output.send(to, { type: 'messages', messages }));

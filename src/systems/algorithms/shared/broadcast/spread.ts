@@ -15,7 +15,7 @@ export interface Spread<P, K> {
 }
 
 /** The parts of the node that it uses. */
-export interface SpreadHost<P, K> {
+export interface SpreadContext<P, K> {
   readonly context: NodeContext<K>;
   /** Nothing leaves before what was accepted is on the disk. */
   readonly output: OutputCommit<K>;

@@ -36,7 +36,7 @@ export class RemoteProcesses implements ServerProcesses {
     return this.simulation.kill(this.node);
   }
 
-  /** Ends them at once, since `NodeMachine` has no signals. */
+  /** Ends them at once, since `NodeServers` has no signals. */
   async stop(): Promise<void> {
     this.simulation.kill(this.node);
   }

@@ -7,8 +7,8 @@ import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { OutputStream } from '../bindings/owner.ts';
 import type { EndedCommand, EndedServer } from './control-process/protocol.ts';
 
-/** Machine of a node, as the servers' world uses it: simulated, or with traced processes. */
-export interface NodeMachine {
+/** The server processes of one node, simulated or traced. */
+export interface NodeServers {
   /** Whether all servers that were started still run. */
   readonly alive: boolean;
   readonly paused: boolean;
@@ -27,7 +27,7 @@ export interface NodeMachine {
   close(): void;
 }
 
-export interface NodeMachineOptions {
+export interface NodeServersOptions {
   readonly sim: Simulation;
   readonly site: NodeSite;
   readonly network: NetworkStack;

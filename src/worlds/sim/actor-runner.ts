@@ -15,7 +15,7 @@ interface Processes {
 }
 
 /** Machine of a node program (`src/core/world/node-program.ts`), which is written for the simulator: passes faults on to the simulation. */
-export class NodeProgramMachine implements Machine {
+export class ActorRunner implements Machine {
   private readonly sim: Processes;
   private readonly node: SimNode;
 

@@ -6,7 +6,7 @@ import type { ServerProcess } from '../../core/world/process-deployment.ts';
 import { LINE_VARIABLES, lineFrom } from '../../core/world/program-lines.ts';
 import type { FindCommand } from '../local/programs/required.ts';
 import type { EndedCommand } from '../node/servers/control-process/protocol.ts';
-import type { NodeMachine, NodeMachineOptions } from '../node/servers/node-machine.ts';
+import type { NodeServers, NodeServersOptions } from '../node/servers/node-servers.ts';
 import { ServerLog } from '../node/servers/server-log.ts';
 import type { CommandOptions } from '../servers/server-processes.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
@@ -19,9 +19,9 @@ import { reportOddities } from './report-oddities.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import type { Command } from './trace/launch.ts';
 
-/** A simulated machine whose servers are Linux programs, traced by this process. */
-export class TracedMachine implements NodeMachine {
-  private readonly options: NodeMachineOptions;
+/** The servers of one node as traced Linux processes on a `VirtualKernel`. */
+export class TracedServers implements NodeServers {
+  private readonly options: NodeServersOptions;
   private readonly machine: VirtualKernel;
   private readonly findCommand: FindCommand;
   private readonly log: ServerLog;
@@ -35,7 +35,7 @@ export class TracedMachine implements NodeMachine {
   private asked = 0;
 
   constructor(
-    options: NodeMachineOptions,
+    options: NodeServersOptions,
     /** `folder`: for its files, on the real disk. */
     own: Pick<MachineOptions, 'folder'> & Scheduling,
     findCommand: FindCommand,
@@ -45,7 +45,12 @@ export class TracedMachine implements NodeMachine {
     this.findCommand = findCommand;
     this.log = new ServerLog(logs);
     this.machine = new VirtualKernel(sim, {
-      ...{ name: site.id, network, random, date, restart, ...own },
+      name: site.id,
+      network,
+      random,
+      date,
+      restart,
+      ...own,
       ...reportOddities(sim, site.id),
       onKill: () => {
         this.servers.clear();

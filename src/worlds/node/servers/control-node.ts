@@ -22,7 +22,7 @@ interface Surroundings {
  * Machine that starts and watches the servers, and on which their clients run, like the control node of Jepsen. Its simulated
  * process loads the module that declares the system, so that the system's functions run in virtual time.
  */
-export class ControlMachine {
+export class ControlNode {
   private readonly sim: Surroundings;
   private remote: ControlCalls | null = null;
   private running!: Running;

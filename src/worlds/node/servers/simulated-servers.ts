@@ -10,7 +10,7 @@ import { Host, type Running } from '../machine/host.ts';
 import type { ProcessEnd } from '../process/process-end.ts';
 import { plainError } from './control-process/plain-error.ts';
 import type { EndedCommand } from './control-process/protocol.ts';
-import type { NodeListener, NodeMachine, NodeMachineOptions } from './node-machine.ts';
+import type { NodeListener, NodeServers, NodeServersOptions } from './node-servers.ts';
 import { reportCrashedChildren } from './report-crashed-children.ts';
 import { ServerLog } from './server-log.ts';
 
@@ -21,8 +21,8 @@ interface Command {
   readonly done: (ended: EndedCommand) => void;
 }
 
-/** Machine whose servers are Node programs, which run as simulated processes. */
-export class ServerMachine implements NodeMachine {
+/** The servers of one node as simulated Node.js processes on a `Host`. */
+export class SimulatedServers implements NodeServers {
   private readonly host: Host;
   private readonly site: NodeSite;
   private readonly listener: NodeListener;
@@ -37,13 +37,18 @@ export class ServerMachine implements NodeMachine {
   private asked = 0;
 
   /** `folders`: folders of the real disk that its programs see. */
-  constructor(options: NodeMachineOptions, folders: readonly HostFolder[]) {
+  constructor(options: NodeServersOptions, folders: readonly HostFolder[]) {
     const { sim, site, network, random, date, logs, listener, restart } = options;
     this.site = site;
     this.listener = listener;
     this.log = new ServerLog(logs);
     this.host = new Host(sim, {
-      ...{ name: site.id, network, random, date, folders, restart },
+      name: site.id,
+      network,
+      random,
+      date,
+      folders,
+      restart,
       listener: {
         observer: reportCrashedChildren((line) => sim.observer(lineFrom(site.id, line))),
         onLine: (_, __, line) => sim.observer(lineFrom(site.id, line)),
