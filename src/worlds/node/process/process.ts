@@ -106,7 +106,7 @@ export class Process implements Owner, Runner {
         process: processFields(program, pid),
         binding(name, realm) {
           Object.assign(owner, { realm });
-          if (name === 'spawn_sync') owner.waits.canBlock = true;
+          if (name === 'spawn_sync') owner.waits.expectBlocking();
           const binding = bindingFor(name, owner);
           owner.bindings.push(binding);
           return binding;
@@ -124,7 +124,7 @@ export class Process implements Owner, Runner {
   }
 
   startThread(thread: ThreadToRun, program: ProgramToRun, ended: (code: number) => void): Thread {
-    this.waits.canBlock = true;
+    this.waits.expectBlocking();
     const process = new Process(
       this.kernel,
       this.pid,
@@ -285,7 +285,7 @@ export class Process implements Owner, Runner {
 
   /** Whether requests are under way, or events wait for it to go on. */
   get isPending(): boolean {
-    return this.pending > 0 || this.isStopped || this.busy || this.waits.isWithin;
+    return this.pending > 0 || this.isStopped || this.busy || this.waits.isInCall;
   }
 
   pause(): void {

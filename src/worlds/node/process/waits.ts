@@ -1,3 +1,17 @@
+// Synchronous calls of simulated processes, during which the rest of the simulation keeps running.
+//
+// All processes share one JavaScript stack. A process that calls `readFileSync` or `execSync` cannot be suspended, so the call itself performs
+// other events of the simulation until it may return. Calls therefore nest, and an outer call cannot return before an inner one:
+//
+//   A: readFileSync() ──────────────────────────── returns     A is in a file call and performs the events that are due.
+//        B: timer ── execSync() ──────── returns               B blocks and performs events until its child has exited.
+//                      child of B ── exit
+//
+// A's read would now last as long as B's child. Two rules limit that distortion:
+// - An event of a process that is likely to block is postponed until the file call has returned (`mustWait`). Above, B's timer would fire after
+//   A's read.
+// - If an outer call is still more than `MAX_DELAY` late, the inner call is reported as unsupported (`overdueCall`).
+
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { hasHttp2 } from '../bindings/http2.ts';
@@ -8,33 +22,41 @@ import { afterCall, isRunning, mayWait, meanwhile, type Runner } from './current
 import { Ended } from './ended.ts';
 
 /**
- * Longest time of a system call for files. The time of a call is this, halved fewer than `HALVINGS` times: at least a microsecond.
- * It is drawn only if another event is due within the longest time; otherwise it makes no difference.
+ * A file call takes `MAX_FILE_CALL`, halved a random number of times below `HALVINGS`: at least a microsecond. The duration is drawn only if
+ * another event is due within `MAX_FILE_CALL`; otherwise it makes no difference.
  */
-const LONGEST: Nanos = 512_000;
+const MAX_FILE_CALL: Nanos = 512_000;
 const HALVINGS = 10;
 
-/** Bound on the events within one system call, so that the call always ends. */
+/** Limit on the events within one file call, so that the call always returns. */
 const MAX_EVENTS = 10_000;
 
-/** Calls for files that another process awaits before it runs within them: some 20 ms. */
-const MAX_AWAITED = 200;
+/** Limit on the consecutive file calls of other processes for which an event is postponed: about 20 ms. */
+const MAX_POSTPONEMENTS = 200;
 
-/** Time by which others may be late while a process blocks, as on a busy machine. */
-const LATEST: Nanos = 20_000_000;
+/** How late an outer call may return because of an inner one, as on a busy machine. */
+const MAX_DELAY: Nanos = 20_000_000;
 
-/** A call in which a process stands still while others run. They run on the same stack, so it can't go on before the calls above it have ended. */
-interface Wait {
-  /** Name of the function that waits, for messages. */
-  readonly call: string;
-  /** Whether the process could go on. */
-  isDue(): boolean;
-  /** Time at which it could have gone on first. */
-  since?: Nanos;
+/**
+ * Whether the next event of a process is expected to block.
+ * - `starting`: yes, since nothing is known before its first event has ended.
+ * - `nonblocking`: no.
+ * - `blocking`: yes, for the rest of its life. It has blocked before, has loaded `execSync`, has threads, or is a thread.
+ */
+type BlockingState = 'starting' | 'nonblocking' | 'blocking';
+
+/** A synchronous call that has not returned yet. */
+interface PendingCall {
+  /** Name of the function, for messages. */
+  readonly name: string;
+  /** Whether the call could return now, if no inner call were in its way. */
+  canReturn(): boolean;
+  /** The time at which `canReturn` was first seen to hold. */
+  dueSince?: Nanos;
 }
 
-/** Calls under way, each within the one before. */
-const underWay: Wait[] = [];
+/** The pending calls of all processes, outermost first. */
+const pendingCalls: PendingCall[] = [];
 
 /** The part of a process that its calls use. */
 export interface WaitingProcess extends Owner, Runner {
@@ -44,19 +66,15 @@ export interface WaitingProcess extends Owner, Runner {
   kill(): void;
 }
 
-/** Calls of one process during which other events happen. */
+/** The synchronous calls of one process. */
 export class Waits {
-  /** Whether its code is within such a call. */
-  isWithin = false;
-  /** Whether its program has what blocks: `execSync`, or threads to wait for. */
-  canBlock = false;
-  /** Whether its next event is likely to block: its first one, any of a thread, and all others once it has blocked. */
-  mayBlock = true;
-  private hasBlocked = false;
-  /** Calls of others that it has awaited since it last ran outside of any. */
-  private awaited = 0;
+  /** Whether the process's own code is inside a synchronous call. Calls by its thread pool do not count. */
+  isInCall = false;
+  private state: BlockingState = 'starting';
+  /** How often its events were postponed since it last ran outside any file call. */
+  private postponements = 0;
   private readonly process: WaitingProcess;
-  /** Durations of system calls. */
+  /** Durations of file calls. */
   private readonly delays: RandomStream;
 
   constructor(process: WaitingProcess) {
@@ -64,92 +82,105 @@ export class Waits {
     this.delays = process.random.fork('calls');
   }
 
+  /** Notes that any later event of the process may block. */
+  expectBlocking(): void {
+    this.state = 'blocking';
+  }
+
   /**
-   * Whether the process can't run now: it is within such a call, or another one is within a call for files and would be late if this one blocked.
-   * `goOn` is called after that other call. Of calls that follow each other without end it awaits only the first.
+   * Whether the process cannot handle an event now: it is inside a call itself, or it may block and would delay the file call of another process. In the
+   * second case `resume` is called when that call has returned.
    */
-  mustWait(goOn: () => void): boolean {
-    if (this.isWithin) return true;
-    if (mayWait()) this.awaited = 0;
-    if (!(this.mayBlock || this.canBlock) || mayWait() || this.awaited === MAX_AWAITED) return false;
-    this.awaited++;
-    afterCall(goOn);
+  mustWait(resume: () => void): boolean {
+    if (this.isInCall) return true;
+    if (mayWait()) {
+      this.postponements = 0;
+      return false;
+    }
+    if (this.state === 'nonblocking' || this.postponements === MAX_POSTPONEMENTS) return false;
+    this.postponements++;
+    afterCall(resume);
     return true;
   }
 
   /** To be called after each event of the process. */
   settle(): void {
-    this.mayBlock = this.hasBlocked || this.process.program.thread !== undefined;
+    if (this.state === 'starting')
+      this.state = this.process.program.thread === undefined ? 'nonblocking' : 'blocking';
   }
 
-  /** Waits within a system call for files, until `done` or for a drawn time. */
+  /** Spends the duration of a file call: until `done`, or a random time. */
   forFiles(done?: Nanos): void {
     if (!mayWait()) return;
     const { process } = this;
     const { kernel } = process;
-    // Otherwise a thread of its thread pool makes the call.
-    const isItself = isRunning(process);
-    const begun = isItself ? Math.max(process.clock.busyUntil, kernel.now) : kernel.now;
-    if (kernel.upcoming > (done ?? begun + LONGEST)) return;
-    const until = done ?? begun + LONGEST / 2 ** this.delays.int(HALVINGS);
-    const wait = { call: 'a call for files', isDue: () => kernel.now >= until };
-    this.during('call', wait, isItself, () => {
+    const caller = isRunning(process) ? 'process' : 'thread pool';
+    const start = caller === 'process' ? Math.max(process.clock.busyUntil, kernel.now) : kernel.now;
+    if (kernel.upcoming > (done ?? start + MAX_FILE_CALL)) return;
+    const until = done ?? start + MAX_FILE_CALL / 2 ** this.delays.int(HALVINGS);
+    const call = { name: 'a call for files', canReturn: () => kernel.now >= until };
+    this.during('call', call, caller, () => {
       for (let events = 0; events < MAX_EVENTS && process.alive && kernel.upcoming <= until; events++)
         kernel.step();
     });
   }
 
-  /** Blocks until `isOver`. */
-  block(call: string, isOver: () => boolean): void {
+  /** Blocks the process in the function `name` until `isOver`. */
+  block(name: string, isOver: () => boolean): void {
     const { process } = this;
     const { kernel } = process;
-    this.hasBlocked = true;
-    const isDue = () => process.alive && !process.isStopped && isOver();
-    const patience = kernel.now + LATEST;
-    if (hasHttp2()) kernel.at(patience, () => {});
-    this.during('blocked', { call, isDue }, true, () => {
-      while (process.alive && !isDue()) {
-        const other = overdue(kernel);
-        if (other !== undefined)
-          process.group.refuse(`${call} that outlasts ${other.call} of another thread or process`);
-        else if (kernel.now >= patience && hasHttp2())
-          process.group.refuse(`${call} beside an open HTTP/2 connection`);
+    this.expectBlocking();
+    const canReturn = () => process.alive && !process.isStopped && isOver();
+    const deadline = kernel.now + MAX_DELAY;
+    if (hasHttp2()) kernel.at(deadline, () => {});
+    this.during('blocked', { name, canReturn }, 'process', () => {
+      while (process.alive && !canReturn()) {
+        const outer = overdueCall(kernel);
+        if (outer !== undefined)
+          process.group.refuse(`${name} that outlasts ${outer.name} of another thread or process`);
+        else if (kernel.now >= deadline && hasHttp2())
+          process.group.refuse(`${name} beside an open HTTP/2 connection`);
         else if (!kernel.stepWithin()) process.kill();
       }
     });
   }
 
   /** Performs other events within a call. Throws if one of them has ended the process. */
-  private during(why: 'call' | 'blocked', wait: Wait, isItself: boolean, act: () => void): void {
+  private during(
+    kind: 'call' | 'blocked',
+    call: PendingCall,
+    caller: 'process' | 'thread pool',
+    act: () => void,
+  ): void {
     const { process } = this;
-    const { isWithin } = this;
-    // Its thread pool goes on while it is blocked.
-    this.isWithin ||= isItself;
-    underWay.push(wait);
+    const wasInCall = this.isInCall;
+    // The thread pool keeps working while the process is blocked.
+    this.isInCall ||= caller === 'process';
+    pendingCalls.push(call);
     try {
-      process.async.apart(() => meanwhile(why, act));
+      process.async.apart(() => meanwhile(kind, act));
     } catch (error) {
-      // An error of the simulation must not reach the program, which can't go on before its call is over.
-      if (why === 'blocked') process.kill();
+      // An error of the simulation must not reach the program, which cannot continue before its call is over.
+      if (kind === 'blocked') process.kill();
       process.kernel.at(process.kernel.now, () => {
         throw error;
       });
     }
-    underWay.pop();
-    this.isWithin = isWithin;
+    pendingCalls.pop();
+    this.isInCall = wasInCall;
     if (!process.alive) throw new Ended();
   }
 }
 
-/** Finds a call that ended too long ago, while the newest one still lasts. */
-function overdue(kernel: Kernel): Wait | undefined {
-  return underWay.slice(0, -1).find((wait) => {
-    if (!wait.isDue()) return false;
-    if (wait.since === undefined) {
-      wait.since = kernel.now;
-      // The next event may be far away.
-      kernel.at(kernel.now + LATEST, () => {});
+/** Finds an outer call that the innermost call has kept from returning for `MAX_DELAY`. */
+function overdueCall(kernel: Kernel): PendingCall | undefined {
+  return pendingCalls.slice(0, -1).find((call) => {
+    if (!call.canReturn()) return false;
+    if (call.dueSince === undefined) {
+      call.dueSince = kernel.now;
+      // Without this event, the next check might come much later.
+      kernel.at(kernel.now + MAX_DELAY, () => {});
     }
-    return kernel.now >= wait.since + LATEST;
+    return kernel.now >= call.dueSince + MAX_DELAY;
   });
 }
