@@ -20,7 +20,7 @@ export interface Launcher {
   start(host: Host, program: ProgramToRun, listener: StartListener): void;
 }
 
-/** What every launcher needs of the real machine. */
+/** The inputs from the real machine that every launcher needs. */
 export interface LauncherOptions {
   /** Directories in which programs are searched. */
   readonly path: readonly string[];
