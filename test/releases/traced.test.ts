@@ -19,6 +19,12 @@ function copyOfRelease(): string {
   return folder;
 }
 
+function buildAppend(folder: string): void {
+  execFileSync('gcc', ['-static', '-nostdlib', '-fno-stack-protector', '-o', 'append', 'append.c'], {
+    cwd: folder,
+  });
+}
+
 async function expectSameRun(folder: string, id: string): Promise<void> {
   // The release hid this variable from the test, so a replay must, too.
   const { text } = await inShell(folder, { LINES_LABEL: 'set' }, 'replay', id, '--json', '--store', 'store');
@@ -35,15 +41,28 @@ test.runIf(canTrace).each([
   ['with --world virtual', 'traced.test-lines-2'],
 ])('a run of 7107256 with a program traced %s replays with its fingerprint', async (_, id) => {
   const folder = copyOfRelease();
-  execFileSync('gcc', ['-static', '-nostdlib', '-fno-stack-protector', '-o', 'append', 'append.c'], {
-    cwd: folder,
-  });
+  buildAppend(folder);
   await expectSameRun(folder, id);
 });
 
 test('a run of 7107256 with a built-in cluster replays with its fingerprint', async () => {
   await expectSameRun(copyOfRelease(), 'traced.test-cluster-1');
 });
+
+test.runIf(canTrace)(
+  'a spec of 7107256 keeps its semantics outside its store, as a saved regression does',
+  async () => {
+    const folder = copyOfRelease();
+    buildAppend(folder);
+    const stored = join(RELEASE, 'store/runs/traced.test-lines-2');
+    cpSync(join(stored, 'spec.yaml'), join(folder, 'lines.yaml'));
+    const { text } = await inShell(folder, { LINES_LABEL: 'set' }, 'replay', 'lines.yaml', '--json');
+    const { fingerprint, node } = openRun(stored).record!;
+    const replayed = JSON.parse(text);
+    expect(replayed).toMatchObject({ valid: true, spec: { semantics: 1 } });
+    if (node.split('.')[0] === process.version.split('.')[0]) expect(replayed.fingerprint).toBe(fingerprint);
+  },
+);
 
 // Its replay depends on the build of etcd.
 test('a run of 7107256 with servers in the virtual world is shown', async () => {

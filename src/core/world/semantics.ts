@@ -26,9 +26,8 @@ export interface VersionedSpec {
   readonly world?: string | undefined;
   /** Set for a function test. */
   readonly written?: true | undefined;
-  /** Version 1 spans several releases. `looks` and `shell` tell those apart, and mean nothing in later versions. */
+  /** Version 1 spans several releases. `timed` marks the first ones, and means nothing in later versions. */
   readonly looks?: string | undefined;
-  readonly shell?: string | undefined;
 }
 
 export const NEWEST: Semantics = {
@@ -41,9 +40,9 @@ export const NEWEST: Semantics = {
 /** How each version differs from the next one, oldest first. */
 const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 1: all releases that recorded no version.
-  ({ world, written, looks, shell }) => ({
+  ({ world, written, looks }) => ({
     timedLogging: written !== true || looks === 'timed',
-    ignoresShell: shell === 'ignored',
+    ignoresShell: true,
     separateKernels: world === 'virtual',
     wording: [
       // A failed `check(...)` throws its counterexample.
@@ -103,7 +102,7 @@ export function unsupportedSemantics(version: unknown): string | undefined {
 const ALWAYS_STORED = ['system', 'workload', 'seed', 'timeLimit', 'world'];
 
 /** Settings that only Momus writes. */
-const ONLY_STORED = ['anomalies', 'recorded', 'looks', 'shell'];
+const ONLY_STORED = ['anomalies', 'recorded', 'looks'];
 
 /**
  * Adds the version to the settings of a spec file that an earlier release wrote. Such a file describes one run completely, or says what that run
@@ -116,13 +115,7 @@ export function withStoredSemantics<Spec extends VersionedSpec>(spec: Spec): Spe
   return isStored ? { ...spec, semantics: FIRST_SEMANTICS } : spec;
 }
 
-/** The settings that releases up to 0.2.0 implied for a function test in virtual time, from the manifest of its stored run. */
-export function impliedSettings(manifest: { readonly momus: string; readonly looks?: 'free' }): {
-  readonly looks?: 'timed';
-  readonly shell?: 'ignored';
-} {
-  return {
-    ...(manifest.looks !== 'free' && { looks: 'timed' }),
-    ...(/^0\.[12]\./.test(manifest.momus) && { shell: 'ignored' }),
-  };
+/** The settings that the first releases implied for a function test in virtual time, from the manifest of its stored run. */
+export function impliedSettings(manifest: { readonly looks?: 'free' }): { readonly looks?: 'timed' } {
+  return manifest.looks === 'free' ? {} : { looks: 'timed' };
 }

@@ -5,6 +5,7 @@ import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { shortNemeses, shortWorkload, testArguments } from '../../core/spec/short-form.ts';
 import { isChanged } from '../../core/spec/test-spec.ts';
 import { formatDuration } from '../../core/world/nanos.ts';
+import { NEWEST_SEMANTICS } from '../../core/world/semantics.ts';
 import { formatModel } from '../../core/world/system-model.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { Command, Fact } from '../browser/format/header.ts';
@@ -63,8 +64,11 @@ function factsOf(resolved: ResolvedSpec): Fact[] {
 function commandsOf(resolved: ResolvedSpec, { valid }: Outcome, { momus, run }: Origin): Command[] {
   const { spec } = resolved;
   const commands: Command[] = [];
+  // A page outlives the release that wrote it, so its command names even the newest semantics.
+  const version =
+    isSimulated(spec.world) && spec.semantics === NEWEST_SEMANTICS ? ['--semantics', spec.semantics] : [];
   if (!isChanged(spec))
-    commands.push(['Run it again, anywhere', [momus, ...testArguments(resolved)].join(' ')]);
+    commands.push(['Run it again, anywhere', [momus, ...testArguments(resolved), ...version].join(' ')]);
   else if (run !== undefined) commands.push(['Run it again', ofRun('replay', { momus, run })]);
   if (valid === false && run !== undefined && isSimulated(spec.world))
     commands.push(

@@ -77,8 +77,8 @@ describe('an older version', () => {
   });
 });
 
-test('the settings that distinguish early releases apply to version 1 only', () => {
-  const early = { written: true, looks: 'timed', shell: 'ignored' } as const;
+test('the setting that marks the first releases applies to version 1 only', () => {
+  const early = { written: true, looks: 'timed' } as const;
   expect(semanticsOf({ ...early, semantics: 1 })).toMatchObject({ timedLogging: true, ignoresShell: true });
   expect(semanticsOf({ ...early, semantics: 2 })).toMatchObject({ timedLogging: false, ignoresShell: false });
 });

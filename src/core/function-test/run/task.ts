@@ -28,7 +28,6 @@ type Setting =
   | 'schedule'
   | 'semantics'
   | 'looks'
-  | 'shell'
   | 'images'
   | 'variables';
 

@@ -297,9 +297,8 @@ export const SETTINGS = {
     help: 'traced programs: threads take turns uniformly, or by random priorities (PCT)',
     usually: 'uniform',
   },
-  /** `looks` and `shell` distinguish the releases within version 1 of the semantics. Only `semantics.ts` reads them. */
+  /** Distinguishes the releases within version 1 of the semantics. Only `semantics.ts` reads it. */
   looks: { type: ({ oneOf }) => oneOf(['free', 'timed']), default: 'free', inFunctions: true },
-  shell: { type: ({ oneOf }) => oneOf(['used', 'ignored']), default: 'used', inFunctions: true },
   /**
    * Programs of a test that is a function which run traced, beside those that the simulator runs: none, these, or as many as it takes to run each as
    * it is. A stored spec has their names, so that its run stays the same on other machines.

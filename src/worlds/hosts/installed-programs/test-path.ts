@@ -10,8 +10,8 @@ export function pathOfTests(folder?: string): string[] {
 }
 
 /**
- * These directories as releases up to 0.2.0 ordered them: Node's came before the PATH. Each step of a search takes virtual time, so the runs that
- * they stored replay only with this order.
+ * These directories in the order of `Semantics.ignoresShell`: Node's came before the PATH. Each step of a search takes virtual time, so runs under
+ * those semantics replay only with this order.
  */
 export function formerPathOfTests(): string[] {
   const { VIRTUAL_ENV, CONDA_PREFIX, PATH = '' } = process.env;

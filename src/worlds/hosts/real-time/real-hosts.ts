@@ -105,7 +105,7 @@ export class RealHosts implements Hosts {
   }
 
   setRoot(host: NodeId): string {
-    return `${host} can have a root of its own in virtual time only: leave out --world, or take --world virtual`;
+    return `${host} can have a root of its own in virtual time only, and this test runs in real time`;
   }
 
   isUsed(host: NodeId): boolean {

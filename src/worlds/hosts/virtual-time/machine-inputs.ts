@@ -8,7 +8,7 @@ import { formerPathOfTests, pathOfTests } from '../installed-programs/test-path.
 import { ShellVariables } from '../shell/shell-variables.ts';
 import { TestEnvironment } from '../shell/test-environment.ts';
 
-type Task = Pick<TestTask, 'file' | 'variables' | 'semantics' | 'shell'>;
+type Task = Pick<TestTask, 'file' | 'variables' | 'semantics'>;
 
 /** Gives a run in virtual time the programs and the variables of the real machine, and records which of them it used. */
 export class MachineInputs {

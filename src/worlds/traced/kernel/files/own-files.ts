@@ -25,7 +25,7 @@ const COUNTERS = [
 export function ownFiles(name: string, address: string, isShared: boolean): Readonly<Record<string, string>> {
   return {
     ...filesOfHost(name, address),
-    // Programs that share their host with simulated ones also ask its name server, as those in containers do. In the first releases none did, and stored runs of `--world virtual` repeat.
+    // Programs that share their host with simulated ones also ask its name server, as those in containers do.
     ...(!isShared && { '/etc/resolv.conf': '' }),
     '/etc/nsswitch.conf': `passwd: files\ngroup: files\nhosts: files${isShared ? ' dns' : ''}\nservices: files\nprotocols: files\n`,
     '/etc/machine-id': '00000000000000000000000000000001\n',
