@@ -15,6 +15,8 @@ export interface Semantics {
   readonly ignoresShell: boolean;
   /** The traced and the simulated processes of a host have separate files, process ids and users, and cannot signal each other. */
   readonly separateKernels: boolean;
+  /** The traced nodes of a spec test lack the environment variables that name the file for assertions (`LINE_VARIABLES`). */
+  readonly omitsLineVariables: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -34,6 +36,7 @@ export const NEWEST: Semantics = {
   timedLogging: false,
   ignoresShell: false,
   separateKernels: false,
+  omitsLineVariables: false,
   wording: [],
 };
 
@@ -44,6 +47,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     timedLogging: written !== true || looks === 'timed',
     ignoresShell: true,
     separateKernels: world === 'virtual',
+    omitsLineVariables: true,
     wording: [
       // A failed `check(...)` throws its counterexample.
       [' had returned before ', ' was over before '],

@@ -4,7 +4,7 @@ import { StartError } from '../../core/errors/start-error.ts';
 import type { MessageDeployment } from '../../core/world/message-deployment.ts';
 import { SECOND } from '../../core/world/nanos.ts';
 import type { NodeSite } from '../../core/world/process-deployment.ts';
-import { LINE_VARIABLES, lineFrom } from '../../core/world/program-lines.ts';
+import { lineFrom } from '../../core/world/program-lines.ts';
 import { findProgram } from '../local/programs/search-path.ts';
 import { ServerLog } from '../node/servers/server-log.ts';
 import { lastLines } from '../servers/last-words.ts';
@@ -14,7 +14,7 @@ import type { Simulation } from '../sim/simulation.ts';
 import type { NetworkStack } from '../sim/sockets/network-stack.ts';
 import { lineReader } from '../stdio/line-reader.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
-import { ENVIRONMENT } from './environment.ts';
+import { environmentOf } from './environment.ts';
 import type { Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import { reportOddities } from './report-oddities.ts';
@@ -117,7 +117,7 @@ export class MessageNode {
     };
     this.input = input;
     const { PATH = '', HOME = '/' } = process.env;
-    const surroundings = { ...ENVIRONMENT, ...LINE_VARIABLES, PATH, HOME, ...env };
+    const surroundings = { ...environmentOf(sim.semantics), PATH, HOME, ...env };
     this.machine.run({ path, args: command, env: surroundings, folder: process.cwd() }, job);
     onStart();
   }

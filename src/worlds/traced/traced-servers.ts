@@ -3,14 +3,14 @@ import { dirname } from 'node:path';
 import { outside } from '../../core/determinism/thread-state.ts';
 import { StartError } from '../../core/errors/start-error.ts';
 import type { ServerProcess } from '../../core/world/process-deployment.ts';
-import { LINE_VARIABLES, lineFrom } from '../../core/world/program-lines.ts';
+import { lineFrom } from '../../core/world/program-lines.ts';
 import type { FindCommand } from '../local/programs/required.ts';
 import type { EndedCommand } from '../node/servers/control-process/protocol.ts';
 import type { NodeServers, NodeServersOptions } from '../node/servers/node-servers.ts';
 import { ServerLog } from '../node/servers/server-log.ts';
 import type { CommandOptions } from '../servers/server-processes.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
-import { ENVIRONMENT } from './environment.ts';
+import { environmentOf } from './environment.ts';
 import type { Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
@@ -167,8 +167,11 @@ export class TracedServers implements NodeServers {
   ): Omit<Command, 'folder'> {
     const { file: path, PATH } = outside(() => this.findCommand(args[0]!));
     if (path === null) throw new StartError(`${args[0]} is not on this machine`);
-    const { home } = this.options.site;
-    return { path, args, env: { ...ENVIRONMENT, ...LINE_VARIABLES, PATH, HOME: home, TMPDIR: home, ...env } };
+    const {
+      site: { home },
+      sim,
+    } = this.options;
+    return { path, args, env: { ...environmentOf(sim.semantics), PATH, HOME: home, TMPDIR: home, ...env } };
   }
 }
 
