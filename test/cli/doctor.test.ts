@@ -38,7 +38,7 @@ test.skipIf(process.getuid?.() !== 0)('doctor --clean does nothing else, and say
 test.each([
   [['doctor', '--clean', '--install'], "option '--clean' cannot be used with option '--install'"],
   [['doctor', 'etcdd'], 'doctor: no "etcdd" (did you mean "etcd"?)'],
-  [['test', 'raft', '--world', 'mars'], '--world: no "mars"; choose from sim, virtual, linux'],
+  [['test', 'raft', '--world', 'mars'], '--world: no "mars"; choose from auto, sim, virtual, linux'],
   [
     ['test', 'etcd', '--world', 'sim'],
     "etcd can't be deployed in the sim world, which runs only Node programs; it can in linux, virtual",
