@@ -19,7 +19,13 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
   const operations = script?.operations;
   const steerer = steererOf(spec, world, cues, random);
   return {
-    ...{ world, concurrency, timeLimit, recovery, settle, timeout, steerer },
+    world,
+    concurrency,
+    timeLimit,
+    recovery,
+    settle,
+    timeout,
+    steerer,
     workload:
       operations === undefined
         ? workload.generator(workloadOptions)

@@ -14,7 +14,12 @@ export const servers: WorldMaker<'servers'> = (deployment, setting) => {
   const { clientNetwork, disk, capture } = spec.linux ?? LINUX_DEFAULTS;
   return linuxWorld({
     deployment: withLineFiles(deployment, setting),
-    ...{ nodes, random, faults, folder, signal, capture },
+    nodes,
+    random,
+    faults,
+    folder,
+    signal,
+    capture,
     system: system.name,
     faultyClients: clientNetwork === 'faulty',
     plainDisks: disk === 'plain',

@@ -32,7 +32,9 @@ export async function makeWorld(
   const changesMembers = faults.has('members/leave');
   const deployIt = () =>
     deploy(system, {
-      ...{ workload: spec.workload, bugs: new Set(spec.bugs), parameters: systemParameters },
+      workload: spec.workload,
+      bugs: new Set(spec.bugs),
+      parameters: systemParameters,
       changesMembers,
       images: spec.images,
     });
@@ -43,7 +45,10 @@ export async function makeWorld(
   const world = await openWorld(spec.world, deployed, {
     ...listeners,
     onHappening: allOf([listeners.onHappening, covered]),
-    ...{ resolved, random, faults, changesMembers },
+    resolved,
+    random,
+    faults,
+    changesMembers,
     nodes: nodesOf(resolved),
   });
   try {

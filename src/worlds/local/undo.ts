@@ -21,12 +21,12 @@ const AGAIN = 20;
  * thread of that process may still be at the same work, or be writing its logs, so what fails is tried again for a while.
  */
 export function undo(lease: Lease): void {
-  for (const patience = new Deadline(PATIENCE); ; pause(AGAIN)) {
+  for (const deadline = new Deadline(PATIENCE); ; pause(AGAIN)) {
     try {
       takeAway(lease);
       return;
     } catch (cause) {
-      if (patience.isOver)
+      if (deadline.isOver)
         throw new Error(`run ${lease.id} can't be taken away: ${(cause as Error).message}`, { cause });
     }
   }
@@ -58,7 +58,7 @@ export function undoOwn(): void {
  */
 function killAll(lease: Lease): void {
   const group = cgroupOf(lease);
-  for (const patience = new Deadline(PATIENCE); ; pause()) {
+  for (const deadline = new Deadline(PATIENCE); ; pause()) {
     const grouped = group !== null && existsSync(group);
     if (grouped) writeFileSync(join(group, 'cgroup.kill'), '1');
     // Helpers of the run outside the groups, and all of them where there are no groups.
@@ -67,7 +67,7 @@ function killAll(lease: Lease): void {
     unmountAll(folderOf(lease));
     const populated = grouped && readFileSync(join(group, 'cgroup.events'), 'utf8').includes('populated 1');
     if (left.length === 0 && !populated) return;
-    if (patience.isOver) {
+    if (deadline.isOver) {
       const names = left.flatMap((pid) => describeProcess(pid) ?? []).join(', ');
       throw new Error(`these processes do not end: ${names || `some in ${group}`}`);
     }

@@ -48,7 +48,8 @@ const FREEZE = `begun; before=none; while members=$(members); [ "$members" != "$
 
 /** A server of a dry run, which is never started and never ends. */
 const ENDLESS: ServerCommand = Object.assign(new Promise<CommandResult>(() => {}), {
-  ...{ exitCode: null, signalCode: null },
+  exitCode: null,
+  signalCode: null,
   kill: () => true,
 });
 

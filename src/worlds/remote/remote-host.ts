@@ -31,7 +31,8 @@ export class RemoteHost {
       const address = remote.isMachine === true ? hostname : pathname.slice(1) || hostname;
       return new RemoteHost(id, remote, drySession(id, remote, run.name), {
         address,
-        ...{ entrance: DRY_ENTRANCE, client: DRY_ENTRANCE.client },
+        entrance: DRY_ENTRANCE,
+        client: DRY_ENTRANCE.client,
         lacks: {},
       });
     }
@@ -76,7 +77,9 @@ const UNDONE_BY: Readonly<Partial<Record<ServiceChange, ServiceChange>>> = { kil
 
 /** Repairs that are no longer due after a change: killed programs are not paused any more. */
 const UNDOES: Readonly<Partial<Record<ServiceChange, ServiceChange>>> = {
-  ...{ start: 'start', resume: 'resume', kill: 'resume' },
+  start: 'start',
+  resume: 'resume',
+  kill: 'resume',
 };
 
 /** The connection of a dry run, which has none. */

@@ -41,7 +41,8 @@ export function drySession(host: string, remote: Remote, run: string): Session {
   const [program, ...args] = remote.shell('...');
   console.log(`# ${host}: ${[program, ...args.slice(0, -1)].join(' ')} ...`);
   return {
-    ...{ folder: `/run/momus-hosts/${run}`, isDry: true },
+    folder: `/run/momus-hosts/${run}`,
+    isDry: true,
     lost: new Promise(() => {}),
     async run(script) {
       for (const line of script.split('\n')) console.log(`${host}  ${line}`);

@@ -123,20 +123,20 @@ export class CommandProcesses implements ServerProcesses {
 
   /** The last lines that a process has printed since its start. */
   lastLines(process: string): string[] {
-    return lastLines(this.logOf(process).lastLife(), LAST_LINES);
+    return lastLines(this.logOf(process).sinceStart(), LAST_LINES);
   }
 
   private launch(server: ServerProcess): ServerCommand {
     const { commands, onExit } = this.options;
     const log = this.logOf(server.name);
-    log.beginLife();
+    log.markStart();
     const child = commands.start(server, log.file);
     void child.then(({ exitCode, signal, originalMessage }) => {
       if (!this.running.includes(child)) return;
       const end = { process: server.name, code: exitCode ?? null, signal: signal ?? null };
       const began = end.code !== null || end.signal !== null;
       const why = commands.whyNot?.(server) ?? String(originalMessage);
-      onExit(began ? unexpectedExit(end, log.lastLife()) : { ...end, error: why, log: [] });
+      onExit(began ? unexpectedExit(end, log.sinceStart()) : { ...end, error: why, log: [] });
     });
     return child;
   }

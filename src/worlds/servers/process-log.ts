@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 /** How much of the end of a log is read, bytes: some runtimes print every thread after the message that matters. */
 const MOST = 1024 * 1024;
 
-/** The file to which a process writes its output, life after life. */
+/** The file to which a process writes its output, across all restarts. */
 export class ProcessLog {
   readonly file: string;
   private began = 0;
@@ -13,12 +13,12 @@ export class ProcessLog {
   }
 
   /** Begins the log of the next start of the process. */
-  beginLife(): void {
+  markStart(): void {
     this.began = statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
   }
 
   /** Output of the process since it was last started. */
-  lastLife(): string {
+  sinceStart(): string {
     let descriptor: number;
     try {
       descriptor = openSync(this.file, 'r');

@@ -61,7 +61,7 @@ export class NodeProcess implements ServerProcesses {
 
   start([server]: readonly ServerProcess[]): void {
     const { watchdog, onLine, onExit } = this.options;
-    this.log.beginLife();
+    this.log.markStart();
     const child = launch(server!, this.log.file);
     this.child = child;
     this.pending = '';
@@ -80,7 +80,7 @@ export class NodeProcess implements ServerProcesses {
       const began = end.code !== null || end.signal !== null;
       onExit(
         began
-          ? unexpectedExit(end, this.log.lastLife())
+          ? unexpectedExit(end, this.log.sinceStart())
           : { ...end, error: String(originalMessage), log: [] },
       );
     });
@@ -123,7 +123,7 @@ export class NodeProcess implements ServerProcesses {
   }
 
   lastLines(): string[] {
-    return lastLines(this.log.lastLife(), LAST_LINES);
+    return lastLines(this.log.sinceStart(), LAST_LINES);
   }
 }
 

@@ -36,8 +36,8 @@ export async function fallSilent(network: MessageNetwork): Promise<boolean> {
 /** Whether fewer messages than that come in a window, which takes longer on a busy machine as long as they are missing. */
 async function isSilent(network: MessageNetwork, fewer: number): Promise<boolean> {
   const end = network.sent + fewer;
-  const patience = new Deadline(WINDOW);
+  const deadline = new Deadline(WINDOW);
   await sleep(WINDOW);
-  while (network.sent < end && !patience.isOver) await sleep(WINDOW / 10);
+  while (network.sent < end && !deadline.isOver) await sleep(WINDOW / 10);
   return network.sent < end;
 }

@@ -43,11 +43,11 @@ test.each([
 test('only what a process has printed since its last start counts', () => {
   const file = temporary('store.log');
   const log = new ProcessLog(file);
-  log.beginLife();
-  expect(log.lastLife()).toBe('');
+  log.markStart();
+  expect(log.sinceStart()).toBe('');
   writeFileSync(file, 'panic: first\n');
-  expect(log.lastLife()).toBe('panic: first\n');
-  log.beginLife();
+  expect(log.sinceStart()).toBe('panic: first\n');
+  log.markStart();
   writeFileSync(file, 'ready\n', { flag: 'a' });
-  expect(log.lastLife()).toBe('ready\n');
+  expect(log.sinceStart()).toBe('ready\n');
 });

@@ -64,8 +64,19 @@ export class VolatileDisk {
     const now = timeNow();
     const type = mode & S_IFMT;
     const inode: Inode = {
-      ...{ id, mode, uid, gid, rdev, target },
-      ...{ atime: now, mtime: now, ctime: now, links: 0, parent: null, unsynced: 0, lookups: 0 },
+      id,
+      mode,
+      uid,
+      gid,
+      rdev,
+      target,
+      atime: now,
+      mtime: now,
+      ctime: now,
+      links: 0,
+      parent: null,
+      unsynced: 0,
+      lookups: 0,
       entries: type === S_IFDIR ? new Map() : null,
       data: type === S_IFREG ? new FileData(join(this.objects, String(id))) : null,
     };

@@ -9,7 +9,7 @@ import { copyProject } from './project-copy.ts';
 import type { Network } from './sockets.ts';
 import type { Mount } from './surroundings.ts';
 
-export interface HostOptions {
+export interface LocalHostOptions {
   readonly site: NodeSite;
   readonly network: Network;
   /** Mounts its disk; null: its data lie on the machine's own. */
@@ -19,7 +19,7 @@ export interface HostOptions {
 }
 
 /** A host of a test: an address at first, and a clock and a disk from the first program on. */
-export class Host {
+export class LocalHost {
   readonly site: NodeSite;
   readonly network: Network;
   /** Killed for ever: nobody starts it again. */
@@ -27,14 +27,14 @@ export class Host {
   paused = false;
   clock: NodeClock | null = null;
   disk: NodeDisk | null = null;
-  readonly lives: ProcessInstance[] = [];
+  readonly instances: ProcessInstance[] = [];
   /** The host itself: faults hit all its programs as one. */
   readonly processes = this;
-  private readonly options: HostOptions;
-  private furnished: Promise<void> | null = null;
+  private readonly options: LocalHostOptions;
+  private provisioned: Promise<void> | null = null;
   private readonly projects = new Map<string, Promise<readonly Mount[]>>();
 
-  constructor(options: HostOptions) {
+  constructor(options: LocalHostOptions) {
     this.options = options;
     this.site = options.site;
     this.network = options.network;
@@ -45,28 +45,28 @@ export class Host {
   }
 
   get alive(): boolean {
-    return this.lives.some(({ processes }) => processes.alive);
+    return this.instances.some(({ processes }) => processes.alive);
   }
 
   /** All that its programs have printed. */
   get output(): string {
-    return lastByName(this.lives)
+    return lastByName(this.instances)
       .map(({ log }) => textOf(log.file))
       .join('');
   }
 
   /** The last lines that its programs have printed since they were last started. */
   get lastLines(): string[] {
-    return lastByName(this.lives).flatMap(({ processes, name }) => processes.lastLines(name));
+    return lastByName(this.instances).flatMap(({ processes, name }) => processes.lastLines(name));
   }
 
   /** Gives it a disk and a clock, unless it has them. */
   provision(): Promise<void> {
-    this.furnished ??= this.moveIn();
-    return this.furnished;
+    this.provisioned ??= this.createDevices();
+    return this.provisioned;
   }
 
-  private async moveIn(): Promise<void> {
+  private async createDevices(): Promise<void> {
     const { mountDisk, openClock } = this.options;
     if (mountDisk !== null) this.disk = await mountDisk();
     for (const folder of [this.site.data, this.site.home]) {
@@ -75,7 +75,7 @@ export class Host {
       chmodSync(folder, 0o1777);
     }
     await this.keep();
-    const pids = () => this.lives.flatMap(({ processes }) => processes.pids());
+    const pids = () => this.instances.flatMap(({ processes }) => processes.pids());
     if (openClock !== null) this.clock = await openClock(pids, () => this.paused);
   }
 
@@ -106,52 +106,52 @@ export class Host {
   /** Ends all that runs there; says whether there was anything. */
   async kill(): Promise<boolean> {
     this.paused = false;
-    const were = await Promise.all(this.lives.map((life) => life.kill()));
+    const were = await Promise.all(this.instances.map((instance) => instance.kill()));
     return were.includes(true);
   }
 
   async pause(): Promise<void> {
     this.paused = true;
-    await Promise.all(this.lives.map(({ processes }) => processes.pause()));
+    await Promise.all(this.instances.map(({ processes }) => processes.pause()));
   }
 
   async resume(): Promise<boolean> {
     const was = this.paused;
     this.paused = false;
-    await Promise.all(this.lives.map(({ processes }) => processes.resume()));
+    await Promise.all(this.instances.map(({ processes }) => processes.resume()));
     return was;
   }
 
   /** Starts again what faults have ended. */
   start(): void {
-    for (const life of this.lives) if (life.isKilled && !life.isCommand) life.start();
+    for (const instance of this.instances) if (instance.isKilled && !instance.isCommand) instance.start();
     this.clock?.apply();
   }
 
   async ready(): Promise<void> {
-    await Promise.all(this.living.map((life) => life.ready()));
+    await Promise.all(this.running.map((instance) => instance.ready()));
   }
 
   /** As `ready`, for programs that began before: rejects where one was killed, or has ended with an error. */
   async stillReady(): Promise<void> {
-    for (const { whyOver } of lastByName(this.lives.filter(({ isCommand }) => !isCommand)))
+    for (const { whyOver } of lastByName(this.instances.filter(({ isCommand }) => !isCommand)))
       if (whyOver !== null) throw new Error(`${this.id} is not ready: ${whyOver}`);
     await this.ready();
   }
 
   /** Resolves when its programs are ready or have failed; failures are reported elsewhere. */
   async settled(): Promise<void> {
-    await Promise.all(this.living.map((life) => life.settled()));
+    await Promise.all(this.running.map((instance) => instance.settled()));
   }
 
-  private get living(): ProcessInstance[] {
-    return this.lives.filter(({ processes, isCommand }) => processes.alive && !isCommand);
+  private get running(): ProcessInstance[] {
+    return this.instances.filter(({ processes, isCommand }) => processes.alive && !isCommand);
   }
 }
 
 /** The last program of each name: those have one log. */
-function lastByName(lives: readonly ProcessInstance[]): ProcessInstance[] {
-  return [...new Map(lives.map((life) => [life.name, life])).values()];
+function lastByName(instances: readonly ProcessInstance[]): ProcessInstance[] {
+  return [...new Map(instances.map((instance) => [instance.name, instance])).values()];
 }
 
 function textOf(file: string): string {

@@ -96,7 +96,7 @@ export class ProcessInstance {
     const command = this.output?.of(own) ?? own;
     this.exit = null;
     this.isKilled = false;
-    this.log.beginLife();
+    this.log.markStart();
     const folder = project?.folder ?? (program.runsInData ? site.data : site.home);
     const whole = user === undefined ? surrounded(command, site, mounts, folder) : command;
     this.processes.start([{ name, env, command: whole }]);
@@ -143,7 +143,7 @@ export class ProcessInstance {
         );
         if (answer === 'true') return;
       } else if (ready !== undefined) {
-        if (this.log.lastLife().includes(ready)) return;
+        if (this.log.sinceStart().includes(ready)) return;
       } else {
         // The group may be that of the host.
         const pids = processesMarked(`${PROGRAM_MARK}=${this.options.mark}`);

@@ -23,7 +23,7 @@ import { groupOf } from '../process/node-group.ts';
 import { siteOf } from '../site.ts';
 import { linuxSupport } from '../support.ts';
 import { Testbed } from '../testbed.ts';
-import { Host } from './host.ts';
+import { LocalHost } from './host.ts';
 import { ProcessInstance } from './process-instance.ts';
 import type { HostProgram } from './program.ts';
 import { type ProgramLine, type ProgramMessage, ProgramMessages } from './program-messages.ts';
@@ -69,7 +69,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
   private readonly lease: Lease;
   private readonly options: LinuxProviderOptions<Asked>;
   private readonly clocks: true | string;
-  private readonly hosts = new Map<NodeId, Host>();
+  private readonly hosts = new Map<NodeId, LocalHost>();
   private readonly logs: string;
   private readonly began = process.hrtime.bigint();
   private readonly programs: ProgramMessages;
@@ -116,10 +116,10 @@ export class LinuxProvider<Asked> implements FaultTarget {
     this.writeNames();
   }
 
-  private newHost(name: NodeId, number: number): Host {
+  private newHost(name: NodeId, number: number): LocalHost {
     const { lease, testbed } = this;
     const slot = slotOf(number);
-    return new Host({
+    return new LocalHost({
       site: { ...siteOf(lease, slot, number), id: name },
       network: networkAt(`/run/netns/${namespaceOf(lease, number)}`),
       mountDisk: diskSupport() === true ? () => testbed.mountDisk(name, slot) : null,
@@ -136,7 +136,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
   }
 
   isUsed(name: NodeId): boolean {
-    return (this.hosts.get(name)?.lives.length ?? 0) > 0;
+    return (this.hosts.get(name)?.instances.length ?? 0) > 0;
   }
 
   outputOf(name: NodeId): string {
@@ -159,14 +159,14 @@ export class LinuxProvider<Asked> implements FaultTarget {
 
   /** Starts a program; resolves when others can count on it. */
   async run(name: NodeId, program: HostProgram): Promise<void> {
-    const life = await this.begin(name, program);
-    await life.ready();
+    const instance = await this.begin(name, program);
+    await instance.ready();
   }
 
   /** Runs a program to its end, beside what was started. */
   async runToEnd(name: NodeId, program: HostProgram): Promise<CommandEnd> {
-    const life = await this.begin(name, { ...program, isCommand: true });
-    return life.ended;
+    const instance = await this.begin(name, { ...program, isCommand: true });
+    return instance.ended;
   }
 
   private async begin(name: NodeId, program: HostProgram): Promise<ProcessInstance> {
@@ -176,7 +176,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
     const key = `${slotOf(host.site.number)}-${this.programs.count + 1}`;
     const started = { host: name, name: program.name };
     const messages = this.programs.add(key, started);
-    const life = new ProcessInstance({
+    const instance = new ProcessInstance({
       site: host.site,
       program,
       logs: join(this.logs, name),
@@ -189,20 +189,20 @@ export class LinuxProvider<Asked> implements FaultTarget {
         this.programs.end(started);
         this.options.onProgramOver(started, 'its program has ended');
         // A command may have left others that still write.
-        if (life.isCommand && life.processes.pids().length === 0) this.programs.remove(key);
+        if (instance.isCommand && instance.processes.pids().length === 0) this.programs.remove(key);
         this.ended(name, exit, isAwaited);
       },
     });
     if (program.prepare !== undefined) {
-      await program.prepare(host.site, (command) => life.processes.run(command));
+      await program.prepare(host.site, (command) => instance.processes.run(command));
       await host.keep();
     }
     if (this.stopping !== null) throw new Error('the run has ended');
-    host.lives.push(life);
+    host.instances.push(instance);
     this.diskFaults.start(name);
-    life.start();
+    instance.start();
     host.clock?.apply();
-    return life;
+    return instance;
   }
 
   siteOf(name: NodeId): NodeSite {
@@ -300,18 +300,18 @@ export class LinuxProvider<Asked> implements FaultTarget {
     return name === this.options.self ? CLIENTS : slotOf(this.host(name).site.number);
   }
 
-  private restart(host: Host): void {
+  private restart(host: LocalHost): void {
     this.diskFaults.start(host.id);
     host.start();
   }
 
-  private part<K extends 'clock' | 'disk'>(name: NodeId, what: K): NonNullable<Host[K]> {
+  private part<K extends 'clock' | 'disk'>(name: NodeId, what: K): NonNullable<LocalHost[K]> {
     const part = this.host(name)[what];
     if (part === null) throw new Error(`${name} has no ${what}: nothing was started there`);
-    return part as NonNullable<Host[K]>;
+    return part as NonNullable<LocalHost[K]>;
   }
 
-  private host(name: NodeId): Host {
+  private host(name: NodeId): LocalHost {
     const host = this.hosts.get(name);
     if (host === undefined) throw new Error(`"${name}" is no host of its own, so only cuts can hit it`);
     return host;

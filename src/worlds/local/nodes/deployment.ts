@@ -46,7 +46,14 @@ export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDep
     startsWithin: 60 * SECOND,
     processes: (node, nodes, { bootstrap }) => {
       const task: NodeTask = {
-        ...{ system, workload, bugs, parameters, seed, transport, clock, epoch },
+        system,
+        workload,
+        bugs,
+        parameters,
+        seed,
+        transport,
+        clock,
+        epoch,
         node: node.id,
         nodes: nodes.map(({ id, address }) => ({ id, address })),
         data: node.data,

@@ -53,7 +53,9 @@ export function remoteAt(url: string): Remote {
       `${inQuotes(url)}: "data" must be the absolute path of a directory, as in /var/lib/etcd`,
     );
   const place = {
-    ...{ url, port, parameters },
+    url,
+    port,
+    parameters,
     host: decodeURIComponent(hostname).replace(/^\[(.*)\]$/, '$1'),
     user: decodeURIComponent(username),
     path: decodeURIComponent(pathname.slice(1)),
