@@ -9,7 +9,7 @@ import { linkMomus } from './link.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const MOMUS = join(HERE, '../dist/src/cli/main.js');
-const PAGE = join(HERE, '../docs/found.md');
+const PAGE = join(HERE, 'README.md');
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -53,10 +53,7 @@ for (const name of positionals.length > 0 ? new Set(positionals) : all) {
     `    seeds until found: ${seeds} (${bug.seconds} s) · control: ${passes} (${control.seconds} s)`,
   );
   if (values.page)
-    enter(
-      name,
-      `| [${version}](../found/${name}/README.md) | ${description} | ${cause} | ${seeds} | ${passes} |`,
-    );
+    enter(name, `| [${version}](${name}/README.md) | ${description} | ${cause} | ${seeds} | ${passes} |`);
 }
 process.exitCode = wrong === 0 ? 0 : 1;
 
@@ -116,8 +113,8 @@ function environmentOf(name) {
 /** Replaces this line in the page's tables of bugs, or adds it to the last of them. */
 function enter(name, row) {
   const lines = readFileSync(PAGE, 'utf8').split('\n');
-  const isBug = (line) => line.startsWith('| [') && line.includes('](../found/');
-  const old = lines.findIndex((line) => isBug(line) && line.includes(`/${name}/README.md) |`));
+  const isBug = (line) => line.startsWith('| [') && line.includes('/README.md) |');
+  const old = lines.findIndex((line) => isBug(line) && line.includes(`(${name}/README.md) |`));
   if (old >= 0) lines[old] = row;
   else lines.splice(lines.findLastIndex(isBug) + 1, 0, row);
   writeFileSync(PAGE, lines.join('\n'));
