@@ -1,36 +1,71 @@
-// npm start: a bug in a package that people use, another package that keeps the same promise, and what to do next.
+// npm start: finds a stale read in a Raft cluster under partitions, replays it, and says what to try next.
 import { spawnSync } from 'node:child_process';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { stripVTControlCharacters } from 'node:util';
 import { linkMomus } from '../found/link.mjs';
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 const MOMUS = 'dist/src/cli/main.js';
+const INVALID = 1;
 
+say(`Momus simulates a five-node Raft cluster, partitions its network, and checks that the history of
+its clients is linearizable. This Raft has a seeded bug: a leader serves reads without checking
+that it is still the leader.`);
+const found = momus('test', 'raft', '--bug', 'stale-leader-read', '--seed', '1');
+// A store that already has this run gives the new one another name.
+const run = /\breplay (raft-\S+)/.exec(found)?.[1];
+if (run === undefined) fail('the test did not name a run to replay');
+
+say(`The table is the counterexample: the read began after a newer write had completed, yet it returned
+the older value. The seed determines the whole run, so a replay has the same fingerprint:`);
+const replayed = momus('replay', run);
+if (fingerprintIn(found) === undefined || fingerprintIn(replayed) !== fingerprintIn(found))
+  fail('the replay has another fingerprint');
+
+// The lowdb test imports this checkout as the package `momus`.
 linkMomus();
-say(`lowdb keeps data in a JSON file and promises "safe atomic writes". A program adds posts, the power
-fails, and the program starts again. Momus simulates that with four seeds:`);
-const bug = momus('test', 'found/lowdb/lowdb.test.mjs', '--runs', '4');
-say(`The file is empty and every post is gone: lowdb renames the new file over the old one before its
-content is on the disk. The whole story is in found/lowdb/README.md.
+say(`Open the report in a browser to see the timeline, the messages and the state of each node:
 
-conf keeps data in a JSON file, too. The same test with the same faults:`);
-const control = momus('test', 'found/lowdb/control.test.mjs', '--runs', '4');
-say(`Next:
+  ${join(ROOT, /\S+report\.html/.exec(found)?.[0] ?? '.momus')}
 
-  node ${MOMUS} test raft --bug stale-leader-read --seed 1
-      a Raft with a seeded bug: which operations prove it, and what the network did meanwhile
-  node ${MOMUS} campaign
-      every built-in system, correct and with each of its bugs; takes minutes
-  docs/test-your-service.md
-      a test of your own program, in five minutes`);
-process.exitCode = bug === 1 && control === 0 ? 0 : 1;
+Try next:
+
+  # Shrink the failure to one write, one read and one partition.
+  node ${MOMUS} shrink ${run}
+
+  # Test the correct Raft under random faults.
+  node ${MOMUS} test raft --runs 20
+
+  # Find a bug in a published package: lowdb loses its whole file in a power failure.
+  node ${MOMUS} test found/lowdb/lowdb.test.mjs --runs 4
+
+To test your own service, read docs/getting-started.md.`);
 
 function say(text) {
   console.log(`\n${text}\n`);
 }
 
-/** Runs a command as a user would; answers its exit code. */
+function fail(message) {
+  console.error(`npm start: ${message}`);
+  process.exit(1);
+}
+
+function fingerprintIn(output) {
+  return /fingerprint ([0-9a-f]+)/.exec(output)?.[1];
+}
+
+/** Shows and runs a command that must find a violation. Returns its output without colours. */
 function momus(...args) {
-  return spawnSync(process.execPath, [MOMUS, ...args], { cwd: ROOT, stdio: 'inherit' }).status;
+  console.log(`$ node ${MOMUS} ${args.join(' ')}`);
+  const hasColours = process.stdout.isTTY && process.stdout.hasColors();
+  const { status, stdout } = spawnSync(process.execPath, [MOMUS, ...args], {
+    cwd: ROOT,
+    env: hasColours ? { ...process.env, FORCE_COLOR: '1' } : process.env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+    encoding: 'utf8',
+  });
+  process.stdout.write(stdout);
+  if (status !== INVALID) fail(`momus ${args[0]} exited with ${status}, expected ${INVALID}`);
+  return stripVTControlCharacters(stdout);
 }
