@@ -1,0 +1,19 @@
+import {
+  ETCD,
+  POSTGRES,
+  PYTHON,
+  REDIS,
+  type Requirement,
+  SUPERUSER,
+  TRACING,
+  TUN,
+} from '../skips/requirements.ts';
+
+/** The names that a page may use in `<!-- needs: ... -->`, besides `npm:PACKAGE`. */
+export const NEEDS: Readonly<Record<string, readonly Requirement[]>> = {
+  postgres: [TRACING, POSTGRES],
+  etcd: [TRACING, ETCD],
+  redis: [TRACING, REDIS],
+  python: [TRACING, PYTHON],
+  root: [SUPERUSER, TUN],
+};

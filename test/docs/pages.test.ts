@@ -1,0 +1,3 @@
+import { testPages } from './run-page.ts';
+
+testPages({ needRoot: false });
