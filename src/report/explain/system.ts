@@ -14,7 +14,8 @@ export function explainSystem(system: System): Explanation {
     kind: `system, lecture: ${lecture}`,
     about,
     sections: [
-      { heading: 'How it works', blocks: how.map((text) => ({ text })) },
+      // A user's system need not say how it works or cite sources.
+      ...(how.length === 0 ? [] : [{ heading: 'How it works', blocks: how.map((text) => ({ text })) }]),
       {
         heading: 'What it assumes',
         blocks: [
@@ -44,7 +45,7 @@ export function explainSystem(system: System): Explanation {
           },
         ],
       },
-      { heading: 'Read', blocks: [{ items: sources }] },
+      ...(sources.length === 0 ? [] : [{ heading: 'Read', blocks: [{ items: sources }] }]),
     ],
   };
 }
