@@ -12,6 +12,7 @@ const REAL = [
   ),
   'test/report/browser/chromium/*.test.ts',
   'test/cli/doctor.test.ts',
+  'test/docs/pages-as-root.test.ts',
 ];
 
 /** Unmodified programs: their threads must see Node's inside. */

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { Chalk } from 'chalk';
 import { LECTURES, type System, worldsOf } from '../src/core/world/system.ts';
@@ -7,12 +7,15 @@ import { explainSystem } from '../src/report/explain/system.ts';
 import { registry } from '../src/run/registry.ts';
 import { bugRun, type ExampleRun, rightRun } from './example-runs.ts';
 import { broadcastLadder, objectLattice, transactionLattice } from './lattices.ts';
+import { nemesisTables } from './nemesis-tables.ts';
+import { withTables } from './table-places.ts';
 import { workloadsPage } from './workloads-page.ts';
 
 /** `npm run pages [-- SYSTEM ...]`: writes the pages of these systems, or all, the list of them, of the workloads, and the lattices. */
 
 const FOLDER = 'docs/systems';
 const PICTURES = `${FOLDER}/pictures`;
+const NEMESES = 'docs/workloads-and-nemeses.md';
 const STYLE = { paint: new Chalk({ level: 0 }), width: 100 };
 
 const { positionals } = parseArgs({ allowPositionals: true });
@@ -27,7 +30,8 @@ for (const system of systems) {
   console.log(`${FOLDER}/${system.name}.md`);
 }
 writeFileSync(`${FOLDER}/README.md`, listOfSystems());
-writeFileSync('docs/workloads.md', workloadsPage());
+writeFileSync(`${FOLDER}/workloads.md`, workloadsPage());
+writeFileSync(NEMESES, withTables(readFileSync(NEMESES, 'utf8'), nemesisTables(), 'table of'));
 for (const [name, lattice] of Object.entries({ objectLattice, transactionLattice, broadcastLadder }))
   writeFileSync(`docs/pictures/${kebab(name)}.svg`, await lattice());
 
@@ -60,7 +64,7 @@ function listOfSystems(): string {
       `## ${lecture[0]!.toUpperCase()}${lecture.slice(1)}\n\n| system | what it is | bugs |\n|---|---|---|\n${rows.join('\n')}`,
     ];
   });
-  return `# The systems, by lecture\n\nMade by \`npm run pages\` from the systems' own data.\n\n${parts.join('\n\n')}\n`;
+  return `# Built-in algorithms\n\nThe algorithms are grouped by lecture. \`npm run docs -- pages\` generates these pages and the list of [workloads](workloads.md).\n\n${parts.join('\n\n')}\n`;
 }
 
 function kebab(name: string): string {

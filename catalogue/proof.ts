@@ -12,8 +12,8 @@ import { prove, type SystemProof } from './prove.ts';
 
 /** `npm run proof [-- SYSTEM ...] [--seeds 2000] [--time-limit 30s]`: proves these systems, or all, anew, and writes the page. */
 
-const DATA = 'docs/proof.json';
-const PAGE = 'docs/proof.md';
+const DATA = 'catalogue/proof.json';
+const PAGE = 'catalogue/proof.md';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { refusalTable } from './refusals.ts';
 import { withTables } from './table-places.ts';
 
-/** `npm run refusals`: writes the table of refused system calls in docs/virtual.md anew from their handlers. */
+/** `npm run refusals`: writes the table of refused system calls in docs/platforms-and-limits.md anew from their handlers. */
 
-const PAGE = 'docs/virtual.md';
+const PAGE = 'docs/platforms-and-limits.md';
 
 const tables = new Map([['programs', refusalTable()]]);
 writeFileSync(PAGE, withTables(readFileSync(PAGE, 'utf8'), tables, 'refused to'));

@@ -1,46 +1,19 @@
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
+import { blocksIn, contentOf, PAGES, textOf } from './docs/page.ts';
 import { ROOT } from './source-files.ts';
 
-interface Example {
-  /** What it is called by its first line, or where it stands. */
-  readonly name: string;
-  readonly text: string;
-}
-
-/** The examples of JavaScript and TypeScript on a page. */
-function examplesOf(page: string): Example[] {
-  const text = readFileSync(join(ROOT, page), 'utf8');
-  return [...text.matchAll(/^```(js|ts)\n(.*?)^```$/gms)].map(({ 1: language, 2: code = '', index }) => {
-    const line = text.slice(0, index).split('\n').length;
-    const [, named] = /^\/\/ ([\w.-]+\.m?[jt]s)\n/.exec(code) ?? [];
-    return {
-      name: named ?? `line-${line}.${language}`,
-      text: named === undefined ? code : code.slice(code.indexOf('\n') + 1),
-    };
+/** The JavaScript and TypeScript files of a page. Earlier versions of a file get a prefix. */
+function examplesOf(page: string): { readonly name: string; readonly text: string }[] {
+  const blocks = blocksIn(textOf(page)).filter(({ language }) => /^[jt]s$/.test(language));
+  return blocks.map((block) => {
+    const isLast = blocks.findLast(({ file }) => file === block.file) === block;
+    return { name: `${isLast ? '' : `line-${block.start}-`}${block.file}`, text: contentOf(block) };
   });
 }
-
-const PAGES = [
-  'README.md',
-  ...readdirSync(join(ROOT, 'docs'))
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => `docs/${name}`),
-];
-
-/** Packages that examples use and that are not installed here. */
-const OTHERS = "declare module 'proper-lockfile';\ndeclare module 'p-throttle';";
 
 const options = (strict: boolean) => ({
   compilerOptions: {
@@ -61,7 +34,7 @@ test('every example of the docs is understood by an editor, with the types of th
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   mkdirSync(join(folder, 'node_modules/@types'), { recursive: true });
   symlinkSync(ROOT, join(folder, 'node_modules/momus'));
-  for (const name of ['vitest', 'lowdb', 'pg', '@types/pg', '@types/node'])
+  for (const name of ['vitest', 'pg', '@types/pg', '@types/node'])
     symlinkSync(join(ROOT, 'node_modules', name), join(folder, 'node_modules', name));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   let examples = 0;
@@ -73,11 +46,10 @@ test('every example of the docs is understood by an editor, with the types of th
       examples++;
     }
   }
-  writeFileSync(join(folder, 'others.d.ts'), OTHERS);
   // Who writes JavaScript says nothing of types.
   writeFileSync(
     join(folder, 'tsconfig.json'),
-    JSON.stringify({ ...options(false), include: ['**/*.js', '**/*.mjs', 'others.d.ts'] }),
+    JSON.stringify({ ...options(false), include: ['**/*.js', '**/*.mjs'] }),
   );
   writeFileSync(join(folder, 'strict.json'), JSON.stringify({ ...options(true), include: ['**/*.ts'] }));
   expect(examples).toBeGreaterThan(15);
@@ -88,10 +60,4 @@ test('every example of the docs is understood by an editor, with the types of th
     });
     expect(stdout).toBe('');
   }
-});
-
-test('what `momus init` writes is what the docs show', () => {
-  const shown = new Map(examplesOf('docs/promises.md').map(({ name, text }) => [name, text]));
-  for (const file of ['shop.mjs', 'shop.test.mjs'])
-    expect(shown.get(file)).toBe(readFileSync(join(ROOT, 'examples/service', file), 'utf8'));
 });

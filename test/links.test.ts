@@ -11,16 +11,14 @@ interface Link {
   readonly to: string;
 }
 
-/** The README, the pages under docs/, and those of the bugs that were found. */
+/** The README, the manual, the skill, and the pages beside benchmarks, generators and the bugs that were found. */
 const PAGES = [
-  ...readdirSync(ROOT).filter((name) => name.endsWith('.md')),
-  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => join('docs', name)),
-  ...readdirSync(join(ROOT, 'found'))
-    .map((name) => join('found', name, 'README.md'))
-    .filter((page) => existsSync(join(ROOT, page))),
-];
+  ...['.', 'bench', 'catalogue', 'found', 'skills/momus'].flatMap((directory) =>
+    readdirSync(join(ROOT, directory)).map((name) => join(directory, name)),
+  ),
+  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => join('docs', name)),
+  ...readdirSync(join(ROOT, 'found')).map((name) => join('found', name, 'README.md')),
+].filter((page) => page.endsWith('.md') && existsSync(join(ROOT, page)));
 
 /** A page without its code, in which brackets and number signs mean something else. */
 function proseOf(page: string): string {

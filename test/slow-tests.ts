@@ -11,6 +11,7 @@ const SLOW = [
   'test/cli/',
   'test/worlds/compose/',
   'test/worlds/conformance/',
+  'test/docs/pages',
   'test/examples.test.ts',
   'test/worlds/local/',
   'test/report/browser/chromium/',

@@ -1,4 +1,4 @@
-// Tests a service. Yours takes the place of shop.mjs: a file that Node runs, and what it is asked over the network.
+// To test your own service, replace shop.mjs and the requests below.
 import { test } from 'momus/test';
 
 const reserve = async (seat, buyer) =>

@@ -19,7 +19,7 @@ function judge(operations: readonly string[]) {
 
 /** Rows of the table, by the names of the workloads: the checker of each. */
 const rows = new Map(
-  readFileSync(join(ROOT, 'docs/jepsen.md'), 'utf8')
+  readFileSync(join(ROOT, 'docs/jepsen-and-maelstrom.md'), 'utf8')
     .split('\n')
     .map((line) => line.slice(2).split(' | '))
     // The other table of the page has two columns.

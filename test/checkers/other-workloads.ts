@@ -31,7 +31,7 @@ const row = (value: number, time: string) => `{:val ${value} :sts ${time} :proc 
 const EARLY = '14804900000000000010000000001';
 const LATE = '14804900000000000010000000002';
 
-/** By the names in `docs/jepsen.md`. */
+/** By the names in `docs/jepsen-and-maelstrom.md`. */
 export const WORKLOADS: Readonly<Record<string, Workload>> = {
   'linearizable-register': {
     right: ['0 write [x 1]', '0 cas [x [1 2]]', '1 read [x nil] = [x 2]', '1 read [y nil]'],

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
+import { filesOf } from '../docs/page.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
 
@@ -12,11 +13,8 @@ beforeAll(async () => {
   folder = temporary('parts');
   mkdirSync(join(folder, 'node_modules'), { recursive: true });
   symlinkSync(ROOT, join(folder, 'node_modules/momus'));
-  const page = readFileSync(join(ROOT, 'docs/promises.md'), 'utf8');
-  for (const name of ['cart.mjs', 'storm.mjs', 'few.mjs']) {
-    const [, text = ''] = page.split(`\`\`\`js\n// ${name}\n`);
-    writeFileSync(join(folder, name), text.split('```')[0]!);
-  }
+  const files = filesOf('docs/invariants-and-models.md');
+  for (const name of ['cart.mjs', 'storm.mjs', 'few.mjs']) writeFileSync(join(folder, name), files[name]!);
 }, 300_000);
 
 const momus = (...args: readonly string[]) =>

@@ -25,7 +25,7 @@ test('every JavaScript and TypeScript block is a file that a command on its page
 
 test('different examples have different file names', () => {
   const first = new Map<string, string>();
-  const clashes = PAGES.flatMap((page) =>
+  const clashes = MANUAL.flatMap((page) =>
     Object.entries(filesOf(page)).flatMap(([file, content]) => {
       if (!first.has(file)) first.set(file, content);
       return first.get(file) === content ? [] : [`${page}: ${file}`];
@@ -79,10 +79,13 @@ test('the manual shows the files of `momus init` as they are written', () => {
 function unusedIn(blocks: readonly Block[]): Block[] {
   const files = new Map<string, Block>();
   const used = new Set<Block>();
+  const commands: string[] = [];
   for (const block of blocks) {
     if (block.file !== undefined) files.set(basename(block.file), block);
-    // A set also iterates over what is added meanwhile.
-    const texts = new Set(commandsOf(block).map(({ line }) => line));
+    const lines = commandsOf(block).map(({ line }) => line);
+    commands.push(...lines);
+    // A replay runs the files of an earlier command again. A set also iterates over what is added meanwhile.
+    const texts = new Set(lines.some((line) => line.includes('momus replay ')) ? commands : lines);
     for (const text of texts)
       for (const [name, file] of files) {
         if (!text.split(/[^\w.-]+/).includes(name)) continue;

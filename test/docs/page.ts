@@ -29,7 +29,7 @@ export const MANUAL: readonly string[] = readdirSync(join(ROOT, 'docs'))
   .map((name) => `docs/${name}`);
 
 /** The pages whose examples are tests. */
-export const PAGES: readonly string[] = ['README.md', ...MANUAL, /*SKILL*/];
+export const PAGES: readonly string[] = ['README.md', ...MANUAL, 'skills/momus/SKILL.md'];
 
 export function textOf(page: string): string {
   return readFileSync(join(ROOT, page), 'utf8');
@@ -42,7 +42,7 @@ export function blocksIn(text: string): Block[] {
       language,
       lines: code.split('\n').slice(0, -1),
       start: text.slice(0, index + comments.length).split('\n').length,
-      file: /^(?:\/\/|#) ([\w./-]+\.\w+)\n/.exec(code)?.[1],
+      file: /^(?:\/\/|#|;) ([\w./-]+\.\w+)\n/.exec(code)?.[1],
       directives: [...comments.matchAll(/<!--(.*?)-->/g)].map(([, directive = '']) => directive.trim()),
     }),
   );

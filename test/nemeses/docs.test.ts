@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { nemesisTables } from '../../catalogue/nemesis-tables.ts';
+import { tablesOn } from '../../catalogue/table-places.ts';
 import { nemeses } from '../../nemeses/registry.ts';
 import { readNemesisParameters } from '../../src/core/spec/nemesis-parameters.ts';
 import { parseNemeses } from '../../src/core/spec/nemesis-text.ts';
-import { formatDefault } from '../../src/core/world/parameters.ts';
-import { formatModel } from '../../src/core/world/system-model.ts';
-import { generatorOf, valuesOf } from './schedule.ts';
+import { generatorOf } from './schedule.ts';
 
-const page = readFileSync(new URL('../../docs/nemeses.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/workloads-and-nemeses.md', import.meta.url), 'utf8');
 
 /** The cells of the table rows below a heading, or above the first one. */
 function rowsUnder(heading: string): string[][] {
@@ -16,29 +16,8 @@ function rowsUnder(heading: string): string[][] {
   return [...section.matchAll(/^\| (.*) \|$/gm)].map(([, cells]) => cells!.split(' | '));
 }
 
-test('the page has each nemesis with what it does, needs and uses', () => {
-  for (const [name, nemesis] of Object.entries(nemeses)) {
-    const values = valuesOf(nemesis);
-    const uses =
-      name === 'swarm'
-        ? 'those of its members'
-        : [...nemesis.uses(values)].map((kind) => `\`${kind}\``).join(', ');
-    const needs = formatModel(nemesis.permits(values));
-    expect(page).toContain(`| [\`${name}\`](#${name}) | ${nemesis.about} | ${needs} | ${uses} |`);
-  }
-});
-
-test('the page has each parameter with its default and meaning, and no other', () => {
-  for (const [name, { parameters }] of Object.entries(nemeses)) {
-    const rows = rowsUnder(name);
-    const table = rows.slice(rows.findIndex(([head]) => head === 'parameter') + 1);
-    const declared = Object.entries(parameters).map(([key, p]) => [
-      `\`${key}\``,
-      `\`${formatDefault(p)}\``,
-      p.about,
-    ]);
-    expect(table, name).toEqual(declared);
-  }
+test('the page has the tables of all nemeses as they are declared (npm run docs -- pages)', () => {
+  expect(tablesOn(page, 'table of')).toEqual(nemesisTables());
 });
 
 test('the page explains each kind of partition, of disk trouble and of lies', () => {

@@ -44,12 +44,9 @@ test.each([
   expect(status).toBe(code);
 });
 
-test.each(['README.md', 'docs/install.md', 'docs/test-your-service.md'])(
-  '%s names these versions',
-  (page) => {
-    expect(textOf(page)).toContain(`Node ${NODE_VERSIONS}`);
-  },
-);
+test.each(['README.md', 'docs/getting-started.md'])('%s names these versions', (page) => {
+  expect(textOf(page)).toContain(`Node ${NODE_VERSIONS}`);
+});
 
 test('CI runs each of the major versions', () => {
   const tested = [TESTED_NODES.oldest, ...TESTED_NODES.others].map((version) => version.split('.')[0]);

@@ -24,6 +24,6 @@ test('the list of systems names each', () => {
 });
 
 test('the page of the workloads says what their data say; npm run pages writes it anew', () => {
-  expect(readFileSync(join(ROOT, 'docs/workloads.md'), 'utf8')).toBe(workloadsPage());
+  expect(readFileSync(join(ROOT, 'docs/systems/workloads.md'), 'utf8')).toBe(workloadsPage());
   for (const name of Object.keys(registry.workloads)) expect(workloadsPage()).toContain(`| \`${name}\` |`);
 });

@@ -1,3 +1,4 @@
+import { NEEDS } from '../docs/needs.ts';
 import {
   ARM64,
   CHECKOUT,
@@ -65,6 +66,11 @@ export const DECLARED: readonly Declaration[] = [
     name: /\.java/,
     needs: [program('javac', 'default-jdk-headless')],
   },
+  ...Object.entries(NEEDS).map(([need, needs]) => ({
+    path: 'test/docs/',
+    name: new RegExp(`\\(needs .*\\b${need}\\b`),
+    needs,
+  })),
   { path: 'test/histories/corpus.test.ts', needs: [CORPUS] },
   { path: 'test/histories/jsonl.test.ts', needs: [LINUX] },
   { path: 'test/worlds/local/', needs: LINUX_WORLD },

@@ -12,9 +12,13 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 /** First test of each kind of program: the file to run, its flags, and the page that explains more. */
 const FIRST = {
-  service: { run: 'shop.test.mjs', with: '', page: 'docs/promises.md' },
-  library: { run: 'notes.test.mjs', with: '', page: 'docs/test-a-library.md' },
-  algorithm: { run: 'register.mjs', with: '--nemesis partition --seed 1', page: 'docs/your-algorithm.md' },
+  service: { run: 'shop.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
+  library: { run: 'notes.test.mjs', with: '', page: 'docs/invariants-and-models.md' },
+  algorithm: {
+    run: 'register.mjs',
+    with: '--nemesis partition --seed 1',
+    page: 'docs/write-an-algorithm.md',
+  },
 } as const;
 
 /** The package; the compiled file lies one folder deeper than its source. */
@@ -50,6 +54,6 @@ function initCompose(file: string, dir: string, { out, err, momus, paint, paintE
   writeFileSync(test, firstTest(project, relative(folder, file).replaceAll(sep, '/')));
   out(`wrote ${test}\n`);
   out(`  ${paint.bold(`${momus} test ${quoted(`./${relative('', test)}`)}`)}`);
-  out(`\nmore about testing compose files: ${fileURLToPath(new URL('docs/compose.md', ROOT))}`);
+  out(`\nmore about testing compose files: ${fileURLToPath(new URL('docs/docker-compose.md', ROOT))}`);
   return EXIT.valid;
 }

@@ -211,7 +211,7 @@ export const SERVE = {
 export type ServeFlags = Typed<typeof SERVE>;
 
 export const SHOW = {
-  '--json': 'print the run record as JSON; see docs/for-agents.md',
+  '--json': 'print the run record as JSON; see docs/cli.md',
   ...STORE,
 } as const;
 export type ShowFlags = Typed<typeof SHOW>;

@@ -17,7 +17,7 @@ A campaign file:
 export function campaignCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('campaign'), CAMPAIGN)
     .description('Run many tests, from a campaign file or for every built-in system')
-    .argument('[file]', 'a campaign file (YAML); see docs/campaigns.md')
+    .argument('[file]', 'a campaign file (YAML); see docs/ci-and-campaigns.md')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: CampaignFlags) => {
       const { campaign } = await import('../commands/campaign.ts');

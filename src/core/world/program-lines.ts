@@ -2,7 +2,7 @@ import { propertyOf } from '../errors/property-of.ts';
 import type { NodeId } from '../faults/fault.ts';
 import type { Observation } from './world.ts';
 
-/** Names the file to which programs in any language write lines for their test (docs/any-language.md). */
+/** Names the file to which programs in any language write lines for their test (docs/databases-and-other-languages.md). */
 export const LINES_TO = 'MOMUS_OUTPUT';
 
 /** Names the file for the lines of Antithesis' SDKs, which are read as those are. */

@@ -139,5 +139,5 @@ export const SPEC_ROWS: Readonly<Record<string, readonly [readonly string[], rea
   'stdio messages': [echo(), ['line@stdio-node']],
   'linux programs': [system('./actors.mjs', 'linux'), ['always@actor']],
   'linux servers': [system('./servers.mjs', 'linux'), OF_SERVER],
-  'running servers': 'servers on remote hosts have no channel to the test; docs/unknown.md says so',
+  'running servers': 'servers on remote hosts have no channel to the test; docs/troubleshooting.md says so',
 };

@@ -4,22 +4,16 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { momus } from '../../cli/momus.ts';
 import { ROOT } from '../../source-files.ts';
-import { campaignOf } from './fake-executor.ts';
 
-const docs = readFileSync(join(ROOT, 'docs/campaigns.md'), 'utf8');
-const [campaign = '', compose = '', job = ''] = [...docs.matchAll(/```yaml\n([\s\S]*?)```/g)].map(
-  ([, text]) => text!,
-);
+const docs = readFileSync(join(ROOT, 'docs/ci-and-campaigns.md'), 'utf8');
+// The first two are a GitHub workflow and a campaign file, which test/docs runs.
+const [, , compose = '', job = ''] = [...docs.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text]) => text!);
 
 /** What follows the name of the program in a command line. */
 function argumentsIn(command: readonly string[]): readonly string[] {
   expect(command.slice(0, 2)).toEqual(['node', 'dist/src/cli/main.js']);
   return command.slice(2);
 }
-
-test('the campaign file of the docs is one', () => {
-  expect(campaignOf(campaign).cells).toHaveLength(6);
-});
 
 test('the commands of the compose file and of the Kubernetes job are ones that Momus knows', async () => {
   const { services } = parse(compose);

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
@@ -34,21 +34,6 @@ async function runVitest(name: string, source: string) {
   }[];
   return { exitCode, tests };
 }
-
-test('the example of the docs passes as it stands', async () => {
-  const docs = readFileSync(join(ROOT, 'docs/ci.md'), 'utf8');
-  const [, example] = /```ts\n([\s\S]*?)```/.exec(docs)!;
-  const { exitCode, tests } = await runVitest('example', example!);
-  expect(tests.flatMap(({ failureMessages }) => failureMessages)).toEqual([]);
-  expect(tests.map(({ title }) => title)).toEqual([
-    'abd is linearizable though the network splits (seed 1)',
-    'abd is linearizable though the network splits (seed 2)',
-    'abd is linearizable though the network splits (seed 3)',
-    'the bug shows, and is explained',
-    'a list of events will do',
-  ]);
-  expect(exitCode).toBe(0);
-});
 
 test('a simulation fails with the explanation, where its run is kept, and the command that repeats it', async () => {
   const { exitCode, tests } = await runVitest(

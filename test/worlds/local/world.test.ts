@@ -28,9 +28,9 @@ const hasEtcd = findProgram('etcd') !== null;
 const folder = mkdtempSync(join(tmpdir(), 'momus-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** The example of docs/your-server.md, as users have it. */
+/** The example of docs/add-a-server.md, as users have it. */
 function example(): string {
-  const text = readFileSync(join(ROOT, 'docs/your-server.md'), 'utf8');
+  const text = readFileSync(join(ROOT, 'docs/add-a-server.md'), 'utf8');
   const code = /```ts\n(.*?)```/s.exec(text)![1]!;
   const file = join(folder, 'my-system.ts');
   const momus = pathToFileURL(join(ROOT, 'dist/src/index.js')).href;

@@ -10,7 +10,7 @@ import { TOOLS } from './tools.ts';
 const MAX_TEXT = 30_000;
 
 const INSTRUCTIONS = `Momus tests programs under injected faults in virtual time, and reproduces every failure from its seed.
-Write a test as node_modules/momus/docs/for-agents.md says, run it with "test", read what failed with "show", look into it with "log", show with "confirm" that it happens in real time, and prove a fix with "replay".
+Write a test as node_modules/momus/skills/momus/SKILL.md says, run it with "test", read what failed with "show", look into it with "log", show with "confirm" that it happens in real time, and prove a fix with "replay".
 Only "valid" is a pass; "unknown" says what is missing.`;
 
 const MEANINGS: Readonly<Record<number, string>> = Object.fromEntries(

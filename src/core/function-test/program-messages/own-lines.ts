@@ -55,7 +55,7 @@ const KINDS = {
 /** Names of the fields by which lines are told apart. */
 export const KIND_FIELDS = Object.keys(KINDS) as readonly (keyof typeof KINDS)[];
 
-/** Reads a line of a certain kind, as `docs/any-language.md` describes it. Throws an error that says what is wrong with it. */
+/** Reads a line of a certain kind, as `docs/databases-and-other-languages.md` describes it. Throws an error that says what is wrong with it. */
 export function readOwnLine(kind: keyof typeof KINDS, line: object): Note | OperationLine {
   const parsed = KINDS[kind].safeParse(line);
   if (parsed.success) return parsed.data;

@@ -1,20 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
-import { ROOT } from '../../../source-files.ts';
+import { filesOf } from '../../../docs/page.ts';
 import { projectWith } from '../project-with.ts';
 
-/** The programs of docs/any-language.md, as users have them. */
-const PROGRAMS = Object.fromEntries(
-  [
-    ...readFileSync(join(ROOT, 'docs/any-language.md'), 'utf8').matchAll(
-      /^```\w+\n(?:\/\/|#) (\S+\.\w+)\n(.*?)^```$/gms,
-    ),
-  ].map(([, name, text]) => [name!, text!]),
-);
+const PROGRAMS = filesOf('docs/databases-and-other-languages.md');
 
 /** For each client its language, what builds it, and what runs it. */
 const CLIENTS = [

@@ -11,7 +11,7 @@ const support = await virtualSupport();
 const folder = mkdtempSync(join(tmpdir(), 'momus-behaviours-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What the virtual world does otherwise, and says so: docs/virtual.md has the list. */
+/** What the virtual world does otherwise, and says so: docs/platforms-and-limits.md has the list. */
 const REFUSED: Readonly<Record<string, string>> = {
   unix_datagrams: 'dgram=ok nobody=ENOENT nobody=ENOENT file=ECONNREFUSED seqpacket=EOPNOTSUPP',
   out_of_band: 'oob=EOPNOTSUPP poll=1 read=2 oob=EINVAL',

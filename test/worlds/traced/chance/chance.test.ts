@@ -128,6 +128,6 @@ test('the documentation lists each source, how it is closed, and what shows that
       (proof.isOfMachine ? 'open, it shows the real machine' : 'open, it makes two runs differ');
     return `| ${name} | ${closed} | ${opened || proof} |`;
   });
-  const documented = readFileSync('docs/virtual.md', 'utf8').split('\n');
+  const documented = readFileSync('catalogue/nondeterminism.md', 'utf8').split('\n');
   expect(documented.filter((line) => rows.includes(line))).toEqual(rows);
 });
