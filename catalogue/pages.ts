@@ -11,7 +11,7 @@ import { nemesisTables } from './nemesis-tables.ts';
 import { withTables } from './table-places.ts';
 import { workloadsPage } from './workloads-page.ts';
 
-/** `npm run pages [-- SYSTEM ...]`: writes the pages of these systems, or all, the list of them, of the workloads, and the lattices. */
+/** `npm run docs -- pages [SYSTEM ...]`: writes the pages of these systems, or all, the list of them, of the workloads, and the lattices. */
 
 const FOLDER = 'docs/systems';
 const PICTURES = `${FOLDER}/pictures`;

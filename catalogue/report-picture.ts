@@ -6,7 +6,7 @@ import { newRun } from '../src/run/page/new-run.ts';
 import { registry } from '../src/run/registry.ts';
 
 /**
- * `npm run picture`: takes the picture of a report that stands in the README. It wants Chromium, and looks as it should where Inter and
+ * `npm run docs -- picture`: takes the picture of a report that stands in the README. It wants Chromium, and looks as it should where Inter and
  * JetBrains Mono are installed (`apt-get install chromium fonts-inter fonts-jetbrains-mono`).
  */
 

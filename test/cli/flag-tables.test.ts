@@ -13,7 +13,7 @@ const program = await programFor([], { ...silent, watched: false, momus: 'momus'
 const onPage = tablesOn(readFileSync(join(ROOT, 'docs/cli.md'), 'utf8'), 'flags of momus');
 
 test.each([...flagTables(program)])(
-  'docs/cli.md lists the flags of momus %s as they are declared; npm run flags writes them',
+  'docs/cli.md lists the flags of momus %s as they are declared; npm run docs -- flags writes them',
   (command, table) => {
     expect(onPage.get(command)?.split('\n')).toEqual(table.split('\n'));
   },

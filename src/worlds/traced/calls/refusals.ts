@@ -4,7 +4,7 @@ import { CALL_NAMES } from '../trace/calls.ts';
 import type { Handler } from './handler.ts';
 
 /**
- * Ways to refuse a call, which `docs/platforms-and-limits.md` lists (`npm run refusals`):
+ * Ways to refuse a call, which `docs/platforms-and-limits.md` lists (`npm run docs -- refusals`):
  *
  * - `missed`: some programs don't work without it, so the verdict names it;
  * - `unknown`: as by a kernel from before the call, so that programs do without;
