@@ -6,7 +6,7 @@ import type { Anomaly, Verdict } from '../checker.ts';
 const DIAGNOSIS = /^it (ended because .+ is not supported in (virtual time|the simulator))$/;
 
 /** The exception that the simulator throws for a Node.js API that it does not support. */
-const EXCEPTION = /can't be used in a simulation; programs on hosts have it in the virtual world/;
+const EXCEPTION = /can't be used in a simulation; programs on hosts have it /;
 
 /** Errors of a program whose peer has gone. */
 const LOST_PEER =
