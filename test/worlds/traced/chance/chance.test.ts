@@ -125,7 +125,7 @@ test('the documentation lists each source, how it is closed, and what shows that
   const rows = SOURCES.map(({ name, closed, proof }) => {
     const opened =
       typeof proof !== 'string' &&
-      (proof.isOfMachine ? 'open, it shows the real machine' : 'open, it makes two runs differ');
+      (proof.isOfMachine ? 'if open, real values are visible' : 'if open, two runs differ');
     return `| ${name} | ${closed} | ${opened || proof} |`;
   });
   const documented = readFileSync('catalogue/nondeterminism.md', 'utf8').split('\n');
