@@ -19,7 +19,8 @@ const REAL = [
 const PROGRAMS = ['test/worlds/node/**/*.test.ts'];
 
 const SHARED = {
-  pool: 'threads',
+  // V8 writes the coverage of a process, but not that of a terminated thread.
+  pool: process.env.NODE_V8_COVERAGE ? 'forks' : 'threads',
   isolate: false,
   // Only what hangs is to be ended: on a busy machine a test takes many times as long as on a quiet one.
   testTimeout: 180_000,

@@ -1,6 +1,7 @@
 // Makes a fresh or updated checkout ready to run: dependencies, then the build, each only when it is out of date.
 // --build builds anew, for packages. --prepare only builds: npm calls it after an installation in the checkout, and before it packs a copy for
 // a project that depends on the repository.
+// --unbundled leaves each module in a file of its own, for coverage.
 // No package may be imported here, because none is installed yet.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -36,9 +37,10 @@ if (anew || modified(BUILT) < newestSource()) {
   if (anew) rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
   for (const path of [...orphans(), COMMIT]) rmSync(path, { force: true });
   run(process.execPath, [TYPESCRIPT, '-p', 'tsconfig.build.json']);
-  run(process.execPath, ['scripts/build-packs.mjs']);
+  const isBundled = !process.argv.includes('--unbundled');
+  if (isBundled) run(process.execPath, ['scripts/build-packs.mjs']);
   run(process.execPath, ['scripts/build-page.mjs']);
-  run(process.execPath, ['scripts/build-check.mjs']);
+  if (isBundled) run(process.execPath, ['scripts/build-check.mjs']);
   writeFileSync(join(ROOT, BUILT), '');
 }
 
