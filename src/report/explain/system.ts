@@ -1,3 +1,4 @@
+import { quoted } from '../../core/spec/quoted.ts';
 import { GUARANTEES } from '../../core/world/guarantee.ts';
 import { LIVENESS, promisesInTime } from '../../core/world/liveness.ts';
 import { formatDuration } from '../../core/world/nanos.ts';
@@ -6,12 +7,12 @@ import type { Bug, System } from '../../core/world/system.ts';
 import { MODEL_TERMS } from '../../core/world/system-model.ts';
 import type { Block, Explanation, Section } from './explanation.ts';
 
-/** Explains a system: how it works, its promises and system model, and its seeded bugs. */
-export function explainSystem(system: System): Explanation {
+/** Explains a system: how it works, its guarantees and system model, and its seeded bugs. `argument`: its name or file on the command line. */
+export function explainSystem(system: System, argument = system.name): Explanation {
   const { name, about, lecture, how, sources, assumes, guarantees, bugs, parameters } = system;
   return {
     name,
-    kind: `system, lecture: ${lecture}`,
+    kind: argument === name ? `system, lecture: ${lecture}` : 'system',
     about,
     sections: [
       // A user's system need not say how it works or cite sources.
@@ -41,7 +42,7 @@ export function explainSystem(system: System): Explanation {
         heading: 'Commands',
         blocks: [
           {
-            commands: commandsFor(system),
+            commands: commandsFor({ ...system, name: quoted(argument) }),
           },
         ],
       },

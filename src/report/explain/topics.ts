@@ -30,7 +30,7 @@ export function topicsOf({ systems, functionTests = {} }: Registry & Partial<Tes
   const add = (name: string, explain: () => Explanation): void => {
     topics.set(name, [...(topics.get(name) ?? []), explain]);
   };
-  for (const [name, system] of Object.entries(systems)) add(name, () => explainSystem(system));
+  for (const [name, system] of Object.entries(systems)) add(name, () => explainSystem(system, name));
   for (const [path, tests] of Object.entries(functionTests)) add(path, () => explainTestFile(path, tests));
   for (const system of Object.values(systems)) {
     for (const bug of Object.keys(system.bugs)) add(bug, () => explainBug(system, bug));
