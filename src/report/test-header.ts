@@ -1,3 +1,4 @@
+import { worldName } from '../core/spec/auto-world.ts';
 import type { ResolvedSpec } from '../core/spec/resolve.ts';
 import { shortNemesis, shortWorkload } from '../core/spec/short-form.ts';
 import { counted, grouped } from '../core/text/counts.ts';
@@ -13,8 +14,7 @@ export function testHeader(resolved: ResolvedSpec, seeds: string, { paint, width
   const semantics =
     (spec.semantics ?? NEWEST_SEMANTICS) < NEWEST_SEMANTICS ? [`semantics ${spec.semantics}`] : [];
   if (resolved.kind === 'function') {
-    const where = spec.world === 'sim' ? [] : [`${spec.world} world`];
-    const details = [spec.workload, ...where, seeds, ...semantics, ...sabotage];
+    const details = [spec.workload, `${worldName(spec)} world`, seeds, ...semantics, ...sabotage];
     return `${paint.bold(nameText(spec.system))}\n${wrapBetween(details.map(nameText), width)}`;
   }
   const bugs = spec.bugs.length === 0 ? '' : ` with ${spec.bugs.join(' and ')}`;

@@ -70,6 +70,7 @@ test('spec files tell auto from sim, and JSON output calls both sim', async () =
   expect(specOf(sim.run)).toContain('world: sim\n');
   expect(auto.spec).toEqual(sim.spec);
   expect(JSON.parse((await momus('replay', auto.run, '--json')).text)).toMatchObject({ same: true });
+  expect((await momus('replay', auto.run)).text).toContain('plain · auto world · seed');
 });
 
 test('an error message that enters the history keeps its wording under the older semantics', async () => {
