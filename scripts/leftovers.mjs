@@ -66,6 +66,7 @@ try {
     const ended = await run(end, after);
     if (ended.code === 64) throw new Error(`momus refuses the run:\n${ended.printed}`);
     const cleaned = end === 'SIGKILL' ? `, cleaned in ${clean()} ms` : '';
+    await temporaryFilesGone();
     tell(i, `${end} after ${after} ms`, ended, cleaned);
   }
 } finally {
@@ -77,6 +78,7 @@ process.exitCode = found === 0 ? 0 : 1;
 /** How long an undisturbed run takes, ms. */
 async function wholeRun() {
   const whole = await run(undefined, Number.POSITIVE_INFINITY);
+  await temporaryFilesGone();
   tell(0, 'to its end', whole);
   if ([0, 1, 2].includes(whole.code)) return whole.took;
   throw new Error(`a whole run ends with ${whole.code}:\n${whole.printed}`);
@@ -100,6 +102,12 @@ async function run(end, after) {
   clearTimeout(timer);
   clearTimeout(hung);
   return { code: signal ?? code, took: Date.now() - began, printed };
+}
+
+/** Waits for the processes that remove temporary directories after Momus has ended. */
+async function temporaryFilesGone() {
+  for (const began = Date.now(); entries(temporary).length > 0 && Date.now() - began < PATIENCE; )
+    await sleep(100);
 }
 
 /** Has the doctor clean up; gives how long that took, ms. */

@@ -52,7 +52,9 @@ test('every system of the catalogue says how it works and what it follows', () =
 });
 
 test("the commands for a user's system name its file, and no lecture", () => {
-  const [explain] = topicsOf({ ...registry, systems: { './my raft.mjs': registry.systems.raft! } }).get('./my raft.mjs')!;
+  const [explain] = topicsOf({ ...registry, systems: { './my raft.mjs': registry.systems.raft! } }).get(
+    './my raft.mjs',
+  )!;
   const text = explanationText(explain!(), STYLE, 'momus');
   expect(text).toContain("momus test './my raft.mjs' --runs 20");
   expect(text).toContain('raft (system)');

@@ -1,18 +1,14 @@
-import { spawn } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree } from '../../core/runtime/remove.ts';
-
-/** Removes a folder once this process is gone, however it ended: then the pipe that is its input closes. */
-const CLEAN_UP = 'cat >/dev/null; sleep 0.1; chmod -R u+rwX "$0"; rm -rf "$0"';
+import { temporaryDirectory } from '../../core/runtime/temporary-directory.ts';
 
 let root: string | null = null;
 let runs = 0;
 
 /** A new folder for the files of one run. Nothing of it stays behind, even if this process is killed. */
 export function newRunFolder(): string {
-  root ??= newRoot();
+  root ??= temporaryDirectory('momus-').path;
   // All names have the same length, since programs may see their paths.
   const folder = join(root, String(++runs).padStart(6, '0'));
   mkdirSync(folder);
@@ -33,17 +29,4 @@ function allowChanges(folder: string): void {
   chmodSync(folder, 0o700);
   for (const entry of readdirSync(folder, { withFileTypes: true }))
     if (entry.isDirectory()) allowChanges(join(folder, entry.name));
-}
-
-function newRoot(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'momus-'));
-  const cleaner = spawn('/bin/sh', ['-c', CLEAN_UP, folder], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-  });
-  // Windows has no such shell, and `momus check -` keeps its copy here too.
-  cleaner.on('error', () => {}).unref();
-  // An open pipe alone would keep this process alive.
-  (cleaner.stdin as unknown as { unref(): void }).unref();
-  return folder;
 }

@@ -1,15 +1,14 @@
-import { chmodSync, closeSync, mkdtempSync, openSync, readSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeTree } from '../../runtime/remove.ts';
+import { temporaryDirectory } from '../../runtime/temporary-directory.ts';
 import { JsonLines } from '../../text/json-lines.ts';
 
 const CHUNK = 64 * 1024;
 
 /** A temporary file to which real processes append lines for their test. */
 export class LineInbox {
-  private readonly folder = mkdtempSync(join(tmpdir(), 'momus-lines-'));
-  readonly file = join(this.folder, 'lines');
+  private readonly directory = temporaryDirectory('momus-lines-');
+  readonly file = join(this.directory.path, 'lines');
   private readonly descriptor = openSync(this.file, 'ax+');
   private readonly lines = new JsonLines();
   private readonly chunk = Buffer.alloc(CHUNK);
@@ -17,7 +16,7 @@ export class LineInbox {
 
   constructor() {
     // Servers may run as other users.
-    chmodSync(this.folder, 0o711);
+    chmodSync(this.directory.path, 0o711);
     chmodSync(this.file, 0o666);
   }
 
@@ -34,6 +33,6 @@ export class LineInbox {
 
   close(): void {
     closeSync(this.descriptor);
-    removeTree(this.folder);
+    this.directory.remove();
   }
 }

@@ -1,0 +1,34 @@
+import { spawn } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { removeTree } from './remove.ts';
+
+/** Waits until its stdin closes, which happens however this process ends, and then removes the directory. */
+const CLEANER = 'read -r _; sleep 0.1; chmod -R u+rwX "$0"; rm -rf "$0"';
+
+export interface TemporaryDirectory {
+  readonly path: string;
+  /** Removes the directory now. */
+  remove(): void;
+}
+
+/** Creates a directory that does not outlive this process, even after SIGKILL. */
+export function temporaryDirectory(prefix: string): TemporaryDirectory {
+  const path = mkdtempSync(join(tmpdir(), prefix));
+  const cleaner = spawn('/bin/sh', ['-c', CLEANER, path], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  });
+  // Windows has no such shell.
+  cleaner.on('error', () => {}).unref();
+  // An open pipe alone would keep this process alive.
+  (cleaner.stdin as unknown as { unref(): void }).unref();
+  return {
+    path,
+    remove() {
+      removeTree(path);
+      if (cleaner.pid !== undefined) cleaner.kill('SIGKILL');
+    },
+  };
+}
