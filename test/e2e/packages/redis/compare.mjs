@@ -2,6 +2,7 @@
 // that is not known.
 import { spawn } from 'node:child_process';
 import { createServer } from 'node:net';
+import { fileURLToPath } from 'node:url';
 import { SEQUENCES } from './commands.mjs';
 import { Connection } from './connection.mjs';
 
@@ -27,6 +28,10 @@ async function freePort() {
 async function started(command, ...args) {
   const port = await freePort();
   const child = spawn(command, [...args, '--port', port], { stdio: ['ignore', 'ignore', 'inherit'] });
+  child.once('exit', (code) => {
+    if (!child.killed) throw new Error(`${command} exited with ${code}`);
+  });
+  process.once('exit', () => child.kill());
   return { child, connect: () => Connection.to(port) };
 }
 
@@ -45,7 +50,7 @@ const program = new URL(
   import.meta.url,
 );
 const real = await started('redis-server', '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no');
-const simulated = await started(process.execPath, program.pathname);
+const simulated = await started(process.execPath, fileURLToPath(program));
 let differences = 0;
 for (const sequence of SEQUENCES) {
   const [expected, got] = await Promise.all([answersOf(real, sequence), answersOf(simulated, sequence)]);
