@@ -102,7 +102,8 @@ describe.skipIf(support !== true)(`the linux world (${why})`, () => {
     expect(told.map(({ value }) => value)).toContain('killed');
     const up = events.findIndex(started);
     const refused = events.findIndex(({ error }) => error === 'connection-refused');
-    expect(refused).toBeGreaterThan(events.indexOf(told[0]!));
+    // A client may notice the kill before the nemesis has recorded its completion.
+    expect(refused).toBeGreaterThan(events.findIndex(({ f }) => f === 'process/kill'));
     expect(refused).toBeLessThan(up);
     expect(events.findLastIndex(({ type }) => type === 'ok')).toBeGreaterThan(up);
   });
