@@ -4,7 +4,7 @@ import { processTerminal } from '../src/cli/terminal/terminal.ts';
 import { flagTables } from './flag-tables.ts';
 import { withTables } from './table-places.ts';
 
-/** `npm run docs -- flags`: writes the tables of docs/cli.md anew from the flags that the commands declare. */
+/** `npm run docs -- flags`: writes the tables of docs/cli.md from the flags that the commands declare. */
 
 const PAGE = 'docs/cli.md';
 

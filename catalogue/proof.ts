@@ -10,7 +10,7 @@ import { Store } from '../src/store/store.ts';
 import { proofPage } from './proof-page.ts';
 import { prove, type SystemProof } from './prove.ts';
 
-/** `npm run docs -- proof [SYSTEM ...] [--seeds 2000] [--time-limit 30s]`: proves these systems, or all, anew, and writes the page. */
+/** `npm run docs -- proof [SYSTEM ...] [--seeds 2000] [--time-limit 30s]`: tests these systems, or all, and writes the page. */
 
 const DATA = 'catalogue/proof.json';
 const PAGE = 'catalogue/proof.md';

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { refusalTable } from './refusals.ts';
 import { withTables } from './table-places.ts';
 
-/** `npm run docs -- refusals`: writes the table of refused system calls in docs/platforms-and-limits.md anew from their handlers. */
+/** `npm run docs -- refusals`: writes the table of refused system calls in docs/platforms-and-limits.md from their handlers. */
 
 const PAGE = 'docs/platforms-and-limits.md';
 

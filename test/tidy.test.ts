@@ -73,8 +73,8 @@ const BANNED: readonly (readonly [call: RegExp, instead: string])[] = [
 const EXEMPT: Readonly<Record<string, string>> = {
   'src/worlds/sim/guard/clocks.ts': 'takes the real clocks away, so it names them',
   'src/worlds/sim/guard/timers.ts': 'takes the real timers away',
-  'src/worlds/sim/guard/guard-thread.ts': 'takes real chance away',
-  'src/worlds/sim/guard/seeded-crypto.ts': 'puts chance from the seed in the place of the real one',
+  'src/worlds/sim/guard/guard-thread.ts': 'removes the real sources of randomness',
+  'src/worlds/sim/guard/seeded-crypto.ts': 'replaces real randomness with seeded randomness',
 };
 
 /** How a doc comment must not begin. */
@@ -143,7 +143,7 @@ test('each directory with a rule imports only what the rule lists', () => {
   expect(wrong).toEqual([]);
 });
 
-test('nothing on the path of a simulated run asks the real world for time, chance or timers', () => {
+test('nothing on the path of a simulated run uses real clocks, randomness or timers', () => {
   const wrong = SOURCES.filter(({ path }) => isIn(path, ...DETERMINISTIC) && !(path in EXEMPT)).flatMap(
     ({ path, code }) =>
       BANNED.filter(([call]) => call.test(code)).map(

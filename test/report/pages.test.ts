@@ -10,7 +10,7 @@ import { ROOT } from '../source-files.ts';
 
 const SIMULATED = Object.values(registry.systems).filter((system) => worldsOf(system)[0] === 'sim');
 
-test('the page of every simulated system says what its data say; npm run docs -- pages writes it anew', () => {
+test('the page of every simulated system says what its data say; npm run docs -- pages regenerates it', () => {
   const old = SIMULATED.filter((system) => {
     const page = readFileSync(join(ROOT, `docs/systems/${system.name}.md`), 'utf8');
     return !page.startsWith(explanationPage(explainSystem(system)));
@@ -23,7 +23,7 @@ test('the list of systems names each', () => {
   expect(SIMULATED.filter(({ name }) => !list.includes(`](${name}.md)`))).toEqual([]);
 });
 
-test('the page of the workloads says what their data say; npm run docs -- pages writes it anew', () => {
+test('the page of the workloads says what their data say; npm run docs -- pages regenerates it', () => {
   expect(readFileSync(join(ROOT, 'docs/systems/workloads.md'), 'utf8')).toBe(workloadsPage());
   for (const name of Object.keys(registry.workloads)) expect(workloadsPage()).toContain(`| \`${name}\` |`);
 });

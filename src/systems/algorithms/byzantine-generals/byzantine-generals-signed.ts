@@ -11,7 +11,7 @@ export const byzantineGeneralsSigned: System = {
   about: 'the Byzantine generals with signed messages, SM(m): three of them are enough, one a traitor',
   lecture: 'models',
   how: [
-    'The commander signs his order. A general who receives a new, properly signed order adds his own signature and passes it on to all who have not signed. After as many rounds as there may be traitors and one more, whoever knows of exactly one order obeys it; who knows of two, or none, retreats.',
+    'The commander signs his order. A general who receives a new, properly signed order adds his own signature and passes it on to all who have not signed. After as many rounds as there may be traitors and one more, a general who knows of exactly one order obeys it; who knows of two, or none, retreats.',
     'A traitor can keep a message to himself, but can not change what a loyal general has signed. Two different orders with the signature of the commander prove him a traitor, and every loyal general sees that proof in time: an order that arrives in the last round has passed a loyal one before.',
   ],
   sources: [

@@ -22,7 +22,7 @@ export const faultTolerant2pc: System = {
   lecture: 'replica consistency',
   how: [
     'The coordinator only asks for votes. Each shard broadcasts its vote in total order, so all nodes count the same votes in the same order and come to the same decision: commit once every participant has said yes, abort with the first no.',
-    'Whoever waits too long for a vote broadcasts a no on behalf of the silent node. Only the first delivered vote for each node counts: if its own yes came first, the suspicion changes nothing; if not, everybody aborts alike.',
+    'A node that waits too long for a vote broadcasts a no on behalf of the silent node. Only the first delivered vote for each node counts: if its own yes came first, the suspicion changes nothing; if not, everybody aborts alike.',
     'The broadcast is that of state-machine-replication, which keeps nothing on disk: so a node that crashes does not come back.',
   ],
   sources: [
@@ -36,11 +36,13 @@ export const faultTolerant2pc: System = {
     liveness: [
       {
         property: 'progress',
-        given: 'a majority can communicate within the failure detector timeout, whoever else has crashed',
+        given:
+          'a majority can communicate within the failure detector timeout, even if all others have crashed',
       },
       {
         property: 'non-blocking',
-        given: 'a majority can communicate within the failure detector timeout, whoever else has crashed',
+        given:
+          'a majority can communicate within the failure detector timeout, even if all others have crashed',
       },
     ],
   },

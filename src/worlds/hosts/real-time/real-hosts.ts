@@ -194,7 +194,7 @@ export class RealHosts implements Hosts {
       now: () => provider.now(),
       after: (delay, wake) => timers.after(delay, wake),
       client() {
-        throw new Error('a test that is a function has its own clients');
+        throw new Error('a function test has its own clients');
       },
       primaries: () => [],
       inject: (fault) => orFail(provider.inject(fault)),

@@ -266,7 +266,7 @@ export class VirtualHosts implements Hosts {
     return worldOf(this.sim, {
       nodes: this.names.filter((name) => name !== TESTER),
       client() {
-        throw new Error('a test that is a function has its own clients');
+        throw new Error('a function test has its own clients');
       },
     });
   }
