@@ -17,6 +17,8 @@ export interface Semantics {
   readonly separateKernels: boolean;
   /** The traced nodes of a spec test lack the environment variables that name the file for assertions (`LINE_VARIABLES`). */
   readonly omitsLineVariables: boolean;
+  /** A power loss keeps a prefix of the unsynced writes, writes through mmap are durable at once, and a failed fsync loses nothing. */
+  readonly forgivingDisk: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -37,6 +39,7 @@ export const NEWEST: Semantics = {
   ignoresShell: false,
   separateKernels: false,
   omitsLineVariables: false,
+  forgivingDisk: false,
   wording: [],
 };
 
@@ -70,6 +73,10 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
         'here all are simulated: leave out --world sim, or take --world virtual',
       ],
     ],
+  }),
+  // Version 2.
+  () => ({
+    forgivingDisk: true,
   }),
 ];
 
