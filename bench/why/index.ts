@@ -1,67 +1,74 @@
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Fault } from '../../src/core/faults/fault.ts';
-import { inSeconds, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
-import { table } from '../../src/report/layout.ts';
-import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { RunPool } from '../../src/run/pool/run-pool.ts';
-import { findTurn } from '../../src/run/why/search.ts';
-import { Turns } from '../../src/run/why/turns.ts';
-import { firstFailing, MAX_SEEDS } from '../first-failing.ts';
-import { CAUSES, type Cause } from './causes.ts';
+import { CAUSES } from './causes.ts';
+import { measureFound } from './found.ts';
+import { FOUND_CAUSES } from './found-causes.ts';
+import type { Measurement } from './measurement.ts';
+import { measureSeeded } from './seeded.ts';
 
 /**
- * `npm run bench -- why [SYSTEM ...] [--threads 1]`: how often `momus why` names the cause of a seeded bug, by what was written down of it before (`causes.ts`).
- * Each bug runs with the workload and nemeses that bring it out, for 20 s, under the first seed that fails.
+ * `npm run bench -- why [seeded | found | SYSTEM | CASE ...] [--threads 1] [--minutes 10] [--results FILE] [--fresh]`: how often the verdict and `momus why`
+ * name the cause of a bug, by model-labelled causes (`causes.ts`, `found-causes.ts`). Each result is appended to a file, and the next call resumes from there.
  */
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { threads: { type: 'string' } },
+  options: {
+    threads: { type: 'string' },
+    minutes: { type: 'string', default: 'Infinity' },
+    results: { type: 'string', default: '.momus/bench/why.jsonl' },
+    fresh: { type: 'boolean', default: false },
+  },
 });
 const pool = new RunPool(values.threads === undefined ? {} : { threads: Number(values.threads) });
-const rows = [['system', 'bug', 'cause', 'answer', 'futures', '']];
-let right = 0;
-for (const [system, bugs] of Object.entries(CAUSES)) {
-  if (positionals.length > 0 && !positionals.includes(system)) continue;
-  for (const [bug, cause] of Object.entries(bugs)) {
-    const failing = await firstFailing(pool, system, bug, 20 * SECOND);
-    if (failing === undefined) {
-      rows.push([system, bug, `not found in ${MAX_SEEDS} runs of 20 s`]);
-      continue;
-    }
-    const turns = new Turns();
-    const { outcome, history } = await runSpec(failing, { onHappening: turns.listen, states: true });
-    const found = await findTurn(outcome, history, turns, { pool });
-    const faults = turns
-      .until(Number.POSITIVE_INFINITY, 0)
-      .flatMap(({ happening }) => (happening.what === 'fault' ? [happening] : []));
-    const at = indexOfCause(cause, faults, found.violation.complete);
-    const named = found.answer === 'moment' ? faultsUntil(found.event!.time) : Number.NaN;
-    // Where no such fault had struck before, ordinary chance was enough.
-    const isRight = at < 0 ? found.answer === 'always' : Math.abs(named - (at + 1)) <= 1;
-    if (isRight) right++;
-    const answer =
-      found.answer === 'moment' ? `${inSeconds(found.event!.time)} ${found.event!.text}` : found.answer;
-    const truth = at < 0 ? 'always' : `${inSeconds(faults[at]!.time)} ${faults[at]!.fault.kind}`;
-    rows.push([system, bug, truth, answer, String(found.runs), isRight ? '✓' : '✗']);
-    console.log(rows.at(-1)!.join('  '));
+const bugs = [
+  ...Object.entries(CAUSES).flatMap(([system, causes]) =>
+    Object.entries(causes).map(([bug, cause]) => ({
+      name: `seeded/${system}/${bug}`,
+      measure: () => measureSeeded(system, bug, cause, pool),
+    })),
+  ),
+  ...Object.entries(FOUND_CAUSES).map(([name, cause]) => ({
+    name: `found/${name}`,
+    measure: async () => measureFound(name, cause),
+  })),
+].filter(
+  ({ name }) => positionals.length === 0 || name.split('/').some((part) => positionals.includes(part)),
+);
 
-    function faultsUntil(time: Nanos): number {
-      return faults.filter((fault) => fault.time <= time).length;
-    }
-  }
+if (values.fresh) rmSync(values.results, { force: true });
+mkdirSync(dirname(values.results), { recursive: true });
+const results = readResults(values.results);
+const deadline = performance.now() + 60_000 * Number(values.minutes);
+for (const { name, measure } of bugs) {
+  if (results.has(name) || performance.now() > deadline) continue;
+  const result = { name, ...(await measure()) };
+  results.set(name, result);
+  appendFileSync(values.results, `${JSON.stringify(result)}\n`);
+  const { cause = 'not found', answer = '', runs = '', isNamed } = result;
+  console.log([isNamed ? '✓' : '✗', name, cause, answer, runs].join('  '));
 }
 await pool.close();
-console.log(`\n${table(rows)}\n\n${right} of ${rows.length - 1} within one fault of the cause (aim: 80 %)`);
 
-/** The place of the cause among the faults of a run; -1 where there is none. */
-function indexOfCause(
-  cause: Cause,
-  faults: readonly { readonly time: Nanos; readonly fault: Fault }[],
-  complete: Nanos,
-): number {
-  if (cause === 'always') return -1;
-  if ('last' in cause)
-    return faults.findLastIndex(({ fault, time }) => cause.last.includes(fault.kind) && time <= complete);
-  return faults.findIndex(({ fault, time }) => cause.next.includes(fault.kind) && time > complete);
+for (const group of ['seeded', 'found']) {
+  const asked = bugs.filter(({ name }) => name.startsWith(`${group}/`));
+  if (asked.length === 0) continue;
+  const done = asked.flatMap(({ name }) => results.get(name) ?? []);
+  const share = (field: 'isInVerdict' | 'isNamed' | 'isOfKind') =>
+    `${done.filter((one) => one[field]).length} of ${done.filter((one) => one[field] !== undefined).length}`;
+  console.log(
+    `\n${group}: ${done.length} of ${asked.length} tried, ${done.filter(({ cause }) => cause === undefined).length} of them not found`,
+  );
+  console.log(`  the verdict lists the fault: ${share('isInVerdict')} that need one (aim: 80 %)`);
+  console.log(
+    `  why names the cause: ${share('isNamed')} (aim: 90 %); the right kind of cause: ${share('isOfKind')}`,
+  );
+}
+
+function readResults(file: string): Map<string, Measurement> {
+  // A line without its end was cut short.
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+  return new Map(lines.map((line) => JSON.parse(line) as Measurement).map((one) => [one.name, one]));
 }

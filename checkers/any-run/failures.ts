@@ -1,6 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
 import type { Anomaly, Checker, Verdict } from '../checker.ts';
+import { operationsAbout } from '../history/subjects.ts';
 import { type Explanation, explained } from './explained.ts';
 
 /** The function that records the exception of a function test. */
@@ -50,7 +51,9 @@ function checkFailures(history: History, ofCheckers: boolean): Verdict {
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.fName(i) !== FAILED) continue;
     const value = (history.value(i) ?? {}) as FailedValue;
-    if (value.checker === undefined || ofCheckers) anomalies.push(anomalyOf(value, history.error(i), i));
+    if (value.checker !== undefined && !ofCheckers) continue;
+    const about = value.checker === undefined ? operationsAbout(history, i) : [];
+    anomalies.push(anomalyOf(value, history.error(i), [...about, i]));
   }
   return {
     checker: 'failures',
@@ -61,13 +64,13 @@ function checkFailures(history: History, ofCheckers: boolean): Verdict {
   };
 }
 
-function anomalyOf(value: FailedValue, error = 'an unknown error', index: number): Anomaly {
+function anomalyOf(value: FailedValue, error = 'an unknown error', ops: readonly number[]): Anomaly {
   const { at, stack = [], message } = value;
   const [first = error, ...more] = message?.trimStart().split('\n') ?? [];
   return {
     kind: 'failed',
     message: at ? `${explained(first.replace(/:$/, ''), value)} at ${at}` : explained(first, value),
-    ops: [index],
+    ops,
     stack: [...more, ...stack.map((frame) => `at ${frame}`)],
   };
 }

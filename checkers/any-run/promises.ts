@@ -3,6 +3,7 @@ import { INVOKE, NEMESIS, type Op } from '../../histories/op.ts';
 import { laidOut } from '../../histories/text/laid-out.ts';
 import type { Anomaly, Checker, OnlineChecker, Verdict } from '../checker.ts';
 import { formatTime } from '../history/describe.ts';
+import { operationsAbout } from '../history/subjects.ts';
 
 /** The function that records a promise of a function test. */
 export const PROMISE = 'promise';
@@ -76,9 +77,10 @@ function checkPromises(history: History): Verdict {
       const anomaly = anomalyOf(said, { index: i, time, node: history.node(i) });
       const since = said.heldBefore === undefined ? (held.get(name) ?? 0) : time - said.heldBefore;
       const isOfMoments = promise === 'always';
-      anomalies.push(
-        isOfMoments ? { ...anomaly, since, ops: [...operationsFrom(history, since, i), i] } : anomaly,
-      );
+      // A final check has never held, so the latest operations have nothing to do with it.
+      const about = isOfMoments && since > 0 ? [] : operationsAbout(history, i);
+      const ops = about.length > 0 || !isOfMoments ? about : operationsFrom(history, since, i);
+      anomalies.push({ ...anomaly, ...(isOfMoments && { since }), ops: [...ops, i] });
     } else if (said.held) held.set(name, time);
   }
   return {

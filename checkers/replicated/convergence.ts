@@ -20,7 +20,7 @@ import { phrase } from '../history/phrase.ts';
  *
  * Once the nemesis has healed everything (function `heal`) and the last update has completed, the last read
  * from each node must agree (*unconverged*); the value must have been written (*thin-air*); a value must be
- * there, and each acknowledged element, if any update was acknowledged (*missing*); and the write that won
+ * there, and each acknowledged element, if any update was acknowledged (*missing*, or *lost* if no node has it); and the write that won
  * must not be causally before an acknowledged one (*lost-update*). The time from the healing to the moment
  * after which all reads agree is reported.
  */
@@ -43,6 +43,8 @@ interface Subject {
   readonly key: Key | undefined;
   readonly ops: readonly Operation[];
   readonly finals: FinalReads;
+  /** Whether every node that still exists has a final read, so that a value that all of them lack is gone. */
+  readonly isComplete: boolean;
 }
 
 function checkConvergence(history: History, deadline: Deadline): Verdict {
@@ -51,6 +53,7 @@ function checkConvergence(history: History, deadline: Deadline): Verdict {
   const operations = operationsOf(history).filter((op) => FUNCTIONS.has(op.f));
   const nodes = new Set(operations.map(placeOf));
   const answered = new Set<string>();
+  const gone = goneForGood(history);
   const counts = { keys: 0, keysRead: 0, finalReads: 0 };
   let slowest = 0;
   let early = 0;
@@ -58,7 +61,8 @@ function checkConvergence(history: History, deadline: Deadline): Verdict {
     const isSet = ops.some((op) => op.f === 'add');
     const finals = finalReadsOf(history, ops, healing, deadline.within);
     if (finals.all.length === 0 && !healing.faulty) early += finals.early;
-    const subject = { history, findings, key, ops, finals: healing.faulty ? NO_READS : finals };
+    const isComplete = [...nodes].every((node) => finals.byNode.has(node) || gone.has(node));
+    const subject = { history, findings, key, ops, finals: healing.faulty ? NO_READS : finals, isComplete };
     counts.keys++;
     counts.finalReads += subject.finals.all.length;
     if (subject.finals.all.length > 0) counts.keysRead++;
@@ -72,7 +76,6 @@ function checkConvergence(history: History, deadline: Deadline): Verdict {
     }
   }
   const converged = findings.total('unconverged') === 0 && counts.finalReads > 0;
-  const gone = goneForGood(history);
   const silent = [...nodes].filter((node) => !answered.has(node) && !gone.has(node)).sort();
   const details = {
     healedAt: healing.time ?? null,
@@ -190,7 +193,7 @@ function reportThinAir({ history, findings, key, ops }: Subject, isSet: boolean)
   }
 }
 
-function reportMissingElements({ history, findings, key, ops, finals }: Subject): void {
+function reportMissingElements({ history, findings, key, ops, finals, isComplete }: Subject): void {
   const held = new Map<Operation, Set<unknown>>();
   // What only a node had that has crashed for good is lost with it.
   const gone = goneForGood(history);
@@ -203,12 +206,13 @@ function reportMissingElements({ history, findings, key, ops, finals }: Subject)
     const say = () =>
       phrase`${describeOp(history, add.event)} was acknowledged, but the element is missing at the end
         on ${list(without.map(placeOf))}: see ${describeOp(history, without[0]!.event)}.`;
-    findings.add('missing', [add.event, without[0]!.event], say, key);
+    const isLost = isComplete && without.length === held.size;
+    findings.add(isLost ? 'lost' : 'missing', [add.event, without[0]!.event], say, key);
   }
 }
 
 function reportRegister(subject: Subject): void {
-  const { history, findings, key, ops, finals } = subject;
+  const { history, findings, key, ops, finals, isComplete } = subject;
   const writes = ops.filter((op) => op.f !== 'read' && op.outcome !== 'fail');
   const byValue = groupBy(writes, (op) => identity(written(op)));
   for (const [id, reads] of groupBy(finals.byNode.values(), registerContent)) {
@@ -219,7 +223,8 @@ function reportRegister(subject: Subject): void {
       const say = () =>
         phrase`${describeOp(history, acknowledged.event)} was acknowledged, but at the end there is no value
           on ${list(reads.map(placeOf))}: see ${describeOp(history, read.event)}.`;
-      findings.add('missing', [acknowledged.event, read.event], say, key);
+      const isLost = isComplete && reads.length === finals.byNode.size;
+      findings.add(isLost ? 'lost' : 'missing', [acknowledged.event, read.event], say, key);
     }
     // The write that won is known only if the value was written once.
     const chain = winners.length === 1 ? overwrittenBy(winners[0]!, ops) : undefined;

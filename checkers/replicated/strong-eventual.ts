@@ -21,7 +21,7 @@ import { type Delivered, deliveredOf } from './delivered.ts';
  *
  * *divergence*: two reads, at whatever times and replicas, with the same updates and different states (strong
  * convergence; safety). Once every update and every fault are over, in the last read of each replica: *undelivered*: an update
- * that was acknowledged, or that another replica has, is not there (eventual delivery; liveness).
+ * that was acknowledged, or that another replica has, is not there (eventual delivery; liveness); *lost*: no replica has it (safety).
  */
 export function strongEventual(deadline: Deadline = AT_ONCE): Checker {
   return {
@@ -143,6 +143,9 @@ function reportUndelivered(
       if (!sources.has(id)) sources.set(id, { update, op: read });
     }
   }
+  const read = new Set(finals.map((sight) => placeOf(sight.read)));
+  const replicas = [...history.columns.nodeNames, ...ops.map(placeOf)];
+  const isComplete = replicas.every((node) => read.has(node) || gone.has(node));
   for (const [id, { update, op }] of sources) {
     const without = finals.filter(({ updates }) => !updates.has(id));
     if (without.length === 0) continue;
@@ -156,6 +159,7 @@ function reportUndelivered(
       return phrase`${known}, but once every update and every fault were over it never reached ${nodes}: see
           ${describeOp(history, last.event)}.`;
     };
-    findings.add('undelivered', [op.event, last.event], say, op.key);
+    const isLost = isComplete && without.length === finals.length;
+    findings.add(isLost ? 'lost' : 'undelivered', [op.event, last.event], say, op.key);
   }
 }

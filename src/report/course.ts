@@ -5,7 +5,7 @@ import { counted } from '../core/text/counts.ts';
 import { MILLISECOND, SECOND } from '../core/world/nanos.ts';
 import { describeFault } from './fault-table.ts';
 import { cutTable } from './layout.ts';
-import { rowOf } from './proof.ts';
+import { rowOf } from './proof-row.ts';
 import { answerOf, askedOf } from './proof-table.ts';
 import type { Style } from './style.ts';
 

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { formatTime } from '../../checkers/history/describe.ts';
 import type { Grudge, Link, NodeId } from '../core/faults/fault.ts';
 import { withTimes } from '../core/faults/times.ts';
@@ -6,14 +7,17 @@ import type { Proof, ProofFault } from './proof.ts';
 import type { Style } from './style.ts';
 
 /** The faults at work during a proof, a line each; nothing when there were none. */
-export function faultTable({ faults, moreFaults }: Proof, { paint, width }: Style, indent: string): string {
+export function faultTable(proof: Proof, { paint, width }: Style, indent: string): string {
+  const { faults, moreFaults, faultsTitle } = proof;
   if (faults.length === 0) return '';
-  const more = moreFaults === 0 ? '' : `, after ${moreFaults} earlier`;
-  const rows = faults.map(({ kind, value, begin, end }) => {
+  const others = faultsTitle === undefined ? `, after ${moreFaults} earlier` : `, ${faults.length} of ${faults.length + moreFaults}`;
+  const title = `${faultsTitle ?? 'faults meanwhile'} (s)${moreFaults === 0 ? '' : others}`;
+  const rows = faults.map(({ kind, value, begin, end, files }) => {
     const time = `${seconds(begin)} - ${end === undefined ? 'the end' : seconds(end)}`;
-    return [time, kind, describeFault({ kind, value })] as const;
+    const damage = files === undefined ? '' : `; damaged ${files.map((file) => basename(file)).join(', ')}`;
+    return [time, kind, `${describeFault({ kind, value })}${damage}`] as const;
   });
-  return `${indent}${paint.dim(`faults meanwhile (s)${more}`)}\n${cutTable(rows, width, indent)}`;
+  return `${indent}${paint.dim(title)}\n${cutTable(rows, width, indent)}`;
 }
 
 /** A fault in a few words. */

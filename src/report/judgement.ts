@@ -80,14 +80,13 @@ function explanation(finding: Finding, output: LastOutput, style: Style): string
   const text = `${wrap(sentences(message), style.width, '  ')}${lines}`;
   // Of a test that threw, what its programs said may be all there is to see.
   const printed = checker === 'failures' ? lastOutput(output, style, '    ') : [];
-  if (operations.length === 0) return [text, ...printed];
-  const faults = faultTable(finding, style, '    ');
-  const table = proofTable(finding, style, '    ');
-  return [text, `${sinceText(finding)}${table}`, ...(faults === '' ? [] : [faults]), ...printed];
+  const table = operations.length === 0 ? '' : `${sinceText(finding)}${proofTable(finding, style, '    ')}`;
+  return [text, table, faultTable(finding, style, '    '), ...printed];
 }
 
 /** Says of which time the operations beside a broken promise are. */
-function sinceText({ since }: Finding): string {
+function sinceText({ since, isAboutOperations }: Finding): string {
+  if (isAboutOperations) return '    operations with these values:\n';
   if (since === undefined) return '';
   return since === 0 ? '    before that:\n' : `    it held at ${formatTime(since)}; from then on:\n`;
 }

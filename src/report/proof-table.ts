@@ -3,7 +3,8 @@ import type { Key } from '../../histories/op.ts';
 import { printable } from '../../histories/text/printable.ts';
 import { grouped } from '../core/text/counts.ts';
 import { cut, table, widthOf } from './layout.ts';
-import type { Proof, ProofRow } from './proof.ts';
+import type { Proof } from './proof.ts';
+import type { ProofRow } from './proof-row.ts';
 import type { Style } from './style.ts';
 
 const LONGEST_ANSWER = 32;

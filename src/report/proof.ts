@@ -2,30 +2,10 @@ import type { Anomaly } from '../../checkers/checker.ts';
 import { isUntimed } from '../../checkers/history/describe.ts';
 import type { FaultSpan } from '../../checkers/history/fault-spans.ts';
 import type { History } from '../../histories/history.ts';
-import { INVOKE, type Key, NEMESIS, OP_TYPES, type OpType, type Process } from '../../histories/op.ts';
+import { type Key, NEMESIS } from '../../histories/op.ts';
 import type { Nanos } from '../core/world/nanos.ts';
-
-/** One operation of a proof, its two events together. Plain data, so that it can leave a worker thread. */
-export interface ProofRow {
-  /** Positions of its events; the same where it was never answered. */
-  readonly first: number;
-  readonly last: number;
-  /** The number of its last event, by which people know the operation. */
-  readonly number: number;
-  readonly start: Nanos;
-  /** Absent when it was never answered. */
-  readonly end: Nanos | undefined;
-  readonly process: Process;
-  readonly node: string | undefined;
-  readonly f: string;
-  readonly key: Key | undefined;
-  /** The value of the invocation. */
-  readonly asked: unknown;
-  readonly outcome: OpType;
-  /** The value of the completion, if the operation succeeded. */
-  readonly answered: unknown;
-  readonly error: string | undefined;
-}
+import { type ProofRow, rowAround } from './proof-row.ts';
+import { relevantFaults } from './relevant-faults.ts';
 
 /** A fault that was at work during a proof. */
 export interface ProofFault {
@@ -34,6 +14,8 @@ export interface ProofFault {
   readonly begin: Nanos;
   /** Absent when it was never repaired. */
   readonly end: Nanos | undefined;
+  /** The files in which it destroyed data. */
+  readonly files?: readonly string[] | undefined;
 }
 
 /** The operations that prove an anomaly, and the world in which they took place. Plain data. */
@@ -43,66 +25,47 @@ export interface Proof {
   readonly operations: readonly ProofRow[];
   /** Whether the times are no more than the indices of the events. */
   readonly untimed: boolean;
-  /** The last faults that began before the proof was complete and were at work during some of it. */
+  /** The faults that most likely caused the anomaly, in the order of time. */
   readonly faults: readonly ProofFault[];
-  /** How many earlier ones there were. */
+  /** The number of further faults in the same period. */
   readonly moreFaults: number;
+  /** Describes that period, unless it is the duration of the operations. */
+  readonly faultsTitle?: string | undefined;
 }
 
 const MAX_FAULTS = 4;
 
 /** `spans`: the faults of the history. */
 export function proofOf(anomaly: Anomaly, history: History, spans: readonly FaultSpan[]): Proof {
-  const rows = proofRows(history, anomaly);
-  const begin = Math.min(...rows.map(({ start }) => start));
-  const end = Math.max(...rows.map((row) => row.end ?? row.start));
-  const meanwhile = spans
-    .filter((span) => span.begin <= end && span.end >= begin)
-    .map((span) => ({
-      kind: span.kind,
-      value: history.value(span.from),
-      begin: span.begin,
-      end: Number.isFinite(span.end) ? span.end : undefined,
-    }));
-  const faults = meanwhile.slice(-MAX_FAULTS);
+  const { spans: relevant, title, likely = MAX_FAULTS } = relevantFaults(anomaly, history, spans);
+  const shown = relevant.slice(0, Math.min(likely, MAX_FAULTS)).sort((a, b) => a.from - b.from);
   return {
     key: anomaly.key,
-    operations: rows,
+    operations: proofRows(history, anomaly),
     untimed: isUntimed(history),
-    faults,
-    moreFaults: meanwhile.length - faults.length,
+    faults: shown.map((span) => proofFault(span, history)),
+    moreFaults: relevant.length - shown.length,
+    ...(title !== undefined && shown.length > 0 && { faultsTitle: title }),
+  };
+}
+
+function proofFault({ kind, from, begin, end }: FaultSpan, history: History): ProofFault {
+  const outcome = history.pair[from]! < 0 ? null : history.value(history.pair[from]!);
+  const { lost } = (outcome ?? {}) as { readonly lost?: readonly { readonly file?: unknown }[] };
+  const files = Array.isArray(lost)
+    ? lost.map((one) => one?.file).filter((file) => typeof file === 'string')
+    : [];
+  return {
+    kind,
+    value: history.value(from),
+    begin,
+    end: Number.isFinite(end) ? end : undefined,
+    ...(files.length > 0 && { files: [...new Set(files)] }),
   };
 }
 
 /** The clients' operations that prove an anomaly, in the order in which they began. */
-function proofRows(history: History, anomaly: Anomaly): ProofRow[] {
-  const ops = anomaly.ops.filter((i) => history.process[i] !== NEMESIS);
-  const firsts = new Set(ops.map((i) => (isCompletion(history, i) ? history.pair[i]! : i)));
-  return [...firsts].sort((a, b) => a - b).map((i) => rowOf(history, i));
-}
-
-function isCompletion(history: History, i: number): boolean {
-  return history.type[i] !== INVOKE && history.pair[i]! >= 0;
-}
-
-/** The operation that event `i` begins, or that it ends where no beginning was recorded. */
-export function rowOf(history: History, i: number): ProofRow {
-  const op = history.op(i);
-  const end = history.pair[i]!;
-  const last = end < 0 ? i : end;
-  return {
-    first: i,
-    last,
-    number: history.number(last),
-    start: op.time,
-    end: end < 0 ? (op.type === 'invoke' ? undefined : op.time) : history.time[end]!,
-    process: op.process,
-    node: history.node(last) ?? op.node,
-    f: op.f,
-    key: op.key,
-    asked: op.value,
-    outcome: OP_TYPES[history.type[last]!]!,
-    answered: history.type[last] === INVOKE ? undefined : history.value(last),
-    error: history.error(last),
-  };
+function proofRows(history: History, { ops }: Anomaly): ProofRow[] {
+  const rows = ops.filter((i) => history.process[i] !== NEMESIS).map((i) => rowAround(history, i));
+  return [...new Map(rows.map((row) => [row.first, row])).values()].sort((a, b) => a.first - b.first);
 }

@@ -12,6 +12,7 @@ import type { Inevitability } from '../core/spec/inevitability.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
 import type { FailureRate } from '../core/spec/past-failure.ts';
 import type { TestSpec } from '../core/spec/test-spec.ts';
+import { isSimulated } from '../core/world/world.ts';
 import { COMMIT, VERSION } from '../version.ts';
 import { renamePatiently, writeAtomically } from './atomic-write.ts';
 import { eachLine } from './each-line.ts';
@@ -62,8 +63,8 @@ export interface RunFolder {
   append(op: Op): void;
   /** Empties the history: the run begins anew. */
   restart(): void;
-  /** Ends the history and writes the outcome. */
-  finish(outcome: KeptOutcome): void;
+  /** Ends the history and writes the outcome. Returns the id of the run: that of an identical earlier run, which then replaces this directory. */
+  finish(outcome: KeptOutcome): string;
   /** Ends the history of a run without a verdict, and writes why there is none. */
   fail(reason: string): void;
   /** Ends the history; nothing happens if it has ended. */
@@ -88,10 +89,17 @@ export function beginRun(runs: string, id: string, spec: TestSpec): RunFolder {
     },
     finish(outcome) {
       writer.close();
+      const earlier = isSimulated(outcome.spec.world) ? earlierCopy(runs, id, unique, outcome) : undefined;
+      if (earlier !== undefined) {
+        writeOutcome(join(runs, earlier), earlier, outcome);
+        removeTree(path);
+        return earlier;
+      }
       // It may say more than the one with which the run began.
       const performed = formatSpec(outcome.spec);
       if (performed !== asked) writeAtomically(join(path, SPEC_FILE), performed);
       writeOutcome(path, unique, outcome);
+      return unique;
     },
     fail(reason) {
       writer.close();
@@ -165,6 +173,13 @@ export function sweepUnfinished(unfinished: string): void {
     const touched = statSync(draft, { throwIfNoEntry: false })?.mtimeMs ?? 0;
     if (Date.now() - touched > LEFT_FOR) removeTree(draft);
   }
+}
+
+/** The id of a stored run with the same spec and history, among those that were numbered before `own`. */
+function earlierCopy(runs: string, id: string, own: string, outcome: Outcome): string | undefined {
+  for (let n = 1; numbered(id, n) !== own; n++)
+    if (isSameRun(join(runs, numbered(id, n)), outcome)) return numbered(id, n);
+  return undefined;
 }
 
 function isSameRun(path: string, { fingerprint, spec }: Outcome): boolean {

@@ -16,7 +16,7 @@ import type { SaveFlags } from '../flags/flags.ts';
 import { confirmationOf } from '../reports/confirmation.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { otherRunsAsked, performConfirming } from './replay/confirm.ts';
+import { type ExtraRuns, extraRunsAsked, performConfirming } from './replay/confirm.ts';
 import { openSaved } from './replay/open-spec.ts';
 
 /** `momus save`: writes all that a run was made of into a folder of regressions, and how often its test fails. Returns the exit code. */
@@ -24,17 +24,22 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   const recorded = isFile(run) ? undefined : openRun(new Store(flags.store).find(run));
   const { resolved, past: noted } = await openSaved(recorded?.specFile ?? run);
   const past = recorded === undefined ? noted : await pastFailureOf(recorded);
-  const runs = otherRunsAsked(flags.runs, resolved);
+  const extra = extraRunsAsked(flags, resolved);
   const name = isFile(run) ? basename(run).replace(/\.ya?ml$/, '') : basename(run);
   const { file, isNew } = storing(dir, () => {
     mkdirSync(dir, { recursive: true });
     return placeFor(dir, name, formatSpec(resolved.spec, { anomalies: past.anomalies }));
   });
-  const measured = isNew && runs > 0 ? await measure(resolved, past, runs, terminal) : undefined;
-  const isStopped = measured === 'stopped';
-  const rate = isStopped ? past.rate : (measured ?? past.rate);
+  const write = (rate: FailureRate | undefined) =>
+    storing(dir, () => writeFileSync(file, formatSpec(resolved.spec, { ...past, rate })));
+  // The test is saved before its slow measurement, which may be killed.
+  if (isNew) write(past.rate);
+  const measured = isNew && extra.most > 0 ? await measure(resolved, past, extra, terminal) : undefined;
+  const isStopped = measured?.interrupted === true;
+  const isBetter = measured !== undefined && (!isStopped || measured.rate.runs > (past.rate?.runs ?? 0));
+  const rate = isBetter ? measured.rate : past.rate;
+  if (isBetter) write(rate);
   const code = isStopped ? EXIT.interrupted : EXIT.valid;
-  if (isNew) storing(dir, () => writeFileSync(file, formatSpec(resolved.spec, { ...past, rate })));
   if (flags.json) {
     terminal.out(jsonOutput({ file, isNew, anomalies: past.anomalies, rate }));
     return code;
@@ -61,15 +66,15 @@ function placeFor(
 async function measure(
   resolved: ResolvedSpec,
   past: PastFailure,
-  runs: number,
+  extra: ExtraRuns,
   terminal: Terminal,
-): Promise<FailureRate | 'stopped' | undefined> {
+): Promise<{ readonly rate: FailureRate; readonly interrupted: boolean } | undefined> {
   if (past.anomalies.length === 0 || !isSimulated(resolved.spec.world)) return undefined;
   if ((await runJudgedInThread(resolved)).outcome.valid !== false) return undefined;
   const kept = { store: '', keep: 'brought' } as const;
-  const { results, interrupted } = await performConfirming(resolved, past, runs, kept, terminal);
-  const { failed, runs: over } = confirmationOf(results, undefined);
-  return interrupted ? 'stopped' : { failed, runs: over };
+  const { results, interrupted } = await performConfirming(resolved, past, extra, kept, terminal);
+  const { failed, runs } = confirmationOf(results, undefined);
+  return { rate: { failed, runs }, interrupted };
 }
 
 function rateText(rate: FailureRate | undefined): string {

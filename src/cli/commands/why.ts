@@ -6,22 +6,29 @@ import { inevitableText } from '../../report/inevitable.ts';
 import { ofRun } from '../../report/record/commands.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
 import { writePage } from '../../run/page/write-page.ts';
+import { RunBudget } from '../../run/pool/run-budget.ts';
 import { compareRuns } from '../../run/stored-runs/compare-runs.ts';
-import { findTurn } from '../../run/why/search.ts';
+import { findCause } from '../../run/why/find-cause.ts';
 import { Turns } from '../../run/why/turns.ts';
 import { REPORT_FILE, writeInevitability } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT, exitCode } from '../exit-codes.ts';
+import { readBudget } from '../flags/budget.ts';
 import type { WhyFlags } from '../flags/flags.ts';
 import { poolOf } from '../flags/threads.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { roughly } from '../terminal/time-left.ts';
 import { withPool } from '../terminal/with-pool.ts';
 import { openSimulated } from './replay/open-spec.ts';
+
+/** Runs that a search usually takes, for the estimate of its duration. */
+const USUAL_RUNS = 20;
 
 /** `momus why`: finds the moment at which the failure of a run became inevitable. Returns the exit code of its verdict. */
 export async function why(run: string, flags: WhyFlags, terminal: Terminal): Promise<number> {
   const { momus, out, paint } = terminal;
+  const time = readBudget(flags.budget);
   const store = new Store(flags.store);
   const { resolved, recorded } = await openSimulated(run, store);
   const turns = new Turns();
@@ -32,16 +39,25 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   refuseOther(run, outcome.valid, repeats, ofRun('replay', { momus, run, store: store.named }));
 
   const pool = poolOf(flags.threads);
-  const progress = () => `${counted(pool.runsDone, 'branch')} tried`;
-  const { result: found, interrupted } = await withPool(pool, progress, terminal, () =>
-    findTurn(outcome, history, turns, { pool }),
+  const budget = new RunBudget(time);
+  const progress = () => {
+    const done = pool.runsDone;
+    const left = budget.estimate(done, Math.max(USUAL_RUNS - done, pool.threads));
+    return `${counted(done, 'branch')} tried, ${done === 0 ? 'at most' : 'about'} ${roughly(left)} left`;
+  };
+  const { result, interrupted } = await withPool(pool, progress, terminal, () =>
+    findCause(outcome, history, turns, { pool, budget }),
   );
-  if (interrupted) return EXIT.interrupted;
+  const isPartial = interrupted || (budget.affords(result.runs) === 0 && result.removal === undefined);
+  const found = { ...result, ...(isPartial && { isPartial, runs: pool.runsDone }) };
 
   const folder = recorded && dirname(recorded.specFile);
-  if (folder !== undefined) writeInevitability(folder, found);
+  // A partial answer does not replace a complete one.
+  if (folder !== undefined && (!isPartial || recorded?.why === undefined || recorded.why.isPartial))
+    writeInevitability(folder, found);
   if (flags.json) out(jsonOutput({ run, ...found }));
   else out(`${inevitableText(found, terminal)}\n\n  ${paint.dim(`${counted(found.runs, 'branch')} tried`)}`);
+  if (interrupted) return EXIT.interrupted;
   if (folder !== undefined && flags.report) {
     const file = join(folder, REPORT_FILE);
     const problem = await writePage({ file, momus, runs: [{ folder }] });

@@ -173,9 +173,17 @@ export const REGRESS = {
 } as const;
 export type RegressFlags = Typed<typeof REGRESS>;
 
+const EXTRA_RUNS_BUDGET = {
+  '--budget <time>': {
+    help: 'real time for the extra runs (default: 2m, and at most 100 runs; with traced programs: 5)',
+    conflicts: 'runs',
+  },
+} as const;
+
 export const REPLAY = {
   '--runs <n>':
-    'after a fix: number of extra runs that confirm the fix, half with the recorded faults (default: 100; with traced programs: 5)',
+    'after a fix: number of extra runs that confirm the fix, half with the recorded faults (default: as many as fit the budget)',
+  ...EXTRA_RUNS_BUDGET,
   ...STORE,
   '--json': ONE_LINE,
   '--report [file.html]': 'write an HTML report with the full trace (default: report.html beside the run)',
@@ -196,7 +204,8 @@ export type ReplayFlags = Typed<typeof REPLAY>;
 
 export const SAVE = {
   '--runs <n>':
-    'number of extra runs that measure the failure rate, used later to judge a fix (default: 100; with traced programs: 5)',
+    'number of extra runs that measure the failure rate, used later to judge a fix (default: as many as fit the budget)',
+  ...EXTRA_RUNS_BUDGET,
   '--json': ONE_LINE,
   ...STORE,
   ...IN_CONTAINER,
@@ -218,6 +227,7 @@ export type ShowFlags = Typed<typeof SHOW>;
 
 export const SHRINK = {
   '--to <file.yaml>': 'file to write the shrunk test to (default: RUN-small.yaml)',
+  '--budget <time>': { help: 'real time after which the smallest test so far is kept', default: '15m' },
   '--threads <n>': THREADS,
   '--report [file.html]':
     'write an HTML report that compares the shrunk test with and without its last fault (default: RUN-small.html)',
@@ -228,6 +238,7 @@ export const SHRINK = {
 export type ShrinkFlags = Typed<typeof SHRINK>;
 
 export const WHY = {
+  '--budget <time>': { help: 'real time after which no further branch starts', default: '5m' },
   '--threads <n>': THREADS,
   '--no-report': 'do not add the result to the HTML report of the run',
   '--json': ONE_LINE,

@@ -9,8 +9,6 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 /** Pages that are written without being asked for; `momus replay --report` writes more. */
 const MOST = 5;
-/** A page that takes longer has to be asked for (ms). */
-const PATIENCE = 60_000;
 /** Time after which a person at the terminal learns what takes so long (ms). */
 const SOON = 3_000;
 
@@ -45,7 +43,7 @@ export async function writeFailurePages(
       if (terminal.watched)
         terminal.err(`${run} runs once more for its report (--no-report: none is written)`);
     }, SOON);
-    const problem = await writePage({ file, momus, runs: [{ folder }] }, PATIENCE);
+    const problem = await writePage({ file, momus, runs: [{ folder }] });
     clearTimeout(notice);
     if (problem !== undefined) {
       const again = `${ofRun('replay', { momus, run, store: store.named })} --report`;

@@ -1,5 +1,6 @@
 import { clearLine, cursorTo } from 'node:readline';
 import type { Terminal } from './terminal.ts';
+import { roughly } from './time-left.ts';
 
 /** How often a bar is drawn anew, and how often a line is printed without a terminal (ms). */
 const BAR_EVERY = 100;
@@ -31,24 +32,41 @@ function aboveBar(print: () => void): void {
 
 type Progress = Parameters<typeof withProgress>[0];
 
-async function showBar({ total, unit, done }: Progress): Promise<() => void> {
+/** Makes a function that estimates the remaining time from the pace so far. `total` may change meanwhile. */
+function timeLeft(what: Progress): () => string {
+  const began = performance.now();
+  return () => {
+    const done = what.done();
+    if (done === 0 || done >= what.total) return '';
+    return `, about ${roughly(((performance.now() - began) / done) * (what.total - done))} left`;
+  };
+}
+
+async function showBar(what: Progress): Promise<() => void> {
+  const { unit, done } = what;
+  const left = timeLeft(what);
   const { Presets, SingleBar } = await import('cli-progress');
-  const format = ` {bar} {value} of {total} ${unit} · {duration_formatted}`;
+  const format = ` {bar} {value} of {total} ${unit} · {duration_formatted}{left}`;
   const bar = new SingleBar({ format, clearOnComplete: true, hideCursor: true }, Presets.shades_classic);
-  bar.start(total, 0);
-  const timer = setInterval(() => bar.update(done()), BAR_EVERY);
+  bar.start(what.total, 0, { left: '' });
+  const timer = setInterval(() => {
+    bar.setTotal(what.total);
+    bar.update(done(), { left: left() });
+  }, BAR_EVERY);
   return () => {
     clearInterval(timer);
     bar.stop();
   };
 }
 
-function printLines({ total, unit, done }: Progress, terminal: Terminal): () => void {
+function printLines(what: Progress, terminal: Terminal): () => void {
+  const { unit, done } = what;
+  const left = timeLeft(what);
   let printed = 0;
   const timer = setInterval(() => {
     if (done() === printed) return;
     printed = done();
-    terminal.err(`${printed} of ${total} ${unit}`);
+    terminal.err(`${printed} of ${what.total} ${unit}${left()}`);
   }, LINE_EVERY);
   return () => clearInterval(timer);
 }

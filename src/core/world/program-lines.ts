@@ -47,3 +47,6 @@ export const PROGRAM_MARK = 'MOMUS_PROGRAM';
 
 /** Names the file to which a program of a test writes its messages, a line of JSON each. Empty: they go to `MOMUS_OUTPUT`. */
 export const MESSAGES_TO = 'MOMUS_TELLS_TO';
+
+/** The function of an observation whose value describes an uncaught exception of a client. It goes to the ledger, not to the history. */
+export const CLIENT_ERROR = 'client/uncaught';

@@ -19,6 +19,8 @@ export interface Semantics {
   readonly omitsLineVariables: boolean;
   /** A power loss keeps a prefix of the unsynced writes, writes through mmap are durable at once, and a failed fsync loses nothing. */
   readonly forgivingDisk: boolean;
+  /** The event for a program's exit quotes the last error in its log, and does not look for a stack trace. */
+  readonly ignoresStackTraces: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -40,6 +42,7 @@ export const NEWEST: Semantics = {
   separateKernels: false,
   omitsLineVariables: false,
   forgivingDisk: false,
+  ignoresStackTraces: false,
   wording: [],
 };
 
@@ -77,6 +80,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 2.
   () => ({
     forgivingDisk: true,
+    ignoresStackTraces: true,
   }),
 ];
 

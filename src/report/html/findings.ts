@@ -1,10 +1,13 @@
 import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import { ANOMALIES } from '../../../checkers/glossary/anomalies.ts';
+import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import type { History } from '../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import { own } from '../../core/world/own.ts';
 import { type Edge, type Finding, MESSAGE } from '../browser/format/header.ts';
 import { nameText } from '../layout.ts';
+import { relevantFaults } from '../relevant-faults.ts';
+import { crashesFirst, eventOf } from '../violation-time.ts';
 import { linkedMessage } from './linked-message.ts';
 import { type LogGrowth, loggedOf } from './logged.ts';
 import type { Names } from './names.ts';
@@ -14,7 +17,7 @@ import { partsIn } from './stored-message.ts';
 /** Violations of one kind that a page shows: very many of them are alike. */
 const MOST = 20;
 
-/** The violations, each distinct one once. Crashes come last, since more often than not they follow from something else. */
+/** The violations, each distinct one once. They have the same order as in the terminal. */
 export function findingsOf(
   verdicts: readonly Verdict[],
   history: History,
@@ -24,7 +27,7 @@ export function findingsOf(
   growth: LogGrowth,
 ): Finding[] {
   return verdicts
-    .toSorted((a, b) => Number(a.checker === 'crashes') - Number(b.checker === 'crashes'))
+    .toSorted(crashesFirst)
     .flatMap(({ checker, anomalies }) =>
       anomalies
         .slice(0, MOST)
@@ -54,7 +57,9 @@ function findingOf(
   // Where log entries have times of their own, it explains nothing when the log was read.
   const accounts = logged.some(({ time }) => time !== null) ? logged.map(({ op }) => op) : [];
   const { since, values } = anomaly;
-  const first = since === undefined ? anomaly.ops[0] : anomaly.ops.at(-1);
+  const itself = eventOf(anomaly, history);
+  const first = itself ?? (since === undefined ? anomaly.ops[0] : anomaly.ops.at(-1));
+  const { spans, title } = relevantFaults(anomaly, history, faultsOf(history).spans);
   const node = first === undefined ? undefined : history.node(first);
   return {
     checker: nameText(checker),
@@ -76,8 +81,11 @@ function findingOf(
     stack,
     ...(since !== undefined && { since }),
     ...(values && { values }),
+    ...(title !== undefined && {
+      suspects: { title, faults: spans.map((span) => faultsOf(history).spans.indexOf(span)) },
+    }),
     event:
-      (ops.length > 0 && since === undefined) || first === undefined
+      (ops.length > 0 && since === undefined && itself === undefined) || first === undefined
         ? null
         : { node: node === undefined ? -1 : nodes.number(node), time: history.time[first]! },
   };

@@ -4,6 +4,7 @@ import type { Anomaly, Edge, Validity, Verdict } from '../../../checkers/checker
 import { together } from '../../../checkers/compose.ts';
 import { ANOMALIES, propertyOf } from '../../../checkers/glossary/anomalies.ts';
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import { operationsAbout } from '../../../checkers/history/subjects.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Key } from '../../../histories/op.ts';
 import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
@@ -12,6 +13,7 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import { own } from '../../core/world/own.ts';
 import { describeFault } from '../fault-table.ts';
 import { type Proof, type ProofFault, proofOf } from '../proof.ts';
+import { crashesFirst, eventOf, violationTime } from '../violation-time.ts';
 
 /**
  * The checkers' results for a history, with their context. Plain data; times are in ns since the run began.
@@ -38,7 +40,7 @@ export interface Judged {
 
 /** A violation, with its counterexample and the faults that were active. */
 export interface Finding extends Proof {
-  /** The most recent active faults, each with a description such as `n1 n2 | n3`. */
+  /** The faults that most likely caused it, each with a description such as `n1 n2 | n3`. */
   readonly faults: readonly (ProofFault & { readonly text: string })[];
   /** Which of `checks` found it. */
   readonly checker: string;
@@ -50,6 +52,10 @@ export interface Finding extends Proof {
   readonly property: 'safety' | 'liveness';
   /** The violation in sentences. */
   readonly message: string;
+  /** When it happened: the time of the failed check or crash, or the end of the last operation. `momus why` and `momus at` use this time. */
+  readonly time?: Nanos | undefined;
+  /** Whether `operations` are those whose values a failed invariant or assertion names. */
+  readonly isAboutOperations?: true | undefined;
   /** The keys involved in the violation. The operations may have touched other keys too. */
   readonly keys?: readonly Key[] | undefined;
   /**
@@ -118,8 +124,6 @@ export function judgedWith(
   findings: readonly (Finding | undefined)[],
   traces: Traces,
 ): Judged {
-  const crashesFirst = (a: { readonly checker: string }, b: { readonly checker: string }) =>
-    Number(b.checker === 'crashes') - Number(a.checker === 'crashes');
   return {
     valid: together(verdicts.map(({ valid }) => valid)),
     findings: findings.filter((finding) => finding !== undefined).sort(crashesFirst),
@@ -143,12 +147,16 @@ export function findingOf({ checker, anomalies: [first] }: Verdict, history: His
   if (first === undefined) return undefined;
   const { kind, message, keys, stack, since, values } = first;
   const proof = proofOf(first, history, faultsOf(history).spans);
+  const event = kind === 'crashed' ? undefined : eventOf(first, history);
+  const about = event === undefined ? [] : operationsAbout(history, event);
   return {
     checker,
     kind,
     meaning: own(ANOMALIES as Readonly<Record<string, string>>, kind),
     property: propertyOf(kind),
     message,
+    time: violationTime(first, history),
+    ...(about.length > 0 && about.every((i) => first.ops.includes(i)) && { isAboutOperations: true }),
     ...(stack && { stack }),
     ...(since !== undefined && { since }),
     ...(values && { values }),

@@ -5,7 +5,8 @@ import type { NodeId } from '../../core/faults/fault.ts';
 import type { Endpoint, Sent } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { describeFault } from '../fault-table.ts';
-import { type Proof, type ProofRow, rowOf } from '../proof.ts';
+import type { Proof } from '../proof.ts';
+import { type ProofRow, rowOf } from '../proof-row.ts';
 
 /** Messages that a picture can bear; of more, the last ones are left out. */
 const MAX_MESSAGES = 160;

@@ -4,14 +4,12 @@ import type { PageMessage, PageTask, PageThreadTask } from './page-task.ts';
 
 const THREAD = new URL('./page-thread.js', import.meta.url);
 
-/** Writes a page. Returns the reason if it fails, and undefined if not. `within`: time limit, ms; default: none. */
-export async function writePage(task: PageTask, within?: number): Promise<string | undefined> {
+/** Writes a page. Returns the reason if it fails, and undefined if not. It takes about as long as the run did. */
+export async function writePage(task: PageTask): Promise<string | undefined> {
   const isAll = (messages: readonly PageMessage[]) => messages.length > 0;
   const loan = lendProcesses();
   const whole: PageThreadTask = { ...task, loan: loan.name };
-  const { messages, end } = await runInThread<PageMessage>(THREAD, whole, isAll, { within }).finally(
-    loan.end,
-  );
+  const { messages, end } = await runInThread<PageMessage>(THREAD, whole, isAll).finally(loan.end);
   const [message] = messages;
   if (message === 'written') return undefined;
   if (message !== undefined) return message.failed;

@@ -27,14 +27,14 @@ export async function judgedRun(
 }
 
 /**
- * Reads a moment of a run as users write it and as reports and pages print it: `21.3s`, `21.342 s`, `21300ms`, `21.342` (seconds, as in tables), or `violation`: when the proof of its
- * first violation was `complete`, or the operation had `begun` that completes it. `judged` is called for that one alone. Throws a `UsageError` that names `where`.
+ * Reads a moment of a run as users write it and as reports and pages print it: `21.3s`, `21.342 s`, `21300ms`, `21.342` (seconds, as in tables), or `violation`: the time at which its
+ * violation was `shown`, or at which the operation had `begun` that shows it. `judged` is called for that one alone. Throws a `UsageError` that names `where`.
  */
 export async function readMoment(
   text: string,
   where: string,
   judged: () => Promise<JudgedRun>,
-  violation: 'begun' | 'complete' = 'complete',
+  violation: 'begun' | 'shown' = 'shown',
 ): Promise<Nanos> {
   if (text === VIOLATION) {
     const { verdicts, history } = await judged();

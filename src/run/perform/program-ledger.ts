@@ -3,6 +3,7 @@ import { DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runChecker } from '../../../checkers/compose.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
+import type { Thrown } from '../../core/errors/thrown.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { unreadLines } from '../../core/function-test/judging/unread-lines.ts';
 import { LineInbox } from '../../core/function-test/program-messages/line-inbox.ts';
@@ -10,8 +11,9 @@ import { messageRecorder } from '../../core/function-test/program-messages/messa
 import { withSpecInvariants } from '../../core/function-test/program-messages/spec-invariants.ts';
 import { Recording } from '../../core/function-test/run/recording.ts';
 import { Ledger } from '../../core/ledger/ledger.ts';
-import { PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
+import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/program-lines.ts';
 import type { Observation, World } from '../../core/world/world.ts';
+import { ClientErrors } from './client-errors.ts';
 
 /** Time between two reads of the files of real processes, ms. */
 const POLL_INTERVAL = 100;
@@ -26,6 +28,7 @@ export class ProgramLedger {
   private readonly recording = new Recording(this.now);
   private readonly ledger = new Ledger(this.now);
   private readonly recorder = messageRecorder(this.recording, this.ledger);
+  private readonly clientErrors = new ClientErrors();
   private readonly writers = new Map<NodeId, object>();
   private readonly inboxes = new Map<NodeId, LineInbox>();
   private timer: NodeJS.Timeout | undefined;
@@ -45,11 +48,15 @@ export class ProgramLedger {
         const { f, node = '', value } = observation;
         if (f === PROGRAM_LINE) this.addLine(node, value as string);
         else if (f === PROGRAM_OUTPUT) this.ledger.addOutput(node, value as string);
+        else if (f === CLIENT_ERROR) this.clientErrors.add(value as Thrown, this.now());
         else listener(observation);
       });
     // Simulations wait for each other in `run`, so only one of them receives invariants at a time.
-    const run: World['run'] = (body) =>
+    const runWatched: World['run'] = (body) =>
       world.run(() => withSpecInvariants((note) => this.recording.note('the system', note), body));
+    const hasRealClients = world.kind === 'linux' || world.kind === 'running';
+    const run: World['run'] = (body) =>
+      hasRealClients ? this.clientErrors.catchDuring(() => runWatched(body), this.now) : runWatched(body);
     return { ...world, observe, run };
   }
 
@@ -67,7 +74,7 @@ export class ProgramLedger {
   verdicts(history: History): Verdict[] {
     this.readInboxes();
     const own = this.recording.history;
-    const ofErrors = this.ledger.verdicts(history, undefined);
+    const ofErrors = [...this.ledger.verdicts(history, undefined), ...this.clientErrors.verdicts()];
     if (own.length === 0) return ofErrors;
     const verdict = runChecker(promises(), own, { budget: DEFAULT_BUDGET });
     // Its events are no part of the history that reports show.

@@ -1,6 +1,7 @@
 import type { ScriptedFault } from '../../core/spec/script.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { type Seed, seedsFrom } from '../../core/world/random.ts';
+import type { RunBudget } from './run-budget.ts';
 import type { RunPool } from './run-pool.ts';
 import type { RunResult, SeedRuns } from './run-task.ts';
 
@@ -38,4 +39,45 @@ export async function performOthers(
     .filter(({ seeds }) => seeds.length > 0)
     .map((test) => pool.run({ ...test, ...kept, untilInvalid: false }));
   return (await Promise.all(results)).flat();
+}
+
+/** The number of extra runs that a command may make. */
+export interface RunLimit {
+  readonly most: number;
+  /** Absent: all are made, however long they take. */
+  readonly budget?: RunBudget | undefined;
+}
+
+/** Runs that are made whatever they cost: one of each kind. */
+const LEAST = 2;
+
+/**
+ * Performs as many other runs as fit a budget. They come in growing rounds, and each round improves the estimate of their cost. `onPlan` receives
+ * the number of runs that is expected in all.
+ */
+export async function performOthersWithin(
+  testsFor: (runs: number) => readonly SeededTest[],
+  { most, budget }: RunLimit,
+  pool: RunPool,
+  kept: Pick<SeedRuns, 'store' | 'keep'>,
+  onPlan: (runs: number) => void,
+): Promise<RunResult[]> {
+  if (budget === undefined) return performOthers(testsFor(most), pool, kept);
+  const results: RunResult[][] = [];
+  let done = 0;
+  for (let planned = most; done < planned; ) {
+    const next = Math.min(planned, Math.max(LEAST, done === 0 ? pool.threads : 4 * done));
+    await Promise.all(
+      testsFor(next).map(async ({ spec, seeds }, i) => {
+        const before = (results[i] ??= []);
+        before.push(...(await performOthers([{ spec, seeds: seeds.slice(before.length) }], pool, kept)));
+      }),
+    );
+    done = results.flat().filter(({ state }) => state !== 'stopped').length;
+    // The pool was stopped.
+    if (done < next) break;
+    planned = Math.min(most, done + budget.affords(done));
+    onPlan(planned);
+  }
+  return results.flat();
 }

@@ -50,7 +50,7 @@ export class Recorder {
 
   finish(outcome: Outcome, history: History): void {
     this.attempt(() => {
-      if (this.folder !== undefined) this.folder.finish(outcome);
+      if (this.folder !== undefined) this.id = this.folder.finish(outcome);
       else if (outcome.valid !== true) this.id = this.store.keep(outcome, history);
     });
     const { spec, valid, fingerprint } = outcome;

@@ -21,13 +21,13 @@ export interface ThreadResult<Message> {
 /**
  * Runs a task in a thread of its own, which has as much memory as this process, and can run out of it without ending the process. `isAll`
  * decides by the messages whether the thread is done, since a thread may end early in many ways, or never. `patience`: processor time that
- * it may use without a message, ms; default: no limit. `within`: time limit of the whole task, ms.
+ * it may use without a message, ms; default: no limit.
  */
 export async function runInThread<Message>(
   module: URL,
   task: unknown,
   isAll: (messages: readonly Message[]) => boolean,
-  { patience = Number.POSITIVE_INFINITY, within }: { patience?: number; within?: number | undefined } = {},
+  { patience = Number.POSITIVE_INFINITY }: { patience?: number } = {},
 ): Promise<ThreadResult<Message>> {
   const begun = new Int32Array(new SharedArrayBuffer(8));
   const thread = new Worker(module, {
@@ -49,7 +49,6 @@ export async function runInThread<Message>(
     },
     (how) => dieOf(describeHang(how, null).error),
   );
-  const late = within && setTimeout(() => dieOf(`it took more than ${within / 1_000} s`), within);
   thread.on('message', (message: Message) => {
     messages.push(message);
     if (isAll(messages)) endIt({ how: 'done' });
@@ -64,7 +63,6 @@ export async function runInThread<Message>(
   // All messages have arrived by then.
   const code = await new Promise<number>((resolve) => thread.on('exit', resolve));
   endWatch();
-  clearTimeout(late);
   return { messages, end: end ?? { how: 'died', error: new Error(`its thread ended with code ${code}`) } };
 }
 

@@ -63,6 +63,7 @@ export class RunPool {
   private readonly underWay = new Set<RunTask['signs']>();
   private finished = 0;
   private stopping = false;
+  private bails = false;
 
   constructor({
     threads = availableParallelism(),
@@ -96,6 +97,11 @@ export class RunPool {
       chunksOf(runs.seeds, size).map((seeds) => this.runInOneThread({ ...runs, seeds })),
     );
     return results.flat();
+  }
+
+  /** Makes the first violation stop all other runs. */
+  stopAtFailure(): void {
+    this.bails = true;
   }
 
   /** Ends everything: runs under way are asked to stop, and their threads are ended if they don't. */
@@ -140,9 +146,11 @@ export class RunPool {
     this.underWay.add(signs);
     const watch = this.watch(signs);
     try {
-      const serialized = await this.perform({ ...runs, apart, signs }, watch.signal);
+      const untilInvalid = runs.untilInvalid || this.bails;
+      const serialized = await this.perform({ ...runs, untilInvalid, apart, signs }, watch.signal);
       // Deserialized here, since the port between the threads drops what it can't read without an error.
       const results = serialized.map((bytes): RunResult => deserialize(bytes));
+      if (this.bails && results.some(isInvalid)) this.askToStop();
       if (isCutShort(results, runs) && !this.stopping)
         throw new Error(`${results.length} results came of ${counted(runs.seeds.length, 'run')}`);
       this.finished += results.length;
@@ -225,8 +233,11 @@ function causeOfDeath(
 /** Whether results are missing though no violation has ended the runs. */
 function isCutShort(results: readonly RunResult[], { seeds, untilInvalid }: SeedRuns): boolean {
   if (results.length === seeds.length) return false;
-  const last = results.at(-1);
-  return !(untilInvalid && last?.state === 'judged' && last.outcome.valid === false);
+  return !(untilInvalid && isInvalid(results.at(-1)));
+}
+
+function isInvalid(result: RunResult | undefined): boolean {
+  return result?.state === 'judged' && result.outcome.valid === false;
 }
 
 function chunksOf<T>(items: readonly T[], size: number): T[][] {

@@ -6,9 +6,6 @@ import { REPORT_FILE } from '../../store/run-folder.ts';
 import { DEFAULT_STORE, Store } from '../../store/store.ts';
 import { writePage } from '../page/write-page.ts';
 
-/** Time limit for the page of a failure, since the test that failed waits for it (ms). */
-const PATIENCE = 30_000;
-
 /** Kinds of failures that already have a page: those of other seeds would show the same. */
 const shown = new Set<string>();
 
@@ -31,7 +28,7 @@ export async function keepFailure(
     if (valid === false && replay === undefined && !shown.has(kind)) {
       shown.add(kind);
       const folder = store.folderOf(run);
-      await writePage({ file: join(folder, REPORT_FILE), momus: 'npx momus', runs: [{ folder }] }, PATIENCE);
+      await writePage({ file: join(folder, REPORT_FILE), momus: 'npx momus', runs: [{ folder }] });
     }
     return store.place(run);
   } catch (error) {

@@ -1,20 +1,27 @@
+import type { ScriptedFault } from '../../core/spec/script.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
+import type { RunBudget } from '../pool/run-budget.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import { historyOf, performOne } from '../shrink/shrink-run.ts';
+import { withoutPace } from '../shrink/without-pace.ts';
 import { isShown, LATER, type Violation } from './violation.ts';
 
 /** Runs that repeat one run up to a moment and have other chance from there on. */
 export class Futures {
   /** How many there were. */
   count = 0;
+  /** How many of them had other faults than the run. */
+  removals = 0;
   /** Cost of a future, in runs. */
   readonly cost: number;
   private readonly spec: TestSpec;
   private readonly violation: Violation;
   private readonly pool: RunPool;
+  private readonly budget: RunBudget | undefined;
 
-  constructor(spec: TestSpec, violation: Violation, pool: RunPool) {
+  constructor(spec: TestSpec, violation: Violation, pool: RunPool, budget?: RunBudget) {
+    this.budget = budget;
     this.spec = endedEarly(spec, violation);
     this.violation = violation;
     this.pool = pool;
@@ -23,17 +30,30 @@ export class Futures {
 
   /** Whether the violation is in the future from each of these moments; undefined where the run crashed or was stopped. */
   async fail(moments: readonly Nanos[]): Promise<(boolean | undefined)[]> {
-    return Promise.all(
-      moments.map(async (at) => {
-        const spec = { ...this.spec, branch: { at, seed: ++this.count } };
-        const result = await performOne(spec, this.pool);
-        if (result?.state !== 'judged') return undefined;
-        const { history } = result;
-        // A run that comes back without it is valid.
-        if (history === undefined) return false;
-        return isShown(this.violation, result.outcome.verdicts, historyOf({ history }));
-      }),
-    );
+    return Promise.all(moments.map((at) => this.shows({ ...this.spec, branch: { at, seed: ++this.count } })));
+  }
+
+  /** Whether the violation shows with these faults in place of the run's own; undefined also if the budget is spent. */
+  async failWith(faults: readonly ScriptedFault[], at?: Nanos): Promise<boolean | undefined> {
+    if (this.budget?.left === 0) return undefined;
+    this.removals++;
+    const seed = ++this.count;
+    const spec = { ...withoutPace(this.spec), script: { ...this.spec.script, faults } };
+    return this.shows(at === undefined ? spec : { ...spec, branch: { at, seed } });
+  }
+
+  /** Whether there is time for so many more runs. */
+  affords(runs: number): boolean {
+    return this.budget === undefined || this.budget.affords(this.count) >= runs;
+  }
+
+  private async shows(spec: TestSpec): Promise<boolean | undefined> {
+    const result = await performOne(spec, this.pool);
+    if (result?.state !== 'judged') return undefined;
+    const { history } = result;
+    // A run that comes back without it is valid.
+    if (history === undefined) return false;
+    return isShown(this.violation, result.outcome.verdicts, historyOf({ history }));
   }
 }
 

@@ -1,16 +1,13 @@
-import type { History } from '../../../histories/history.ts';
 import { tracesPrograms } from '../../core/spec/auto-world.ts';
 import type { Inevitability, Share } from '../../core/spec/inevitability.ts';
-import type { Outcome } from '../../core/spec/outcome.ts';
 import type { FailureRate } from '../../core/spec/past-failure.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { turnText } from '../../report/turn-text.ts';
-import type { RunPool } from '../pool/run-pool.ts';
-import { Futures } from './futures.ts';
-import { refuseMissingModule } from './missing-module.ts';
+import type { Futures } from './futures.ts';
 import { Suspicion } from './suspicion.ts';
 import { ALWAYS, type Turns } from './turns.ts';
-import { violationOf } from './violation.ts';
+import type { Violation } from './violation.ts';
 
 /** Futures that run at once: a fixed number, so that the threads of a machine make no difference to the answer. */
 const AT_ONCE = 4;
@@ -31,22 +28,16 @@ const NEARLY_ALL = 0.8;
 const MOST = 26;
 const MAX_OF_SERVERS = 8;
 
-export interface SearchOptions {
-  readonly pool: RunPool;
-  /** Called after some futures, with their number so far. */
-  readonly onFutures?: ((count: number) => void) | undefined;
-}
+/** Runs that the budget must leave for the removal of faults. */
+const RESERVED = 4;
 
-/** Finds the moment of a failed run after which its violation was inevitable. Throws a `UsageError` where no chance was in it. */
+/** Finds the moment of a failed run after which its violation was inevitable. */
 export async function findTurn(
-  outcome: Outcome,
-  history: History,
+  spec: TestSpec,
+  violation: Violation,
   turns: Turns,
-  { pool, onFutures }: SearchOptions,
+  futures: Futures,
 ): Promise<Inevitability> {
-  refuseMissingModule(outcome);
-  const { spec, verdicts } = outcome;
-  const violation = violationOf(verdicts, history);
   const candidates = turns.until(violation.shown, violation.complete);
   const suspicion = new Suspicion(
     [ALWAYS, ...candidates.map(({ weight }) => weight)],
@@ -54,7 +45,6 @@ export async function findTurn(
       (time) => (violation.complete - time) / SECOND,
     ),
   );
-  const futures = new Futures(spec, violation, pool);
   const results = new Map<number, FailureRate>();
   // Without any event that chance decided, futures show what else it does: they branch off at the beginning.
   const last = candidates.length === 0 ? 0 : violation.shown;
@@ -65,7 +55,7 @@ export async function findTurn(
   const isShort = tracesPrograms(spec);
   const most = isShort ? MAX_OF_SERVERS : MOST;
   const atOnce = isShort ? FEW : AT_ONCE;
-  while ((futures.count + atOnce) * futures.cost <= most) {
+  while ((futures.count - futures.removals + atOnce) * futures.cost <= most) {
     const branches = nextBranches(suspicion, at, { atOnce, enough: isShort ? FEW : ENOUGH });
     if (branches.length === 0) break;
     const failed = await futures.fail(branches.map(momentOf));
@@ -76,7 +66,7 @@ export async function findTurn(
       results.set(branch, together([at(branch), { failed: Number(hasFailed), runs: 1 }]));
       suspicion.learn(branch, hasFailed);
     }
-    onFutures?.(futures.count);
+    if (!futures.affords(atOnce + RESERVED)) break;
   }
 
   const probabilities = suspicion.probabilities();
@@ -88,9 +78,14 @@ export async function findTurn(
   const { checker, kind, complete } = violation;
   return {
     answer: answerOf(turn, before, after),
-    violation: { checker, kind, complete },
+    violation: { checker, kind, complete, time: violation.shown },
     ...(happening && {
-      event: { time: happening.time, what: happening.what, text: turnText(happening, turns) },
+      event: {
+        time: happening.time,
+        what: happening.what,
+        ...(happening.what === 'fault' && { kind: happening.fault.kind }),
+        text: turnText(happening, turns),
+      },
     }),
     ...{ before, after, certainty: probabilities[turn]! },
     between: middleOf(probabilities).map((i) => candidates[i - 1]?.happening.time ?? 0) as [Nanos, Nanos],
@@ -122,6 +117,7 @@ function nextBranches(
 
 function answerOf(turn: number, before: FailureRate, after: FailureRate): Inevitability['answer'] {
   const share = ({ failed, runs }: FailureRate) => (runs === 0 ? 0 : failed / runs);
+  if (after.runs === 0) return 'unclear';
   if (turn === 0) return share(after) < NEARLY_ALL ? 'unclear' : 'always';
   return share(after) < MAX_FAIL || share(after) - share(before) < DIFFERENCE ? 'unclear' : 'moment';
 }

@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { lastToShow } from '../../core/text/last-lines.ts';
+import { type StackTrace, stackTracesIn } from './stack-traces.ts';
 
 /** The reason in a log why its process ended. */
 export interface LastWords {
@@ -40,8 +41,7 @@ const LONGEST = 500;
  */
 export function lastWords(log: string): LastWords | undefined {
   const lines = linesOf(log);
-  const troubles = troublesIn(lines);
-  const [trouble] = GRAVITIES.flatMap((one) => troubles.findLast(({ gravity }) => gravity === one) ?? []);
+  const trouble = gravestIn(lines);
   if (trouble === undefined) return undefined;
   const { gravity, from, at, message } = trouble;
   const around = lines.slice(Math.max(from, at - BEFORE), at + AFTER + 1);
@@ -50,6 +50,53 @@ export function lastWords(log: string): LastWords | undefined {
     message,
     lines: around.filter((line) => !/^(Node\.js v.*)?$/.test(line)),
   };
+}
+
+/** Messages that only announce the end. Their cause is earlier in the log. */
+const FAREWELL =
+  /\b(exit(ing|ed)?|shut(ting)? ?down|abort(ing|ed)|terminat(ing|ed)|stopp(ing|ed)|halting|quitting|giving up|crash dump)\b/i;
+
+/** A stack trace explains an exit only if at most this many lines follow it. */
+const MAX_LINES_AFTER = 50;
+
+/** Like `lastWords`, but with the exception and its first frames, even if the program printed more after them. */
+export function crashCause(log: string): LastWords | undefined {
+  const words = lastWords(log);
+  const lines = linesOf(log);
+  const traces = stackTracesIn(lines);
+  const at = gravestIn(lines)?.at;
+  const entryOf = ({ from }: StackTrace) => (gravityOf(lines[from - 1] ?? '') ? lines[from - 1]! : undefined);
+  const excerptOf = (trace: StackTrace) => [entryOf(trace) ?? [], trace.excerpt].flat();
+  const own = traces.find(
+    (trace) => at !== undefined && at >= trace.from - (entryOf(trace) ? 1 : 0) && at <= trace.to,
+  );
+  if (own !== undefined) {
+    const fatal = words!.fatal || (entryOf(own) === undefined && !/^[\w.$]+(: |$)/.test(own.message));
+    return {
+      fatal,
+      message: words!.message.includes(own.message) ? words!.message : own.message,
+      lines: excerptOf(own),
+    };
+  }
+  const trace = traces.findLast(
+    (one) => lines.length - one.to <= MAX_LINES_AFTER && gravityOf(entryOf(one) ?? '') !== 'warning',
+  );
+  if (trace === undefined) return words;
+  // A specific message is the cause, unless it is an earlier error that the program survived.
+  const isSurvived = at !== undefined && at < trace.from && !words!.fatal;
+  if (words !== undefined && !isSurvived && !FAREWELL.test(words.message)) return words;
+  const entry = entryOf(trace);
+  return {
+    fatal: words?.fatal ?? false,
+    message: entry === undefined ? trace.message : `${withoutTime(entry)}: ${trace.message}`,
+    lines: [...excerptOf(trace), ...(at === undefined || isSurvived ? [] : [lines[at]!])],
+  };
+}
+
+/** The last of the most serious messages. */
+function gravestIn(lines: readonly string[]): Trouble | undefined {
+  const troubles = troublesIn(lines);
+  return GRAVITIES.flatMap((one) => troubles.findLast(({ gravity }) => gravity === one) ?? [])[0];
 }
 
 /** The last lines of a log that are not empty; a few more where they belong to an error. */

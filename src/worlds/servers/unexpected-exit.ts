@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
-import { lastLines, lastWords } from './last-words.ts';
+import { NEWEST, type Semantics } from '../../core/world/semantics.ts';
+import { crashCause, lastLines, lastWords } from './last-words.ts';
 import { diagnosisIn } from './unsupported-features.ts';
 
 /** How one of a node's processes ended though nobody had asked for it. */
@@ -25,13 +26,14 @@ const SILENT = ['SIGKILL', 'SIGSEGV', 'SIGBUS', 'SIGTERM', 'SIGINT', 'SIGHUP', '
 export function unexpectedExit(
   end: Pick<UnexpectedExit, 'process' | 'code' | 'signal'>,
   printed: string,
+  { ignoresStackTraces }: Pick<Semantics, 'ignoresStackTraces'> = NEWEST,
 ): UnexpectedExit {
   const absent = /^(?:nsenter|setpriv): failed to execute (.*)/m.exec(printed)?.[1];
   if (absent !== undefined) return { ...end, error: `cannot execute ${absent}`, log: [] };
   const diagnosis = diagnosisIn(printed);
   if (diagnosis !== undefined)
     return { ...end, error: diagnosis, log: lastLines(printed, LAST_LINES + 1).slice(0, -1) };
-  const words = lastWords(printed);
+  const words = ignoresStackTraces ? lastWords(printed) : crashCause(printed);
   const signal = signalOf(end);
   if (words !== undefined && (words.fatal || !SILENT.includes(signal ?? '')))
     return { ...end, error: words.message, log: words.lines };

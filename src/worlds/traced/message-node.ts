@@ -127,7 +127,11 @@ export class MessageNode {
     const { sim, site } = this.options;
     this.ended();
     this.diedOfUnsupported ||= diagnosisIn(this.log.of(NODE)) !== undefined;
-    const { error, ...end } = unexpectedExit({ process: NODE, code, signal: null }, this.log.of(NODE));
+    const { error, ...end } = unexpectedExit(
+      { process: NODE, code, signal: null },
+      this.log.of(NODE),
+      sim.semantics,
+    );
     sim.wakeAt(sim.now, () => sim.observer({ f: 'process/exit', node: site.id, value: end, error }));
     sim.at(sim.now + SUPERVISOR_DELAY, () => this.machine.start());
   }

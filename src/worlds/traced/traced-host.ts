@@ -213,7 +213,11 @@ export class TracedHost implements Machine {
       onLine: (line) => listener.onLine?.(host, running, line),
       onListening: () => void (ready === undefined ? isReady() : this.watches.get(running)?.onListening()),
       onEnd: (code) => {
-        const { error, log } = unexpectedExit({ process: job.name, code, signal: null }, printed);
+        const { error, log } = unexpectedExit(
+          { process: job.name, code, signal: null },
+          printed,
+          this.sim.semantics,
+        );
         const pause = program.restartAfter?.({ code, error, log }) ?? null;
         if (pause === null) {
           this.running.delete(running);

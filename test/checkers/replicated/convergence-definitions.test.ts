@@ -130,7 +130,8 @@ test('finds in small histories of a register what the definitions say, and no mo
       };
       const verdict = check(convergence(), history);
       for (const kind of ['unconverged', 'thin-air', 'missing', 'lost-update'] as const) {
-        expect(numberOf(verdict, kind), kind).toBe(right[kind]);
+        const lost = kind === 'missing' ? numberOf(verdict, 'lost') : 0;
+        expect(numberOf(verdict, kind) + lost, kind).toBe(right[kind]);
         if (right[kind] > 0) seen[kind]++;
       }
     }),
@@ -174,7 +175,8 @@ test('finds in small histories of a set what the definitions say, and no more', 
       };
       const verdict = check(convergence(), history);
       for (const kind of ['unconverged', 'thin-air', 'missing'] as const) {
-        expect(numberOf(verdict, kind), kind).toBe(right[kind]);
+        const lost = kind === 'missing' ? numberOf(verdict, 'lost') : 0;
+        expect(numberOf(verdict, kind) + lost, kind).toBe(right[kind]);
         if (right[kind] > 0) seen[kind]++;
       }
     }),

@@ -149,16 +149,26 @@ test('a value that nobody wrote, or whose write failed or came later, is thin ai
   ]);
 });
 
-test('no value at the end is a missing update once a write was acknowledged', () => {
+test('no value at the end is a lost write once a write was acknowledged', () => {
   const history = historyWith(write('n1', 0, 1), read('n1', 0, null), read('n2', 1, null));
   const verdict = check(convergence(), history);
-  expect(blamed(history, verdict)).toEqual(['missing: 0 write, 1 read']);
+  expect(blamed(history, verdict)).toEqual(['lost: 0 write, 1 read']);
   const unknown = historyWith(
     write('n1', 0, 1, { outcome: 'info' }),
     read('n1', 2, null),
     read('n2', 1, null),
   );
   expect(check(convergence(), unknown).valid).toBe(true);
+});
+
+test('an element is lost only if every node has been read without it', () => {
+  const add = on('n1', 0, 'add', { argument: 1 });
+  const empty = (node: string, process: number) => on(node, process, 'read', { result: [] });
+  const kinds = (...story: StoryOp[]) =>
+    check(convergence(), historyWith(...story)).anomalies.map(({ kind }) => kind);
+  expect(kinds(add, empty('n1', 0), empty('n2', 1))).toEqual(['lost']);
+  // n1 may still have it.
+  expect(kinds(add, empty('n2', 1))).toEqual(['missing']);
 });
 
 test('sets agree as sets and hold every acknowledged element', () => {

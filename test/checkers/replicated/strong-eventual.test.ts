@@ -81,6 +81,11 @@ test('an update that does not reach every replica in the end is undelivered', ()
   ]);
 });
 
+test('an acknowledged update that no replica has in the end is lost', () => {
+  const history = historyWith(update('n1', 'a'), read('n1', [], ''), read('n2', [], ''));
+  expect(check(strongEventual(), history).anomalies.map(({ kind }) => kind)).toEqual(['lost']);
+});
+
 test('before the last update and the last healing nothing need have been delivered', () => {
   const behind = [update('n1', 'u1'), read('n1', ['u1'], 1), read('n2', [], 0)];
   expect(judge(...behind, update('n1', 'u2')).valid).toBe(true);
@@ -145,7 +150,9 @@ test('agrees with the definitions on small histories', () => {
       });
       const history = historyWith(...story);
       const expected = brokenByDefinition(history);
-      const kinds = new Set(check(strongEventual(), history).anomalies.map(({ kind }) => kind));
+      const found = check(strongEventual(), history).anomalies.map(({ kind }) => kind);
+      // A lost update is one that was delivered nowhere.
+      const kinds = new Set(found.map((kind) => (kind === 'lost' ? 'undelivered' : kind)));
       expect([...kinds].sort()).toEqual(expected);
       for (const kind of expected.length === 0 ? ['none'] : expected)
         seen.set(kind, (seen.get(kind) ?? 0) + 1);

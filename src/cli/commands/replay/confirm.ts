@@ -2,10 +2,12 @@ import { type PastFailure, runsToConfirm } from '../../../core/spec/past-failure
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
 import { wrap } from '../../../report/layout.ts';
-import { otherRuns, performOthers } from '../../../run/pool/other-runs.ts';
+import { otherRuns, performOthersWithin } from '../../../run/pool/other-runs.ts';
+import { RunBudget } from '../../../run/pool/run-budget.ts';
 import type { RunResult, SeedRuns } from '../../../run/pool/run-task.ts';
 import type { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
+import { readBudget } from '../../flags/budget.ts';
 import { readCount } from '../../flags/read-count.ts';
 import { poolOf } from '../../flags/threads.ts';
 import { type Confirmation, confirmationOf, confirmationText, doubtOf } from '../../reports/confirmation.ts';
@@ -22,24 +24,48 @@ export function otherRunsAsked(runs: string | undefined, { spec }: ResolvedSpec)
   return runs === '0' ? 0 : readCount(runs, '--runs');
 }
 
-/** Performs the test of a failed run under other timing and other faults, as often as it is asked for. */
+/** Extra runs: at most so many, and only as many as fit into `time` (ms), if that is given. */
+export interface ExtraRuns {
+  readonly most: number;
+  readonly time?: number | undefined;
+}
+
+const DEFAULT_BUDGET = '2m';
+/** The results of all runs stay in memory. */
+const MAX_WITHIN_BUDGET = 10_000;
+
+/** The extra runs that `--runs` and `--budget` ask for. */
+export function extraRunsAsked(
+  { runs, budget }: { readonly runs?: string | undefined; readonly budget?: string | undefined },
+  resolved: ResolvedSpec,
+): ExtraRuns {
+  const most = budget === undefined ? otherRunsAsked(runs, resolved) : MAX_WITHIN_BUDGET;
+  return runs === undefined ? { most, time: readBudget(budget ?? DEFAULT_BUDGET) } : { most };
+}
+
+/** Performs the test of a failed run under other timing and other faults. `planned`: the number of runs that fit the budget. */
 export async function performConfirming(
   { spec }: ResolvedSpec,
   { faults }: PastFailure,
-  runs: number,
+  { most, time }: ExtraRuns,
   kept: Pick<SeedRuns, 'store' | 'keep'>,
   terminal: Terminal,
-): Promise<{ readonly results: RunResult[]; readonly interrupted: boolean }> {
+): Promise<{ readonly results: RunResult[]; readonly planned: number; readonly interrupted: boolean }> {
   const pool = poolOf(undefined);
-  const progress = { total: runs, unit: 'runs', done: () => pool.runsDone };
-  const perform = () => performOthers(otherRuns(spec, faults, runs), pool, kept);
+  const progress = { total: most, unit: 'runs', done: () => pool.runsDone };
+  const limit = { most, budget: time === undefined ? undefined : new RunBudget(time) };
+  const onPlan = (runs: number) => {
+    progress.total = runs;
+  };
+  const perform = () =>
+    performOthersWithin((runs) => otherRuns(spec, faults, runs), limit, pool, kept, onPlan);
   const { result, interrupted } = await interruptible(
     () => pool.stop(),
     terminal,
     () => withProgress(progress, terminal, perform),
   );
   await pool.close();
-  return { results: result, interrupted };
+  return { results: result, planned: progress.total, interrupted };
 }
 
 /** Result of running a changed program under other seeds. */
@@ -54,11 +80,19 @@ export interface ConfirmedFix {
 export async function confirmFix(
   resolved: ResolvedSpec,
   past: PastFailure,
-  { runs, store, terminal }: { readonly runs: number; readonly store: Store; readonly terminal: Terminal },
+  {
+    extra,
+    store,
+    terminal,
+  }: { readonly extra: ExtraRuns; readonly store: Store; readonly terminal: Terminal },
 ): Promise<ConfirmedFix> {
   store.prepare();
   const kept = { store: store.folder, keep: 'failures' } as const;
-  const { results, interrupted } = await performConfirming(resolved, past, runs, kept, terminal);
+  const {
+    results,
+    planned: runs,
+    interrupted,
+  } = await performConfirming(resolved, past, extra, kept, terminal);
   const { paint, width } = terminal;
   const found = confirmationOf(results, past.rate);
   // The replay itself has passed.

@@ -25,7 +25,7 @@ import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { runInDetail } from '../test/test.ts';
 import { comparisonText } from './comparison.ts';
-import { confirmFix, otherRunsAsked } from './confirm.ts';
+import { confirmFix, extraRunsAsked } from './confirm.ts';
 import { eventLog } from './event-log.ts';
 import { inspector } from './inspect.ts';
 import { openSaved } from './open-spec.ts';
@@ -40,7 +40,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     if (flags.report !== undefined) return showRecorded(recorded, flags.report, terminal);
     return runAgain(resolved, run, recorded, flags, terminal);
   }
-  const asked = otherRunsAsked(flags.runs, resolved);
+  const extra = extraRunsAsked(flags, resolved);
   const log = eventLog(resolved, flags, terminal);
   const page = replayPage(resolved, recorded, run, flags, terminal);
   const messages: Sent[] = [];
@@ -86,9 +86,9 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
   const isLookedAt =
     log !== undefined || page !== undefined || flags.diagram !== undefined || inspected !== undefined;
   const fix =
-    passesNow && repeats && asked > 0 && !isLookedAt
+    passesNow && repeats && extra.most > 0 && !isLookedAt
       ? await confirmFix(resolved, recorded === undefined ? past : await pastFailureOf(recorded), {
-          runs: asked,
+          extra,
           store,
           terminal,
         })

@@ -13,11 +13,13 @@ import { judgedOf } from '../../../report/record/judged.ts';
 import { recordOf } from '../../../report/record/record.ts';
 import { runJudgedInThread } from '../../../run/judging/judge-in-thread.ts';
 import type { PageRun } from '../../../run/page/page-task.ts';
+import { RunBudget } from '../../../run/pool/run-budget.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { shrinkFunctionTest } from '../../../run/shrink/shrink-function-test.ts';
 import { shrinkRun } from '../../../run/shrink/shrink-run.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { EXIT, exitCode } from '../../exit-codes.ts';
+import { readBudget } from '../../flags/budget.ts';
 import type { ShrinkFlags } from '../../flags/flags.ts';
 import { poolOf } from '../../flags/threads.ts';
 import { reportFile } from '../../reports/report-file.ts';
@@ -26,6 +28,7 @@ import { interruptible } from '../../terminal/interrupt.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import { withLiveView } from '../../terminal/live-view.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { roughly } from '../../terminal/time-left.ts';
 import { openSpec } from '../replay/open-spec.ts';
 import { functionRow, headerOf, type Row, rowInWords, scriptedRow, sizeOf } from './sizes.ts';
 import { SmallestFile } from './smallest-file.ts';
@@ -33,6 +36,7 @@ import { SmallestFile } from './smallest-file.ts';
 /** `momus shrink`: finds and writes the smallest test that fails as a run did. Returns the exit code of its verdict. */
 export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal): Promise<number> {
   const { momus, paint, out } = terminal;
+  const time = readBudget(flags.budget);
   const resolved = await openSpec(run, flags.store);
   if (!isSimulated(resolved.spec.world))
     throw new UsageError(
@@ -49,11 +53,11 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
     );
 
   const pool = poolOf(flags.threads);
-  const search = await searchWatched(failed, { pool, smallest }, terminal).finally(() => pool.close());
-  const { spec, runs, rows, interrupted } = search;
+  const search = await searchWatched(failed, { pool, smallest, time }, terminal).finally(() => pool.close());
+  const { spec, runs, rows, interrupted, isLate } = search;
   const again = resolveSpec(spec, await registryWith(spec));
   const { outcome: found, history: shown } = await runJudgedInThread(again);
-  smallest.keep(spec, anomalyKinds(found), !interrupted);
+  smallest.keep(spec, anomalyKinds(found), !interrupted && !isLate);
   const replay = ofRun('replay', { momus, run: file });
   const record = recordOf(found, judgedOf(found.verdicts, shown), { momus, replay });
   if (flags.json) {
@@ -65,7 +69,9 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
     if (course !== '') out(`${course}\n`);
     out(`  ${paint.dim(`${counted(runs, 'run')} tried`)} · ${paint.dim('written to')} ${file}`);
     out(`  ${paint.dim('replay')}  ${replay}`);
-    if (interrupted) out(`  ${paint.dim('go on')}   ${smallest.goOn}`);
+    if (isLate)
+      out(`  ${paint.yellow(`the budget of ${flags.budget} is spent, so a smaller test may exist`)}`);
+    if (interrupted || isLate) out(`  ${paint.dim('go on')}   ${smallest.goOn}`);
   }
   if (interrupted) return EXIT.interrupted;
   if (page !== undefined) await reportPage(page, withAndWithout(spec), flags, terminal);
@@ -78,19 +84,31 @@ interface Search {
   readonly runs: number;
   readonly rows: readonly Row[];
   readonly interrupted: boolean;
+  /** Whether the budget ended it. */
+  readonly isLate: boolean;
 }
 
 /** Looks for the smallest test, shows how far it is, and keeps each that is smaller. */
 async function searchWatched(
   { outcome, history, faults = [] }: Awaited<ReturnType<typeof runJudgedInThread>>,
-  { pool, smallest }: { readonly pool: RunPool; readonly smallest: SmallestFile },
+  {
+    pool,
+    smallest,
+    time,
+  }: { readonly pool: RunPool; readonly smallest: SmallestFile; readonly time: number },
   terminal: Terminal,
 ): Promise<Search> {
   const { paintErr } = terminal;
   const header = headerOf(outcome.spec);
   const rows = [header];
   let now = '';
-  const progress = () => `${counted(pool.runsDone, 'run')} tried${now}`;
+  const budget = new RunBudget(time);
+  let isLate = false;
+  const timer = setTimeout(() => {
+    isLate = true;
+    void pool.stop();
+  }, time);
+  const progress = () => `${counted(pool.runsDone, 'run')} tried${now}; at most ${roughly(budget.left)} left`;
   const onSmaller = (spec: TestSpec, kind: string) => {
     smallest.keep(spec, [kind], false);
     now = `, the smallest test so far has ${sizeOf(spec)}: ${smallest.file}`;
@@ -114,10 +132,12 @@ async function searchWatched(
         () => search(say),
       ),
     );
-    return { ...result, rows, interrupted };
+    return { ...result, rows, interrupted, isLate };
   } catch (error) {
     if (smallest.isWritten) terminal.err(`the smallest test so far is saved; to continue: ${smallest.goOn}`);
     throw error;
+  } finally {
+    clearTimeout(timer);
   }
 }
 

@@ -28,7 +28,7 @@ import { verifyDeterminism } from './verify-determinism.ts';
 
 export type RunFlags = Pick<
   TestFlags,
-  'explore' | 'threads' | 'store' | 'json' | 'verifyDeterminism' | 'report'
+  'bail' | 'explore' | 'threads' | 'store' | 'json' | 'verifyDeterminism' | 'report'
 >;
 
 /** A test whose runs have ended. */
@@ -60,6 +60,7 @@ export async function runTests(
   for (const { resolved } of tests) warnOfLateVerdict(resolved, terminal);
   if (flags.verifyDeterminism) return verifyDeterminism(tests[0]!.resolved, terminal);
 
+  if (flags.bail) pool.stopAtFailure();
   const store = new Store(flags.store);
   store.prepare();
   const reporter = flags.json ? undefined : textReporter;
@@ -104,8 +105,9 @@ export async function runTests(
   const results = finished.flatMap((test) => test.results);
   refuseUsage(results);
   warnOfLostRecords(results, terminal);
-  // Exploration is biased towards failures, so its rates mean nothing.
-  for (const test of finished) if (test.seeds.length > 1 && !flags.explore) noteRates(test.results, store);
+  // Exploration and --bail are biased towards failures, so their rates mean nothing.
+  for (const test of finished)
+    if (test.seeds.length > 1 && !flags.explore && !flags.bail) noteRates(test.results, store);
   onResults?.(results);
   if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
   reporter?.onEnd(finished, store);

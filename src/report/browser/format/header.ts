@@ -89,6 +89,8 @@ export interface Finding {
   readonly since?: number | undefined;
   /** The values that it speaks of. */
   readonly values?: readonly string[] | undefined;
+  /** The faults that may have caused it, by their numbers, the most likely first. Absent: those that were active during `ops`. */
+  readonly suspects?: { readonly title: string; readonly faults: readonly number[] } | undefined;
 }
 
 export interface Mention {

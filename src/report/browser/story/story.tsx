@@ -242,15 +242,20 @@ function Meanwhile({ store, finding }: { readonly store: Store; readonly finding
   const { run } = store;
   const { begin, end } = spanOf(run, finding) ?? { begin: 0, end: -1 };
   const isMoment = finding.event !== null;
-  const during = run.header.faults
-    .map((fault, id) => ({ ...fault, id }))
-    .filter((fault) => fault.begin <= end && (isMoment || fault.end >= begin));
+  const { suspects } = finding;
+  const all = run.header.faults.map((fault, id) => ({ ...fault, id }));
+  const during =
+    suspects?.faults.map((id) => all[id]!) ??
+    all.filter((fault) => fault.begin <= end && (isMoment || fault.end >= begin)).reverse();
   if (during.length === 0) return null;
+  const shown = during.slice(0, MAX_FAULTS).sort((a, b) => a.id - b.id);
+  const more = during.length - shown.length;
+  const title = suspects?.title.replace(/^f/, 'F') ?? 'Faults meanwhile';
   return (
     <section>
-      <h2>{isMoment ? 'Faults until then' : 'Faults meanwhile'}</h2>
+      <h2>{isMoment ? 'Faults until then' : title}</h2>
       <ul class="faults">
-        {during.slice(-MAX_FAULTS).map(({ id, kind, text, begin: from, end: to }) => (
+        {shown.map(({ id, kind, text, begin: from, end: to }) => (
           <li key={id}>
             <button type="button" onClick={() => store.select({ kind: 'fault', id })}>
               <b>{faultName(kind)}</b> {text}{' '}
@@ -261,7 +266,7 @@ function Meanwhile({ store, finding }: { readonly store: Store; readonly finding
           </li>
         ))}
       </ul>
-      {during.length > MAX_FAULTS && <p class="soft">after {during.length - MAX_FAULTS} earlier ones</p>}
+      {more > 0 && <p class="soft">{suspects ? `and ${more} more` : `after ${more} earlier ones`}</p>}
     </section>
   );
 }

@@ -202,6 +202,7 @@ class ServersRun {
       timeout,
       seed,
       nodes: this.sites,
+      ignoresStackTraces: this.sim.semantics.ignoresStackTraces,
     };
   }
 

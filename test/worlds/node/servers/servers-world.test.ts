@@ -115,14 +115,18 @@ describe('a deployment in virtual time', () => {
     await expect(never).rejects.toThrow(/n1 was not ready within 5s: .*its log ends\n {2}server: listening/);
   });
 
-  test('whose clients throw where nobody catches it ends the run', async () => {
+  test('whose clients throw where nobody catches it is checked, but cannot pass', async () => {
     const more = `newClient: () => ({
       async open() { setTimeout(() => { throw new Error('from a timer'); }, 1); },
       invoke: () => new Promise(() => {}),
       async close() {},
     })`;
-    const broken = runServers(keyValueSystem({ more }), '');
-    await expect(broken).rejects.toThrow('the process of the clients ended: from a timer');
+    const { outcome, history } = await runServers(keyValueSystem({ more }), '');
+    expect(outcome.valid).toBe('unknown');
+    expect(outcome.verdicts.find(({ checker }) => checker === 'clients')?.reason).toMatch(
+      /^a client threw an uncaught exception at .*: Error: from a timer at \S+:\d+:\d+$/,
+    );
+    expect(history.length).toBeGreaterThan(0);
   });
 
   test('is refused where its servers are no Node programs', async () => {

@@ -2,6 +2,7 @@ import { createRequire } from 'node:module';
 import { thrownBy } from '../../../../core/errors/thrown.ts';
 import { FIXED_MEMBERS } from '../../../../core/faults/worlds.ts';
 import type { NodeSite, ProcessDeployment } from '../../../../core/world/process-deployment.ts';
+import { CLIENT_ERROR } from '../../../../core/world/program-lines.ts';
 import type { Observation } from '../../../../core/world/world.ts';
 import { every } from '../../../servers/every.ts';
 import { Operator } from '../../../servers/operator.ts';
@@ -29,6 +30,11 @@ const task: ControlTask = JSON.parse(simulation.task);
 const deployment = await deployedFor(task);
 writeFiles(deployment, task.nodes);
 simulation.ready(controlCalls(deployment));
+process.on('uncaughtException', (error) => {
+  // A system that has its own handler decides for itself.
+  if (process.listenerCount('uncaughtException') === 1)
+    simulation.report(JSON.stringify({ f: CLIENT_ERROR, value: thrownBy(error) }));
+});
 
 function controlCalls(deployment: ProcessDeployment): ControlCalls {
   const cluster = new ServerCluster(task.nodes.map(serverOn), deployment, () => {});
@@ -75,7 +81,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     },
     exited(node, end) {
       const { process, code, error }: EndedServer = JSON.parse(end);
-      const exit = unexpectedExit({ process, code, signal: null }, simulation.printed(node, process));
+      const exit = unexpectedExit({ process, code, signal: null }, simulation.printed(node, process), task);
       if (error === undefined) supervisor.exited(cluster.node(node), exit);
       else {
         const { error: message, at = null, stack } = thrownBy(Object.assign(new Error(), error));

@@ -18,6 +18,8 @@ export interface ControlTask {
   readonly seed: string;
   /** Time limit of an operation, ns. */
   readonly timeout: number;
+  /** As in the semantics of the run. */
+  readonly ignoresStackTraces: boolean;
 }
 
 /** An error as plain data, to cross from one realm to another. */

@@ -1,0 +1,106 @@
+import type { Anomaly } from '../../checkers/checker.ts';
+import { operationsAbout, scalarsIn, subjectsOf } from '../../checkers/history/subjects.ts';
+import type { History } from '../../histories/history.ts';
+import { INVOKE, type Key, NEMESIS, OK } from '../../histories/op.ts';
+import type { Nanos } from '../core/world/nanos.ts';
+import { type ProofRow, rowAround } from './proof-row.ts';
+import { eventOf, violationTime } from './violation-time.ts';
+
+/** A write that a violation misses. Plain data. */
+export interface LostWrite {
+  /** The written value, or its most distinctive part. */
+  readonly value: string;
+  readonly key?: Key | undefined;
+  /** The node that the client sent it to, where the history says so. */
+  readonly node?: string | undefined;
+  /** When its operation began and ended. Absent if a failed check names a value that no recorded operation wrote. */
+  readonly operation?: { readonly start: Nanos; readonly end: Nanos } | undefined;
+  /** When the last read began that returned it. */
+  readonly seen?: Nanos | undefined;
+  /** When the first read or check ended that missed it. */
+  readonly missed: Nanos;
+  /** Whether a checker found the loss. A failed check only names the value, which may be wrong in another way. */
+  readonly isCertain: boolean;
+}
+
+const LOSSES: ReadonlySet<string> = new Set(['lost', 'lost-write', 'missing']);
+
+/** The write that a violation is about; undefined if it is not about missing data. */
+export function lostWriteOf(anomaly: Anomaly, history: History): LostWrite | undefined {
+  const event = eventOf(anomaly, history);
+  if (event !== undefined) return anomaly.kind === 'crashed' ? undefined : namedByCheck(event, history);
+  const rows = anomaly.ops.filter((i) => history.process[i] !== NEMESIS).map((i) => rowAround(history, i));
+  const shown = violationTime(anomaly, history);
+  if (!LOSSES.has(anomaly.kind) && !(anomaly.kind === 'lost-update' && rows.at(-1)?.f === 'read'))
+    return lostAppend(rows, history);
+  // Checkers list the operation that misses the write last.
+  const write = rows.slice(0, -1).findLast(({ f }) => f !== 'read');
+  if (write === undefined) return undefined;
+  const { f, asked, key } = write;
+  const value = longest(scalarsIn(f === 'cas' && Array.isArray(asked) ? asked[1] : asked));
+  if (value === undefined) return undefined;
+  const { seen, missed = shown } = sightings(history, write, value, (read) =>
+    read.f === 'read' && read.key === key && Array.isArray(read.answered) ? read.answered : undefined,
+  );
+  return { ...located(write), value, key, seen, missed: Math.min(missed, shown), isCertain: true };
+}
+
+function namedByCheck(event: number, history: History): LostWrite | undefined {
+  const subjects = subjectsOf(history, event);
+  const missed = history.time[event]!;
+  const write = operationsAbout(history, event)
+    .map((i) => rowAround(history, i))
+    .find(({ outcome }) => outcome === 'ok');
+  if (write === undefined)
+    return subjects[0] === undefined ? undefined : { value: subjects[0], missed, isCertain: false };
+  const value = longest(scalarsIn([write.key, write.asked]).filter((part) => subjects.includes(part)))!;
+  // The node of a recorded operation is the client's own host.
+  return { operation: located(write).operation, value, missed, isCertain: false };
+}
+
+/** An acknowledged append among the transactions of a counterexample that the last reads of its list lack. */
+function lostAppend(rows: readonly ProofRow[], history: History): LostWrite | undefined {
+  for (const write of rows.filter(({ f, outcome }) => f === 'txn' && outcome === 'ok'))
+    for (const [f, key, element] of microOperations(write.asked)) {
+      if (f !== 'append') continue;
+      const value = String(element);
+      const { seen, missed } = sightings(history, write, value, (read) => {
+        const list = microOperations(read.answered).findLast((micro) => micro[0] === 'r' && micro[1] === key);
+        return list && ((list[2] ?? []) as readonly unknown[]);
+      });
+      if (missed !== undefined) return { ...located(write), value, key, seen, missed, isCertain: false };
+    }
+  return undefined;
+}
+
+function microOperations(value: unknown): readonly (readonly [f: string, key: Key, value: unknown])[] {
+  return Array.isArray(value) ? value.filter(Array.isArray).map(([f, key, part]) => [f, key, part]) : [];
+}
+
+/** The last read that returned a value, and the first read after it that did not. `elementsOf` is undefined for other operations. */
+function sightings(
+  history: History,
+  write: ProofRow,
+  value: string,
+  elementsOf: (read: ProofRow) => readonly unknown[] | undefined,
+): Partial<Pick<LostWrite, 'seen' | 'missed'>> {
+  let missed: Nanos | undefined;
+  for (let i = history.length - 1; i > write.last; i--) {
+    if (history.type[i] !== INVOKE || history.type[history.pair[i]!] !== OK) continue;
+    const read = rowAround(history, i);
+    const elements = elementsOf(read);
+    if (elements === undefined) continue;
+    if (scalarsIn(elements).includes(value))
+      return { seen: read.start, ...(missed !== undefined && { missed }) };
+    missed = read.end;
+  }
+  return missed === undefined ? {} : { missed };
+}
+
+function located({ node, start, end = start }: ProofRow): Pick<LostWrite, 'node' | 'operation'> {
+  return { node, operation: { start, end } };
+}
+
+function longest(texts: readonly string[]): string | undefined {
+  return texts.filter((text) => text !== '').toSorted((a, b) => b.length - a.length)[0];
+}

@@ -1,0 +1,113 @@
+import type { Anomaly } from '../../checkers/checker.ts';
+import type { FaultSpan } from '../../checkers/history/fault-spans.ts';
+import type { History } from '../../histories/history.ts';
+import type { Nanos } from '../core/world/nanos.ts';
+import { type LostWrite, lostWriteOf } from './lost-write.ts';
+import { rowAround } from './proof-row.ts';
+import { eventOf } from './violation-time.ts';
+
+/** The faults that may have caused a violation. */
+export interface RelevantFaults {
+  /** The most likely cause first. */
+  readonly spans: readonly FaultSpan[];
+  /** Which faults these are, if they are not simply those that were active during the counterexample. */
+  readonly title?: string;
+  /** How many of them are worth showing; default: all. */
+  readonly likely?: number;
+}
+
+/** Faults that destroy data, in memory or on disk. `kill` is Jepsen's name. */
+const DESTRUCTIVE: ReadonlySet<string> = new Set([
+  'disk/lose-unsynced',
+  'disk/bit-flip',
+  'disk/eio',
+  'process/kill',
+  'kill',
+]);
+
+export function destroysData(kind: string): boolean {
+  return DESTRUCTIVE.has(kind);
+}
+
+/** Selects and ranks the faults of a history for one violation. */
+export function relevantFaults(
+  anomaly: Anomaly,
+  history: History,
+  spans: readonly FaultSpan[],
+): RelevantFaults {
+  if (spans.length === 0) return { spans };
+  const event = eventOf(anomaly, history);
+  const lost = lostWriteOf(anomaly, history);
+  if (lost?.operation !== undefined) {
+    const between = afterWrite(lost, lost.operation.start, history, spans);
+    const missedBy = event === undefined ? 'the first read that missed it' : 'the check';
+    if (lost.isCertain || between.spans.some(({ kind }) => destroysData(kind)))
+      return { ...between, title: `faults between the write and ${missedBy}` };
+  }
+  if (event !== undefined)
+    return { spans: beforeEvent(event, anomaly.since ?? 0, history, spans), title: 'faults before it' };
+  const rows = anomaly.ops.map((i) => rowAround(history, i)).filter(({ process }) => process !== 'nemesis');
+  const begin = Math.min(...rows.map(({ start }) => start));
+  const end = Math.max(...rows.map((row) => row.end ?? row.start));
+  return { spans: activeIn(spans, begin, end).reverse() };
+}
+
+function activeIn(spans: readonly FaultSpan[], from: Nanos, to: Nanos): FaultSpan[] {
+  return spans.filter(({ begin, end }) => begin <= to && end >= from);
+}
+
+/**
+ * A write is most vulnerable at first, before it is synced and replicated, so earlier faults rank higher. Among them, a fault that was active
+ * during the write or destroys data comes first, and on the node that took the write before any other. A repetition of the same
+ * destructive fault finds nothing left to destroy.
+ */
+function afterWrite(
+  lost: LostWrite,
+  start: Nanos,
+  history: History,
+  spans: readonly FaultSpan[],
+): RelevantFaults {
+  const { seen = start, missed, node } = lost;
+  const acknowledged = lost.operation?.end ?? start;
+  const active = activeIn(spans, start, missed).filter((span) => hadEffect(span, history));
+  const firstOn = (span: FaultSpan) =>
+    active.find((other) => destroysData(other.kind) && other.node === span.node && other.end >= seen);
+  const score = (span: FaultSpan) => {
+    if (span.end < seen) return 0;
+    if (!destroysData(span.kind)) return span.begin <= acknowledged ? 3 : 1;
+    if (firstOn(span) !== span) return span.kind === firstOn(span)?.kind ? 0 : 2;
+    return span.node === node ? 5 : 4;
+  };
+  const likely = active.filter((span) => score(span) > 0).length;
+  return { spans: ranked(active, score), ...(likely > 0 && { likely }) };
+}
+
+/** The faults since an invariant last held, or else all earlier faults: those on the node of a crash first, then the latest of each kind. */
+function beforeEvent(
+  event: number,
+  since: Nanos,
+  history: History,
+  spans: readonly FaultSpan[],
+): FaultSpan[] {
+  const earlier = spans.filter((span) => span.from < event && hadEffect(span, history)).reverse();
+  const recent = earlier.filter(({ end }) => end >= since);
+  const candidates = recent.length > 0 ? recent : earlier;
+  const node = history.node(event);
+  const isLatest = (span: FaultSpan) =>
+    candidates.find(({ kind, node }) => kind === span.kind && node === span.node) === span;
+  return ranked(
+    candidates,
+    (span) => Number(isLatest(span)) * (node !== undefined && span.node === node ? 2 : 1),
+  );
+}
+
+/** Highest score first; equal scores keep their order. */
+function ranked(spans: readonly FaultSpan[], score: (span: FaultSpan) => number): FaultSpan[] {
+  const scores = new Map(spans.map((span) => [span, score(span)]));
+  return spans.toSorted((a, b) => scores.get(b)! - scores.get(a)!);
+}
+
+function hadEffect({ from }: FaultSpan, history: History): boolean {
+  const done = history.pair[from]!;
+  return done < 0 || history.value(done) !== 'was dead';
+}

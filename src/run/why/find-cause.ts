@@ -1,0 +1,108 @@
+import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import type { History } from '../../../histories/history.ts';
+import type { Fault } from '../../core/faults/fault.ts';
+import type { Inevitability, Turn } from '../../core/spec/inevitability.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { ScriptedFault } from '../../core/spec/script.ts';
+import { isFunctionTest } from '../../core/spec/test-spec.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import { lostWriteOf } from '../../report/lost-write.ts';
+import { destroysData, relevantFaults } from '../../report/relevant-faults.ts';
+import { turnText } from '../../report/turn-text.ts';
+import { scriptOf } from '../perform/script-of.ts';
+import type { RunBudget } from '../pool/run-budget.ts';
+import type { RunPool } from '../pool/run-pool.ts';
+import { Futures } from './futures.ts';
+import { refuseMissingModule } from './missing-module.ts';
+import { type ConfirmedFault, FaultRemoval } from './removal.ts';
+import { findTurn } from './search.ts';
+import type { Turns } from './turns.ts';
+import { type Violation, violationOf } from './violation.ts';
+
+export interface CauseOptions {
+  readonly pool: RunPool;
+  /** Default: no limit of time. */
+  readonly budget?: RunBudget | undefined;
+  /** The fault that destroyed the lost data, where that is known. */
+  readonly culprit?: { readonly kind: string; readonly time: Nanos } | undefined;
+}
+
+/**
+ * Finds the cause of a run's violation. Branches find the moment at which it became inevitable; then the fault at that moment is removed, to confirm
+ * or refute it. For lost data there is a suspect from the start. Throws a `UsageError` if the failure cannot depend on the seed.
+ */
+export async function findCause(
+  outcome: Outcome,
+  history: History,
+  turns: Turns,
+  { pool, budget, culprit }: CauseOptions,
+): Promise<Inevitability> {
+  refuseMissingModule(outcome);
+  const violation = violationOf(outcome.verdicts, history);
+  const futures = new Futures(outcome.spec, violation, pool, budget);
+  const removal = new FaultRemoval(scriptedFaults(outcome, history), violation.shown, (faults, at) =>
+    futures.failWith(faults, at),
+  );
+  const test = async (suspect: CauseOptions['culprit']) => {
+    const number = suspect === undefined ? -1 : removal.find(suspect.kind, suspect.time);
+    return number < 0 ? undefined : removal.test(number);
+  };
+  const { checker, kind, complete, shown } = violation;
+  const named = ({ fault: { at, after: _, ...fault }, removal }: ConfirmedFault): Inevitability => ({
+    answer: 'moment',
+    violation: { checker, kind, complete, time: shown },
+    event: turnOf(fault as Fault, at, turns),
+    ...{ before: removal.without, after: removal.with, certainty: 1, between: [at, at], shares: [] },
+    ...{ removal, runs: futures.count },
+  });
+
+  const [likeliest] = relevantFaults(violation.anomaly, history, faultsOf(history).spans).spans;
+  const isLoss = likeliest !== undefined && destroysData(likeliest.kind) && isCertainLoss(violation, history);
+  const ofData = await test(
+    culprit ?? (isLoss ? { kind: likeliest.kind, time: likeliest.begin } : undefined),
+  );
+  if (typeof ofData === 'object') return named(ofData);
+
+  const found = await findTurn(outcome.spec, violation, turns, futures);
+  const { answer, event } = found;
+  const ofTurn =
+    answer === 'moment' && event?.kind ? await test({ kind: event.kind, time: event.time }) : undefined;
+  if (typeof ofTurn === 'object') return { ...found, removal: ofTurn.removal, runs: futures.count };
+  // Messages decide races, which no removal explains better. In a function test they mostly just shift a fault.
+  const isSettled =
+    answer === 'moment' && ofTurn !== 'refuted' && (event?.what === 'fault' || !isFunctionTest(outcome.spec));
+  if (isSettled) return { ...found, runs: futures.count };
+
+  const other = removal.faults.length === 0 ? undefined : await removal.search();
+  if (other !== undefined) return { ...named(other), shares: found.shares };
+  const isByHand = likeliest !== undefined && removal.find(likeliest.kind, likeliest.begin) < 0;
+  const byHand =
+    isByHand && isFunctionTest(outcome.spec)
+      ? ({ kind: likeliest.kind, ...(history.value(likeliest.from) as object) } as Fault)
+      : undefined;
+  return {
+    ...found,
+    ...(ofTurn === 'refuted' && { answer: 'unclear' }),
+    ...(removal.faults.length > 0 && (await removal.failsWith(0)) && { needsNoFault: true }),
+    ...(byHand && { ownFault: turnOf(byHand, likeliest!.begin, turns) }),
+    runs: futures.count,
+  };
+}
+
+function isCertainLoss({ anomaly }: Violation, history: History): boolean {
+  return lostWriteOf(anomaly, history)?.isCertain === true;
+}
+
+/** The faults and repairs that a script can replace. Those that a function test injects by its own code are not among them. */
+function scriptedFaults({ spec, faults = [] }: Outcome, history: History): readonly ScriptedFault[] {
+  return isFunctionTest(spec) ? faults : scriptOf(history, spec).faults;
+}
+
+function turnOf(fault: Fault, time: Nanos, turns: Turns): Turn {
+  return {
+    time,
+    what: 'fault',
+    kind: fault.kind,
+    text: turnText({ what: 'fault', fault, time, answer: null }, turns),
+  };
+}

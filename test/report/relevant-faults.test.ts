@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest';
+import { crashes } from '../../checkers/any-run/crashes.ts';
+import { failures } from '../../checkers/any-run/failures.ts';
+import { promises } from '../../checkers/any-run/promises.ts';
+import { type Checker, DEFAULT_BUDGET } from '../../checkers/checker.ts';
+import { setFull } from '../../checkers/sets/set-full.ts';
+import { historyOf } from '../../histories/builder.ts';
+import type { OpEvent } from '../../histories/op.ts';
+import { findingOf } from '../../src/report/record/judged.ts';
+import { violationOf } from '../../src/run/why/violation.ts';
+
+const S = 1e9;
+
+const op = (at: number, f: string, value: unknown, result = value): OpEvent[] => [
+  { time: at * S, process: 0, type: 'invoke', f, value, node: 'n1' },
+  { time: at * S + 1, process: 0, type: 'ok', f, value: result, node: 'n1' },
+];
+const nemesis = (at: number, f: string, node: string): OpEvent[] => [
+  { time: at * S, process: 'nemesis', type: 'invoke', f, value: { node } },
+  { time: at * S, process: 'nemesis', type: 'info', f, value: null },
+];
+const kill = (at: number, node = 'n1') => [
+  ...nemesis(at, 'process/kill', node),
+  ...nemesis(at + 0.5, 'process/start', node),
+];
+const pause = (at: number) => [
+  ...nemesis(at, 'process/pause', 'n2'),
+  ...nemesis(at + 0.5, 'process/resume', 'n2'),
+];
+const event = (at: number, f: string, value: object, node?: string): OpEvent[] => [
+  { time: at * S, process: 'nemesis', type: 'info', f, value, ...(node && { node }) },
+];
+
+function explain(checker: Checker, ...events: OpEvent[][]) {
+  const history = historyOf(events.flat());
+  const verdict = checker.check(history, { budget: DEFAULT_BUDGET });
+  const finding = findingOf(verdict, history)!;
+  expect(violationOf([verdict], history).shown).toBe(finding.time);
+  return {
+    time: Math.round(finding.time! / S),
+    faults: finding.faults.map(({ begin }) => begin / S),
+    values: finding.operations.map(({ asked }) => asked),
+  };
+}
+
+test('a lost write is shown with the faults until the first read that missed it', () => {
+  const before = [kill(1), op(2, 'add', 7), kill(3), kill(4), op(5, 'read', null, [])];
+  const later = [6, 7, 8, 9, 10].map((at) => kill(at, 'n2'));
+  expect(explain(setFull(), ...before, ...later, op(20, 'read', null, []))).toMatchObject({
+    time: 20,
+    faults: [3],
+  });
+});
+
+test('a fault that a write has survived is not blamed', () => {
+  const events = [op(1, 'add', 7), kill(2), op(3, 'read', null, [7]), kill(4), op(5, 'read', null, [])];
+  expect(explain(setFull(), ...events).faults).toEqual([4]);
+});
+
+test('a final invariant fails at its own time, and shows the operations that its details name', () => {
+  const payments = Array.from({ length: 12 }, (_, i) => op(1 + i / 100, 'pay', `order-${i}`));
+  const failed = { promise: 'always', name: 'kept', held: false, details: "{ missing: [ 'order-1' ] }" };
+  expect(explain(promises(), ...payments, kill(3), event(14, 'promise', failed))).toEqual({
+    time: 14,
+    faults: [3],
+    values: ['order-1'],
+  });
+});
+
+test('a failed comparison shows the operations whose values differ, and a count selects none', () => {
+  const adds = [1, 2, 3].map((n) => op(n, 'add', n));
+  const failed = (actual: string, expected: string) => event(9, 'test/failed', { actual, expected });
+  expect(explain(failures(), ...adds, failed('[ 1, 3 ]', '[ 1, 2, 3 ]')).values).toEqual([2]);
+  expect(explain(failures(), ...adds, failed('2', '3')).values).toEqual([]);
+});
+
+test('a crash is shown with the fault on its node, however many others followed', () => {
+  const events = [
+    kill(1),
+    ...[2, 3, 4, 5, 6].map(pause),
+    event(8, 'process/exit', { code: 1 }, 'n1'),
+    kill(9),
+  ];
+  expect(explain(crashes(), ...events)).toMatchObject({ time: 8, faults: [1, 4, 5, 6] });
+});
