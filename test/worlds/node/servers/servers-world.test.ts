@@ -121,12 +121,12 @@ describe('a deployment in virtual time', () => {
       invoke: () => new Promise(() => {}),
       async close() {},
     })`;
-    const { outcome, history } = await runServers(keyValueSystem({ more }), '');
+    const { outcome } = await runServers(keyValueSystem({ more }), '');
     expect(outcome.valid).toBe('unknown');
     expect(outcome.verdicts.find(({ checker }) => checker === 'clients')?.reason).toMatch(
       /^a client threw an uncaught exception at .*: Error: from a timer at \S+:\d+:\d+$/,
     );
-    expect(history.length).toBeGreaterThan(0);
+    expect(outcome.counts.operations).toBeGreaterThan(0);
   });
 
   test('is refused where its servers are no Node programs', async () => {
