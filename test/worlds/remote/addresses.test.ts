@@ -32,8 +32,8 @@ test('each host is reached by the program that its user has configured', () => {
   );
   expect(remoteAt('ssh://[fd00::7]').shell('true')).toContain('fd00::7');
   expect(command('docker://shop_api-1')).toEqual(['sh', '-c']);
-  expect(remoteAt('kubectl://pod/db-0?namespace=shop').service.kill).toBe(
-    'kubectl --namespace=shop delete pod/db-0 --grace-period=0 --force --wait=false',
+  expect(remoteAt('kubectl://pod/db-0?namespace=shop').inNetwork('true')).toMatch(
+    /^kubectl --namespace=shop exec pod\/db-0 -- sh -c /,
   );
 });
 

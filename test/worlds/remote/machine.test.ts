@@ -146,7 +146,9 @@ test('kubectl is asked for a pod in its namespace, and nothing else', async () =
     'kubectl',
     `case $* in
   *'config current-context') echo staging ;;
-  *ownerReferences*) echo StatefulSet ;;
+  *ownerReferences*) echo Always,,StatefulSet ;;
+  *containerStatuses*) cat "$0.state" 2>/dev/null || echo '{"running":{}}' ;;
+  *KILL*) echo '{"terminated":{}}' >"$0.state"; exit 137 ;;
   *jsonpath*) echo 10.1.2.3 ;;
   *' exec '*) echo 'network nft is missing there' ;;
 esac`,
@@ -156,23 +158,32 @@ esac`,
   expect(hosts.can('network/cut')).toBe('db: nft is missing there');
   expect(hosts.can('clock/step')).toMatch(/a pod has the clock .* of the machine below it/);
   await hosts.change('db', 'kill');
+  await hosts.change('db', 'kill');
   await hosts.change('db', 'start');
   await hosts.close();
-  expect(calls()).toEqual([
-    '--namespace=shop config current-context',
-    expect.stringMatching(/^--namespace=shop get pod\/db-0 --output=jsonpath/),
-    expect.stringMatching(/^--namespace=shop exec pod\/db-0 -- sh -c/),
-    expect.stringContaining('ownerReferences'),
-    expect.stringContaining('ownerReferences'),
-    '--namespace=shop delete pod/db-0 --grace-period=0 --force --wait=false',
-    expect.stringMatching(/^--namespace=shop wait pod\/db-0 --for=condition=Ready/),
-    expect.stringMatching(/^--namespace=shop get pod\/db-0 --output=jsonpath/),
+  for (const call of calls())
+    expect(call).toMatch(/^--namespace=shop (config current-context|(get|exec|wait) pod\/db-0 )/);
+  expect(calls().filter((call) => /KILL| wait /.test(call))).toEqual([
+    expect.stringMatching(/ exec .* kill -s KILL /),
+    expect.stringContaining('--for=condition=Ready'),
   ]);
 });
 
 test.each([
-  ['a pod without a controller', 'kubectl://pod/db-0', '*ownerReferences*) ;;', /no controller/],
-  ['a pod of a Job', 'kubectl://pod/db-0', '*ownerReferences*) echo Job ;;', /a Job, may not recreate/],
+  [
+    'a pod that does not restart',
+    'kubectl://pod/db-0',
+    '*ownerReferences*) echo Never,, ;;',
+    /is not Always/,
+  ],
+  ['a pod of a Job', 'kubectl://pod/db-0', '*ownerReferences*) echo OnFailure,,Job ;;', /belongs to a Job/],
+  ['a pod with hostPID', 'kubectl://pod/db-0', '*ownerReferences*) echo Always,true,DaemonSet ;;', /hostPID/],
+  [
+    'a server that is process 1',
+    'kubectl://pod/db-0',
+    '*ownerReferences*) echo Always,, ;; */proc/1/comm*) echo etcd; exit 3 ;;',
+    /etcd is process 1.*shareProcessNamespace/,
+  ],
   ['a pod whose owner cannot be read', 'kubectl://pod/db-0', '*ownerReferences*) exit 1 ;;', /not verify/],
   ['a container started with --rm', 'docker://api', '*AutoRemove*) echo true ;;', /started with --rm/],
 ])('%s is never killed', async (_, address, answer, why) => {

@@ -72,9 +72,9 @@ export function networkScript(table: string, peers: readonly Peer[], ways: reado
   ].join('\n');
 }
 
-/** Undoes all of it; fails where rules stay. */
+/** Undoes all of it; fails where rules or delays stay. */
 export function undoNetwork(table: string): string {
-  return `nft delete table inet ${table}; ${UNSHAPE}; ! nft list table inet ${table} >/dev/null 2>&1`;
+  return `nft delete table inet ${table}; ${UNSHAPE}; ! nft list table inet ${table} >/dev/null 2>&1 && ! tc qdisc show 2>/dev/null | grep -q "prio ${HANDLE}"`;
 }
 
 /** An ssh connection from the side of a host that it passes. */
@@ -109,7 +109,8 @@ export function packetsLost(printed: string, to: 'cut' | 'loss'): number {
   return [...counters].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
-const UNSHAPE = `for device in /sys/class/net/*; do device=${'$'}{device##*/}; tc qdisc show dev "$device" 2>/dev/null | grep -q "prio ${HANDLE}" && tc qdisc del dev "$device" root; done; :`;
+/** Asks `tc` for the devices: after `nsenter --net`, `/sys/class/net` still lists those of the machine. */
+const UNSHAPE = `for device in $(tc qdisc show 2>/dev/null | sed -n 's/^qdisc prio ${HANDLE} dev \\([^ ]*\\) .*/\\1/p'); do tc qdisc del dev "$device" root; done; :`;
 
 /** Functions of a shell. `add` fails where the host has a discipline of its own, which stays. */
 const SHAPE = `towards() { ip -o route get "$1" | sed 's/.* dev \\([^ ]*\\).*/\\1/'; }

@@ -3,8 +3,17 @@ import { inQuotes } from '../../../core/text/in-quotes.ts';
 import type { Place, Reached } from './remote.ts';
 import { fail, lineOf, quoted } from './shell.ts';
 
-/** Time that a pod may take to be there again, s. */
-const COMES_BACK_WITHIN = 100;
+/** How long a pod may take to become ready again, in s. The kubelet delays repeated restarts by up to five minutes. */
+const COMES_BACK_WITHIN = 400;
+
+/** How long the kubelet may take to report a kill, in s. */
+const REPORTED_WITHIN = 30;
+
+/** Prints the name of process 1 and fails, unless it only supervises other processes. Linux ignores a SIGKILL for process 1 from inside its namespace. */
+const HAS_INIT = `read -r name </proc/1/comm; case $name in pause | tini | tini-static | dumb-init | docker-init | catatonit) ;; *) echo "$name"; exit 3 ;; esac`;
+
+/** A script for a container that kills all of its processes but the init, which then exits. */
+export const KILL_ALL = `${HAS_INIT}; kill -s KILL -- -1`;
 
 /** The names that kubectl has for the resource type Pod. */
 const POD_TYPES: readonly string[] = ['pod', 'pods', 'po'];
@@ -21,7 +30,12 @@ export function podRemote(place: Place): Reached {
   );
   const kubectl = lineOf(['kubectl', ...asked]);
   const within = container === undefined ? '' : ` --container=${quoted(container)}`;
-  const unable = { why: 'Kubernetes can end a pod, and not pause it' };
+  const unable = { why: 'Kubernetes cannot pause a pod' };
+  const get = (fields: string) => `${kubectl} get ${pod} --output=jsonpath=${quoted(fields)}`;
+  const exec = (script: string) => `${kubectl} exec ${pod}${within} -- sh -c ${quoted(script)}`;
+  const states = get(
+    `{.status.containerStatuses[${container === undefined ? '*' : `?(@.name=="${container}")`}].state}`,
+  );
   return {
     names: context === undefined ? `${kubectl} config current-context` : ':',
     shell: (script) => ['sh', '-c', script],
@@ -31,32 +45,52 @@ export function podRemote(place: Place): Reached {
       `[ "$1" != true ] || ${fail('the pod has the network of its machine, whose other programs would be cut off, too')}`,
       `echo ${address === undefined ? '"$1"' : quoted(address)}`,
     ].join('\n'),
-    inNetwork: (script) => `${kubectl} exec ${pod}${within} -- sh -c ${quoted(script)}`,
+    inNetwork: exec,
     service: {
-      kill: `${kubectl} delete ${pod} --grace-period=0 --force --wait=false`,
-      // Whatever made the pod makes the next one.
+      // Deleting the pod would be no crash: even with --force, its processes get SIGTERM and time to shut down.
+      kill: [
+        `before=$(${states}) || exit`,
+        `case $before in *'"waiting"'* | *'"terminated"'*) exit 0 ;; esac`,
+        // The shell dies with its container, so only the state of the pod shows whether the kill worked.
+        `said=$(${exec(KILL_ALL)} 2>&1)`,
+        `end=$(($(date +%s) + ${REPORTED_WITHIN}))`,
+        `until now=$(${states}) && [ "$now" != "$before" ]; do`,
+        `  [ "$(date +%s)" -lt "$end" ] || { echo "${pod} still runs after SIGKILL: $said" >&2; exit 1; }`,
+        '  sleep 1',
+        'done',
+      ].join('\n'),
+      // The kubelet restarts the container.
       start: `end=$(($(date +%s) + ${COMES_BACK_WITHIN})); until ${kubectl} wait ${pod} --for=condition=Ready --timeout=${COMES_BACK_WITHIN}s; do [ "$(date +%s)" -lt "$end" ] || exit 1; sleep 1; done`,
       pause: unable,
       resume: unable,
     },
-    // A Job counts a deleted pod as a failure, and may not replace it. Deleting the mirror of a static pod kills nothing.
     irreversibleKill: [
-      `owner=$(${kubectl} get ${pod} --output=jsonpath='{.metadata.ownerReferences[?(@.controller==true)].kind}') || exit`,
-      'case $owner in',
-      `  '') echo "a kill deletes ${pod}, and it has no controller that would recreate it" ;;`,
-      `  Job | Node) echo "a kill deletes ${pod}, and its owner, a $owner, may not recreate it" ;;`,
+      `found=$(${get('{.spec.restartPolicy},{.spec.hostPID},{.metadata.ownerReferences[?(@.controller==true)].kind}')}) || exit`,
+      'case $found in',
+      `  *,true,*) echo "${pod} shares the processes of its node (hostPID), which a kill would hit too"; exit 0 ;;`,
+      `  *,Job) echo "${pod} belongs to a Job, which counts a kill as a failure and may not restart it"; exit 0 ;;`,
+      '  Always,*) ;;',
+      `  *) echo "the restartPolicy of ${pod} is not Always, so it may not restart after a kill"; exit 0 ;;`,
+      'esac',
+      `found=$(${states}) || exit`,
+      `case $found in *'"waiting"'* | *'"terminated"'*) exit 0 ;; esac`,
+      `first=$(${exec(HAS_INIT)})`,
+      'case $? in',
+      '  0) ;;',
+      `  3) echo "$first is process 1 of ${pod}, which cannot be killed from inside; set shareProcessNamespace: true, or start it with an init such as tini" ;;`,
+      `  *) echo "a kill needs sh in the image of ${pod}, and the permission for kubectl exec" ;;`,
       'esac',
     ].join('\n'),
     isMachine: 'a pod has the clock and the disk of the machine below it',
   };
 }
 
-/** Returns `pod/NAME`. Any other resource is rejected, because a kill deletes the resource that the address names. */
+/** Returns `pod/NAME`. Any other resource is rejected, because it may stand for several pods. */
 function podIn({ url, host, path }: Place): string {
   const [type, name] = path === '' ? ['pod', host] : [host.toLowerCase(), path];
   if (!POD_TYPES.includes(type))
     throw new UsageError(
-      `${inQuotes(url)}: only pods are supported, because a kill deletes the resource; name one of its pods, as in kubectl://pod/db-0`,
+      `${inQuotes(url)}: only pods are supported; name one of its pods, as in kubectl://pod/db-0`,
     );
   if (!POD_NAME.test(name))
     throw new UsageError(`${inQuotes(url)}: ${inQuotes(name)} is not a valid pod name`);

@@ -39,7 +39,7 @@ export interface Remote {
   readonly service: Readonly<Record<ServiceChange, string | { readonly why: string }>>;
   /** Prints why these changes would hit nothing, where the program that makes them doesn't say so itself. */
   readonly unfitService?: string | undefined;
-  /** Prints why a kill would delete something that does not come back; prints nothing if the kill can be undone. */
+  /** Prints why a kill is impossible or cannot be undone; otherwise prints nothing. */
   readonly irreversibleKill?: string | undefined;
   /** Whether the shell is on a machine of its own, whose clock and disks may be changed, or why not. */
   readonly isMachine: true | string;
