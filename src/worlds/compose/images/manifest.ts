@@ -29,6 +29,23 @@ const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '3
 /** The architecture of this machine as images name it. */
 export const ARCHITECTURE = ARCHITECTURES[process.arch] ?? process.arch;
 
+/** Other spellings of architectures that Docker accepts. */
+const ALIASES: Readonly<Record<string, string>> = {
+  x86_64: 'amd64',
+  'x86-64': 'amd64',
+  aarch64: 'arm64',
+  i386: '386',
+};
+
+/** Whether this machine runs programs for a platform such as `linux/amd64/v2`, `linux` or `x86_64`. */
+export function runsHere(platform: string, architecture = ARCHITECTURE): boolean {
+  const [wanted = ''] = platform
+    .toLowerCase()
+    .replace(/^linux(\/|$)/, '')
+    .split('/');
+  return wanted === '' || (ALIASES[wanted] ?? wanted) === architecture;
+}
+
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 
 /** Reads a manifest or a list of them, of Docker's or OCI's family. Throws an `Error` for anything else. */
@@ -46,16 +63,26 @@ function isDescriptor(value: unknown): value is Descriptor {
   return typeof digest === 'string' && DIGEST.test(digest) && Number.isSafeInteger(size) && size! >= 0;
 }
 
+/** Orders variants such as `v2` and `v8.2`. An entry without a platform, which may be a nested index, comes last. */
+function levelOf({ platform }: Descriptor): number {
+  if (platform === undefined) return Number.MAX_SAFE_INTEGER;
+  return Number.parseFloat(platform.variant?.replace(/^v/, '') ?? '') || 0;
+}
+
 /** Chooses the image for this machine. Throws an `Error` that names the platforms that there are. */
 export function chooseManifest({ manifests }: ManifestList, architecture = ARCHITECTURE): Descriptor {
   // Other entries describe how an image was built.
   const images = manifests.filter(({ platform }) => platform?.os !== 'unknown');
-  const fitting = images.find(
-    ({ platform: { os = 'linux', architecture: its = architecture } = {} }) =>
-      os === 'linux' && its === architecture,
-  );
+  // The lowest variant runs on every CPU of the architecture, so all machines choose the same image.
+  const [fitting] = images
+    .filter(({ platform: { os = 'linux', architecture: its = architecture } = {} }) =>
+      runsHere(`${os}/${its}`, architecture),
+    )
+    .sort((a, b) => levelOf(a) - levelOf(b));
   if (fitting !== undefined) return fitting;
-  const there = images.map(({ platform = {} }) => `${platform.os}/${platform.architecture}`);
+  const there = images.map(({ platform = {} }) =>
+    [platform.os, platform.architecture, platform.variant].filter(Boolean).join('/'),
+  );
   throw new Error(
     `it is there for ${there.join(', ') || 'no platform'}, and this machine is linux/${architecture}`,
   );

@@ -4,12 +4,33 @@ import { type ImageCache, type ServiceImage, touch } from './cache.ts';
 import { digestOfStream } from './digest.ts';
 import { chooseManifest, type Descriptor, type Manifest, readManifest } from './manifest.ts';
 import { type ImageReference, parseReference } from './reference.ts';
+import { mirrorsOf } from './registry/addresses.ts';
 import { Repository } from './registry/registry.ts';
+import { RegistryError } from './registry/registry-error.ts';
+
+/** How deep image indexes may be nested. */
+const MAX_DEPTH = 8;
 
 /** Gets an image from its registry and unpacks it. Layers that are here already are not asked for again. Rejects with a `RegistryError`, or an `Error` for an image that can't be unpacked. */
 export async function pullImage(cache: ImageCache, name: string): Promise<ServiceImage> {
   const reference = parseReference(name);
-  const repository = new Repository(reference);
+  const failures: string[] = [];
+  for (const mirror of [...mirrorsOf(reference.registry), undefined]) {
+    const repository = new Repository(reference, mirror);
+    try {
+      return await pullFrom(repository, cache, name);
+    } catch (error) {
+      if (!(error instanceof RegistryError)) throw error;
+      failures.push(error.message);
+    } finally {
+      await repository.close();
+    }
+  }
+  throw new RegistryError(failures.join('\n'));
+}
+
+async function pullFrom(repository: Repository, cache: ImageCache, name: string): Promise<ServiceImage> {
+  const reference = parseReference(name);
   const { digest, manifest } = await findManifest(repository, reference);
   const { config, layers } = manifest;
   return cache.add({
@@ -44,10 +65,10 @@ async function findManifest(
   { tag, digest }: ImageReference,
 ): Promise<{ readonly digest: string; readonly manifest: Manifest }> {
   const first = await repository.manifest(digest ?? tag!);
-  const manifest = readManifest(first.text);
-  if (!('manifests' in manifest)) return { digest: first.digest, manifest };
-  const { text } = await repository.manifest(chooseManifest(manifest).digest);
-  const chosen = readManifest(text);
-  if ('manifests' in chosen) throw new Error('its manifest is a list of lists');
-  return { digest: first.digest, manifest: chosen };
+  let manifest = readManifest(first.text);
+  for (let depth = 0; 'manifests' in manifest; depth++) {
+    if (depth === MAX_DEPTH) throw new Error(`its indexes are nested more than ${MAX_DEPTH} deep`);
+    manifest = readManifest((await repository.manifest(chooseManifest(manifest).digest)).text);
+  }
+  return { digest: first.digest, manifest };
 }

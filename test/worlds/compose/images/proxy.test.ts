@@ -31,10 +31,10 @@ test('a registry is asked through the proxy, whose refusal has its reason', asyn
   onTestFinished(() => void vi.unstubAllEnvs());
   const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   vi.stubEnv('HTTPS_PROXY', `http://ann:se%3Acret@${address}`);
-  vi.stubEnv('NO_PROXY', '');
-  const repository = new Repository(parseReference('registry.example/shop/api:1'));
+  for (const name of ['NO_PROXY', 'no_proxy']) vi.stubEnv(name, '');
+  const repository = new Repository(parseReference('localhost:1/shop/api:1'));
   await expect(repository.manifest('1')).rejects.toThrow(
-    `the proxy ${address} refuses registry.example:443: 403 Not for you`,
+    `the proxy ${address} rejects the connection to localhost:1 with status 403`,
   );
-  expect(asked).toEqual([['registry.example:443', `Basic ${btoa('ann:se:cret')}`]]);
+  expect(asked).toEqual([['localhost:1', `Basic ${btoa('ann:se:cret')}`]]);
 });

@@ -1,8 +1,12 @@
 import { execFileSync, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { openBlob } from '../../../../src/worlds/compose/images/archives/blob.ts';
+import { zstdFrames } from '../../../../src/worlds/compose/images/archives/zstd-frames.ts';
 import { ImageCache } from '../../../../src/worlds/compose/images/cache.ts';
 import { ImageFinder } from '../../../../src/worlds/compose/images/image-finder.ts';
 import { pullImage } from '../../../../src/worlds/compose/images/pull.ts';
@@ -149,3 +153,24 @@ test('an image is unpacked once, though two want it, and after one was killed', 
   await cache.add({ ...image, id: 'f'.repeat(64), names: ['other'] });
   expect(cache.find('shop:dev')).toBeUndefined();
 });
+
+test.skipIf(findProgram('zstd') === null)(
+  'a zstd layer may have several frames, and skippable frames',
+  async () => {
+    const parts = [Buffer.from('short'), Buffer.alloc(400_000), randomBytes(300_000)];
+    const frames = parts.map((input, i) =>
+      execFileSync('zstd', [i === 0 ? `--stream-size=${input.length}` : '--no-check'], { input }),
+    );
+    const skippable = Buffer.from('502a4d1802000000ffff', 'hex');
+    const bytes = Buffer.concat([skippable, ...frames, skippable]);
+    const file = join(project({}), 'layer');
+    writeFileSync(file, bytes);
+    expect(zstdFrames(file, 0, bytes.length).map(([from, to]) => to - from)).toEqual(
+      frames.map(({ length }) => length),
+    );
+    expect(sha256(await buffer(openBlob({ file, at: 0, size: bytes.length })))).toBe(
+      sha256(Buffer.concat(parts)),
+    );
+    expect(() => zstdFrames(file, 0, bytes.length - 20)).toThrow('damaged');
+  },
+);

@@ -3,6 +3,7 @@ import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import { pipeline, Readable, type Transform } from 'node:stream';
 import zlib from 'node:zlib';
 import { UsageError } from '../../../../core/errors/usage-error.ts';
+import { isZstdMagic, zstdFrames } from './zstd-frames.ts';
 
 /** Part of a file on disk: a layer by itself, or within an archive. */
 export interface Blob {
@@ -22,12 +23,14 @@ const CHUNK = 2 ** 18;
 
 /** Reads a blob, decompressed if need be. */
 export function openBlob(blob: Blob): AsyncIterable<Buffer> {
-  const { file, at, size } = blob;
-  if (size === 0) return Readable.from([]);
-  const stream = createReadStream(file, { start: at, end: at + size - 1, highWaterMark: CHUNK });
+  if (blob.size === 0) return Readable.from([]);
   const compression = compressionOf(blob);
-  if (compression === 'gzip') return through(stream, zlib.createGunzip({ chunkSize: CHUNK }));
-  return compression === 'zstd' ? unzstd(stream) : stream;
+  if (compression === 'gzip') return through(streamOf(blob), zlib.createGunzip({ chunkSize: CHUNK }));
+  return compression === 'zstd' ? unzstd(blob) : streamOf(blob);
+}
+
+function streamOf({ file, at, size }: Blob): Readable {
+  return createReadStream(file, { start: at, end: at + size - 1, highWaterMark: CHUNK });
 }
 
 /** Creates a filter that lets streams pass until they have more than `most` bytes in all; then they end with an `Error`. */
@@ -61,7 +64,7 @@ export function compressionOf({ file, at, size }: Blob): 'gzip' | 'zstd' | null 
   if (size < 4) return null;
   const start = readBlob({ file, at, size: 4 });
   if (start.readUInt16BE() === 0x1f8b) return 'gzip';
-  return start.readUInt32LE() === 0xfd2fb528 ? 'zstd' : null;
+  return isZstdMagic(start.readUInt32LE()) ? 'zstd' : null;
 }
 
 /** An error of either reaches the reader. */
@@ -70,10 +73,13 @@ function through(stream: Readable, decoder: Transform): AsyncIterable<Buffer> {
 }
 
 /** By Node itself since 22.15, else by the program. */
-function unzstd(stream: Readable): AsyncIterable<Buffer> {
+async function* unzstd(blob: Blob): AsyncGenerator<Buffer> {
+  const { file, at, size } = blob;
   const { createZstdDecompress } = zlib as { readonly createZstdDecompress?: () => Transform };
-  if (createZstdDecompress !== undefined) return through(stream, createZstdDecompress());
-  return zstdProgram(stream);
+  if (createZstdDecompress === undefined) return yield* zstdProgram(streamOf(blob));
+  // Node's decoder stops at the end of the first frame.
+  for (const [from, to] of zstdFrames(file, at, at + size))
+    yield* through(streamOf({ file, at: from, size: to - from }), createZstdDecompress());
 }
 
 async function* zstdProgram(stream: Readable): AsyncGenerator<Buffer> {

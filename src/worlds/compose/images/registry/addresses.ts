@@ -4,26 +4,40 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { DOCKER_HUB } from '../reference.ts';
 
-/** Settings of the Docker engine, also of one that an ordinary user runs. */
-const ENGINE_SETTINGS = ['/etc/docker/daemon.json', join(homedir(), '.config/docker/daemon.json')];
+/** The directory for the user's configuration files. */
+export function configHome(): string {
+  return process.env.XDG_CONFIG_HOME || join(homedir(), '.config');
+}
+
+/** The base URLs of the mirrors to try before a registry. Docker's `registry-mirrors` apply only to Docker Hub. */
+export function mirrorsOf(registry: string): readonly URL[] {
+  const mirrors = registry === DOCKER_HUB ? engineSetting('registry-mirrors') : [];
+  return mirrors
+    .filter((mirror) => /^https?:\/\//.test(mirror) && URL.canParse(mirror))
+    .map((mirror) => new URL(mirror));
+}
 
 /** Addresses at which a registry may answer, the best first: without encryption only on this machine, or where the user has asked Docker for that. */
-export function addressesOf(registry: string, insecure = insecureRegistries()): readonly string[] {
+export function addressesOf(
+  registry: string,
+  insecure = engineSetting('insecure-registries'),
+): readonly string[] {
   const host = registry === DOCKER_HUB ? 'registry-1.docker.io' : registry;
   const isOpen = isLoopback(new URL(`https://${host}`).hostname) || insecure.some((one) => covers(one, host));
   return [`https://${host}`, ...(isOpen ? [`http://${host}`] : [])];
 }
 
 /** Whether a host is this machine itself. */
-function isLoopback(hostname: string): boolean {
+export function isLoopback(hostname: string): boolean {
   return hostname === 'localhost' || hostname === '[::1]' || /^127(\.\d+){3}$/.test(hostname);
 }
 
-/** The registries that the engine may use without encryption: `registry:5000`, `10.1.0.0/16`. */
-function insecureRegistries(): readonly string[] {
-  return ENGINE_SETTINGS.flatMap((file) => {
+/** A list in the `daemon.json` of a rootless, a desktop or a system-wide Docker engine. */
+function engineSetting(name: string): readonly string[] {
+  const directories = [join(configHome(), 'docker'), join(homedir(), '.docker'), '/etc/docker'];
+  return directories.flatMap((directory) => {
     try {
-      const { 'insecure-registries': names = [] } = JSON.parse(readFileSync(file, 'utf8'));
+      const names = JSON.parse(readFileSync(join(directory, 'daemon.json'), 'utf8'))[name];
       return Array.isArray(names) ? names.map(String) : [];
     } catch {
       return [];
@@ -31,13 +45,14 @@ function insecureRegistries(): readonly string[] {
   });
 }
 
-function covers(entry: string, host: string): boolean {
+/** Whether an entry such as `registry:5000` or `10.1.0.0/16` matches a host. */
+export function covers(entry: string, host: string): boolean {
   const [network = '', prefix] = entry.split('/');
   if (prefix === undefined) return entry === host;
   const { hostname } = new URL(`https://${host}`);
   const address = hostname.replace(/^\[|\]$/g, '');
   const family = isIP(address) === 6 ? 'ipv6' : 'ipv4';
-  if (isIP(address) === 0 || isIP(network) !== isIP(address)) return false;
+  if (isIP(address) === 0 || isIP(network) !== isIP(address) || !/^\d+$/.test(prefix)) return false;
   const networks = new BlockList();
   networks.addSubnet(network, Number(prefix), family);
   return networks.check(address, family);

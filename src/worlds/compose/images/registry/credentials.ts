@@ -3,7 +3,8 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { UsageError } from '../../../../core/errors/usage-error.ts';
-import { DOCKER_HUB } from '../reference.ts';
+import { DOCKER_HUB, type ImageReference } from '../reference.ts';
+import { configHome } from './addresses.ts';
 
 /** The proof of who asks a registry. */
 export type Credentials =
@@ -11,9 +12,16 @@ export type Credentials =
   /** Stands for user and password, and gets tokens. */
   | { readonly identityToken: string };
 
-/** `config.json` of Docker's client, which `docker login` writes. */
+interface Login {
+  readonly auth?: string;
+  readonly username?: string;
+  readonly password?: string;
+  readonly identitytoken?: string;
+}
+
+/** The file that `docker login` or `podman login` writes. */
 interface ClientSettings {
-  readonly auths?: Readonly<Record<string, { readonly auth?: string; readonly identitytoken?: string }>>;
+  readonly auths?: Readonly<Record<string, Login>>;
   readonly credHelpers?: Readonly<Record<string, string>>;
   readonly credsStore?: string;
 }
@@ -27,23 +35,49 @@ const IS_TOKEN = '<token>';
 /** How long a helper may take, ms: it may ask the user for a password. */
 const ANSWERS_WITHIN = 60_000;
 
-/** Finds what `docker login` has kept for a registry, in its file or by the helper that this names; undefined: nothing. */
-export async function credentialsFor(registry: string): Promise<Credentials | undefined> {
-  const { auths = {}, credHelpers = {}, credsStore } = clientSettings();
+/** The credentials that `docker login` or `podman login` has stored for a repository, in a file or in a helper; undefined if there are none. */
+export async function credentialsFor(reference: ImageReference): Promise<Credentials | undefined> {
+  const { REGISTRY_AUTH_FILE, DOCKER_CONFIG, XDG_RUNTIME_DIR } = process.env;
+  const files = [
+    ...(REGISTRY_AUTH_FILE ? [REGISTRY_AUTH_FILE] : []),
+    join(DOCKER_CONFIG || join(homedir(), '.docker'), 'config.json'),
+    XDG_RUNTIME_DIR
+      ? join(XDG_RUNTIME_DIR, 'containers/auth.json')
+      : `/run/containers/${process.getuid?.()}/auth.json`,
+    join(configHome(), 'containers/auth.json'),
+  ];
+  for (const file of files) {
+    const credentials = await credentialsIn(clientSettings(file), reference);
+    if (credentials !== undefined) return credentials;
+  }
+  return undefined;
+}
+
+async function credentialsIn(
+  { auths = {}, credHelpers = {}, credsStore }: ClientSettings,
+  { registry, repository }: ImageReference,
+): Promise<Credentials | undefined> {
   const server = registry === DOCKER_HUB ? HUB : registry;
   const helper =
     credHelpers[registry === DOCKER_HUB ? 'docker.io' : registry] ?? credHelpers[server] ?? credsStore;
   const kept = helper ? await askHelper(helper, server) : undefined;
   if (kept !== undefined) return kept;
-  const [, entry] = Object.entries(auths).find(([name]) => hostOf(name) === hostOf(server)) ?? [];
+  // Podman also stores logins for a namespace or a repository. The longest match wins.
+  const [scoped] = Object.keys(auths)
+    .filter((name) => `${registry}/${repository}/`.startsWith(`${name}/`))
+    .sort((a, b) => b.length - a.length);
+  const name =
+    scoped ??
+    Object.keys(auths).find((one) => /^https?:|^[^/]+\/?$/.test(one) && hostOf(one) === hostOf(server));
+  const entry = name === undefined ? undefined : auths[name];
   if (entry?.identitytoken) return { identityToken: entry.identitytoken };
-  if (!entry?.auth) return undefined;
+  if (!entry?.auth)
+    return entry?.username ? { user: entry.username, password: entry.password ?? '' } : undefined;
   const [user = '', ...password] = Buffer.from(entry.auth, 'base64').toString().split(':');
   return { user, password: password.join(':').replace(/\0+$/, '') };
 }
 
-function clientSettings(): ClientSettings {
-  const file = join(process.env.DOCKER_CONFIG || join(homedir(), '.docker'), 'config.json');
+function clientSettings(file: string): ClientSettings {
   let text: string;
   try {
     text = readFileSync(file, 'utf8');

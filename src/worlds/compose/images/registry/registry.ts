@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
+import { STATUS_CODES } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { LARGEST_TEXT } from '../archives/blob.ts';
 import { digestOf } from '../digest.ts';
 import type { Descriptor } from '../manifest.ts';
 import type { ImageReference } from '../reference.ts';
 import { addressesOf } from './addresses.ts';
-import { fetchByProxy } from './proxy.ts';
 import { asRegistryError, RegistryError } from './registry-error.ts';
+import { headerOf, RegistryClient, type Reply } from './request.ts';
 import { authorize } from './tokens.ts';
 
 const MANIFESTS = [
@@ -20,7 +21,7 @@ const MANIFESTS = [
 /** Redirects that are followed: registries keep layers elsewhere. */
 const MAX_REDIRECTS = 5;
 
-/** Attempts at a layer whose connection breaks. */
+/** Attempts to download a layer from its start. A broken download is resumed first, but not every server supports ranges. */
 const ATTEMPTS = 3;
 
 /** The part of a registry that has one repository (OCI distribution specification, pull). */
@@ -30,37 +31,51 @@ export class Repository {
   private addresses: readonly string[];
   private authorization: string | undefined;
 
-  constructor(reference: ImageReference) {
-    this.reference = reference;
-    this.addresses = addressesOf(reference.registry);
+  private readonly client = new RegistryClient();
+
+  /** `mirror`: a server to use instead of the registry. It gets only its own credentials. */
+  constructor(reference: ImageReference, mirror?: URL) {
+    this.reference = mirror === undefined ? reference : { ...reference, registry: mirror.host };
+    this.addresses =
+      mirror === undefined ? addressesOf(reference.registry) : [mirror.href.replace(/\/$/, '')];
+  }
+
+  close(): Promise<void> {
+    return this.client.close();
   }
 
   /** Gets a manifest by its tag or digest. Rejects with a `RegistryError`. */
   async manifest(which: string): Promise<{ readonly text: Buffer; readonly digest: string }> {
-    const response = await this.get(`manifests/${which}`, { accept: MANIFESTS });
-    const text = await readAll(response);
+    const [response, text] = await this.repeating(async () => {
+      const reply = await this.get(`manifests/${which}`, { accept: MANIFESTS });
+      return [reply, await readAll(reply)] as const;
+    });
     const digest = digestOf(text);
-    const stated = which.includes(':') ? which : response.headers.get('docker-content-digest');
-    if (stated !== null && stated !== digest)
+    const stated = which.includes(':') ? which : headerOf(response, 'docker-content-digest');
+    if (stated !== undefined && stated !== digest)
       throw new RegistryError(`the registry sent a manifest that is not ${stated} but ${digest}`);
     return { text, digest };
   }
 
   /** Gets a small part of an image. */
   async text({ digest }: Descriptor): Promise<Buffer> {
-    const text = await readAll(await this.get(`blobs/${digest}`));
+    const text = await this.repeating(async () => readAll(await this.get(`blobs/${digest}`)));
     if (digestOf(text) !== digest) throw new RegistryError(`the registry sent something else than ${digest}`);
     return text;
   }
 
   /** Writes a part of an image into a file. */
-  async download(part: Descriptor, file: string): Promise<void> {
+  download(part: Descriptor, file: string): Promise<void> {
+    return this.repeating(() => this.downloadOnce(part, file));
+  }
+
+  private async repeating<T>(transfer: () => Promise<T>): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.downloadOnce(part, file);
+        return await transfer();
       } catch (error) {
         // An error of this disk, which may be full.
-        if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
+        if (/^(open|writev?|close)$/.test((error as NodeJS.ErrnoException).syscall ?? '')) throw error;
         if (error instanceof RegistryError || attempt === ATTEMPTS)
           throw asRegistryError(error, this.reference.registry);
       }
@@ -80,7 +95,7 @@ export class Repository {
         yield part;
       }
     };
-    await pipeline((body ?? []) as AsyncIterable<Uint8Array>, checked, createWriteStream(file));
+    await pipeline(body, checked, createWriteStream(file));
     // The connection may have ended early.
     if (bytes < size) throw new Error(`${bytes} of ${size} bytes of ${digest} came`);
     if (`sha256:${hash.digest('hex')}` !== digest)
@@ -88,20 +103,20 @@ export class Repository {
   }
 
   /** Asks with the proof of who asks, once the registry wants one. */
-  private async get(path: string, headers: Readonly<Record<string, string>> = {}): Promise<Response> {
+  private async get(path: string, headers: Readonly<Record<string, string>> = {}): Promise<Reply> {
     const target = `/v2/${this.reference.repository}/${path}`;
     let response = await this.reach(target, headers);
-    const wanted = response.headers.get('www-authenticate');
-    if (response.status === 401 && wanted !== null) {
-      await response.body?.cancel();
-      this.authorization = await authorize(wanted, this.reference, this.addresses);
+    const wanted = headerOf(response, 'www-authenticate');
+    if (response.statusCode === 401 && wanted !== undefined) {
+      await response.body.dump();
+      this.authorization = await authorize(wanted, this.reference, this.addresses, this.client);
       response = await this.reach(target, headers);
     }
-    if (response.ok) return response;
+    if (response.statusCode === 200) return response;
     throw new RegistryError(await refusal(response, this.reference));
   }
 
-  private async reach(target: string, headers: Readonly<Record<string, string>>): Promise<Response> {
+  private async reach(target: string, headers: Readonly<Record<string, string>>): Promise<Reply> {
     const errors: unknown[] = [];
     for (const address of this.addresses) {
       try {
@@ -116,12 +131,11 @@ export class Repository {
     throw asRegistryError(errors.at(-1), this.reference.registry);
   }
 
-  private async follow(first: URL, headers: Readonly<Record<string, string>>): Promise<Response> {
+  private async follow(first: URL, headers: Readonly<Record<string, string>>): Promise<Reply> {
     let url = first;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       const isOwn = url.origin === first.origin;
-      const response = await fetchByProxy(url, {
-        redirect: 'manual',
+      const response = await this.client.send(url, {
         headers: {
           ...headers,
           // Parts are compressed themselves, and their digests are of what is sent.
@@ -129,9 +143,9 @@ export class Repository {
           ...(isOwn && this.authorization !== undefined && { authorization: this.authorization }),
         },
       });
-      const location = response.headers.get('location');
-      if (response.status < 300 || response.status >= 400 || location === null) return response;
-      await response.body?.cancel();
+      const location = headerOf(response, 'location');
+      if (response.statusCode < 300 || response.statusCode >= 400 || location === undefined) return response;
+      await response.body.dump();
       const next = new URL(location, url);
       if (next.protocol !== 'https:' && first.protocol === 'https:')
         throw new RegistryError(`${first.host} leads to ${next.origin}, which is not encrypted`);
@@ -141,10 +155,10 @@ export class Repository {
   }
 }
 
-async function readAll({ body }: Response): Promise<Buffer> {
+async function readAll({ body }: Reply): Promise<Buffer> {
   const parts: Uint8Array[] = [];
   let size = 0;
-  for await (const part of (body ?? []) as AsyncIterable<Uint8Array>) {
+  for await (const part of body as AsyncIterable<Uint8Array>) {
     size += part.length;
     if (size > LARGEST_TEXT) throw new RegistryError('the registry sent a description that is too long');
     parts.push(part);
@@ -153,19 +167,17 @@ async function readAll({ body }: Response): Promise<Buffer> {
 }
 
 /** The reason that a registry gives, with advice. */
-async function refusal(response: Response, { registry, short }: ImageReference): Promise<string> {
+async function refusal(response: Reply, { registry, short }: ImageReference): Promise<string> {
   const text = (await readAll(response).catch(() => Buffer.alloc(0))).toString();
-  let reason = response.statusText;
+  let reason = STATUS_CODES[response.statusCode] ?? '';
   try {
     const { errors } = JSON.parse(text) as { errors: readonly { code: string; message?: string }[] };
     reason = errors.map(({ code, message }) => message || code).join('; ') || reason;
   } catch {}
-  const status = `${registry} answers ${response.status}${reason === '' ? '' : ` (${reason})`}`;
-  if (response.status === 404) return `${status}: it has no such image`;
-  if (response.status === 429)
-    return `${status}: it takes no more requests for now; docker login may raise its limit`;
+  const status = `${registry} answers ${response.statusCode}${reason === '' ? '' : ` (${reason})`}`;
+  if (response.statusCode === 404) return `${status}: it has no such image`;
   // Docker Hub gives this answer for images that don't exist, too.
-  if (response.status === 401 || response.status === 403)
+  if (response.statusCode === 401 || response.statusCode === 403)
     return `${status}: ${short} does not exist there, or needs docker login`;
   return status;
 }

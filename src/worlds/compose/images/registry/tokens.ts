@@ -1,7 +1,7 @@
 import type { ImageReference } from '../reference.ts';
 import { type Credentials, credentialsFor } from './credentials.ts';
-import { fetchByProxy } from './proxy.ts';
 import { asRegistryError, RegistryError } from './registry-error.ts';
+import type { RegistryClient, Reply } from './request.ts';
 
 /** Name by which registries know the programs that get tokens. */
 const CLIENT = 'momus';
@@ -18,11 +18,13 @@ interface Challenge {
  */
 export async function authorize(
   wanted: string,
-  { registry, repository }: ImageReference,
+  reference: ImageReference,
   addresses: readonly string[],
+  client: RegistryClient,
 ): Promise<string> {
+  const { registry, repository } = reference;
   const { scheme, parameters } = readChallenge(wanted);
-  const credentials = await credentialsFor(registry);
+  const credentials = await credentialsFor(reference);
   if (scheme === 'basic') {
     if (credentials === undefined || !('user' in credentials))
       throw new RegistryError(`${registry} wants a password: docker login ${registry}`);
@@ -35,16 +37,16 @@ export async function authorize(
   if (realm.protocol !== 'https:' && !isOpen)
     throw new RegistryError(`${registry} gives tokens at ${realm.origin}, which is not encrypted`);
   const { service = registry, scope = `repository:${repository}:pull` } = parameters;
-  const response = await getToken(realm, { service, scope }, credentials).catch((error) => {
+  const response = await getToken(realm, { service, scope }, credentials, client).catch((error) => {
     throw asRegistryError(error, realm.host);
   });
-  const { token, access_token = token } = (await response.json().catch(() => ({}))) as {
+  const { token, access_token = token } = (await response.body.json().catch(() => ({}))) as {
     readonly token?: string;
     readonly access_token?: string;
   };
-  if (!response.ok || access_token === undefined)
+  if (response.statusCode !== 200 || access_token === undefined)
     throw new RegistryError(
-      `${realm.host} gives no token for ${repository} (${response.status}): docker login ${registry}`,
+      `${realm.host} gives no token for ${repository} (${response.statusCode}): docker login ${registry}`,
     );
   return `Bearer ${access_token}`;
 }
@@ -53,7 +55,8 @@ function getToken(
   realm: URL,
   asked: { readonly service: string; readonly scope: string },
   credentials: Credentials | undefined,
-): Promise<Response> {
+  client: RegistryClient,
+): Promise<Reply> {
   if (credentials !== undefined && 'identityToken' in credentials) {
     const refresh_token = credentials.identityToken;
     const body = new URLSearchParams({
@@ -62,12 +65,13 @@ function getToken(
       refresh_token,
       ...asked,
     });
-    return fetchByProxy(realm, { method: 'POST', body, redirect: 'error' });
+    const headers = { 'content-type': 'application/x-www-form-urlencoded' };
+    return client.send(realm, { method: 'POST', headers, body: body.toString() });
   }
   const url = new URL(realm);
   for (const [name, value] of Object.entries(asked)) url.searchParams.set(name, value);
   const headers = credentials === undefined ? {} : { authorization: basic(credentials) };
-  return fetchByProxy(url, { headers, redirect: 'error' });
+  return client.send(url, { headers });
 }
 
 function basic({ user, password }: Extract<Credentials, { readonly user: string }>): string {
