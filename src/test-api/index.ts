@@ -11,6 +11,7 @@ export type {
   FaultPlan,
   RecordOptions,
   StartOptions,
+  TemplateOptions,
   TestHost,
   TestNetwork,
   TestTools,

@@ -54,6 +54,10 @@ export const ETCD = program('etcd', 'etcd-server');
 export const REDIS = program('redis-server');
 export const POSTGRES = program('/usr/lib/postgresql/*/bin/postgres', 'postgresql');
 export const MICROMAMBA = provided('micromamba', () => succeeds('micromamba', '--version'));
+export const COMPOSE_ORACLE = provided(
+  'MOMUS_COMPOSE_ORACLE, the path of docker-compose (see CONTRIBUTING.md)',
+  () => existsSync(process.env.MOMUS_COMPOSE_ORACLE ?? ''),
+);
 export const CHECKOUT = excused('a Git checkout', () => existsSync(join(ROOT, '.git')));
 export const CHROMIUM = program('/usr/bin/chromium', 'chromium');
 

@@ -3,7 +3,8 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { quoted } from '../../core/spec/quoted.ts';
-import { firstTest } from '../../worlds/compose/first-test.ts';
+import { firstTest, templateTest } from '../../worlds/compose/first-test.ts';
+import { hasTemplates } from '../../worlds/compose/has-templates.ts';
 import { readCompose } from '../../worlds/compose/read/read-compose.ts';
 import { EXIT } from '../exit-codes.ts';
 import { choose } from '../flags/choose.ts';
@@ -25,7 +26,7 @@ const FIRST = {
 const ROOT = new URL('../../../../', import.meta.url);
 
 /** Writes a first test of a service, a library or an algorithm, with a program that has a mistake. Returns the exit code. */
-export function init(kind: string, { dir }: InitFlags, terminal: Terminal): number {
+export function init(kind: string, { dir }: InitFlags, terminal: Terminal): number | Promise<number> {
   if (/\.ya?ml$/.test(kind)) return initCompose(kind, dir, terminal);
   const { out, momus, paint } = terminal;
   const { run, with: flags, page } = FIRST[choose(kind, Object.keys(FIRST), 'init') as keyof typeof FIRST];
@@ -44,14 +45,19 @@ export function init(kind: string, { dir }: InitFlags, terminal: Terminal): numb
 }
 
 /** Writes a test of the services in a compose file beside it. Returns the exit code. */
-function initCompose(file: string, dir: string, { out, err, momus, paint, paintErr }: Terminal): number {
+async function initCompose(
+  file: string,
+  dir: string,
+  { out, err, momus, paint, paintErr }: Terminal,
+): Promise<number> {
   const project = readCompose([file]);
-  for (const note of project.notes) err(paintErr.yellow(note));
+  for (const note of [...project.notes, ...project.warnings]) err(paintErr.yellow(note));
   const folder = dir === '.' ? dirname(file) : dir;
   const test = join(folder, `${basename(file).replace(/\.ya?ml$/, '')}.test.mjs`);
   if (existsSync(test)) throw new UsageError(`${test} already exists; choose another directory with --dir`);
   mkdirSync(folder, { recursive: true });
-  writeFileSync(test, firstTest(project, relative(folder, file).replaceAll(sep, '/')));
+  const path = relative(folder, file).replaceAll(sep, '/');
+  writeFileSync(test, (await hasTemplates(project)) ? templateTest(path) : firstTest(project, path));
   out(`wrote ${test}\n`);
   out(`  ${paint.bold(`${momus} test ${quoted(`./${relative('', test)}`)}`)}`);
   out(`\nmore about testing compose files: ${fileURLToPath(new URL('docs/docker-compose.md', ROOT))}`);

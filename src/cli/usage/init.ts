@@ -10,6 +10,6 @@ export function initCommand(program: Command, terminal: Terminal, finish: Finish
     .argument('[kind]', 'what to test: service, library, algorithm, or the path of a compose file', 'service')
     .action(async (kind: string, flags: InitFlags) => {
       const { init } = await import('../commands/init.ts');
-      finish(init(kind, flags, terminal));
+      finish(await init(kind, flags, terminal));
     });
 }

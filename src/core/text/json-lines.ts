@@ -25,11 +25,16 @@ export class JsonLines {
 }
 
 /** The objects of which a line consists, one after the other; null: it is something else, or not complete. */
-function objectsIn(line: string): string[] | null {
+export function objectsIn(line: string): string[] | null {
   if (!line.trimEnd().endsWith('}')) return null;
   if (isJson(line)) return [line];
-  const parts = line.split(/(?<=\})(?=\{")/);
-  return parts.every(isJson) ? parts : null;
+  const parts: string[] = [];
+  let [depth, from] = [0, 0];
+  for (const { 0: token, index } of line.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g)) {
+    if (token === '{') depth++;
+    else if (token === '}' && --depth === 0) parts.push(line.slice(from, (from = index + 1)).trim());
+  }
+  return depth === 0 && from === line.trimEnd().length && parts.every(isJson) ? parts : null;
 }
 
 function textOf(bytes: string): string {

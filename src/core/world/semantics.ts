@@ -21,6 +21,11 @@ export interface Semantics {
   readonly forgivingDisk: boolean;
   /** The event for a program's exit quotes the last error in its log, and does not look for a stack trace. */
   readonly ignoresStackTraces: boolean;
+  /**
+   * Compose files are read without the rules that `Findings.isLegacy` guards. Health checks ignore their timing settings, every listed port must listen,
+   * volumes show whatever is at their mount point, `chroot` always fails, and SDK events need an object as their details.
+   */
+  readonly legacyCompose: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -43,6 +48,7 @@ export const NEWEST: Semantics = {
   omitsLineVariables: false,
   forgivingDisk: false,
   ignoresStackTraces: false,
+  legacyCompose: false,
   wording: [],
 };
 
@@ -81,6 +87,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   () => ({
     forgivingDisk: true,
     ignoresStackTraces: true,
+    legacyCompose: true,
   }),
 ];
 

@@ -9,30 +9,85 @@ const STORES =
 const WITHOUT_PAGES: ReadonlySet<number> = new Set([
   ...[21, 22, 25, 53, 110, 143, 389, 465, 587, 636, 993, 995],
   ...[1433, 1521, 1883, 3306, 4222, 5432, 5672, 6379, 8883, 9042, 9092, 11211, 27017],
+  // Debuggers: Delve, JDWP, debugpy, Node.js.
+  ...[2345, 5005, 5678, 5858, 9229, 9230],
 ]);
 
-/** Commands by which databases read all that they hold, by the names of their images. They end with an error where something is damaged. */
-const READS_ALL: readonly (readonly [image: RegExp, command: string])[] = [
-  [/postgres|postgis|timescale/, `pg_dumpall --username "\${POSTGRES_USER:-postgres}" >/dev/null`],
-  [
-    /mysql|mariadb/,
-    `$(command -v mariadb-check || command -v mysqlcheck) --all-databases --user=root --password="\${MYSQL_ROOT_PASSWORD:-$MARIADB_ROOT_PASSWORD}"`,
-  ],
+/** A shell function that prints a variable, or the content of the file that `NAME_FILE` names, as the official entrypoints read their settings. */
+const SETTING =
+  'setting() { for name; do printenv "$name" | grep . && return; file=$(printenv "$name"_FILE) && cat "$file" && return; done; }';
+
+const READ_POSTGRES = [
+  SETTING,
+  'pg_dumpall --username "$(setting POSTGRES_USER || echo postgres)" >/dev/null',
 ];
+
+/** Root's password is unknown if the entrypoint generated it. The application's user can still read its own database. */
+const READ_MYSQL = [
+  SETTING,
+  'dump=$(command -v mariadb-dump || command -v mysqldump)',
+  'user=root what=--all-databases password=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)',
+  'if setting MARIADB_RANDOM_ROOT_PASSWORD MYSQL_RANDOM_ROOT_PASSWORD MARIADB_ROOT_PASSWORD_HASH MYSQL_ONETIME_PASSWORD >/dev/null; then',
+  '  user=$(setting MARIADB_USER MYSQL_USER) what=$(setting MARIADB_DATABASE MYSQL_DATABASE) password=$(setting MARIADB_PASSWORD MYSQL_PASSWORD)',
+  'fi',
+  'MYSQL_PWD=$password "$dump" --user="$user" --skip-lock-tables --no-tablespaces "$what" >/dev/null',
+];
+
+/** A shell script that reads every row of a database and fails on damage; null for other services, and for a database without known credentials. */
+export function readAllScript({ image, build, environment }: ComposeService): readonly string[] | null {
+  // `postgres-exporter` and `mysql-router` are not databases.
+  const name =
+    build === null
+      ? (image ?? '')
+          .replace(/@.*|:[^/]*$/g, '')
+          .split('/')
+          .at(-1)!
+      : '';
+  if (/^(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?)$/.test(name)) return READ_POSTGRES;
+  if (!/^(mysql(-server)?|mariadb)$/.test(name)) return null;
+  const has = (setting: string) =>
+    Object.entries(environment).some(
+      ([key, value]) => value !== '' && new RegExp(`^(MYSQL|MARIADB)_(${setting})(_FILE)?$`).test(key),
+    );
+  const isRootUnknown = has('RANDOM_ROOT_PASSWORD|ROOT_PASSWORD_HASH|ONETIME_PASSWORD');
+  return isRootUnknown && !['USER', 'PASSWORD', 'DATABASE'].every(has) ? null : READ_MYSQL;
+}
+
+/** A test that runs the Antithesis test templates of the services in `file`. */
+export function templateTest(file: string): string {
+  return `import { test } from 'momus/test';
+
+// Each seed chooses a template, the order of its commands, and the faults. Try more seeds with --runs.
+test.each(10)('the test templates pass', async ({ compose }) => {
+  await compose(${literal(file)}, {
+    // Antithesis kills containers only on request. Remove \`kill\` if your suite does not expect it.
+    templates: { for: '30 s', faults: { partition: true, packet: true, pause: true, kill: true } },
+  });
+});
+`;
+}
+
+function literal(text: string): string {
+  return `'${text.replace(/['\\]/g, '\\$&')}'`;
+}
 
 /** A first test of the services in `file`, which runs as it is: each gets the faults that every service meets one day, and must come back. */
 export function firstTest(project: ComposeProject, file: string): string {
   const { services } = project;
-  const path = `'${file.replace(/['\\]/g, '\\$&')}'`;
+  const path = literal(file);
   const door = entrance(services);
   const hosts = services.filter(({ name, host }) => name === host);
   const shared = sharedVolumes(services);
   const keeps = hosts.filter(({ mounts }) =>
     mounts.some((mount) => mount.type === 'volume' && !(mount.name !== null && shared.has(mount.name))),
   );
-  const checks = keeps.flatMap(({ name, image, build }) => {
-    const command = build === null ? READS_ALL.find(([store]) => store.test(image ?? ''))?.[1] : undefined;
-    return command === undefined ? [] : [`  await host('${name}').run('sh', '-c', '${command}');`];
+  const checks = keeps.flatMap((service) => {
+    const script = readAllScript(service)
+      ?.map((line) => `    ${line}\n`)
+      .join('');
+    return script === undefined
+      ? []
+      : [`  await host('${service.name}').run('sh', '-c', \`\n${script}  \`);`];
   });
   const names = keeps.map(({ name }) => `'${name}'`).join(', ');
   return `import assert from 'node:assert/strict';
@@ -84,7 +139,7 @@ function entrance(services: readonly ComposeService[]): string | null {
 
 /** `api: port 8080, ready once wget -qO- http://localhost:8080/health succeeds`. */
 function described({ name, ports, healthcheck }: ComposeService): string {
-  const port = ports.map(({ target }) => target).join(', ');
+  const port = [...new Set(ports.map(({ target }) => target))].join(', ');
   const test = healthcheck === 'none' ? null : (healthcheck?.test ?? null);
   const ready =
     test === null ? '' : `ready once \`${[test].flat().join(' ').replace(/\s+/g, ' ')}\` succeeds`;

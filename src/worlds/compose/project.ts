@@ -11,6 +11,8 @@ export interface ComposeProject {
   readonly variables: UsedVariables;
   /** Notes for the user: variables that are not set, settings that do nothing here. */
   readonly notes: readonly string[];
+  /** Further notes, such as ignored settings. Unlike `notes`, they do not enter the history. */
+  readonly warnings: readonly string[];
 }
 
 export interface ComposeService {
@@ -48,6 +50,12 @@ export interface ComposeService {
   readonly links: readonly (readonly [name: string, to: string])[];
   /** Whether it is started again when it has ended by itself. */
   readonly restart: 'never' | 'after errors' | 'always';
+  /** How often it is restarted after errors; null: without limit. */
+  readonly maxRestarts: number | null;
+  /** The signal that asks it to stop; null: as the image says. */
+  readonly stopSignal: number | null;
+  /** How long it may take to stop, in ns; null: the default. */
+  readonly stopGracePeriod: number | null;
   /** Whether its input stays open though nothing comes, as for a shell that keeps the container alive; else it is at its end. */
   readonly hasInput: boolean;
   /** The root of its file system can't be written. */
@@ -64,9 +72,20 @@ export interface Build {
   readonly dockerfile: string | null;
   /** The text of the Dockerfile itself. */
   readonly inline: string | null;
-  readonly args: Readonly<Record<string, string | null>>;
+  readonly args: Readonly<Record<string, string>>;
   readonly target: string | null;
-  readonly contexts: Readonly<Record<string, string>>;
+  /** Additional contexts by name: a directory, a URL, or the image of another service. */
+  readonly contexts: Readonly<Record<string, string | BuiltImage>>;
+  /** Further flags for `docker build`. */
+  readonly flags: readonly string[];
+}
+
+/** The image that a service builds. */
+export interface BuiltImage {
+  /** The name of the service. */
+  readonly name: string;
+  readonly image: string | null;
+  readonly build: Build;
 }
 
 /** The volume or folder that a service finds at `target`. */
@@ -76,9 +95,18 @@ export type Mount = { readonly target: string; readonly place: string } & (
       readonly name: string | null;
       readonly readOnly: boolean;
       readonly subpath: string;
+      /** Whether a new volume stays empty. Otherwise it gets the image's files at `target`. */
+      readonly noCopy: boolean;
     }
   | { readonly type: 'bind'; readonly source: string; readonly readOnly: boolean }
-  | { readonly type: 'tmpfs'; readonly size: string | null }
+  | {
+      readonly type: 'tmpfs';
+      readonly size: string | null;
+      readonly readOnly: boolean;
+      readonly mode: number;
+      readonly uid: number;
+      readonly gid: number;
+    }
   /** A config or a secret. */
   | {
       readonly type: 'text';
@@ -104,6 +132,7 @@ export interface Healthcheck {
   readonly timeout: number | null;
   readonly retries: number | null;
   readonly startPeriod: number | null;
+  readonly startInterval: number | null;
 }
 
 export interface Dependency {

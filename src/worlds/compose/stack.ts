@@ -19,13 +19,13 @@ export interface Stack {
   readonly images: UsedImages;
   /** Notes for the user on the files, a line each. */
   readonly notes: readonly string[];
-  /** Such notes on the images that are here. A replay may find others, so they have no place in a history that is to repeat. */
+  /** Notes that stay out of the history: the project's warnings, and notes on this machine's images, which may differ in a replay. */
   readonly imageNotes: readonly string[];
 }
 
 /** Builds or pulls the images and unpacks them; `asked`: those that an earlier run used. Rejects with a `UsageError` that says what is missing. */
 export async function prepareStack(project: ComposeProject, asked?: UsedImages): Promise<Stack> {
-  const imageNotes: string[] = [];
+  const imageNotes = [...project.warnings];
   const images = await withNotes(
     project,
     prepareImages(project, (note) => imageNotes.push(note), asked),

@@ -10,6 +10,8 @@ export interface ProgramStart {
   readonly since: Nanos;
   /** How it ended last, while others waited; null: it has not. */
   readonly lastEnd: ProgramEnd | null;
+  /** Whether the program was running already, and others only ask again. */
+  readonly isRecheck: boolean;
   /** Whether it has ended, or was started again since. */
   isOver(): boolean;
   ready(): void;
@@ -48,7 +50,7 @@ export class ReadinessWatch {
   }
 
   /** The program was started. */
-  begin(): void {
+  begin(isRecheck = false): void {
     const { machine, isGone, onReady, onFailure } = this.listeners;
     this.since ??= machine.now;
     const look = { onListening() {} };
@@ -61,7 +63,7 @@ export class ReadinessWatch {
       report();
     };
     look.onListening = this.readiness({
-      ...{ machine, since: this.since, lastEnd: this.lastEnd, isOver },
+      ...{ machine, since: this.since, lastEnd: this.lastEnd, isRecheck, isOver },
       ready: () => decide(onReady),
       fail: (why) => decide(() => onFailure(why)),
     });
@@ -76,7 +78,7 @@ export class ReadinessWatch {
   /** Others want to know anew. */
   lookAgain(): void {
     this.since ??= this.listeners.machine.now;
-    if (this.look !== null) this.begin();
+    if (this.look !== null) this.begin(true);
   }
 
   onListening(): void {

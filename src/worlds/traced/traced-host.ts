@@ -85,6 +85,7 @@ export class TracedHost implements Machine {
   private lastPid = 0;
   /** Of programs that say themselves how others find out whether they can count on them. */
   private readonly watches = new WeakMap<Running, ReadinessWatch>();
+  private readonly jobs = new WeakMap<Running, Job>();
   /** The fault that ends its programs once they have made some more calls. */
   private awaited: (() => void) | null = null;
 
@@ -230,6 +231,7 @@ export class TracedHost implements Machine {
         sim.at(sim.now + pause, () => this.running.has(running) && this.begin(running));
       },
     };
+    this.jobs.set(running, job);
     const { files } = machine;
     machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
     if (ready === undefined) sim.at(sim.now + LISTENS_WITHIN, isReady);
@@ -241,6 +243,14 @@ export class TracedHost implements Machine {
     const watch = this.watches.get(running);
     watch?.lookAgain();
     return watch !== undefined;
+  }
+
+  /** Sends SIGKILL to all processes of the commands whose path `select` accepts. */
+  killCommands(select: (path: string) => boolean): void {
+    const commands = [...this.running].filter(({ program }) => program.isCommand && select(program.file));
+    const jobs = commands.map((running) => this.jobs.get(running));
+    for (const process of [...this.linux.processes.values()])
+      if (jobs.includes(process.job)) process.signals.receive(signalFrom(null, SIGKILL));
   }
 
   start(): boolean {

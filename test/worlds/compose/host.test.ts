@@ -70,7 +70,7 @@ test('health checks come from the file, or else from the image', () => {
   const Healthcheck = { Test: ['CMD-SHELL', 'own'], Timeout: 2e9 };
   expect(containerFor('command: x', { Healthcheck }).health).toEqual({
     command: ['/bin/sh', '-c', 'own'],
-    timeout: 2000,
+    ...{ timeout: 2000, interval: 30e9, retries: 3, startPeriod: 0, startInterval: 5e9 },
   });
   expect(containerFor('command: x, healthcheck: { timeout: 1s }', { Healthcheck }).health).toMatchObject({
     timeout: 1000,
@@ -166,4 +166,11 @@ volumes: { shared: , own: }
     'no disk fault hits the volume shared, which a and b share',
     expect.stringContaining('a gets a copy of this directory at /f'),
   ]);
+});
+
+test('the stop signal comes from the file, or else from the image', () => {
+  expect(containerFor('command: x').stopSignal).toBe(15);
+  expect(containerFor('command: x', { StopSignal: 'SIGINT' }).stopSignal).toBe(2);
+  expect(containerFor('command: x, stop_signal: RTMIN+3', { StopSignal: 'SIGINT' }).stopSignal).toBe(37);
+  expect(() => containerFor('stop_signal: SIGNOPE')).toThrow('unknown signal SIGNOPE');
 });

@@ -1,6 +1,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: compose fills it in
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { semanticsOf } from '../../../src/core/world/semantics.ts';
+import { buildFlags } from '../../../src/worlds/compose/images/prepare.ts';
+import { readCompose } from '../../../src/worlds/compose/read/read-compose.ts';
+import { project } from '../node/project.ts';
 import { read, refusal } from './files.ts';
 
 test('a service with everything in its short form', () => {
@@ -175,7 +179,7 @@ networks: { front: , back: }
     ),
     expect.stringMatching(/^compose.yaml:10:9: .*container engine's own socket/),
     expect.stringMatching(/^compose.yaml:8:17: unknown network frnt \(did you mean "front"\?\)/),
-    expect.stringMatching(/^compose.yaml:8:25: the service gets another address in each run/),
+    expect.stringMatching(/^compose.yaml:8:25: ipv4_address: static addresses are not supported/),
   ]);
 });
 
@@ -324,4 +328,43 @@ test('each replica of a service is a host, and others wait for all of them', () 
     expect(refusal(`services: { a: { image: a, scale: ${many} } }`)).toEqual([
       expect.stringContaining('its replicas must be a whole number from 0 to 100'),
     ]);
+});
+
+test('ignored settings are named once, with their first location', () => {
+  const { warnings, notes } = read(`services:
+  a: { image: a, init: true, deploy: { resources: { limits: { cpus: 1 } } }, user: 1000 }
+  b: { image: b, init: true }
+  off: { image: c, profiles: [p], dns: 10.0.0.1 }
+`);
+  expect(warnings.map((text) => text.replaceAll(/\/\S*\//g, ''))).toEqual([
+    'compose.yaml:2:78: user: Docker Compose accepts only a string here; quote the value',
+    'these settings have no effect in a test: init (compose.yaml:2:18), deploy.resources.limits (compose.yaml:2:53)',
+  ]);
+  expect(notes).toEqual([]);
+});
+
+test('a build gets its contexts, secrets and network', () => {
+  const { services, folder } = read(`services:
+  a:
+    build: { context: app, additional_contexts: { base: "service:b", lib: lib }, secrets: [npm], network: host, args: [UNSET] }
+  b: { build: base, scale: 0 }
+secrets: { npm: { environment: TOKEN } }
+`);
+  expect(buildFlags(services[0]!.build!, ({ name }) => `tag-${name}`)).toEqual([
+    [
+      ...['--build-context', 'base=docker-image://tag-b', '--build-context', `lib=${folder}/lib`],
+      ...['--network=host', '--secret=id=npm,env=TOKEN', `${folder}/app`],
+    ],
+  ]);
+});
+
+test('a stored run of an earlier release reads the files as that release did', () => {
+  const text =
+    'services: { a: { image: a, links: [b], environment: { N: 1e7 }, healthcheck: { intervall: 1s } }, b: { image: b } }';
+  const file = join(project({ 'compose.yaml': text }), 'compose.yaml');
+  const { services } = readCompose([file], { env: {} }, semanticsOf({ semantics: 2 }));
+  expect(services[0]).toMatchObject({ name: 'a', dependsOn: [], environment: { N: '10000000' } });
+  expect(() => readCompose([file])).toThrow(
+    'healthcheck has no setting "intervall" (did you mean "interval"?)',
+  );
 });

@@ -15,7 +15,7 @@ const settings = join(folder, 'settings');
 writeFileSync(settings, 'as they were\n');
 
 /** Has a service make its volume at /data, which its image declares, with a file of the user's at /settings. Gives the content of the volume later, and what the first start has printed. */
-function madeBy(script: string) {
+function madeBy(script: string, stopSignal = 15) {
   const volume = { target: '/data', source: null, kind: 'disk', readOnly: false } as const;
   const service = { name: 'db', hostname: 'db', ports: [], restart: 'never' };
   const { root, output } = volumesAfterStart({
@@ -26,10 +26,10 @@ function madeBy(script: string) {
     names: new Map(),
     date: BEGINNING,
     planned: {
-      ...{ isJob: false, known: [], apart: [], published: [] },
+      ...{ isJob: false, isAwaited: false, known: [], apart: [], published: [] },
       container: {
         ...{ service, command: ['bash', '-c', `${script}\ntrap 'exit 0' TERM; sleep 1000 & wait`] },
-        ...{ dataFolders: ['/data'], health: null, exposed: [], mounts: [] },
+        ...{ dataFolders: ['/data'], health: null, exposed: [], mounts: [], stopSignal },
       } as never,
     },
   });
@@ -51,4 +51,8 @@ test.runIf(can).each([
   ['that fails', 'exit 1'],
 ])('a service %s at its first start begins with an empty volume', (_, act) => {
   expect(madeBy(`mkdir -p /data; echo new > /data/state; ${act}`)).toEqual({ state: null, printed: '' });
+});
+
+test.runIf(can)('the first start ends with the stop signal of the service', () => {
+  expect(madeBy("mkdir -p /data; trap 'echo saved > /data/state; exit 0' USR1", 10).state).toBe('saved\n');
 });

@@ -5,6 +5,7 @@ import { promises } from '../../../checkers/any-run/promises.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import { LineReader } from '../../../src/core/function-test/program-messages/line-reader.ts';
 import type { Message } from '../../../src/core/function-test/program-messages/messages.ts';
+import { JsonLines } from '../../../src/core/text/json-lines.ts';
 import { OverwrittenFile } from '../../../src/worlds/local/hosts/overwritten-file.ts';
 import { check } from '../../checkers/story.ts';
 import { project } from '../node/project.ts';
@@ -78,4 +79,22 @@ test('no line is lost where processes write over each other’s lines', () => {
   expect(file.take()).toEqual([line('e').trim()]);
   closeSync(first);
   closeSync(second);
+});
+
+test.each([
+  ['{"started": null}', 'started', null],
+  ['{"round": 3}', 'round', 3],
+  ['{"event": {"kind": "vote"}}', 'event', { kind: 'vote' }],
+])('%s is an event of an SDK', (line, event, details) => {
+  expect(new LineReader('shop', 'lines/1').read(line)).toEqual({ f: 'event', value: { event, details } });
+});
+
+test('objects that concurrent threads write on one line are read separately', () => {
+  const objects = ['{"a": {"text": "}{"}}', '{ "b": null}', '{"c": "\\"}"}'];
+  const text = `${objects[0]}${objects[1]} ${objects[2]}\n\n\n`;
+  expect(new JsonLines().add(Buffer.from(text))).toEqual(objects);
+  const path = join(project({}), 'lines');
+  const file = new OverwrittenFile(path);
+  appendFileSync(path, text);
+  expect(file.take()).toEqual(objects);
 });

@@ -18,6 +18,9 @@ const ASSERTION = z.object({
   details: z.unknown().optional(),
 });
 
+/** The event by which a system reports that testing may begin. */
+export const SETUP_COMPLETE = 'setup complete';
+
 /** Lines about the SDK itself, and hints for a search that Antithesis makes: each comes with an assertion, which says all that counts here. */
 const WITHOUT_MEANING: readonly string[] = ['antithesis_sdk', 'antithesis_guidance'];
 
@@ -25,7 +28,7 @@ const WITHOUT_MEANING: readonly string[] = ['antithesis_sdk', 'antithesis_guidan
 export function readAntithesisLine(kind: string, said: unknown): Note | null {
   if (WITHOUT_MEANING.includes(kind)) return null;
   if (kind !== 'antithesis_assert') {
-    const event = kind === 'antithesis_setup' ? 'setup complete' : kind;
+    const event = kind === 'antithesis_setup' ? SETUP_COMPLETE : kind;
     return { f: 'event', value: { event, details: said } };
   }
   const parsed = ASSERTION.safeParse(said);

@@ -1,6 +1,7 @@
 import { didYouMean } from '../../text/did-you-mean.ts';
 import { isJson } from '../../text/json-lines.ts';
 import { MESSAGE_FIELD } from '../../world/program-lines.ts';
+import { NEWEST, type Semantics } from '../../world/semantics.ts';
 import type { Note } from '../run/recording.ts';
 import { readAntithesisLine } from './antithesis-lines.ts';
 import type { Message } from './messages.ts';
@@ -26,7 +27,10 @@ export class LineReader {
   /** Findings that the history has already: the first of each kind is enough. */
   private readonly said = new Set<string>();
 
-  constructor(program: string, prefix: string) {
+  private readonly semantics: Semantics;
+
+  constructor(program: string, prefix: string, semantics = NEWEST) {
+    this.semantics = semantics;
     this.program = program;
     this.prefix = prefix;
   }
@@ -35,7 +39,7 @@ export class LineReader {
   read(line: string): Message | null {
     try {
       if (line.startsWith(`{"${MESSAGE_FIELD}":`)) return JSON.parse(line)[MESSAGE_FIELD];
-      const said = meaningOf(line);
+      const said = meaningOf(line, this.semantics);
       if (said === null) return null;
       return 'process' in said ? this.operation(said) : this.news(said);
     } catch (error) {
@@ -72,14 +76,20 @@ export class LineReader {
   }
 }
 
-function meaningOf(text: string): Note | OperationLine | null {
+function meaningOf(text: string, { legacyCompose }: Semantics): Note | OperationLine | null {
   const line: unknown = JSON.parse(isJson(text) ? text : withoutHalf(text));
   if (typeof line !== 'object' || line === null || Array.isArray(line))
     throw new Error('it is no JSON object');
-  const kind = KIND_FIELDS.find((name) => Object.hasOwn(line, name));
-  if (kind !== undefined) return readOwnLine(kind, line);
   const [[name, said] = ['', null], ...more] = Object.entries(line);
-  const isEvent = typeof said === 'object' && said !== null;
+  const isObject = typeof said === 'object' && said !== null;
+  // An SDK writes an event as `{ NAME: DETAILS }`, with any name and any details.
+  const isSdkEvent = !legacyCompose && more.length === 0 && name !== '';
+  if (isSdkEvent && (name === 'event' || name === 'type') && typeof said === 'object')
+    return readAntithesisLine(name, said);
+  const kind = KIND_FIELDS.find((field) => Object.hasOwn(line, field));
+  if (kind !== undefined) return readOwnLine(kind, line);
+  // A scalar under a name such as `alway` is more likely a mistyped assertion.
+  const isEvent = isObject || (isSdkEvent && (said === null || didYouMean(name, KIND_FIELDS) === ''));
   if (more.length === 0 && isEvent) return readAntithesisLine(name, said);
   throw new Error(`none of its fields is ${KIND_FIELDS.join(', ')}${didYouMean(name, KIND_FIELDS)}`);
 }

@@ -1,4 +1,5 @@
 import type { Ledger } from '../../ledger/ledger.ts';
+import type { Semantics } from '../../world/semantics.ts';
 import type { Recording } from '../run/recording.ts';
 import { LineReader } from './line-reader.ts';
 import type { Message } from './messages.ts';
@@ -15,7 +16,11 @@ export interface MessageRecorder {
 }
 
 /** Creates such a recorder. It matches the end of an operation with its beginning by the host and the operation's name. */
-export function messageRecorder(recording: Recording, ledger: Ledger): MessageRecorder {
+export function messageRecorder(
+  recording: Recording,
+  ledger: Ledger,
+  semantics?: Semantics,
+): MessageRecorder {
   const operations = new Map<string, number>();
   const readers = new Map<object, LineReader>();
   let made = 0;
@@ -32,7 +37,7 @@ export function messageRecorder(recording: Recording, ledger: Ledger): MessageRe
       else recording.end(operations.get(`${host}/${message.operation}`)!, message.ended);
     },
     read(program, name, line) {
-      const reader = readers.get(program) ?? new LineReader(name, `lines/${++made}`);
+      const reader = readers.get(program) ?? new LineReader(name, `lines/${++made}`, semantics);
       readers.set(program, reader);
       return reader.read(line);
     },

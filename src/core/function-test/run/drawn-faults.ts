@@ -15,6 +15,7 @@ import { phases } from '../../generator/sequence.ts';
 import { onNemesis } from '../../generator/threads.ts';
 import { timeline } from '../../generator/timeline.ts';
 import { map, withRandom } from '../../generator/transform.ts';
+import { onAbort } from '../../runtime/on-abort.ts';
 import { readNemesisParameters } from '../../spec/nemesis-parameters.ts';
 import { parseNemesis } from '../../spec/nemesis-text.ts';
 import { kindsIn, nemesisMoves, policyIn, type Script } from '../../spec/script.ts';
@@ -43,6 +44,8 @@ export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
   readonly steerer?: Steerer | undefined;
   /** The progress of the test, by which a script may time its faults. */
   readonly staged: Staged;
+  /** Ends the faults early. */
+  readonly stop?: AbortSignal | undefined;
   /** Called with each nemesis that is to draw faults. */
   readonly onNemesis: (nemesis: DeclaredNemesis) => void;
 }
@@ -68,8 +71,17 @@ export async function playFaults(plan: readonly AimedNemesis[], options: FaultsO
   const all = isStaged
     ? stagedFaults(script, lasts, staged)
     : timeLimit(most, branching(random.branch, faults));
-  await interpreter.play(phases(all, onNemesis(once({ f: HEAL, value: null }))));
+  onAbort(options.stop, () => interpreter.wake());
+  await interpreter.play(phases(untilAborted(all, options.stop), onNemesis(once({ f: HEAL, value: null }))));
   steerer?.end();
+}
+
+function untilAborted(generator: Generator, stop: AbortSignal | undefined): Generator {
+  if (stop === undefined) return generator;
+  return {
+    next: (context) => (stop.aborted ? 'done' : generator.next(context)),
+    observe: generator.observe?.bind(generator),
+  };
 }
 
 /** Rejects faults that the world cannot inject. That is no usage error: a test for several worlds may catch it, and gets a blind spot then. */

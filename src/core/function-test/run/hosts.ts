@@ -3,6 +3,7 @@ import type { LastOutput, Servers } from '../../spec/outcome.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
 import type { Nanos } from '../../world/nanos.ts';
+import type { TestSuite } from '../../world/test-commands.ts';
 import type { Cancel, World } from '../../world/world.ts';
 import type { Backend, Done } from '../tools/backend.ts';
 import type { Place } from './failure.ts';
@@ -56,6 +57,8 @@ export interface Hosts {
   /** Looks anew whether others can count on all programs of a host; with an error where one has ended. */
   stillReady(host: NodeId, done: Done): void;
   readonly compose: Backend['compose'];
+  /** The test commands of the services that `compose` started last. */
+  readonly suite?: TestSuite | undefined;
   /** Records what programs have sent until now, so that it stands before the next event of the test. */
   receiveMessages?(): void;
   /** Explains errors of the network, where the world knows more of it than programs do. */

@@ -20,7 +20,9 @@ import { type RandomStream, randomOf } from '../../world/random.ts';
 import { semanticsOf } from '../../world/semantics.ts';
 import { isSimulated } from '../../world/world.ts';
 import { failFastOf } from '../judging/judge.ts';
-import type { AimedNemesis, Backend, Done } from '../tools/backend.ts';
+import { playTemplates } from '../templates/play-templates.ts';
+import { Signals } from '../templates/signals.ts';
+import type { AimedNemesis, Backend, Done, TemplatePlan } from '../tools/backend.ts';
 import { UNFINISHED } from '../tools/clients.ts';
 import { messageOf } from '../tools/errors.ts';
 import { playFaults } from './drawn-faults.ts';
@@ -77,6 +79,7 @@ export class TestRun {
   /** When each call of `faults(...)` began. */
   private readonly plans: Nanos[] = [];
   private readonly operations = new OperationCounts();
+  private readonly signals = new Signals();
   /** `faults(...)` under way. */
   private plan: { readonly began: Nanos; readonly lasts: Nanos } | null = null;
   /** Faults that `faults(...)` has injected. */
@@ -97,6 +100,7 @@ export class TestRun {
         else this.lateEvents.push(event);
         this.ledger.observe(event);
         this.operations.note(event);
+        this.signals.note(event);
         if (this.failFast.onEvent(event) === 'stop') this.end();
       },
       () => this.hosts.receiveMessages?.(),
@@ -233,6 +237,7 @@ export class TestRun {
       random: drawsFrom(this.random.fork('test')),
       inject: (fault, done) => this.inject(fault, caller, done),
       faults: (plan, ms, done) => void this.hosts.after(0, () => this.playFaults(plan, ms, done)),
+      playTemplates: (plan, done) => void this.hosts.after(0, () => this.playTemplates(plan, done)),
       misuse: (error) => {
         const { at } = thrownBy(error);
         this.refuse(new UsageError(`${at === undefined ? '' : `${at}: `}${messageOf(error)}`));
@@ -248,7 +253,26 @@ export class TestRun {
     else done(can);
   }
 
-  private playFaults(nemeses: readonly AimedNemesis[], ms: number, done: Done): void {
+  private playTemplates(plan: TemplatePlan, done: Done): void {
+    const { hosts, recording, ledger, signals } = this;
+    const random = this.random.fork('templates');
+    playTemplates(plan, {
+      hosts,
+      recording,
+      ledger,
+      random,
+      signals,
+      faults: this.playFaults.bind(this),
+    }).then(
+      () => done(null),
+      (error) => {
+        if (error instanceof UsageError) this.refuse(error);
+        done(errorMessage(error));
+      },
+    );
+  }
+
+  private playFaults(nemeses: readonly AimedNemesis[], ms: number, done: Done, stop?: AbortSignal): void {
     if (this.isOver) return;
     const { hosts, recording, random, task } = this;
     if (nemeses.length === 0 && task.script === undefined)
@@ -267,6 +291,7 @@ export class TestRun {
       random: own,
       steerer: steererOf(task, world, this.coverage, own),
       lasts: plan.lasts,
+      stop,
       script: task.script,
       staged: { call, operations: this.operations },
       onNemesis: (nemesis) => this.ledger.addNemesis(nemesis),

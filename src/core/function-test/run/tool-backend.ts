@@ -10,7 +10,7 @@ import type { Caller, Hosts } from './hosts.ts';
 import type { Recording } from './recording.ts';
 
 /** The parts of a run on which the functions of `momus/test` act (`start`, `cut`, `record` ...). */
-export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'misuse'> {
+export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'playTemplates' | 'misuse'> {
   readonly hosts: Hosts;
   readonly recording: Recording;
   readonly ledger: Ledger;
@@ -77,6 +77,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
         entering(error);
       });
     },
+    playTemplates: (plan, done) => options.playTemplates(plan, caller.entering(done)),
     restart(node, done) {
       const ifDone =
         (next: () => void): Done =>

@@ -14,6 +14,15 @@ export type AimedNemesis = readonly [
   hosts: readonly string[] | { readonly but: readonly string[] },
 ];
 
+/** How to run the test templates of a compose project. */
+export interface TemplatePlan {
+  /** Undefined: the seed chooses a template. */
+  readonly name: string | undefined;
+  /** How long drivers start and faults are injected. */
+  readonly ms: number;
+  readonly nemeses: readonly AimedNemesis[];
+}
+
 /** The result of a checker that did not pass. */
 export interface CheckFailure {
   readonly message: string;
@@ -68,6 +77,8 @@ export interface Backend {
     options: ComposeOptions,
     done: (error: string | null, services: readonly string[]) => void,
   ): void;
+  /** Runs a test template of the services that `compose` has started. */
+  playTemplates(plan: TemplatePlan, done: Done): void;
   kill(host: string, done: Done): void;
   restart(host: string, done: Done): void;
   /** Calls back when others can count on the programs of a host. */

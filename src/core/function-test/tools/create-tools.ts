@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { UnsyncedFate } from '../../faults/fault.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
-import type { AimedNemesis, Backend, CheckFailure, Done } from './backend.ts';
+import type { AimedNemesis, Backend, CheckFailure, Done, TemplatePlan } from './backend.ts';
 import { createClients } from './clients.ts';
 import type { Connections } from './connections.ts';
 import { checkError } from './errors.ts';
@@ -15,6 +15,7 @@ import type {
   FaultPlan,
   HostOptions,
   StartOptions,
+  TemplateOptions,
   TestHost,
   TestTools,
   Time,
@@ -48,7 +49,8 @@ function errorAt(place: Error, message: string): Error {
 }
 
 const HOST_OPTIONS: readonly string[] = ['root', 'keep'] satisfies readonly (keyof HostOptions)[];
-const COMPOSE_OPTIONS = ['profiles', 'services', 'env'] satisfies (keyof ComposeOptions)[];
+const COMPOSE_OPTIONS = ['profiles', 'services', 'env', 'templates'] satisfies (keyof ComposeOptions)[];
+const TEMPLATE_OPTIONS = ['name', 'for', 'faults'] satisfies (keyof TemplateOptions)[];
 
 /** Functions and starts of programs that are under way, though perhaps nobody awaits them. */
 const underWay = new Set<Promise<void>>();
@@ -149,11 +151,13 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     host,
     async compose(files, options = {}) {
       validated(backend.misuse, () => refuseUnknownOptions('compose(...)', options, COMPOSE_OPTIONS));
+      const plan = validated(backend.misuse, () => templatePlan(options));
       const services = await new Promise<readonly string[]>((resolve, reject) =>
         backend.compose(typeof files === 'string' ? [files] : files, options, (error, names) =>
           error === null ? resolve(names) : reject(new Error(error)),
         ),
       );
+      if (plan !== null) await promised((done) => backend.playTemplates(plan, done));
       return Object.fromEntries(services.map((name) => [name, host(name)]));
     },
     network: {
@@ -196,6 +200,15 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     },
   } satisfies Omit<TestTools, 'clients'>;
   return { ...tools, clients: createClients(backend, tools, drawing, homes, isKilled) };
+}
+
+function templatePlan({ templates = false }: ComposeOptions): TemplatePlan | null {
+  if (templates === false) return null;
+  const options = templates === true ? {} : templates;
+  refuseUnknownOptions('compose(..., { templates })', options, TEMPLATE_OPTIONS);
+  // Like Antithesis, this kills no container unless it is asked to.
+  const { name, faults = { partition: true, packet: true, pause: true } } = options;
+  return { name, ms: timeOf(options.for ?? faults.for ?? '30 s'), nemeses: aimed(faults, []) };
 }
 
 /** Reads the nemeses of a plan. `but`: hosts that are hit only where they are named. */

@@ -109,6 +109,24 @@ export interface ComposeOptions {
   readonly services?: readonly string[];
   /** Variables for interpolation in the files. They override the environment and `.env`. */
   readonly env?: Readonly<Record<string, string>>;
+  /**
+   * Runs one of the Antithesis test templates in the services' images. `compose` then resolves when the
+   * template has finished. Requires virtual time.
+   */
+  readonly templates?: boolean | TemplateOptions;
+}
+
+/** The option `templates` of `compose`. */
+export interface TemplateOptions {
+  /** The template to run. Default: the seed chooses one. */
+  readonly name?: string;
+  /** How long drivers start and faults are injected. Default: 30 s. */
+  readonly for?: Time;
+  /**
+   * The nemeses and their targets, as in `faults`. For `kill`, `pause` and `disk`, `true` spares the hosts
+   * with test commands. Default: `{ partition: true, packet: true, pause: true }`.
+   */
+  readonly faults?: FaultPlan;
 }
 
 /** The hosts that `compose` started, by service name. */

@@ -1,8 +1,10 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { type Account, accountBy } from '../../local/accounts.ts';
 import type { CachedImage, ServiceImage } from '../images/cache.ts';
 import type { ComposeService, Healthcheck, Mount } from '../project.ts';
 import { resolveWithin, textIn } from './image-files.ts';
+import { signalNamed } from './signals.ts';
 
 /** A service as it is started: its settings in the compose file, over those of its image. */
 export interface Container {
@@ -20,16 +22,30 @@ export interface Container {
   readonly mounts: readonly Mount[];
   /** Folders in which the image keeps its data, by what it says itself. Real paths in the image. */
   readonly dataFolders: readonly string[];
-  /** The command of its health check, and how long it may take (ms); null: there is none. */
-  readonly health: { readonly command: readonly string[]; readonly timeout: number } | null;
+  /** Null: it has no health check. */
+  readonly health: Health | null;
+  /** The signal that asks it to stop. */
+  readonly stopSignal: number;
   /** Ports that the image says it listens on. */
   readonly exposed: readonly number[];
 }
 
-const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+/** A health check, with Docker's defaults filled in. */
+export interface Health {
+  readonly command: readonly string[];
+  /** How long one check may take, in ms. */
+  readonly timeout: number;
+  readonly interval: Nanos;
+  /** Failures during this time after the start do not count, and checks are `startInterval` apart. */
+  readonly startPeriod: Nanos;
+  readonly startInterval: Nanos;
+  /** The number of consecutive failures after which the service is unhealthy. */
+  readonly retries: number;
+}
 
-/** Defaults of a health check in compose, ns. */
-const HEALTH_TIMEOUT = 30e9;
+const SIGTERM = 15;
+
+const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 export function containerOf(
   service: ComposeService,
@@ -59,7 +75,15 @@ export function containerOf(
       : member.gid;
   });
   const declared = Object.keys(config.Volumes ?? {}).map((target): Mount => {
-    return { type: 'volume', name: null, readOnly: false, subpath: '', target, place: service.place };
+    return {
+      type: 'volume',
+      name: null,
+      readOnly: false,
+      subpath: '',
+      noCopy: false,
+      target,
+      place: service.place,
+    };
   });
   const mounts = new Map(
     [...declared, ...service.mounts].map((mount) => {
@@ -85,6 +109,7 @@ export function containerOf(
     mounts: [...mounts.values()].sort((a, b) => a.target.split('/').length - b.target.split('/').length),
     dataFolders: declared.map(({ target }) => resolveWithin(root, target)),
     health: healthOf(service.healthcheck, { root, config }),
+    stopSignal: service.stopSignal ?? signalNamed(config.StopSignal ?? '') ?? SIGTERM,
     exposed: Object.keys(config.ExposedPorts ?? {})
       .filter((port) => !port.endsWith('/udp'))
       .map((port) => Number.parseInt(port, 10)),
@@ -94,13 +119,20 @@ export function containerOf(
 function healthOf(check: Healthcheck | 'none' | null, { config }: CachedImage): Container['health'] {
   if (check === 'none') return null;
   const shell = config.Shell ?? ['/bin/sh', '-c'];
-  const { Test, Timeout } = config.Healthcheck ?? {};
+  const { Test, Timeout, Interval, StartPeriod, StartInterval, Retries } = config.Healthcheck ?? {};
   const [how, ...words] = Test ?? [];
   const own = how === 'CMD' ? words : how === 'CMD-SHELL' ? [...shell, words.join(' ')] : null;
   const command =
     check?.test == null ? own : typeof check.test === 'string' ? [...shell, check.test] : check.test;
   if (command === null) return null;
-  return { command, timeout: (check?.timeout ?? (Timeout || HEALTH_TIMEOUT)) / 1e6 };
+  return {
+    command,
+    timeout: (check?.timeout || Timeout || 30 * SECOND) / MILLISECOND,
+    interval: check?.interval || Interval || 30 * SECOND,
+    startPeriod: check?.startPeriod || StartPeriod || 0,
+    startInterval: check?.startInterval || StartInterval || 5 * SECOND,
+    retries: check?.retries || Retries || 3,
+  };
 }
 
 function assignment(text: string): [string, string] {

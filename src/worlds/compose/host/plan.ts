@@ -8,6 +8,8 @@ export interface PlannedService {
   readonly container: Container;
   /** Whether others wait until it has done its work. */
   readonly isJob: boolean;
+  /** Whether another service waits until it is healthy. */
+  readonly isAwaited: boolean;
   /** Names that it knows, as lines of /etc/hosts. */
   readonly known: readonly HostsEntry[];
   /** Hosts that it can't reach, since they share no network with it. */
@@ -46,6 +48,9 @@ export function planServices(
       const planned = {
         container: containerOf(service, images.get(service.name)!),
         isJob: jobs.has(service.name),
+        isAwaited: services.some(({ dependsOn }) =>
+          dependsOn.some((one) => one.service === service.name && one.until === 'healthy'),
+        ),
         known: knownTo(project, host),
         apart: hosts.filter((other) => !reach(host, other)).map(({ name }) => name),
         published: host.isOnMachine ? publishedPorts(services) : [],

@@ -2,6 +2,9 @@ import { lstatSync, readdirSync } from 'node:fs';
 import type { ComposeProject, ComposeService } from '../project.ts';
 import { resolveWithin } from './image-files.ts';
 
+/** Begins the name of a volume that stands for a directory which several services mount. No declared volume has such a name. */
+export const SHARED_DIRECTORY = '+';
+
 /** Volumes of several services, with these services. They can't lie on the disk of one host: its power loss would take them from the others. */
 export function sharedVolumes(services: readonly ComposeService[]): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>();
@@ -15,8 +18,14 @@ export function sharedVolumes(services: readonly ComposeService[]): ReadonlyMap<
 /** Notes for the user on volumes that no fault of a disk hits. */
 export function sharedNotes({ services }: ComposeProject): string[] {
   return [...sharedVolumes(services)].map(
-    ([volume, users]) => `no disk fault hits the volume ${volume}, which ${users.join(' and ')} share`,
+    ([volume, users]) => `no disk fault hits the ${described(volume)}, which ${users.join(' and ')} share`,
   );
+}
+
+function described(volume: string): string {
+  return volume.startsWith(SHARED_DIRECTORY)
+    ? `directory ${decodeURIComponent(volume.slice(1))}`
+    : `volume ${volume}`;
 }
 
 /** Notes for the user on folders of theirs that services may write to, where no fault of a disk hits the copies. */

@@ -20,15 +20,18 @@ export class ImageFinder {
 
   /** The image for which a name stands; it is pulled if need be. Rejects with the reason why it is not to be had. */
   async find(name: string): Promise<ServiceImage> {
+    return (await this.findLocally(name)) ?? this.pull(name);
+  }
+
+  /** Like `find`, but undefined if the image would have to be pulled. */
+  async findLocally(name: string): Promise<ServiceImage | undefined> {
     const { cache, engine } = this;
     const held = await engine?.find(name);
     if (held !== undefined) return this.unpack(held);
     const cached = cache.find(name);
-    if (cached !== undefined) {
-      if (engine !== null) this.note(`${engine.client} has no image ${name}: the one that Momus has is used`);
-      return cached;
-    }
-    return this.pull(name);
+    if (cached !== undefined && engine !== null)
+      this.note(`${engine.client} has no image ${name}: the one that Momus has is used`);
+    return cached;
   }
 
   /** An image by its reference, which says exactly which one it is. */

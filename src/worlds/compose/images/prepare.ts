@@ -3,7 +3,7 @@ import { isAbsolute, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { UsedImages } from '../../../core/spec/test-spec.ts';
 import { own } from '../../../core/world/own.ts';
-import type { ComposeProject, ComposeService } from '../project.ts';
+import type { Build, BuiltImage, ComposeProject, ComposeService } from '../project.ts';
 import { ImageCache, type ServiceImage } from './cache.ts';
 import type { Engine } from './engines/engine.ts';
 import { findEngine } from './engines/find-engine.ts';
@@ -15,6 +15,8 @@ export interface WantedImages extends Pick<ComposeProject, 'name' | 'folder'> {
   /** Images that an earlier run used, and this one is to use as well, but for what is built. */
   readonly asked: UsedImages;
 }
+
+type NamedImage = Pick<ComposeService, 'name' | 'image'>;
 
 /** Answer of the process that prepares images. */
 export type PreparedImages =
@@ -36,12 +38,10 @@ export async function prepareAll(
   const cache = new ImageCache();
   const finder = new ImageFinder(cache, typeof engine === 'string' ? null : engine, note);
   const images = new Map<string, ServiceImage>();
-  const nameOf = ({ name, image }: WantedImages['services'][number]) =>
-    image ?? `momus-${project || 'project'}-${name}`;
+  const nameOf = ({ name, image }: NamedImage) => image ?? `momus-${project || 'project'}-${name}`;
   // Another checkout, in a folder of the same name, builds images of its own.
   const checkout = createHash('sha256').update(folder).digest('hex').slice(0, 12);
-  const tagOf = (service: WantedImages['services'][number]) =>
-    service.image ?? `${nameOf(service)}:${checkout}`;
+  const tagOf = (service: NamedImage) => service.image ?? `${nameOf(service)}:${checkout}`;
   const built = services.filter(({ build }) => build !== null).map(nameOf);
   // A service may use what another one builds.
   const inOrder = [...services].sort((a, b) => Number(a.build === null) - Number(b.build === null));
@@ -68,7 +68,9 @@ export async function prepareAll(
       continue;
     }
     const tag = tagOf(service);
-    const building = engine.build(tag, ...buildFlags(service)).then(() => finder.find(tag));
+    const building = buildImage(engine.build, { ...service, build: service.build }, tagOf).then(() =>
+      finder.find(tag),
+    );
     const found = await orRefuse(building, `${service.place}: ${name} can't be built`);
     images.set(service.name, { ...found, name });
   }
@@ -89,9 +91,23 @@ function needsEngine(engine: Engine | string): string {
   return `build: needs Docker, Podman or nerdctl to build the image (${why}); momus doctor says how to get one`;
 }
 
-/** Flags for `docker build`, and the text of a Dockerfile that stands in the compose file itself. */
-function buildFlags({ build }: Pick<ComposeService, 'build'>): [flags: string[], input?: string] {
-  const { context, dockerfile, inline, args, target, contexts } = build!;
+/** Builds the image of a service, after the images of other services that it uses as contexts. */
+async function buildImage(
+  build: NonNullable<Engine['build']>,
+  service: BuiltImage,
+  tagOf: (service: NamedImage) => string,
+): Promise<void> {
+  for (const context of Object.values(service.build.contexts))
+    if (typeof context !== 'string') await buildImage(build, context, tagOf);
+  await build(tagOf(service), ...buildFlags(service.build, tagOf));
+}
+
+/** The flags for `docker build`, and the text of an inline Dockerfile. */
+export function buildFlags(
+  build: Build,
+  tagOf: (service: NamedImage) => string,
+): [flags: string[], input?: string] {
+  const { context, dockerfile, inline, args, target, contexts } = build;
   const flags = [
     ...(inline !== null
       ? ['--file', '-']
@@ -99,11 +115,12 @@ function buildFlags({ build }: Pick<ComposeService, 'build'>): [flags: string[],
         ? []
         : ['--file', isFolder(context) ? resolve(context, dockerfile) : dockerfile]),
     ...(target === null ? [] : ['--target', target]),
-    ...Object.entries(args).flatMap(([arg, value]) => [
-      '--build-arg',
-      value === null ? arg : `${arg}=${value}`,
+    ...Object.entries(args).flatMap(([arg, value]) => ['--build-arg', `${arg}=${value}`]),
+    ...Object.entries(contexts).flatMap(([other, from]) => [
+      '--build-context',
+      `${other}=${typeof from === 'string' ? from : `docker-image://${tagOf(from)}`}`,
     ]),
-    ...Object.entries(contexts).flatMap(([other, from]) => ['--build-context', `${other}=${from}`]),
+    ...build.flags,
     context,
   ];
   return inline === null ? [flags] : [flags, inline];

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { StartError } from '../../../core/errors/start-error.ts';
+import { MILLISECOND } from '../../../core/world/nanos.ts';
 import type { Cluster, NodeSite } from '../../../core/world/process-deployment.ts';
 import { listens } from '../../servers/listens.ts';
+import { AwaitedPorts } from '../host/awaited-ports.ts';
 import type { Container } from '../host/container.ts';
 
 /**
@@ -24,6 +26,7 @@ export function readinessOf(container: Container, isJob: boolean): Ready {
   const ports = service.ports.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target);
   /** A check that takes its time is waited for, not begun again. */
   let checking: Promise<boolean> | null = null;
+  const awaited = new AwaitedPorts(ports);
   let since: number | null = null;
   return async (site, cluster) => {
     if (existsSync(join(site.home, 'ended'))) return true;
@@ -35,8 +38,15 @@ export function readinessOf(container: Container, isJob: boolean): Ready {
       return checking;
     }
     const isOpen = (port: number) => listens(site.address, port, CONNECTS_WITHIN);
-    if (ports.length > 0) return all(ports.map(isOpen));
     since ??= Date.now();
+    if (ports.length > 0) {
+      const open = await Promise.all(ports.map(isOpen));
+      const missing = awaited.missing(
+        (port) => open[ports.indexOf(port)]!,
+        (Date.now() - since) * MILLISECOND,
+      );
+      return missing === undefined && existsSync(join(site.home, 'pid'));
+    }
     if (exposed.length === 0 || Date.now() - since > PATIENCE) return existsSync(join(site.home, 'pid'));
     return (await Promise.all(exposed.map(isOpen))).includes(true);
   };
@@ -61,8 +71,4 @@ async function check(
   } catch (error) {
     throw new StartError(`its health check fails: ${(error as Error).message}`, { cause: error });
   }
-}
-
-async function all(answers: readonly Promise<boolean>[]): Promise<boolean> {
-  return !(await Promise.all(answers)).includes(false);
 }

@@ -103,7 +103,7 @@ mount -t tmpfs -o ${quote(`mode=1777,nosuid,nodev,size=${service.shmSize ?? '64m
 cat "$H/hosts" >${file('/etc/hosts')}
 echo ${quote(service.hostname)} >${file('/etc/hostname')}
 hostname ${quote(service.hostname)}
-${container.mounts.map((mount, i) => mounting(mount, i, place)).join('\n')}
+${container.mounts.map((mount, i) => mounting(mount, i, place, root)).join('\n')}
 mkdir -p ${file(workingDir)}
 ${service.readOnly ? 'mount -o remount,bind,ro "$R"' : ''}
 echo "$number" >"$H/pid"
@@ -130,14 +130,16 @@ function environment({ environment }: Container): string {
 }
 
 /** The lines that put one thing where the service finds it. */
-function mounting(mount: Mount, i: number, place: Place): string {
+function mounting(mount: Mount, i: number, place: Place, image: string): string {
+  const inImage = quote(join(image, mount.target));
   const target = `"$R"${quote(mount.target)}`;
   const options = 'readOnly' in mount && mount.readOnly ? `\nmount -o remount,bind,ro ${target}` : '';
   const bindFile = (from: string) =>
     `mkdir -p "$(dirname ${target})"\n[ -e ${target} ] || : >${target}\nmount --bind ${from} ${target}${options}`;
   if (mount.type === 'tmpfs') {
     const size = mount.size === null ? '' : `,size=${mount.size}`;
-    return `mkdir -p ${target}\nmount -t tmpfs -o ${quote(`mode=1777,nosuid,nodev${size}`)} tmpfs ${target}`;
+    const owner = `mode=${mount.mode.toString(8)},uid=${mount.uid},gid=${mount.gid}`;
+    return `mkdir -p ${target}\nmount -t tmpfs -o ${quote(`${owner},nosuid,nodev${size}`)} tmpfs ${target}${options}`;
   }
   if (mount.type === 'text') {
     const given = `"$H/given/${i}"`;
@@ -147,7 +149,9 @@ function mounting(mount: Mount, i: number, place: Place): string {
     const shared = mount.name === null ? undefined : place.shared.get(mount.name);
     const name = mount.name ?? `anonymous${mount.target.replaceAll('/', '-')}`;
     const folder = shared === undefined ? `"$D"/${quote(name)}` : quote(shared);
-    return `${volume(folder, target)}\nmount --bind ${folder}${mount.subpath === '' ? '' : `/${quote(mount.subpath)}`} ${target}${options}`;
+    const source = mount.subpath === '' ? folder : `${folder}/${quote(mount.subpath)}`;
+    const filled = mount.noCopy ? '' : `\n${filling(source, inImage, `"$H/filled-${i}"`)}`;
+    return `${newVolume(source, target, inImage)}${filled}\nmount --bind ${source} ${target}${options}`;
   }
   const kind = kindOf(mount.source);
   if (kind === 'file') {
@@ -157,7 +161,7 @@ function mounting(mount: Mount, i: number, place: Place): string {
     return `[ -e ${copy} ] || cp -a ${quote(mount.source)} ${copy}\n${bindFile(copy)}`;
   }
   if (kind === 'empty')
-    return `${volume(`"$D/bound-${i}"`, target)}\nmount --bind "$D/bound-${i}" ${target}${options}`;
+    return `${newVolume(`"$D/bound-${i}"`, target, inImage)}\nmount --bind "$D/bound-${i}" ${target}${options}`;
   // Of the whole machine, or of its /run, a service gets all but the way to rule it.
   const hidden = engineSocketsIn(mount.source)
     .map((path) => `${target}/${quote(path)}`)
@@ -173,9 +177,16 @@ chmod --reference=${quote(mount.source)} ${layer}/upper
 mount -t overlay -o ${quote(`lowerdir=${lower}`)},upperdir=${layer}/upper,workdir=${layer}/work overlay ${target}${hidden}`;
 }
 
-/** A new volume begins with what the image has at its place, with the same owner. */
-function volume(folder: string, target: string): string {
-  return `mkdir -p ${target}\n[ -e ${folder} ] || { mkdir -p "$(dirname ${folder})"; cp -a ${target} ${folder}; }`;
+/** Creates an empty volume with the owner and mode that the image has at its mount point. */
+function newVolume(folder: string, target: string, inImage: string): string {
+  const like = `chown --reference=${inImage} ${folder}; chmod --reference=${inImage} ${folder}`;
+  return `mkdir -p ${target}\n[ -e ${folder} ] || { mkdir -p ${folder}; [ ! -d ${inImage} ] || { ${like}; }; }`;
+}
+
+/** Copies the image's files into a volume that is empty at the service's first start. The lock orders services that share the volume. */
+function filling(folder: string, inImage: string, marker: string): string {
+  const copy = `[ -n "$(ls -A ${folder})" ] || cp -a ${inImage}/. ${folder}`;
+  return `[ -e ${marker} ] || [ ! -d ${inImage} ] || (flock 9; ${copy}) 9<${folder}\n: >${marker}`;
 }
 
 function unlimited(limit: string): string {

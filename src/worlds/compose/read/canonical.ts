@@ -7,9 +7,11 @@ import {
   isMap,
   itemsOf,
   listOf,
+  type MapEntry,
   mapOf,
   type Place,
 } from './located.ts';
+import { distinct } from './merge.ts';
 import { parsePort } from './port-text.ts';
 import { parseVolume } from './volume-text.ts';
 
@@ -19,16 +21,14 @@ type Long = (value: Data, place: Place | undefined, findings: Findings) => Data;
 const LONG: Readonly<Record<string, Long>> = {
   build: (value, place, findings) => {
     const build = typeof value === 'string' ? mapOf([['context', value, place]]) : value;
-    return isMap(build)
-      ? withLong(build, { args: assignments, additional_contexts: assignments }, findings)
-      : build;
+    return isMap(build) ? withLong(build, LONG_IN_BUILD, findings) : build;
   },
-  depends_on: names,
+  depends_on: (value, _, { isLegacy }) => (isLegacy ? names(value) : dependencies(value)),
   env_file: (value, place) =>
     each(asList(value, place), (item, at) => (typeof item === 'string' ? mapOf([['path', item, at]]) : item)),
   environment: assignments,
   extends: (value, place) => (typeof value === 'string' ? mapOf([['service', value, place]]) : value),
-  extra_hosts: (value, place) => asList(isMap(value) ? pairs(value) : value, place),
+  extra_hosts: hostEntries,
   networks: names,
   ports: (value, place, findings) =>
     eachOf(asList(value, place), (item, at) => parsePort(item, at, findings)),
@@ -40,6 +40,14 @@ const LONG: Readonly<Record<string, Long>> = {
     each(asList(value, place), (item, at) => parseVolume(item, at, findings)),
 };
 
+const LONG_IN_BUILD: Readonly<Record<string, Long>> = {
+  args: assignments,
+  additional_contexts: assignments,
+  extra_hosts: hostEntries,
+  secrets: sources,
+  ssh: assignments,
+};
+
 /** A service with everything written in its long form, as is needed to merge it with others and to read it. */
 export function canonical(service: DataMap, findings: Findings): DataMap {
   return withLong(service, LONG, findings);
@@ -49,20 +57,47 @@ function withLong(map: DataMap, forms: Readonly<Record<string, Long>>, findings:
   return mapOf(
     entriesOf(map).map(([name, value, place]) => {
       const long = Object.hasOwn(forms, name) && value !== null ? forms[name]! : undefined;
-      return [name, long === undefined ? value : long(value, place, findings), place];
+      if (long === undefined) return [name, value, place];
+      const result = long(value, place, findings);
+      return [name, isList(result) && !findings.isLegacy ? distinct(name, itemsOf(result)) : result, place];
     }),
   );
 }
 
-/** `[A=1, B]` as `{ A: 1, B: null }`. */
-function assignments(value: Data): Data {
-  if (!isList(value)) return value;
+/** `[A=1, B]` as `{ A: 1, B: null }`. A name without a value also replaces the value in an earlier file. */
+function assignments(value: Data, _: Place | undefined, findings: Findings): Data {
+  if (!isList(value) && !isMap(value)) return value;
+  const entries = isMap(value)
+    ? entriesOf(value)
+    : itemsOf(value).map(([item, place]): MapEntry => {
+        if (typeof item === 'object') findings.refuseInNewRuns(place, `expected NAME=value, not ${item}`);
+        const [, name, , assigned] = /^([^=]*)(=([\s\S]*))?$/.exec(String(item))!;
+        return [name!, assigned ?? null, place];
+      });
   return mapOf(
-    itemsOf(value).map(([item, place]) => {
-      const [, name, , assigned] = /^([^=]*)(=([\s\S]*))?$/.exec(String(item))!;
-      return [name!, assigned ?? null, place];
-    }),
+    entries.map(([name, assigned, place]) => [
+      name,
+      assigned,
+      findings.isLegacy
+        ? place
+        : place && { ...place, isListed: isList(value), tag: place.tag ?? '!override' },
+    ]),
   );
+}
+
+/** `[db]` with its defaults written out, so that they replace the settings in an earlier file. */
+function dependencies(value: Data): Data {
+  if (!isList(value)) return value;
+  const defaults = (place: Place | undefined) =>
+    mapOf([
+      ['condition', 'service_started', place],
+      ['required', true, place],
+    ]);
+  return mapOf(itemsOf(value).map(([item, place]) => [String(item), defaults(place), place]));
+}
+
+function hostEntries(value: Data, place: Place | undefined): Data {
+  return asList(isMap(value) ? pairs(value) : value, place);
 }
 
 /** `[db]` as `{ db: null }`. */

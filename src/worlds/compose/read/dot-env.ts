@@ -15,15 +15,16 @@ const LETTERS: Readonly<Record<string, string>> = {
 /**
  * Reads a file of variables as compose does, `.env` or one that `env_file` names. Values in double quotes and bare ones may name others, those above
  * them or what `lookup` knows; a name alone takes its value from there. `unset` is called for variables that are missing and have no default, with the
- * place. Throws a `UsageError` with the line.
+ * place. `earlier`: the variables of earlier files, which this one extends. Throws a `UsageError` with the line.
  */
 export function readDotEnv(
   text: string,
   file: string,
   lookup: Lookup,
   unset: (place: string, name: string) => void = () => {},
+  earlier: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
-  const found: Record<string, string> = Object.create(null);
+  const found: Record<string, string> = Object.assign(Object.create(null), earlier);
   const known: Lookup = (name) => lookup(name) ?? found[name];
   let rest = text.replaceAll('\r\n', '\n').replace(/^\uFEFF/, '');
   const place = () => `${file}:${text.split('\n').length - rest.split('\n').length + 1}`;
@@ -59,6 +60,23 @@ export function readDotEnv(
       rest = rest.slice(line.length);
     }
   }
+}
+
+/** Reads an `env_file` with `format: raw`, as `docker run --env-file` does: a value is the rest of its line, with any quotes, `$` and `#`. */
+export function readRawEnv(text: string, file: string, lookup: Lookup): Record<string, string> {
+  const found: Record<string, string> = Object.create(null);
+  for (const [i, whole] of text
+    .replace(/^\uFEFF/, '')
+    .split(/\r?\n/)
+    .entries()) {
+    const line = whole.trimStart();
+    if (line === '' || line.startsWith('#')) continue;
+    const [, name, assigned] = /^([^=\s]+)(?:=(.*))?$/s.exec(line) ?? [];
+    if (name === undefined) throw new UsageError(`${file}:${i + 1}: expected NAME=value`);
+    const value = assigned ?? lookup(name);
+    if (value !== undefined) found[name] = value;
+  }
+  return found;
 }
 
 function unescaped(text: string): string {

@@ -7,6 +7,24 @@ export class Findings {
   /** Notes for the user, which prevent nothing. */
   readonly notes = new Set<string>();
 
+  /** Notes that stay out of the history, so that adding one changes no fingerprint. */
+  readonly warnings = new Set<string>();
+  /** Whether the files are read for a run that was stored under `Semantics.legacyCompose`. */
+  readonly isLegacy: boolean;
+
+  constructor(isLegacy = false) {
+    this.isLegacy = isLegacy;
+  }
+
+  warn(place: Place | undefined, what: string): void {
+    this.warnings.add(at(place, what));
+  }
+
+  /** Like `refuse`, for a mistake that earlier releases accepted. Their stored runs still replay. */
+  refuseInNewRuns(place: Place | undefined, why: string): void {
+    if (!this.isLegacy) this.refuse(place, why);
+  }
+
   refuse(place: Place | undefined, why: string): void {
     this.mistakes.add(at(place, why));
   }

@@ -2,11 +2,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
 import { shownFile } from '../../../core/text/place.ts';
 import { canonical } from './canonical.ts';
 import { readDotEnv } from './dot-env.ts';
-import type { Findings } from './findings.ts';
+import { Findings } from './findings.ts';
 import type { Lookup } from './interpolate.ts';
 import {
   type Data,
@@ -19,7 +20,7 @@ import {
   type Place,
   placeOf,
 } from './located.ts';
-import { mapAt, merge } from './merge.ts';
+import { mapAt, merge, withoutResets } from './merge.ts';
 import { readYamlData } from './yaml-data.ts';
 
 /** The folder from which relative paths begin, and the variables to fill in. */
@@ -29,63 +30,61 @@ export interface Surroundings {
   readonly findings: Findings;
 }
 
-/** Parts of a compose file that others may add to. */
-const PARTS = ['services', 'volumes', 'networks', 'configs', 'secrets'] as const;
+/** Top-level sections that an included project contributes. */
+const SECTIONS: readonly string[] = ['services', 'volumes', 'networks', 'configs', 'secrets', 'models'];
 
-/** Several compose files as one, each over those before it, with what they include and what their services extend. */
+/** Merges compose files in order, with the projects that they include and the services that they extend. */
 export function loadFiles(
   files: readonly string[],
   around: Surroundings,
   trail: readonly string[] = [],
 ): DataMap {
-  return files.map((file) => loadFile(file, around, trail)).reduce(mergeFiles, mapOf([]));
+  const documents = files.flatMap((file) => loadFile(file, around, trail));
+  return withoutResets(documents.reduce((base, over) => merge(base, over), mapOf([])));
 }
 
-function loadFile(file: string, around: Surroundings, trail: readonly string[]): DataMap {
+/** The top-level `name` of the last file that has one. It is needed before the files are loaded, because they may refer to it. */
+export function declaredName(files: readonly string[], around: Surroundings): string | undefined {
+  // Loading reports the mistakes.
+  const options = { ...around, findings: new Findings() };
+  const names = files
+    .flatMap((file) => readYamlData(textOf(file), { ...options, file }))
+    .map(({ name }) => name);
+  return names.findLast((name) => typeof name === 'string' && name !== '') as string | undefined;
+}
+
+/** The layers of one file, in the order in which they are merged. */
+function loadFile(file: string, around: Surroundings, trail: readonly string[]): DataMap[] {
   if (trail.includes(file))
     throw new UsageError(`${shownFile(file)}: includes itself: ${trail.map(shownFile).join(', ')}`);
-  const data = readYamlData(textOf(file), { ...around, file });
-  const services = canonicalServices(data, around.findings);
-  const extended = mapOf(
-    entriesOf(services).map(([name, , place]) => [name, extend(name, services, file, around, []), place]),
-  );
-  const own = mapOf([
-    ...entriesOf(data).filter(([name]) => name !== 'services'),
-    ['services', extended, placeOf(data, 'services')],
-  ]);
-  return includesOf(data, around, [...trail, file]).reduce(
-    (before, included) => mergeFiles(included, before),
-    own,
-  );
-}
-
-function canonicalServices(data: DataMap, findings: Findings): DataMap {
-  return mapOf(
-    entriesOf(mapAt(data, 'services')).flatMap(([name, service, place]) => {
-      if (isMap(service)) return [[name, canonical(service, findings), place] as const];
-      findings.refuse(place, `the service ${name} is empty; give it an image or a build`);
-      return [];
-    }),
-  );
-}
-
-function mergeFiles(base: DataMap, over: DataMap): DataMap {
-  const parts = PARTS.map((part) => {
-    const [before, after] = [mapAt(base, part), mapAt(over, part)];
-    const merged = new Map(entriesOf(before).map((entry) => [entry[0], entry]));
-    for (const [name, value, place] of entriesOf(after)) {
-      const old = merged.get(name);
-      const both = old !== undefined && isMap(old[1]) && isMap(value) && place?.tag !== '!override';
-      if (place?.tag === '!reset') merged.delete(name);
-      else
-        merged.set(name, [name, both ? merge(old[1] as DataMap, value) : (value ?? old?.[1] ?? null), place]);
-    }
-    return [part, mapOf(merged.values()), placeOf(over, part) ?? placeOf(base, part)] as const;
+  return readYamlData(textOf(file), { ...around, file }).map((data) => {
+    const included = includesOf(data, around, [...trail, file]).map((project) =>
+      mapOf(entriesOf(project).filter(([name]) => SECTIONS.includes(name))),
+    );
+    const whole = included.reduce(
+      (own, other) => merge(other, own),
+      withCanonicalServices(data, around.findings),
+    );
+    return withServices(whole, (name, services) => extend(name, services, file, around, []));
   });
-  const rest = [...entriesOf(base), ...entriesOf(over)].filter(
-    ([name]) => !(PARTS as readonly string[]).includes(name),
+}
+
+function withCanonicalServices(data: DataMap, findings: Findings): DataMap {
+  return withServices(data, (name, services) => canonical(services[name] as DataMap, findings));
+}
+
+/** Replaces each service that is a map. */
+function withServices(data: DataMap, change: (name: string, services: DataMap) => DataMap): DataMap {
+  const { services } = data;
+  if (!isMap(services)) return data;
+  const changed = mapOf(
+    entriesOf(services).map(([name, service, place]) => [
+      name,
+      isMap(service) ? change(name, services) : service,
+      place,
+    ]),
   );
-  return mapOf([...rest, ...parts]);
+  return mapOf([...entriesOf(data), ['services', changed, placeOf(data, 'services')]]);
 }
 
 /** `include`: other projects, with a folder and variables of their own. */
@@ -94,6 +93,10 @@ function includesOf(data: DataMap, around: Surroundings, trail: readonly string[
   if (include === undefined || include === null) return [];
   return itemsOf(isList(include) ? include : [include]).map(([entry, place]) => {
     const { path = entry, project_directory, env_file } = isMap(entry) ? entry : mapOf([]);
+    if (texts(path).some((one) => /^(\w+:\/\/|git@)/.test(one)))
+      throw new UsageError(
+        `${place?.text}: include: remote files are not supported; download the file and include its path`,
+      );
     const files = texts(path).map((one) => resolve(around.folder, one));
     if (files.length === 0) throw new UsageError(`${place?.text}: include names no file`);
     const folder =
@@ -102,6 +105,9 @@ function includesOf(data: DataMap, around: Surroundings, trail: readonly string[
       env_file === undefined
         ? [join(folder, '.env')]
         : texts(env_file).map((one) => resolve(around.folder, one));
+    if (env_file !== undefined)
+      for (const missing of variables.filter((one) => !existsSync(one)))
+        around.findings.refuseInNewRuns(place, `${shownFile(missing)}: no such file`);
     return loadFiles(
       files,
       { ...around, folder, lookup: withFiles(variables, around.lookup, around.findings) },
@@ -114,7 +120,7 @@ function includesOf(data: DataMap, around: Surroundings, trail: readonly string[
 export function withFiles(files: readonly string[], lookup: Lookup, findings: Findings): Lookup {
   const found: Record<string, string> = Object.create(null);
   const known: Lookup = (name) => lookup(name) ?? found[name];
-  for (const file of files.filter((one) => existsSync(one)))
+  for (const file of files.filter((one) => statsAt(one)?.isFile()))
     Object.assign(
       found,
       readDotEnv(textOf(file), shownFile(file), known, (place, name) => findings.noteUnset(place, name)),
@@ -145,7 +151,8 @@ function extend(
     throw new UsageError(
       `${place?.text}: ${name} extends ${JSON.stringify(base)}, which ${shownFile(from)} has not${didYouMean(String(base), Object.keys(all))}`,
     );
-  return merge(extend(base, all, from, within, [...trail, step]), mapOf(Object.values(rest)));
+  const inherited = withoutResets(extend(base, all, from, within, [...trail, step]));
+  return merge(inherited, mapOf(Object.values(rest)), ['services', name]);
 }
 
 function otherFile(
@@ -155,11 +162,11 @@ function otherFile(
 ): [string, DataMap, Surroundings] {
   const file = resolve(place?.folder ?? around.folder, path);
   const there = { ...around, folder: dirname(file) };
-  return [
-    file,
-    canonicalServices(readYamlData(textOf(file, place), { ...there, file }), around.findings),
-    there,
-  ];
+  const documents = readYamlData(textOf(file, place), { ...there, file });
+  const data = documents
+    .map((document) => withCanonicalServices(document, around.findings))
+    .reduce((base, over) => merge(base, over), mapOf([]));
+  return [file, mapAt(data, 'services'), there];
 }
 
 function textOf(file: string, place?: Place): string {

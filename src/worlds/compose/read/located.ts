@@ -1,3 +1,5 @@
+import type { Lookup } from './interpolate.ts';
+
 /** A value in a compose file. */
 export type Data = string | number | boolean | null | readonly Data[] | DataMap;
 
@@ -11,6 +13,13 @@ export interface Place {
   readonly text: string;
   /** The folder that its relative paths begin in. */
   readonly folder: string;
+  /** The variables of the project that contains it. An included project has its own. */
+  readonly lookup?: Lookup | undefined;
+  /**
+   * For an entry of `environment` and similar settings: whether Compose holds it in a list, because it was written so or has been merged. `!reset` does
+   * not reach into a list, and only a listed name takes its value from an included project's variables.
+   */
+  readonly isListed?: boolean | undefined;
   /** How a value in a file that is merged over another treats the other's value. */
   readonly tag?: '!reset' | '!override' | undefined;
 }
@@ -34,9 +43,18 @@ export function placeOf(within: Container, key: string | number): Place | undefi
 export type MapEntry = readonly [name: string, value: Data, place?: Place | undefined];
 export type ListItem = readonly [value: Data, place?: Place | undefined];
 
+/** The prototype of maps. It has no named properties, and lets messages print a map that is where a string belongs. */
+const MAP: object = Object.create(null, {
+  [Symbol.toPrimitive]: {
+    value(this: DataMap) {
+      return JSON.stringify(this);
+    },
+  },
+});
+
 /** A map with these entries, each with its place. */
 export function mapOf(entries: Iterable<MapEntry>): DataMap {
-  const map: Record<string, Data> = Object.create(null);
+  const map: Record<string, Data> = Object.create(MAP);
   for (const [name, value, place] of entries) {
     map[name] = value;
     setPlace(map, name, place);

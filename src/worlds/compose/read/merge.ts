@@ -1,45 +1,82 @@
-import { type Data, type DataMap, entriesOf, isList, isMap, itemsOf, listOf, mapOf } from './located.ts';
+import {
+  type Data,
+  type DataMap,
+  entriesOf,
+  isList,
+  isMap,
+  itemsOf,
+  type ListItem,
+  listOf,
+  mapOf,
+} from './located.ts';
 
-/** Settings that a later file replaces as a whole. */
-const REPLACED = new Set(['command', 'entrypoint', 'test']);
+/** Settings of a service that a later file replaces as a whole. */
+const REPLACED: ReadonlySet<string> = new Set(['command', 'entrypoint', 'healthcheck.test']);
 
-/** Keys by which two entries of a list are the same, of which the later one counts. */
-const SAME: Readonly<Record<string, (entry: DataMap) => unknown>> = {
-  volumes: ({ target }) => target,
-  ports: ({ host_ip, published, target, protocol }) => [host_ip, published, target, protocol],
-  configs: ({ target, source }) => target ?? source,
-  secrets: ({ target, source }) => target ?? source,
-  env_file: ({ path }) => path,
-};
+/** The key that identifies an item of a list in a service. A later item replaces an earlier item with the same key. */
+const IDENTITY: ReadonlyMap<string, (item: DataMap) => unknown> = new Map<string, (item: DataMap) => unknown>(
+  [
+    ['volumes', ({ target }) => target],
+    [
+      'ports',
+      ({ host_ip, published, target, protocol }) =>
+        [host_ip ?? '0.0.0.0', published ?? '', target, protocol ?? 'tcp'].map(String),
+    ],
+    ['configs', ({ target, source }) => target ?? `/${source}`],
+    ['secrets', ({ target, source }) => target ?? `/run/secrets/${source}`],
+    ['env_file', ({ path }) => path],
+  ],
+);
 
-/** One map over another, both in their long form: maps are merged, lists put together, all else is replaced. */
-export function merge(base: DataMap, over: DataMap): DataMap {
+/**
+ * Merges one map over another, both in long form: maps are merged, lists are concatenated, and other values are replaced. `path` leads from the top
+ * of the file to these maps. Entries tagged `!reset` stay in the result until `withoutResets` removes them, because they also apply to earlier files.
+ */
+export function merge(base: DataMap, over: DataMap, path: readonly string[] = []): DataMap {
   const merged = new Map(entriesOf(base).map((entry) => [entry[0], entry]));
   for (const entry of entriesOf(over)) {
     const [name, value, place] = entry;
     const before = merged.get(name);
-    if (place?.tag === '!reset') merged.delete(name);
-    else if (before === undefined || place?.tag === '!override') merged.set(name, entry);
-    else merged.set(name, [name, mergeEntry(name, before[1], value), value === null ? before[2] : place]);
+    if (place?.tag === '!reset' && before?.[2]?.isListed && before[2].tag !== '!reset') continue;
+    if (before === undefined || before[2]?.tag === '!reset' || place?.tag !== undefined)
+      merged.set(name, entry);
+    else
+      merged.set(name, [
+        name,
+        mergeValues(before[1], value, [...path, name]),
+        value === null ? before[2] : place,
+      ]);
   }
-  return mapOf(merged.values());
+  return mapOf(
+    [...merged.values()].map(([name, value, place]) => [
+      name,
+      value,
+      place?.isListed === false ? { ...place, isListed: true } : place,
+    ]),
+  );
 }
 
-function mergeEntry(name: string, before: Data, value: Data): Data {
-  if (REPLACED.has(name)) return value;
+function mergeValues(before: Data, value: Data, path: readonly string[]): Data {
+  const setting = path[0] === 'services' ? path.slice(2).join('.') : '';
+  if (REPLACED.has(setting)) return value;
   if (value === null) return before;
-  if (isMap(before) && isMap(value)) return merge(before, value);
-  return isList(before) && isList(value) ? joined(name, before, value) : value;
+  if (isMap(before) && isMap(value)) return merge(before, value, path);
+  return isList(before) && isList(value) ? distinct(setting, [...itemsOf(before), ...itemsOf(value)]) : value;
 }
 
-function joined(name: string, before: readonly Data[], value: readonly Data[]): Data {
-  const sameness = SAME[name];
-  const entries = new Map<string, ReturnType<typeof itemsOf>[number]>();
-  for (const item of [...itemsOf(before), ...itemsOf(value)]) {
-    const [entry] = item;
-    entries.set(JSON.stringify(sameness !== undefined && isMap(entry) ? sameness(entry) : entry), item);
-  }
-  return listOf(entries.values());
+/** The list of a service's `setting`, in which each item replaces an earlier item with the same identity. */
+export function distinct(setting: string, items: readonly ListItem[]): readonly Data[] {
+  const identity = IDENTITY.get(setting);
+  const keyOf = (item: Data) => JSON.stringify(identity !== undefined && isMap(item) ? identity(item) : item);
+  return listOf(new Map(items.map((item) => [keyOf(item[0]), item])).values());
+}
+
+/** Removes the entries that are tagged `!reset`, at any depth. */
+export function withoutResets(map: DataMap): DataMap {
+  const kept = entriesOf(map).filter(([, , place]) => place?.tag !== '!reset');
+  return mapOf(
+    kept.map(([name, value, place]) => [name, isMap(value) ? withoutResets(value) : value, place]),
+  );
 }
 
 /** Reads the value of a name that only matters as a map, `services` or `volumes`. */

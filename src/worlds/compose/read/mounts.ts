@@ -20,15 +20,48 @@ export interface MountOptions {
 /** Everything that a service finds in its file system besides its image. */
 export function mountsOf(service: Settings, options: MountOptions): Mount[] {
   const volumes = service.each('volumes').flatMap((volume) => volumeMount(volume, options) ?? []);
-  const memory = service.texts('tmpfs').map((text): Mount => {
+  const memory = service.texts('tmpfs').map((text) => {
     const [target, settings = ''] = text.split(':') as [string, string?];
-    const size = /(?:^|,)size=([^,]+)/.exec(settings)?.[1] ?? null;
-    return { type: 'tmpfs', target, size, place: placeOf(service.map, 'tmpfs')?.text ?? '' };
+    return tmpfsMount(target, settings, placeOf(service.map, 'tmpfs')?.text ?? '');
   });
   const given = (['configs', 'secrets'] as const).flatMap((part) =>
     service.each(part).flatMap((one) => givenFile(part, one, options) ?? []),
   );
   return [...volumes, ...memory, ...given];
+}
+
+/** `settings`: mount options such as `size=64m,mode=770,uid=1000`. */
+function tmpfsMount(target: string, settings: string, place: string): Mount {
+  const options = new Map(
+    settings.split(',').map((option) => option.split('=', 2) as [string, string | undefined]),
+  );
+  const numberAt = (name: string, base: number, otherwise: number) => {
+    const value = Number.parseInt(options.get(name) ?? '', base);
+    return Number.isNaN(value) ? otherwise : value;
+  };
+  return {
+    ...{ type: 'tmpfs', target, place, size: options.get('size') ?? null, readOnly: options.has('ro') },
+    ...{
+      mode: numberAt('mode', 8, 0o1777) & 0o7777,
+      uid: numberAt('uid', 10, 0),
+      gid: numberAt('gid', 10, 0),
+    },
+  };
+}
+
+/** Reads a file mode. A string is octal, with or without a leading zero. */
+function modeOf(settings: Settings): number | null {
+  const { mode } = settings.map;
+  if (typeof mode !== 'string') return settings.number('mode');
+  if (/^(0o)?[0-7]+$/.test(mode)) return Number.parseInt(mode.replace('0o', ''), 8);
+  settings.refuse('mode', `mode: ${JSON.stringify(mode)} is not an octal number`);
+  return null;
+}
+
+/** The first key under `volumes` that has the same `name` as `key`. Such keys stand for one volume. */
+function firstKeyOf(key: string, volumes: DataMap): string {
+  const nameOf = (other: string) => mapAt(volumes, other).name ?? null;
+  return nameOf(key) === null ? key : Object.keys(volumes).find((other) => nameOf(other) === nameOf(key))!;
 }
 
 function volumeMount(volume: Settings, { project, findings }: MountOptions): Mount | undefined {
@@ -41,12 +74,16 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
     return void findings.refuse(place, 'a volume needs a target: its mount point in the service');
   const common = { target, place: place?.text ?? '', readOnly: isTrue(map.read_only) };
   if (type === 'tmpfs') {
-    const size = volume.within('tmpfs').text('size');
-    return { type, target, size, place: common.place };
+    const tmpfs = volume.within('tmpfs');
+    const mode = (modeOf(tmpfs) || 0o1777) & 0o7777;
+    return { type, size: tmpfs.text('size'), mode, uid: 0, gid: 0, ...common };
   }
   if (type === 'bind') {
     const path = pathAt(source ?? '', placeOf(map, 'source'));
     if (isEngineSocket(path)) return void findings.refuse(place, SOCKET);
+    const { create_host_path: creates = true } = volume.within('bind').map;
+    if (!isTrue(creates) && !existsSync(path))
+      findings.refuseInNewRuns(place, `${path}: no such file, and create_host_path is false`);
     return { type, source: path, ...common };
   }
   if (type !== 'volume')
@@ -57,24 +94,34 @@ function volumeMount(volume: Settings, { project, findings }: MountOptions): Mou
   const subpath = volume.within('volume').text('subpath') ?? '';
   if (subpath.split('/').includes('..'))
     return void findings.refuse(place, `subpath: ${subpath} may lead out of the volume; write it without ..`);
-  if (source === null) return { type, name: null, subpath, ...common };
+  // Docker does not fill a subpath from the image.
+  const noCopy = isTrue(volume.within('volume').map.nocopy) || subpath !== '';
+  if (!source) return { type, name: null, subpath, noCopy, ...common };
   const volumes = mapAt(project, 'volumes');
   if (!Object.hasOwn(volumes, source))
     return void findings.refuse(
       place,
       `unknown volume ${source}${didYouMean(source, Object.keys(volumes))}; name it under volumes:`,
     );
+  const { external = false } = mapAt(volumes, source);
+  if (isMap(external) || isTrue(external))
+    findings.warn(placeOf(volumes, source), `the external volume ${source} starts empty in every run`);
   const options = new Settings(volumes[source], findings).within('driver_opts');
   const device = options.text('device');
   // What `driver_opts: { type: none, o: bind, device: ./folder }` is a long way to say.
   if (device !== null && (options.text('o') ?? '').split(',').includes('bind'))
     return { type: 'bind', source: pathAt(device, placeOf(options.map, 'device')), ...common };
-  if (device !== null)
+  if (options.text('type') === 'tmpfs' && !findings.isLegacy)
+    findings.warn(
+      placeOf(options.map, 'type'),
+      `the tmpfs volume ${source} is on a disk in a test, so synced data survives a power loss`,
+    );
+  else if (device !== null)
     findings.note(
       placeOf(options.map, 'device'),
       `the volume ${source} begins empty on the host's own disk, not at ${device}`,
     );
-  return { type, name: source, subpath, ...common };
+  return { type, name: findings.isLegacy ? source : firstKeyOf(source, volumes), subpath, noCopy, ...common };
 }
 
 /** A config or secret as a file. */
@@ -99,7 +146,8 @@ function givenFile(part: 'configs' | 'secrets', one: Settings, options: MountOpt
     if (!existsSync(path)) return void findings.refuse(placeOf(declared, 'file'), `${path}: no such file`);
     return { type: 'bind', source: path, readOnly: true, ...common };
   }
-  const text = content ?? (variable === null ? undefined : lookup(variable));
+  const variables = placeOf(declared, 'environment')?.lookup ?? lookup;
+  const text = content ?? (variable === null ? undefined : variables(variable));
   if (text === undefined)
     return void findings.refuse(
       placeOf(all, source),
@@ -107,7 +155,8 @@ function givenFile(part: 'configs' | 'secrets', one: Settings, options: MountOpt
         ? `${source} is kept outside of this file; give it a file: or content:`
         : `the variable ${variable} is not set`,
     );
-  // In quotes it is octal, too.
-  const mode = Number(one.text('mode')?.replace(/^0(?=[0-7])/, '0o') ?? 0o444);
+  const mode = findings.isLegacy
+    ? Number(one.text('mode')?.replace(/^0(?=[0-7])/, '0o') ?? 0o444)
+    : (modeOf(one) ?? 0o444);
   return { type: 'text', text, mode, uid: one.number('uid') ?? 0, gid: one.number('gid') ?? 0, ...common };
 }

@@ -43,7 +43,7 @@ export function networksOf(
       if (settings.text('ipv4_address') !== null)
         findings.refuse(
           place,
-          'the service gets another address in each run; let the others reach it by its name',
+          'ipv4_address: static addresses are not supported; let the other services reach it by its name',
         );
       return [nameOf(key, declared, findings), settings.texts('aliases')];
     }),

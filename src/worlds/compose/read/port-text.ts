@@ -4,27 +4,42 @@ import { type Data, isMap, mapOf, type Place } from './located.ts';
 const PORT =
   /^(?:(?:(?<host>[\d.]+|\[[\da-f:.]+\]|[\da-f:]+:[\da-f:]*):)?(?<published>\d*(?:-\d+)?):)?(?<target>\d+(?:-\d+)?)(?:\/(?<protocol>\w+))?$/i;
 
+const MAX_PORT = 65_535;
+
 /** `127.0.0.1:8080-8081:80-81/tcp` in its long form, one map for each port. */
 export function parsePort(port: Data, place: Place | undefined, findings: Findings): readonly Data[] {
   if (isMap(port)) return [port];
-  const { published, target, protocol = 'tcp' } = PORT.exec(String(port))?.groups ?? {};
+  const { host, published, target, protocol = 'tcp' } = PORT.exec(String(port))?.groups ?? {};
   if (target === undefined) {
     findings.refuse(place, `${JSON.stringify(port)} is no port; write "8080:80"`);
     return [];
   }
   const [first, last] = rangeOf(target);
   const outside = published ? rangeOf(published) : undefined;
-  return Array.from({ length: Math.max(0, last - first) + 1 }, (_, i) =>
+  const isUneven = outside !== undefined && outside[1] - outside[0] !== last - first;
+  if (last < first || Math.max(last, outside?.[1] ?? 0) > MAX_PORT || (isUneven && last > first)) {
+    findings.refuse(
+      place,
+      `${JSON.stringify(port)}: ports end at ${MAX_PORT}, and both ranges must have the same length`,
+    );
+    return [];
+  }
+  const isChosen = isUneven && !findings.isLegacy;
+  return Array.from({ length: last - first + 1 }, (_, i) =>
     mapOf([
       ['target', first + i, place],
       // A range that is published for one port leaves the choice to the engine.
-      ...(outside === undefined ? [] : [['published', String(outside[0] + i), place] as const]),
-      ['protocol', protocol, place],
+      ...(outside === undefined
+        ? []
+        : [['published', isChosen ? published! : String(outside[0] + i), place] as const]),
+      ...(host === undefined ? [] : [['host_ip', host.replace(/^\[|\]$/g, ''), place] as const]),
+      ['protocol', protocol.toLowerCase(), place],
     ]),
   );
 }
 
-function rangeOf(text: string): [first: number, last: number] {
+/** Reads `80` or `80-90`. */
+export function rangeOf(text: string): [first: number, last: number] {
   const [first, last = first] = text.split('-').map(Number) as [number, number?];
   return [first, last];
 }

@@ -1,67 +1,16 @@
-import { didYouMean } from '../../../core/text/did-you-mean.ts';
-import { ARCHITECTURE } from '../images/manifest.ts';
+import { ARCHITECTURE, runsHere } from '../images/manifest.ts';
 import type { Findings } from './findings.ts';
 import { type Data, type DataMap, entriesOf, isList, isMap, placeOf } from './located.ts';
-
-/** Settings of services that are read; what each means, `service.ts` says. */
-const READ = [
-  ...['build', 'command', 'configs', 'container_name', 'depends_on', 'deploy', 'entrypoint', 'env_file'],
-  ...[
-    'environment',
-    'expose',
-    'extra_hosts',
-    'group_add',
-    'healthcheck',
-    'hostname',
-    'image',
-    'links',
-    'networks',
-    'ports',
-  ],
-  ...['profiles', 'pull_policy', 'read_only', 'restart', 'scale', 'secrets', 'shm_size', 'tmpfs'],
-  ...['ulimits', 'user', 'volumes', 'working_dir'],
-];
-
-/** Settings without an effect here: for operators, for limits that tests don't need, or for a terminal. */
-const IDLE = [
-  ...[
-    'annotations',
-    'attach',
-    'blkio_config',
-    'cap_add',
-    'cap_drop',
-    'cgroup_parent',
-    'cpu_count',
-    'cpu_percent',
-  ],
-  ...[
-    'cpu_period',
-    'cpu_quota',
-    'cpu_rt_period',
-    'cpu_rt_runtime',
-    'cpu_shares',
-    'cpus',
-    'cpuset',
-    'develop',
-  ],
-  ...['device_cgroup_rules', 'dns', 'dns_opt', 'dns_search', 'domainname', 'init', 'label_file', 'labels'],
-  ...[
-    'logging',
-    'mac_address',
-    'mem_limit',
-    'mem_reservation',
-    'mem_swappiness',
-    'memswap_limit',
-    'oom_kill_disable',
-  ],
-  ...['oom_score_adj', 'pids_limit', 'pull_refresh_after', 'security_opt', 'stdin_open', 'stop_grace_period'],
-  ...['stop_signal', 'storage_opt', 'tty', 'userns_mode'],
-];
 
 /** `isContainer`: whether a service of the project has a container with this name. */
 type Refusal = (value: Data, isContainer: (name: string) => boolean) => string | undefined;
 
-const HOOK: Refusal = () => 'commands beside the service are not run here; make them part of its command';
+const hook =
+  (name: string): Refusal =>
+  (value) =>
+    isEmpty(value)
+      ? undefined
+      : `${name}: lifecycle hooks are not supported; make the hook part of the command`;
 const joins =
   (what: string): Refusal =>
   (value) =>
@@ -87,43 +36,41 @@ const REFUSED: Readonly<Record<string, Refusal>> = {
       : undefined,
   devices: (value) =>
     isEmpty(value) ? undefined : "devices of this machine can't be given to a host of a test",
-  gpus: () => "devices of this machine can't be given to a host of a test",
-  cgroup: joins('control groups'),
-  ipc: joins('memory'),
-  pid: joins('processes'),
-  uts: joins('the hostname'),
+  gpus: () => "gpus: devices of this machine can't be given to a host of a test",
+  cgroup: joins('cgroup: control groups'),
+  ipc: joins('ipc: memory'),
+  pid: joins('pid: processes'),
+  uts: joins('uts: the hostname'),
   runtime: (value) =>
     /^(runc|crun)?$/.test(String(value ?? '')) ? undefined : `the runtime ${value} is not used here`,
-  platform: (value) => {
-    const [, wanted = ''] = String(value).split('/');
-    return value === '' || wanted === ARCHITECTURE
+  platform: (value) =>
+    runsHere(String(value))
       ? undefined
-      : `programs for ${value} don't run on this machine (linux/${ARCHITECTURE})`;
-  },
+      : `programs for ${value} don't run on this machine (linux/${ARCHITECTURE})`,
   sysctls: (value) => {
     const others = Object.keys(isMap(value) ? value : {}).filter((name) => !OF_A_HOST.test(name));
     return others.length > 0
       ? `${others.join(', ')}: this is a setting of the whole machine, not of one host`
       : undefined;
   },
-  post_start: HOOK,
-  pre_start: HOOK,
-  pre_stop: HOOK,
+  post_start: hook('post_start'),
+  pre_start: hook('pre_start'),
+  pre_stop: hook('pre_stop'),
   volumes_from: (value) => (isEmpty(value) ? undefined : 'volumes_from: name the volumes themselves'),
   external_links: (value) =>
     isEmpty(value) ? undefined : 'external_links: what runs outside is out of reach',
   credential_spec: () => 'credential_spec is for Windows',
   isolation: (value) => (value === 'default' ? undefined : 'isolation is for Windows'),
   models: () => 'models are run by Docker alone',
-  provider: () => 'what a provider makes is outside of this machine',
-  use_api_socket: (value) => (isTrue(value) ? SOCKET : undefined),
+  provider: () => 'provider: services that a plugin provides are not supported',
+  use_api_socket: (value) => (isTrue(value) ? `use_api_socket: ${SOCKET}` : undefined),
 };
 
 /** Why no service gets the socket of an engine. */
 export const SOCKET =
   "it asks for the container engine's own socket: what it starts there would run outside of the test; leave the service out";
 
-/** Finds what a service, in its long form, asks for that can't be had, and settings that don't exist. */
+/** Finds what a service, in its long form, asks for that is not supported. */
 export function refuse(service: DataMap, all: DataMap, findings: Findings): void {
   const isContainer = (name: string) =>
     Object.values(all).some((other) => isMap(other) && other.container_name === name);
@@ -131,11 +78,6 @@ export function refuse(service: DataMap, all: DataMap, findings: Findings): void
     const why =
       Object.hasOwn(REFUSED, setting) && value !== null ? REFUSED[setting]!(value, isContainer) : undefined;
     if (why !== undefined) findings.refuse(place, why);
-    else if (!isKnown(setting))
-      findings.refuse(
-        place,
-        `a service has no setting ${JSON.stringify(setting)}${didYouMean(setting, KNOWN)}`,
-      );
   }
   const { deploy } = service;
   if (!isMap(deploy)) return;
@@ -143,12 +85,6 @@ export function refuse(service: DataMap, all: DataMap, findings: Findings): void
   const reserved = isMap(resources) && isMap(resources.reservations) ? resources.reservations : undefined;
   if (reserved !== undefined && !isEmpty(reserved.devices ?? null))
     findings.refuse(placeOf(reserved, 'devices'), REFUSED.devices!(reserved.devices!, isContainer)!);
-}
-
-const KNOWN = [...READ, ...IDLE, ...Object.keys(REFUSED)];
-
-function isKnown(setting: string): boolean {
-  return KNOWN.includes(setting) || setting.startsWith('x-');
 }
 
 function isEmpty(value: Data): boolean {

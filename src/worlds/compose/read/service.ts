@@ -1,11 +1,11 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { shownFile } from '../../../core/text/place.ts';
-import type { Build, ComposeService, Dependency, Healthcheck, Port } from '../project.ts';
-import { readDotEnv } from './dot-env.ts';
-import { pathAt } from './load-files.ts';
-import { type Data, type DataMap, isList, type Place, placeOf } from './located.ts';
+import { signalNamed } from '../host/signals.ts';
+import type { ComposeService, Dependency, Healthcheck, Port } from '../project.ts';
+import { buildOf } from './build.ts';
+import { environmentOf } from './environment.ts';
+import { type Data, type DataMap, isList } from './located.ts';
 import { type MountOptions, mountsOf } from './mounts.ts';
 import { isOnMachine, networksOf } from './networks.ts';
+import { rangeOf } from './port-text.ts';
 import { isTrue } from './refusals.ts';
 import { Settings, textOf } from './settings.ts';
 import { splitWords } from './words.ts';
@@ -19,13 +19,10 @@ export function readService(
 ): ComposeService {
   const { findings } = options;
   const service = new Settings(map, findings);
-  const hostname = service.text('hostname') ?? name;
-  const container = service.text('container_name');
-  const image = service.text('image');
-  const build =
-    map.build === undefined || map.build === null
-      ? null
-      : buildOf(service.within('build'), placeOf(map, 'build'));
+  const hostname = service.text('hostname') || name;
+  const container = service.text('container_name') || null;
+  const image = service.text('image') || null;
+  const build = buildOf(service, options, [name]);
   if (image === null && build === null)
     service.refuse('image', `${place}: ${name} has neither an image nor a build`);
   return {
@@ -37,38 +34,21 @@ export function readService(
     groups: service.texts('group_add'),
     workingDir: service.text('working_dir'),
     mounts: mountsOf(service, options),
-    ports: portsOf(service),
-    healthcheck: healthcheckOf(service.within('healthcheck')),
+    ports: portsOf(service, findings.isLegacy),
+    healthcheck: healthcheckOf(service.within('healthcheck'), findings.isLegacy),
     dependsOn: dependenciesOf(service),
     aliases: [...new Set([container ?? name, hostname])].filter((alias) => alias !== name),
     networks: networksOf(service, options),
     links: [...service.texts('links').map(linkOf), ...service.texts('extra_hosts').map(extraHost)],
-    restart: restartOf(service.text('restart') ?? 'no'),
+    ...restartOf(service, findings.isLegacy),
+    stopSignal: findings.isLegacy ? null : stopSignalOf(service),
+    stopGracePeriod: findings.isLegacy ? null : service.duration('stop_grace_period'),
     hasInput: isTrue(map.stdin_open) || isTrue(map.tty),
     readOnly: isTrue(map.read_only),
     shmSize: service.text('shm_size'),
     sysctls: defined(service.record('sysctls')),
     ulimits: Object.keys(service.within('ulimits').map).map((limit) =>
       ulimitOf(service.within('ulimits'), limit),
-    ),
-  };
-}
-
-function buildOf(build: Settings, place: Place | undefined): Build {
-  const path = (text: string, from: DataMap, name: string) =>
-    /^(https?|ssh|git):|^git@|^[\w-]+:\/\//.test(text) ? text : pathAt(text, placeOf(from, name) ?? place);
-  const contexts = build.within('additional_contexts');
-  return {
-    context: path(build.text('context') ?? '.', build.map, 'context'),
-    dockerfile: build.text('dockerfile'),
-    inline: build.text('dockerfile_inline'),
-    args: build.record('args'),
-    target: build.text('target'),
-    contexts: Object.fromEntries(
-      Object.entries(defined(contexts.record('additional_contexts'))).map(([name, text]) => [
-        name,
-        path(text, contexts.map, name),
-      ]),
     ),
   };
 }
@@ -92,70 +72,52 @@ function wordsAt(service: Settings, name: string): readonly string[] | null {
   }
 }
 
-/** Variables of its files, and over them those of the service itself; a name alone has the value that it has outside. */
-function environmentOf(service: Settings, { lookup, findings }: MountOptions): Record<string, string> {
-  const found: Record<string, string> = {};
-  for (const file of service.each('env_file')) {
-    const place = placeOf(file.map, 'path');
-    const path = pathAt(file.text('path') ?? '', place);
-    if (!existsSync(path)) {
-      if (file.map.required === undefined || isTrue(file.map.required))
-        findings.refuse(place, `${shownFile(path)}: no such file; required: false makes it optional`);
-      continue;
-    }
-    Object.assign(
-      found,
-      readDotEnv(
-        readFileSync(path, 'utf8'),
-        shownFile(path),
-        (name) => lookup(name) ?? found[name],
-        (at, name) => findings.noteUnset(at, name),
-      ),
-    );
-  }
-  for (const [name, value] of Object.entries(service.record('environment'))) {
-    const given = value ?? lookup(name);
-    if (given !== undefined) found[name] = given;
-  }
-  return found;
-}
-
-function portsOf(service: Settings): Port[] {
+function portsOf(service: Settings, isLegacy: boolean): Port[] {
   const published = service.each('ports').map((port): Port => {
     // Of a range the engine chooses one.
     const published = /^\d+$/.exec(port.text('published') ?? '')?.[0];
     return {
       target: port.number('target') ?? 0,
       published: published === undefined ? null : Number(published),
-      protocol: port.text('protocol') ?? 'tcp',
+      protocol: port.text('protocol')?.toLowerCase() ?? 'tcp',
     };
   });
-  const exposed = service.texts('expose').map((text): Port => {
-    const [port, protocol = 'tcp'] = text.split('/') as [string, string?];
-    return { target: Number.parseInt(port, 10), published: null, protocol };
+  const exposed = service.texts('expose').flatMap((text): Port[] => {
+    const [range, protocol = 'tcp'] = text.split('/') as [string, string?];
+    const [first, last] = rangeOf(range.split(':')[0]!);
+    const length = isLegacy ? 1 : Math.min(last, 0xffff) - first + 1;
+    return Array.from({ length }, (_, i) => ({ target: first + i, published: null, protocol }));
   });
-  const all = [...published, ...exposed].filter(({ target }) => target > 0);
-  return all.filter(({ target }, i) => all.findIndex((port) => port.target === target) === i);
+  const keyOf = (port: Port) => (isLegacy ? `${port.target}` : `${port.target}/${port.protocol}`);
+  const seen = new Set<string>();
+  return [...published, ...exposed].filter((port) => {
+    const isNew = !seen.has(keyOf(port)) || (port.published !== null && !isLegacy);
+    seen.add(keyOf(port));
+    return isNew && port.target > 0;
+  });
 }
 
-function healthcheckOf(check: Settings): Healthcheck | 'none' | null {
+function healthcheckOf(check: Settings, isLegacy: boolean): Healthcheck | 'none' | null {
   if (Object.keys(check.map).length === 0) return null;
   const { test = null } = check.map;
   if (isTrue(check.map.disable) || (isList(test) && test[0] === 'NONE')) return 'none';
   return {
-    test: testOf(check, test),
+    test: testOf(check, test, isLegacy),
     interval: check.duration('interval'),
     timeout: check.duration('timeout'),
     retries: check.number('retries'),
     startPeriod: check.duration('start_period'),
+    startInterval: isLegacy ? null : check.duration('start_interval'),
   };
 }
 
-function testOf(check: Settings, test: Data): Healthcheck['test'] {
+function testOf(check: Settings, test: Data, isLegacy: boolean): Healthcheck['test'] {
   if (!isList(test)) return test === null ? null : textOf(test);
   const [how, ...words] = test.map(textOf);
   if (how === 'CMD') return words;
-  if (how === 'CMD-SHELL') return words.join(' ');
+  // Docker passes further words to the shell as its positional parameters.
+  if (how === 'CMD-SHELL') return isLegacy ? words.join(' ') : (words[0] ?? '');
+  if (how === undefined) return null;
   check.refuse('test', 'the test of a healthcheck begins with CMD, CMD-SHELL or NONE');
   return null;
 }
@@ -176,9 +138,23 @@ function dependenciesOf(service: Settings): Dependency[] {
   });
 }
 
-function restartOf(policy: string): ComposeService['restart'] {
-  if (/^(always|unless-stopped)$/.test(policy)) return 'always';
-  return policy.startsWith('on-failure') ? 'after errors' : 'never';
+/** `deploy.restart_policy` takes precedence over `restart`. */
+function restartOf(service: Settings, isLegacy: boolean): Pick<ComposeService, 'restart' | 'maxRestarts'> {
+  const policy = service.within('deploy').within('restart_policy');
+  const hasPolicy = !isLegacy && Object.keys(policy.map).length > 0;
+  const [name, attempts] = hasPolicy
+    ? [policy.text('condition') ?? 'any', policy.text('max_attempts')]
+    : (service.text('restart') ?? 'no').split(':');
+  if (name === 'on-failure')
+    return { restart: 'after errors', maxRestarts: (!isLegacy && Number(attempts)) || null };
+  return { restart: /^(always|unless-stopped|any)$/.test(name!) ? 'always' : 'never', maxRestarts: null };
+}
+
+function stopSignalOf(service: Settings): number | null {
+  const name = service.text('stop_signal');
+  const signal = name ? signalNamed(name) : null;
+  if (name && signal === null) service.refuse('stop_signal', `stop_signal: unknown signal ${name}`);
+  return signal;
 }
 
 function linkOf(text: string): [string, string] {

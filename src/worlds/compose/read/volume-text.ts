@@ -14,10 +14,14 @@ export function parseVolume(volume: Data, place: Place | undefined, findings: Fi
     );
     return mapOf([]);
   }
+  if (/^[a-z]$/i.test(source))
+    findings.warn(place, `Docker Compose reads ${source}: as a Windows drive; give the volume a longer name`);
+  const flags = options.split(',');
   return mapOf([
     ['type', /^[./~]/.test(source) ? 'bind' : 'volume', place],
     ...(source === '' ? [] : [['source', source, place] as const]),
     ['target', target.replace(/(.)\/+$/, '$1'), place],
-    ['read_only', options.split(',').includes('ro'), place],
+    ['read_only', flags.findLast((flag) => flag === 'ro' || flag === 'rw') === 'ro', place],
+    ...(flags.includes('nocopy') ? [['volume', mapOf([['nocopy', true, place]]), place] as const] : []),
   ]);
 }

@@ -7,7 +7,8 @@ import {
   LineCounter,
   type Node,
   type Pair,
-  parseDocument,
+  parseAllDocuments,
+  type Scalar,
 } from 'yaml';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { syntaxOddities, tooDeep } from '../../../core/spec/file/plain-yaml.ts';
@@ -24,6 +25,8 @@ import {
   mapOf,
   type Place,
 } from './located.ts';
+import { PADDING, reindented } from './yaml-indentation.ts';
+import { composeNumber, composeTime } from './yaml-scalars.ts';
 
 export interface YamlOptions {
   readonly file: string;
@@ -33,28 +36,51 @@ export interface YamlOptions {
   readonly findings: Findings;
 }
 
-/** Reads the values of a compose file, its variables filled in, each part with its place. Throws a `UsageError` for what is no YAML. */
-export function readYamlData(text: string, options: YamlOptions): DataMap {
+/** Reads the documents of a compose file, with variables interpolated and the position of each value. Throws a `UsageError` for invalid YAML. */
+export function readYamlData(text: string, options: YamlOptions): DataMap[] {
   const { file } = options;
   const deep = tooDeep(text);
   if (deep !== undefined) throw new UsageError(`${file}: ${deep.message}`);
-  const lines = new LineCounter();
-  const document = parseDocument(text, {
-    lineCounter: lines,
-    prettyErrors: false,
-    schema: 'core',
-    logLevel: 'silent',
+  const { documents, at } = parsed(text, file);
+  return documents.map((document) => {
+    const data = new Converter(document, at, options).convert(document.contents as Node | null);
+    if (data === null) return mapOf([]);
+    if (!isDataMap(data)) throw new UsageError(`${file}: not a compose file; it should begin with services:`);
+    return data;
   });
-  const at = (offset: number): string => {
-    const { line, col } = lines.linePos(offset);
-    return placeText(file, line, col);
+}
+
+interface Parsed {
+  readonly documents: readonly Document[];
+  /** Formats an offset as `file:line:column`. */
+  at(offset: number): string;
+}
+
+function parsed(text: string, file: string): Parsed {
+  const errorsOf = ({ documents }: Parsed) => syntaxOddities(documents.flatMap(({ errors }) => errors));
+  const strict = parse(text, file, new Set());
+  const errors = errorsOf(strict);
+  if (errors.length === 0) return strict;
+  const repaired = reindented(text);
+  const lenient = repaired && parse(repaired.text, file, repaired.lines);
+  if (lenient !== undefined && errorsOf(lenient).length === 0) return lenient;
+  throw new UsageError(errors.map(({ offset, message }) => `${strict.at(offset)}: ${message}`));
+}
+
+function parse(text: string, file: string, padded: ReadonlySet<number>): Parsed {
+  const lineCounter = new LineCounter();
+  return {
+    documents: parseAllDocuments(text, {
+      lineCounter,
+      prettyErrors: false,
+      schema: 'core',
+      logLevel: 'silent',
+    }),
+    at(offset) {
+      const { line, col } = lineCounter.linePos(offset);
+      return placeText(file, line, padded.has(line) ? col - PADDING : col);
+    },
   };
-  const wrong = syntaxOddities(document.errors);
-  if (wrong.length > 0) throw new UsageError(wrong.map(({ offset, message }) => `${at(offset)}: ${message}`));
-  const data = new Converter(document, at, options).convert(document.contents as Node | null);
-  if (data === null) return mapOf([]);
-  if (!isDataMap(data)) throw new UsageError(`${file}: not a compose file; it should begin with services:`);
-  return data;
 }
 
 class Converter {
@@ -84,11 +110,21 @@ class Converter {
   }
 
   private fresh(node: Node): Data {
-    if (isAlias(node)) return this.convert(node.resolve(this.document) as Node);
-    if (isSeq<Node>(node)) return listOf(node.items.map((item) => [this.convert(item), this.placeOf(item)]));
+    if (isAlias(node)) {
+      const anchored = node.resolve(this.document);
+      if (anchored === undefined)
+        throw new UsageError(
+          `${this.placeOf(node).text}: the anchor &${node.source} is not defined before this alias`,
+        );
+      return this.convert(anchored);
+    }
+    if (isSeq<Node>(node)) {
+      const kept = node.items.filter(({ tag }) => tag !== '!reset' || this.options.findings.isLegacy);
+      return listOf(kept.map((item) => [this.convert(item), this.placeOf(item)]));
+    }
     if (isMap<Node, Node | null>(node))
       return mapOf(node.items.flatMap((pair) => this.entries(pair, node.items)));
-    return isScalar(node) ? this.scalar(node.value, node.source, node) : null;
+    return isScalar(node) ? this.scalar(node) : null;
   }
 
   /** An entry; or, of `<<: *base`, those that the map does not have itself. */
@@ -107,7 +143,11 @@ class Converter {
       .flatMap((base) => entriesOf(base).filter(([inherited]) => !own.has(inherited)));
   }
 
-  private scalar(value: unknown, source: string | undefined, node: Node): Data {
+  private scalar(node: Scalar): Data {
+    const { value, source, type, tag } = node;
+    const isPlain = type === 'PLAIN' && tag === undefined && !this.options.findings.isLegacy;
+    const parsed = isPlain ? (composeNumber(source ?? '') ?? composeTime(source ?? '')) : undefined;
+    if (parsed !== undefined) return parsed;
     if (typeof value === 'string') return this.filledIn(value, node);
     if (typeof value === 'number') {
       // As in YAML 1.1, which compose still heeds here: 0644 is octal.
@@ -129,10 +169,11 @@ class Converter {
   }
 
   private placeOf(node: Node, tagged: Node | null = node): Place {
-    const tag = tagged?.tag;
+    const tag = (isAlias(tagged) ? tagged.resolve(this.document) : tagged)?.tag;
     return {
       text: this.at(node.range?.[0] ?? 0),
       folder: this.options.folder,
+      lookup: this.options.lookup,
       ...(tag === '!reset' || tag === '!override' ? { tag } : {}),
     };
   }

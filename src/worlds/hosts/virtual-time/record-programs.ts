@@ -21,7 +21,7 @@ export interface RecordOptions {
 /** Makes a listener that records the output, the messages and the ends of programs in a run. */
 export function recordPrograms(run: TestRun, { sim, states, hints, tester }: RecordOptions): ProgramListener {
   const { recording, ledger, outputs } = run;
-  const recorder = messageRecorder(recording, ledger);
+  const recorder = messageRecorder(recording, ledger, sim.semantics);
   return {
     onLine: ({ name }, running, line) => recorder.line(running, basename(running.program.file), name, line),
     onOutput: ({ name }, running, stream, text) => {

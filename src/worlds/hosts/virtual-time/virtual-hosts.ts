@@ -65,6 +65,7 @@ export class VirtualHosts implements Hosts {
     all: () => this.hosts.values(),
     stateOf: (host) => this.states.stateOf(host),
   });
+  suite: Hosts['suite'];
   private readonly run: TestRun;
   private readonly options: VirtualHostsOptions;
   private readonly sim: Simulation;
@@ -259,6 +260,7 @@ export class VirtualHosts implements Hosts {
       const variables = { ...this.usedVariables, ...stack?.project.variables };
       if (Object.keys(variables).length > 0) this.usedVariables = variables;
       this.notes.push(...(stack?.imageNotes ?? []));
+      this.suite = { commands: stack?.commands ?? [], kill: (select) => launcher.killCommands(select) };
     });
   };
 

@@ -1,5 +1,5 @@
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { isJson } from '../../../core/text/json-lines.ts';
+import { isJson, objectsIn } from '../../../core/text/json-lines.ts';
 
 /** Time after which a file that is written again has another time of change, ms. */
 const TICK = 20;
@@ -29,7 +29,10 @@ export class OverwrittenFile {
     // Where a process goes on behind the end of an emptied file, zeros stand before.
     const lines = readFileSync(this.path, 'utf8').replaceAll('\0', '').split('\n');
     // The last one is not complete yet.
-    return lines.slice(0, -1).filter((line) => this.isNew(line));
+    return lines
+      .slice(0, -1)
+      .flatMap((line) => objectsIn(line) ?? line)
+      .filter((line) => this.isNew(line));
   }
 
   private isNew(line: string): boolean {

@@ -9,7 +9,7 @@ const done: Handler = () => 0;
 /** Calls that change the machine, or look into what belongs to others: nobody but root may. */
 const PRIVILEGED = [
   ...(['ptrace', 'process_vm_readv', 'process_vm_writev', 'kcmp', 'pidfd_getfd', 'syslog', 'acct'] as const),
-  ...(['mount', 'umount2', 'pivot_root', 'chroot', 'setns', 'swapon', 'swapoff', 'reboot'] as const),
+  ...(['mount', 'umount2', 'pivot_root', 'setns', 'swapon', 'swapoff', 'reboot'] as const),
   ...([
     'sethostname',
     'setdomainname',

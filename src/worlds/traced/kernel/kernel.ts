@@ -1,5 +1,6 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
+import type { Semantics } from '../../../core/world/semantics.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { Description } from '../descriptors/description.ts';
@@ -277,6 +278,7 @@ export interface ProcessTimer {
 /** The virtual kernel of one host, as system calls see it. */
 export interface Kernel {
   readonly id: string;
+  readonly semantics: Semantics;
   /** The name that it gives its programs. */
   readonly hostname: string;
   readonly network: NetworkStack;

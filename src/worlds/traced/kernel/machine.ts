@@ -150,6 +150,10 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.clocks = new MachineClock(trueClock(sim.epoch), (date - sim.epoch / 1e6) / 1e3, this.page);
   }
 
+  get semantics(): Surroundings['semantics'] {
+    return this.sim.semantics;
+  }
+
   get now(): Nanos {
     return this.sim.now;
   }

@@ -4,6 +4,8 @@ import { bitOf } from './signals.ts';
 export interface ResourceLimit {
   readonly soft: bigint;
   readonly hard: bigint;
+  /** A lower limit that the real kernel enforces, where it may not permit this one. Programs still see this one. */
+  readonly real?: bigint;
 }
 
 export const RLIM_INFINITY = 0xffff_ffff_ffff_ffffn;
@@ -38,9 +40,25 @@ export function limitsBy(all: readonly (readonly [name: string, soft: string, ha
   );
 }
 
+/** The most open files that every real machine permits. */
+const PORTABLE_FILES = 1n << 14n;
+
+/** Lets programs see a limit of open files that may exceed the real machine's. Some servers do not start with a lower limit. */
+export function withEmulatedFileLimit(limits: Limits): Limits {
+  const resource = NAMES.indexOf('nofile');
+  const files = limits.get(resource);
+  if (files === undefined || files.hard <= PORTABLE_FILES) return limits;
+  return new Map([...limits, [resource, { ...files, real: PORTABLE_FILES }]]);
+}
+
 /** The part of such limits that the real kernel enforces, or that Momus does in its place. */
 export function enforcedBy(who: 'kernel' | 'momus', limits: Limits = new Map()): Limits {
-  return new Map([...limits].filter(([resource]) => OF_KERNEL.has(resource) === (who === 'kernel')));
+  if (who === 'momus')
+    return new Map([...limits].filter(([resource, { real }]) => !OF_KERNEL.has(resource) || real));
+  const own = [...limits].filter(([resource]) => OF_KERNEL.has(resource));
+  return new Map(
+    own.map(([resource, limit]) => [resource, limit.real ? { soft: limit.real, hard: limit.real } : limit]),
+  );
 }
 
 /** Characters before the limits in a line of `/proc/ID/limits`. */

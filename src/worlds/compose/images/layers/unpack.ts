@@ -21,9 +21,14 @@ export interface ImageConfig {
   readonly Shell?: readonly string[] | null;
   readonly Healthcheck?: {
     readonly Test?: readonly string[] | null;
-    /** ns. */
+    /** Times are in ns. Zero stands for the default. */
     readonly Timeout?: number;
+    readonly Interval?: number;
+    readonly StartPeriod?: number;
+    readonly StartInterval?: number;
+    readonly Retries?: number;
   } | null;
+  readonly StopSignal?: string;
 }
 
 export interface UnpackOptions {

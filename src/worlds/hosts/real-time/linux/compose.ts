@@ -1,4 +1,5 @@
 import { basename, join } from 'node:path';
+import { UsageError } from '../../../../core/errors/usage-error.ts';
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts';
 import type { ComposeOptions } from '../../../../core/function-test/tools/test-tools.ts';
@@ -31,6 +32,8 @@ export async function composeOn(
   options: ComposeOptions,
   asked?: UsedImages,
 ): Promise<Composed> {
+  if (options.templates)
+    throw new UsageError('compose(...): test templates need virtual time; leave out --world linux');
   const project = readCompose(files, { ...options, env: { ...process.env, ...options.env } });
   const stack = await prepareForHosts(project, asked);
   for (const note of stack.notes) hosts.note(note);

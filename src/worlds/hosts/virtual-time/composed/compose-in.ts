@@ -6,10 +6,14 @@ import type { ComposeOptions } from '../../../../core/function-test/tools/test-t
 import { isSecret, NOT_STORED } from '../../../../core/spec/secrets.ts';
 import type { UsedImages, UsedVariables } from '../../../../core/spec/test-spec.ts';
 import { fromFolder } from '../../../../core/text/place.ts';
+import type { Semantics } from '../../../../core/world/semantics.ts';
+import { runnableTemplates, type TestCommand } from '../../../../core/world/test-commands.ts';
+import { testCommandsOf } from '../../../compose/host/test-commands.ts';
 import type { ComposeProject } from '../../../compose/project.ts';
 import { readCompose } from '../../../compose/read/read-compose.ts';
 import { prepareStack, type Stack } from '../../../compose/stack.ts';
 import { type RunOfServices, startServices } from './start-services.ts';
+import { testCommandsIn, withTemplateSupport } from './template-support.ts';
 
 export interface ComposeRequest {
   /** Images that an earlier run used. */
@@ -17,6 +21,11 @@ export interface ComposeRequest {
   /** Variables that an earlier run read from its environment. */
   readonly variables: UsedVariables | undefined;
   readonly done: Parameters<Backend['compose']>[2];
+}
+
+/** A stack, with its test commands if the test runs templates. */
+export interface ComposedStack extends Stack {
+  readonly commands: readonly TestCommand[];
 }
 
 /**
@@ -28,11 +37,11 @@ export async function composeIn(
   files: readonly string[],
   options: ComposeOptions,
   { images, variables, done }: ComposeRequest,
-): Promise<Stack | undefined> {
+): Promise<ComposedStack | undefined> {
   const { sim } = run;
   const fail = (error: unknown) => done(errorMessage(error), []);
   try {
-    const stack = await stackOf(files, options, { images, variables });
+    const stack = await stackOf(files, options, { images, variables }, sim.semantics);
     sim.wakeAt(sim.now, () => void startServices(run, stack).then((names) => done(null, names), fail));
     return stack;
   } catch (error) {
@@ -47,13 +56,15 @@ async function stackOf(
   files: readonly string[],
   options: ComposeOptions,
   { images, variables = {} }: Pick<ComposeRequest, 'images' | 'variables'>,
-): Promise<Stack> {
+  semantics: Semantics,
+): Promise<ComposedStack> {
   const env = { ...process.env, ...valuesOf(variables), ...options.env };
-  const read = readCompose(files, { ...options, env });
+  const read = readCompose(files, { ...options, env }, semantics);
   const project = {
     ...read,
     // The history has these notes, and is the same wherever the files lie.
     notes: [...read.notes.map((note) => fromFolder(note, read.folder)), ...idleNotes(read)],
+    warnings: [...read.warnings, ...sizeWarnings(read)].map((warning) => fromFolder(warning, read.folder)),
     variables: Object.fromEntries(
       Object.entries(read.variables).filter(
         ([name, value]) => !Object.hasOwn(options.env ?? {}, name) && !isSecret(name, value ?? ''),
@@ -65,7 +76,14 @@ async function stackOf(
     throw new UsageError(
       `${own.place}: the test's own host is called ${TESTER}, too; rename the service, or start others alone: compose(file, { services: ['api'] })`,
     );
-  return prepareStack(project, images);
+  const stack = await prepareStack(options.templates ? withTemplateSupport(project) : project, images);
+  if (options.templates) return { ...stack, commands: testCommandsIn(stack) };
+  const unused = [...stack.services].flatMap(([name, { container }]) =>
+    testCommandsOf(name, container.root, container.mounts),
+  );
+  const hint = 'the services have Antithesis test templates; compose(file, { templates: true }) runs them';
+  const hasTemplates = options.templates === undefined && runnableTemplates(unused).length > 0;
+  return { ...stack, commands: [], imageNotes: [...stack.imageNotes, ...(hasTemplates ? [hint] : [])] };
 }
 
 /** Notes for the user on settings without an effect in virtual time. */
@@ -73,6 +91,15 @@ function idleNotes({ services }: ComposeProject): string[] {
   return services
     .filter(({ shmSize }) => shmSize !== null)
     .map(({ name }) => `shm_size of ${name} has no effect in virtual time: there is always room in /dev/shm`);
+}
+
+function sizeWarnings({ services }: ComposeProject): string[] {
+  return services
+    .flatMap(({ mounts }) => mounts)
+    .filter((mount) => mount.type === 'tmpfs' && mount.size !== null)
+    .map(
+      ({ place, target }) => `${place}: the size of the tmpfs at ${target} is not enforced in virtual time`,
+    );
 }
 
 function valuesOf(variables: UsedVariables): Readonly<Record<string, string | undefined>> {

@@ -1,29 +1,32 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { Container } from '../../../compose/host/container.ts';
-import { kindOf } from '../../../compose/host/storage.ts';
+import { kindOf, SHARED_DIRECTORY } from '../../../compose/host/storage.ts';
 import type { Mount } from '../../../compose/project.ts';
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
-import { limitsBy } from '../../../traced/kernel/resource-limits.ts';
+import { limitsBy, withEmulatedFileLimit } from '../../../traced/kernel/resource-limits.ts';
 
 export interface RootOptions {
   /** Folder of the real disk for what the compose file itself contains, such as configs; empty at first. */
   readonly folder: string;
   /** Finds the folder of a volume that several services have; undefined: it is the service's own. */
   sharedVolume(name: string): string | undefined;
+  readonly semantics: Semantics;
 }
 
 /** The file system of a service: its image, with its volumes on the simulated disk. */
 export function rootOf(container: Container, options: RootOptions): MachineRoot {
   const { service, root, owners, mounts } = container;
+  const limits = limitsBy(service.ulimits);
   return {
     folder: root,
     owners,
-    mounts: mounts.flatMap((mount, i) => mounted(mount, join(options.folder, String(i)), options)),
+    mounts: mounts.flatMap((mount, i) => mounted(mount, join(options.folder, String(i)), container, options)),
     readOnly: service.readOnly,
     hostname: service.hostname,
     groups: container.account.groups,
-    limits: limitsBy(service.ulimits),
+    limits: options.semantics.legacyCompose ? limits : withEmulatedFileLimit(limits),
     settings: Object.fromEntries(
       Object.entries(service.sysctls).map(([name, value]) => [
         `/proc/sys/${name.replaceAll('.', '/')}`,
@@ -37,12 +40,24 @@ export function rootOf(container: Container, options: RootOptions): MachineRoot 
 const OF_KERNEL = /^\/(proc|sys|dev)(\/|$)/;
 const OF_PROCESSES = /^\/(var\/)?run$/;
 
-function mounted(mount: Mount, file: string, options: RootOptions): RootMount | RootMount[] {
+function mounted(
+  mount: Mount,
+  file: string,
+  { account }: Container,
+  options: RootOptions,
+): RootMount | RootMount[] {
   const { target } = mount;
-  const { sharedVolume } = options;
+  const { sharedVolume, semantics } = options;
+  const starting = (content: RootMount['content'], ownership?: RootMount['ownership']) =>
+    semantics.legacyCompose ? {} : { content, ownership };
+  // On the user's machine, the directory of a bind mount has to be writable for the service.
+  const writable = { user: account.uid, group: account.gid, mode: 0o755 };
   switch (mount.type) {
-    case 'tmpfs':
-      return inMemory(target);
+    case 'tmpfs': {
+      if (semantics.legacyCompose) return inMemory(target);
+      const ownership = { user: mount.uid, group: mount.gid, mode: mount.mode };
+      return { ...inMemory(target), readOnly: mount.readOnly, ownership };
+    }
     case 'text': {
       const owners = `${file}.owners`;
       mkdirSync(join(file, '..'), { recursive: true });
@@ -56,6 +71,7 @@ function mounted(mount: Mount, file: string, options: RootOptions): RootMount | 
       if (OF_PROCESSES.test(mount.source)) return inMemory(target);
       const source = kindOf(mount.source) === 'empty' ? null : mount.source;
       const found = { target, source, kind: 'disk', readOnly: mount.readOnly } as const;
+      if (source === null) return { ...found, ...starting('none', writable) };
       if (source !== '/') return found;
       const within = (name: string) => posix.join(target, name);
       return [
@@ -66,10 +82,16 @@ function mounted(mount: Mount, file: string, options: RootOptions): RootMount | 
     }
     case 'volume': {
       const folder = mount.name === null ? undefined : sharedVolume(mount.name);
-      if (folder === undefined) return { target, source: null, kind: 'disk', readOnly: mount.readOnly };
+      const isDirectory = mount.name?.startsWith(SHARED_DIRECTORY);
+      const first = starting(
+        mount.noCopy ? 'none' : 'image',
+        isDirectory ? { ...writable, mode: 0o777 } : undefined,
+      );
+      if (folder === undefined)
+        return { target, source: null, kind: 'disk', readOnly: mount.readOnly, ...first };
       const source = join(folder, mount.subpath);
       mkdirSync(source, { recursive: true });
-      return { target, source, kind: 'shared', readOnly: mount.readOnly };
+      return { target, source, kind: 'shared', readOnly: mount.readOnly, ...first };
     }
   }
 }

@@ -1,5 +1,6 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { MILLISECOND, MINUTE, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import type { Semantics } from '../../../../core/world/semantics.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import type { VirtualKernel } from '../../../traced/kernel/machine.ts';
@@ -7,7 +8,8 @@ import type { ProgramEnd } from '../../../traced/readiness-watch.ts';
 import type { TracedProgram } from '../../../traced/traced-host.ts';
 import type { Surroundings } from '../launcher.ts';
 import { programInRoot } from '../traced/program-in-root.ts';
-import { type RunCommand, readinessOf } from './readiness.ts';
+import type { RunCommand } from './health-check.ts';
+import { readinessOf } from './readiness.ts';
 
 /** Pauses before a service is started again, as Docker makes them: each is twice the one before, until the service has run for a while. */
 const FIRST_PAUSE: Nanos = 100 * MILLISECOND;
@@ -19,12 +21,13 @@ export interface ServiceContainer {
   readonly machine: VirtualKernel;
   readonly root: MachineRoot;
   readonly surroundings: Surroundings;
+  readonly semantics: Semantics;
 }
 
 /** The program of a service on its machine; a text says why it can't be run. `onRestart`: called when it ended with an error, and is started again. */
 export function programOf(
   planned: PlannedService,
-  { machine, root, surroundings }: ServiceContainer,
+  { machine, root, surroundings, semantics }: ServiceContainer,
   onRestart: (end: ProgramEnd) => void,
 ): TracedProgram | string {
   const { files } = machine;
@@ -42,6 +45,7 @@ export function programOf(
   if (typeof program === 'string') return `${service.name}: ${program}`;
   let pause = FIRST_PAUSE;
   let last = machine.now;
+  let restarts = 0;
   return {
     ...program,
     file: service.name,
@@ -49,9 +53,10 @@ export function programOf(
     container: machine,
     // Nobody types anything.
     ...(service.hasInput && { input: () => {} }),
-    ready: readinessOf(planned, run),
+    ready: readinessOf(planned, run, semantics),
     restartAfter(end) {
       if (service.restart === 'never' || (service.restart === 'after errors' && end.code === 0)) return null;
+      if (restarts++ === service.maxRestarts) return null;
       if (end.code !== 0) onRestart(end);
       pause = machine.now - last > pause + RUNS_WELL ? FIRST_PAUSE : Math.min(2 * pause, LONGEST_PAUSE);
       last = machine.now;

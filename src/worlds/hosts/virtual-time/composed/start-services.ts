@@ -48,6 +48,7 @@ export async function startServices(
   { sim, hosts, lan, date, states, recording, launcher }: RunOfServices,
   { project, services, notes }: Stack,
 ): Promise<readonly NodeId[]> {
+  const { semantics } = sim;
   for (const value of notes) recording.observe({ f: 'note', value });
   const names = project.services.filter(({ name, host }) => name === host).map(({ name }) => name);
   const used = names.find((name) => hosts.add(name).isUsed);
@@ -66,6 +67,7 @@ export async function startServices(
     const image = outside(() =>
       rootOf(container, {
         folder: join(folder, name),
+        semantics,
         sharedVolume: (volume) => (shared.has(volume) ? join(folder, 'volumes', volume) : undefined),
       }),
     );
@@ -91,6 +93,7 @@ export async function startServices(
             names: meanings,
             machines: hosts.names,
             date,
+            semantics,
           }),
         )
       : { root: image, output: [] };
@@ -99,7 +102,7 @@ export async function startServices(
       : made.get(container.service.host)!.host;
     const machine = own ? host.linux : outside(() => host.addContainer(name, root));
     outside(() => makeFolder(workingDir, machine.files));
-    made.set(name, { host, machine, root, surroundings, output });
+    made.set(name, { host, machine, root, surroundings, semantics, output });
   }
   [...made.values()][0]!.machine.files.atEnd.push(() => removeRunFolder(folder));
   const ready = new Map<string, Promise<void>>();

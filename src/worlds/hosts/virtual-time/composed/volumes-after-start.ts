@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import { HOUR } from '../../../../core/world/nanos.ts';
+import { NEWEST, type Semantics } from '../../../../core/world/semantics.ts';
 import type { PlannedService } from '../../../compose/host/plan.ts';
 import type { Meaning } from '../../../sim/names/host-names.ts';
 import { lookAt } from '../../../traced/disk/look-at.ts';
@@ -9,6 +10,7 @@ import type { MachineFiles } from '../../../traced/kernel/files/machine-files.ts
 import type { MachineRoot, RootMount } from '../../../traced/kernel/files/machine-root.ts';
 import type { Surroundings } from '../launcher.ts';
 import { afterFirstStart, type KeptStart } from '../traced/first-start.ts';
+import { readyWithin } from './readiness.ts';
 import { programOf } from './service-program.ts';
 
 /** A service that has not run yet, among the machines of its run. */
@@ -22,6 +24,8 @@ export interface NewService {
   readonly names: ReadonlyMap<string, readonly Meaning[]>;
   /** The date when the run begins, ms since 1970. */
   readonly date: number;
+  /** Default: the newest. */
+  readonly semantics?: Semantics;
 }
 
 /**
@@ -29,7 +33,7 @@ export interface NewService {
  * the other services at its first start: one that sends them anything then begins with empty volumes in each run.
  */
 export function volumesAfterStart(service: NewService): KeptStart {
-  const { planned, root, surroundings, name, names, machines } = service;
+  const { planned, root, surroundings, name, names, machines, semantics = NEWEST } = service;
   const { container, isJob, published } = planned;
   const folders = root.mounts.filter(isEmptyVolume).map(({ target }) => target);
   const hasData = folders.some((folder) => container.dataFolders.includes(folder));
@@ -39,9 +43,17 @@ export function volumesAfterStart(service: NewService): KeptStart {
   if (!hasData || isJob || hasOther || published.length > 0) return { root, output: [] };
   const brought = root.mounts.filter(({ source }) => source !== null);
   const { command, health, mounts, service: settings } = container;
+  const timing = semantics.legacyCompose
+    ? {}
+    : {
+        readyWithin: readyWithin(health, semantics),
+        stopSignal: container.stopSignal,
+        stopsWithin: settings.stopGracePeriod,
+      };
   let hasAsked = false;
   return afterFirstStart({
     ...{ root, folders, name, neighbours: machines },
+    ...timing,
     // Its clock never goes back.
     date: service.date - HOUR / 1e6,
     // Files of the compose file itself are new in each run, and have owners; `mounts` has their texts.
@@ -50,7 +62,7 @@ export function volumesAfterStart(service: NewService): KeptStart {
       // The folder of an image has its digest as its name.
       ...[root.folder, root.hostname, root.readOnly, root.groups, settings.ulimits, settings.sysctls],
       ...[mounts.map(({ place: _, ...mount }) => mount), command, surroundings, health, settings.ports],
-      ...[settings.hasInput, [...names]],
+      ...[settings.hasInput, [...names], timing, planned.isAwaited],
     ],
     prepare(machine, lan) {
       for (const [alias, meanings] of names) lan.names.define(alias, meanings);
@@ -63,7 +75,7 @@ export function volumesAfterStart(service: NewService): KeptStart {
         received() {},
       };
     },
-    program: (machine) => programOf(planned, { machine, root, surroundings }, () => {}),
+    program: (machine) => programOf(planned, { machine, root, surroundings, semantics }, () => {}),
     isLost: ({ files }) => hasAsked || !brought.every((mount) => isUntouched(files, mount)),
   });
 }

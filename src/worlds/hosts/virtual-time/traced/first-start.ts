@@ -3,7 +3,7 @@ import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, writeFi
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EVENTS, THREAD } from '../../../../core/determinism/thread-state.ts';
-import { SECOND } from '../../../../core/world/nanos.ts';
+import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import { keptFolder, OWN_CACHE, useKept } from '../../../servers/kept-folder.ts';
 import type { Lan } from '../../../sim/sockets/lan.ts';
@@ -25,9 +25,6 @@ const SETTLES = SECOND;
 const ENDS_WITHIN = 60 * SECOND;
 
 const SIGTERM = 15;
-
-/** Ends of a program that was asked to end: by itself, or by the signal. */
-const GOOD_ENDS = [0, 128 + SIGTERM];
 
 /** Names in the folder of a kept start: those of its folders are numbers. The lists of owners are written last: without them a program made nothing that could be kept. */
 const OWNERS = 'owners';
@@ -51,6 +48,11 @@ export interface FirstStart extends Omit<AloneOptions, 'root'> {
   readonly given: readonly string[];
   /** All else that decides what it does, the root included, as JSON data. */
   readonly how: unknown;
+  /** How long the program may take to become ready. */
+  readonly readyWithin?: Nanos;
+  /** The signal that asks it to stop, and how long it may then take. */
+  readonly stopSignal?: number;
+  readonly stopsWithin?: Nanos | null;
   /** Called before it starts. */
   prepare?(machine: VirtualKernel, lan: Lan): void;
   /** A text says why it can't run. */
@@ -134,7 +136,7 @@ function make(first: FirstStart, into: string): void {
     first.prepare?.(machine, lan);
     const program = first.program(machine);
     const output: Printed[] = [];
-    if (typeof program === 'string' || !endsWell(program, machine, { sim, output })) return;
+    if (typeof program === 'string' || !endsWell(program, machine, { sim, output }, first)) return;
     if (first.isLost?.(machine)) return;
     writeFileSync(join(into, OUTPUT), JSON.stringify(output));
     for (const [i, folder] of first.folders.entries()) keep(machine, folder, into, i);
@@ -150,6 +152,7 @@ function endsWell(
   { command, env, user, cwd, input, isFirst = false, ready }: TracedProgram,
   machine: VirtualKernel,
   { sim, output }: { readonly sim: { readonly now: number; step(): boolean }; readonly output: Printed[] },
+  { readyWithin = LISTENS_WITHIN, stopSignal = SIGTERM, stopsWithin }: FirstStart,
 ): boolean {
   const { files } = machine;
   let isReady = false;
@@ -181,13 +184,13 @@ function endsWell(
   };
   machine.run({ path: files.real(command[0]), args: command, env, user, folder: files.real(cwd) }, job);
   watch?.begin();
-  passUntil(sim.now + LISTENS_WITHIN, () => isReady || hasEnded());
+  passUntil(sim.now + readyWithin, () => isReady || hasEnded());
   if (hasEnded()) return code === 0;
   if (!isReady) return false;
   passUntil(sim.now + SETTLES, hasEnded);
-  job.process?.signals.receive(signalFrom(null, SIGTERM));
-  passUntil(sim.now + ENDS_WITHIN, hasEnded);
-  return hasEnded() && GOOD_ENDS.includes(code!);
+  job.process?.signals.receive(signalFrom(null, stopSignal));
+  passUntil(sim.now + (stopsWithin ?? ENDS_WITHIN), hasEnded);
+  return code === 0 || code === 128 + stopSignal;
 }
 
 /** Copies a folder of a machine, and lists its owners. */

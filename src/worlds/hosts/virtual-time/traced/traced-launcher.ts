@@ -113,6 +113,11 @@ export class TracedLauncher implements Launcher {
     return this.tracedHosts.get(host)?.lookAgain(running) ?? false;
   }
 
+  /** Kills the running commands whose path `select` accepts. */
+  killCommands(select: (path: string) => boolean): void {
+    for (const traced of this.tracedHosts.values()) traced.killCommands(select);
+  }
+
   runningOn(host: Host): Iterable<Running> {
     return this.tracedHosts.get(host)?.running ?? [];
   }

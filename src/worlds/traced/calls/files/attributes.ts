@@ -13,6 +13,7 @@ import { attributesOf } from '../../trace/libc.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { isUsable } from '../open-descriptor.ts';
 import { refusing, unknown } from '../refusals.ts';
+import { changeRoot } from './change-root.ts';
 import { pathOf } from './file-names.ts';
 import { askAccess, changeMode, changeOwner, noteMaker } from './owners.ts';
 import { ownershipOf } from './permissions.ts';
@@ -126,6 +127,7 @@ export const ATTRIBUTE_CALLS: Answers = {
   faccessat: byUsers(withPaths(1), askAccess(1, 2)),
   faccessat2: refusing('unknown', byUsers(unknown, askAccess(1, 2, 3))),
   chdir: withPaths(0),
+  chroot: changeRoot,
   chmod: byUsers(changing(0), changeMode(0, 1)),
   fchmodat: byUsers(changing(1), changeMode(1, 2)),
   fchmod: byUsers(

@@ -1,4 +1,5 @@
 import type { Limits } from '../resource-limits.ts';
+import type { Ownership } from '../users/permissions.ts';
 
 /** The file system that a machine has in place of the real machine's: an unpacked image, which stays as it is, and what is mounted in it. */
 export interface MachineRoot {
@@ -35,4 +36,11 @@ export interface RootMount {
    */
   readonly kind: 'disk' | 'memory' | 'shared' | 'own';
   readonly readOnly: boolean;
+  /**
+   * The first content of a new volume: the image's files at `target`, even below another mount, or nothing. Absent: a volume on the disk keeps what
+   * is visible at `target`, and a shared volume is not filled.
+   */
+  readonly content?: 'image' | 'none' | undefined;
+  /** The owner and mode of a directory in memory, or of a new volume whose mount point the image lacks. */
+  readonly ownership?: Ownership | undefined;
 }

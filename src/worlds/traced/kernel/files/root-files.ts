@@ -1,7 +1,11 @@
 import {
+  chmodSync,
+  constants,
+  copyFileSync,
   lstatSync,
   mkdirSync,
   readdirSync,
+  readlinkSync,
   realpathSync,
   type Stats,
   symlinkSync,
@@ -14,6 +18,7 @@ import { lookAt } from '../../disk/look-at.ts';
 import { CallError } from '../call-error.ts';
 import { ERRNO } from '../errno.ts';
 import { type FileOwners, ownedByRoot, ownersOfShared } from '../users/file-owners.ts';
+import type { Ownership } from '../users/permissions.ts';
 import type { MachineRoot, RootMount } from './machine-root.ts';
 import { isBelow } from './paths.ts';
 
@@ -104,8 +109,8 @@ export class RootFiles {
 
   /** Makes the folders in memory anew after a power loss. */
   lostPower(): void {
-    for (const { folder, kind, target } of this.mounts)
-      if (kind === 'memory') this.makeInMemory(folder!, target);
+    for (const { folder, kind, target, ownership } of this.mounts)
+      if (kind === 'memory') this.makeInMemory(folder!, target, ownership);
     this.fillDevices();
     for (const make of this.namesInMemory) make();
   }
@@ -190,21 +195,38 @@ export class RootFiles {
       this.link(target, source!);
       return;
     }
-    const original = source === null ? this.originalOf(target) : realpathSync(source);
+    const original = source === null ? this.contentOf(mount, target) : realpathSync(source);
+    const isCovering = source !== null || original !== this.originalOf(target);
     const isFolder = source === null || lstatSync(original).isDirectory();
     let folder: string | null = null;
     if (kind === 'shared') {
       folder = original;
-      this.giveShared(target, original);
+      this.giveShared(mount, target, original);
     }
     if (kind === 'memory') {
       folder = join(this.memory, String(this.mounts.length));
-      this.makeInMemory(folder, target);
+      this.makeInMemory(folder, target, mount.ownership);
     }
     if (mount.owners !== undefined) this.owners.mount(original, mount.owners);
     this.make(target, isFolder);
     this.mounts.push({ ...mount, target, original, folder });
-    if (source !== null && kind === 'disk') this.copies.lead(target);
+    if (isCovering && kind === 'disk') this.copies.lead(target);
+  }
+
+  /** The real directory with the first content of a mount that has no source. */
+  private contentOf({ content, ownership, target: inImage }: RootMount, target: string): string {
+    if (content === undefined) return this.originalOf(target);
+    const original = join(this.image, inImage);
+    const about = lookAt(original);
+    if (content === 'image' && about?.isDirectory()) return original;
+    const empty = join(dirname(this.memory), 'empty', String(this.mounts.length));
+    mkdirSync(empty, { recursive: true });
+    const made = lstatSync(empty);
+    this.owners.created(
+      made,
+      about?.isDirectory() ? this.owners.of(about) : (ownership ?? ownedByRoot(made)),
+    );
+    return empty;
   }
 
   /** Lets a path lead to what the machine has elsewhere. */
@@ -212,16 +234,50 @@ export class RootFiles {
     this.make(dirname(path), true);
     if (this.mountAt(path)?.folder) removeTree(this.place(path));
     else this.copies.clear(path);
-    symlinkSync(to, this.place(path));
-    this.noteNew(this.place(path));
+    const real = this.place(path);
+    const make = () => {
+      symlinkSync(to, real);
+      this.noteNew(real);
+    };
+    make();
+    if (this.mountAt(path)?.kind === 'memory') this.namesInMemory.push(make);
   }
 
   /** A new volume belongs to whom the image gives the folder in its place. */
-  private giveShared(target: string, folder: string): void {
-    const inImage = lookAt(this.place(target));
+  private giveShared(
+    { content, ownership, target: inImage }: RootMount,
+    target: string,
+    folder: string,
+  ): void {
+    const original = content === undefined ? this.place(target) : join(this.image, inImage);
+    const about = lookAt(original);
     const owners = ownersOfShared(folder);
     const volume = lstatSync(folder);
-    if (inImage !== null && !owners.knows(volume)) owners.created(volume, this.owners.of(inImage));
+    const owner = about === null ? ownership : this.owners.of(about);
+    if (owner !== undefined && !owners.knows(volume)) owners.created(volume, owner);
+    const hasFiles = (path: string) => readdirSync(path).length > 0;
+    if (content === 'image' && about?.isDirectory() && hasFiles(original) && !hasFiles(folder))
+      this.fill(folder, original, owners);
+  }
+
+  /** Copies a directory of the image into a shared volume, and records the owners of the copies. */
+  private fill(folder: string, original: string, owners: FileOwners): void {
+    owners.created(lstatSync(folder), this.owners.of(lstatSync(original)));
+    for (const name of readdirSync(original).sort()) {
+      const [from, to] = [join(original, name), join(folder, name)];
+      const about = lstatSync(from);
+      if (about.isDirectory()) {
+        mkdirSync(to);
+        this.fill(to, from, owners);
+        continue;
+      }
+      if (about.isSymbolicLink()) symlinkSync(readlinkSync(from), to);
+      else if (about.isFile()) {
+        copyFileSync(from, to, constants.COPYFILE_FICLONE);
+        chmodSync(to, (about.mode & 0o777) | 0o600);
+      } else continue;
+      owners.created(lstatSync(to), this.owners.of(about));
+    }
   }
 
   /** Makes what the image lacks, with the folders above it. */
@@ -249,9 +305,10 @@ export class RootFiles {
   }
 
   /** Everybody may write to such a folder, as containers have it, but for that of the devices. */
-  private makeInMemory(folder: string, target: string): void {
+  private makeInMemory(folder: string, target: string, ownership?: Ownership): void {
     mkdirSync(folder, { recursive: true });
-    this.noteNew(folder, target === '/dev' ? undefined : OPEN_TO_ALL);
+    if (ownership === undefined) this.noteNew(folder, target === '/dev' ? undefined : OPEN_TO_ALL);
+    else this.owners.created(lstatSync(folder), ownership);
   }
 
   /** Notes that a file is root's: it may have the inode of one that a power loss has taken. */

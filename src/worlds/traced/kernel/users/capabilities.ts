@@ -11,6 +11,7 @@ export const CAP_SETGID = capability(6);
 export const CAP_SETUID = capability(7);
 export const CAP_SETPCAP = capability(8);
 export const CAP_IPC_OWNER = capability(15);
+export const CAP_SYS_CHROOT = capability(18);
 export const CAP_SYS_PTRACE = capability(19);
 export const CAP_MKNOD = capability(27);
 

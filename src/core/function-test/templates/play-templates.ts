@@ -1,0 +1,133 @@
+import { UsageError } from '../../errors/usage-error.ts';
+import type { Ledger } from '../../ledger/ledger.ts';
+import { didYouMean } from '../../text/did-you-mean.ts';
+import type { CommandEnd } from '../../world/command-end.ts';
+import { MILLISECOND } from '../../world/nanos.ts';
+import type { RandomStream } from '../../world/random.ts';
+import {
+  kindOfCommand,
+  pathOfCommand,
+  runnableTemplates,
+  TEMPLATES,
+  type TestCommand,
+} from '../../world/test-commands.ts';
+import { promiseNote } from '../program-messages/promise-note.ts';
+import type { Hosts } from '../run/hosts.ts';
+import type { Recording } from '../run/recording.ts';
+import { TESTER } from '../run/tester.ts';
+import type { AimedNemesis, Done, TemplatePlan } from '../tools/backend.ts';
+import type { Signals } from './signals.ts';
+import { type Stage, Timeline } from './timeline.ts';
+
+/** Nemeses that stop processes. Aimed at all hosts, they spare the hosts with test commands. */
+const ON_PROCESSES = /^(kill|pause|disk)\b/;
+
+/** The number of characters of a failed command's output that its violation shows. */
+const MAX_OUTPUT = 500;
+
+/** The parts of a run that test templates use. */
+export interface TemplateRun {
+  readonly hosts: Hosts;
+  readonly recording: Recording;
+  readonly ledger: Ledger;
+  readonly random: RandomStream;
+  readonly signals: Signals;
+  faults(nemeses: readonly AimedNemesis[], ms: number, done: Done, stop: AbortSignal): void;
+}
+
+/** Chooses a test template of the running services and plays it once. Rejects with a `UsageError` if there is none. */
+export async function playTemplates(plan: TemplatePlan, run: TemplateRun): Promise<void> {
+  const { hosts, recording, random } = run;
+  const all = hosts.suite?.commands ?? [];
+  const names = runnableTemplates(all);
+  if (names.length === 0)
+    throw new UsageError(
+      `compose(...): no service has a test template with an executable driver or anytime command in ${TEMPLATES}`,
+    );
+  if (plan.name !== undefined && !names.includes(plan.name))
+    throw new UsageError(
+      `compose(...): unknown test template "${plan.name}"${didYouMean(plan.name, names)}; there are ${names.join(', ')}`,
+    );
+  const candidates = plan.name === undefined ? names : [plan.name];
+  // Declared, so that a command which no run reaches is a blind spot.
+  for (const invariant of new Set(
+    all.filter(({ template }) => candidates.includes(template)).map(invariantOf),
+  ))
+    recording.note(TESTER, promiseNote('always', invariant, { holds: null }));
+  const chosen = candidates[random.fork('template').int(candidates.length)];
+  const commands = all.filter(({ template }) => template === chosen);
+  await new Timeline(stageOf(plan, commands, run), commands, random).play(plan.ms * MILLISECOND);
+}
+
+function invariantOf({ template, name }: TestCommand): string {
+  return `${template}/${name} exits with code 0`;
+}
+
+function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], run: TemplateRun): Stage {
+  const { hosts, recording, ledger, signals } = run;
+  const clients = [...new Set(commands.map(({ host }) => host))];
+  const hasServers = hosts.names.some((host) => host !== TESTER && !clients.includes(host));
+  const aimed = nemeses.map(
+    ([text, targets]): AimedNemesis =>
+      'but' in targets && hasServers && ON_PROCESSES.test(text) ? [text, { but: clients }] : [text, targets],
+  );
+  const killed = new Set<string>();
+  const recorded = new Set<string>();
+  const note = (command: TestCommand, event: string, details: object = {}) =>
+    recording.note(command.host, {
+      f: 'event',
+      value: { event: `${command.template}/${command.name} ${event}`, ...details },
+    });
+  const record = (command: TestCommand, { exitCode, error, stdout, stderr }: CommandEnd) => {
+    if (exitCode === null && !error?.includes('was killed'))
+      ledger.addBlindSpot(`${command.template}/${command.name} could not be started: ${error}`);
+    // A command that was killed has not failed.
+    if (exitCode === null || (exitCode !== 0 && killed.has(command.kind))) {
+      note(command, 'was interrupted', { details: killed.has(command.kind) ? undefined : error });
+      return;
+    }
+    note(command, 'ended');
+    const holds = exitCode === 0;
+    const key = `${invariantOf(command)} ${holds}`;
+    if (recorded.has(key)) return;
+    recorded.add(key);
+    const output = (stderr.trim() || stdout.trim()).slice(-MAX_OUTPUT);
+    const details = `exit code ${exitCode} on ${command.host}${output === '' ? '' : `: ${output}`}`;
+    recording.note(command.host, promiseNote('always', invariantOf(command), { holds, details }));
+  };
+  return {
+    signals,
+    now: () => hosts.now(),
+    after: (delay, wake) => hosts.after(delay, wake),
+    blindSpot: (description) => ledger.addBlindSpot(description),
+    run: (command) =>
+      new Promise((resolve) => {
+        note(command, 'started');
+        hosts.execute(
+          command.host,
+          { file: pathOfCommand(command), args: [], env: {}, folder: '/' },
+          (end) => {
+            record(command, end);
+            hosts.after(0, resolve);
+          },
+        );
+      }),
+    kill(kinds) {
+      for (const kind of kinds) killed.add(kind);
+      hosts.suite?.kill(
+        (path) => path.startsWith(TEMPLATES) && killed.has(kindOfCommand(path.split('/').at(-1)!) ?? ''),
+      );
+    },
+    faults: (lasts, stop) =>
+      new Promise((resolve, reject) => {
+        if (aimed.length === 0) resolve();
+        else
+          run.faults(
+            aimed,
+            lasts / MILLISECOND,
+            (error) => (error === null ? resolve() : reject(new Error(error))),
+            stop,
+          );
+      }),
+  };
+}

@@ -1,0 +1,26 @@
+import type { Op } from '../../../../histories/op.ts';
+import { type Nanos, SECOND } from '../../world/nanos.ts';
+import { STOP_FAULTS } from '../../world/test-commands.ts';
+import { SETUP_COMPLETE } from '../program-messages/antithesis-lines.ts';
+
+/** Tracks the events by which programs steer the test templates: the end of the setup, and quiet periods. */
+export class Signals {
+  isSetUp = false;
+  /** No fault may be injected before this time. */
+  quietUntil: Nanos = 0;
+  /** Called after each signal, possibly in the middle of a system call. */
+  onSignal: () => void = () => {};
+
+  note({ f, value, time }: Op): void {
+    if (f !== 'event') return;
+    const { event, details } = (value ?? {}) as { event?: unknown; details?: { seconds?: unknown } | null };
+    if (event === SETUP_COMPLETE) this.isSetUp = true;
+    else if (event === STOP_FAULTS)
+      this.quietUntil = Math.max(
+        this.quietUntil,
+        time + Math.round((Number(details?.seconds) || 0) * SECOND),
+      );
+    else return;
+    this.onSignal();
+  }
+}

@@ -1,0 +1,51 @@
+import type { NodeId } from '../faults/fault.ts';
+
+/** The directory of an image that holds Antithesis test templates, each in a subdirectory. */
+export const TEMPLATES = '/opt/antithesis/test/v1';
+
+/** The event that a program writes, through `$ANTITHESIS_STOP_FAULTS`, to request a quiet period. */
+export const STOP_FAULTS = 'antithesis_stop_faults';
+
+const KINDS = [
+  'first',
+  'parallel_driver',
+  'serial_driver',
+  'singleton_driver',
+  'anytime',
+  'eventually',
+  'finally',
+] as const;
+
+/** The prefix of a test command's file name, which determines when it runs. */
+export type CommandKind = (typeof KINDS)[number];
+
+/** An executable in a test template. A template may be spread over several hosts. */
+export interface TestCommand {
+  readonly host: NodeId;
+  readonly template: string;
+  /** The file name. */
+  readonly name: string;
+  readonly kind: CommandKind;
+}
+
+/** The test commands of a compose project, and control over their processes. */
+export interface TestSuite {
+  readonly commands: readonly TestCommand[];
+  /** Sends SIGKILL to the processes of every running test command for which `select` returns true. It gets the command's path. */
+  kill(select: (path: string) => boolean): void;
+}
+
+/** The kind of the command with this file name; undefined for any other file, such as `helper_db.py`. */
+export function kindOfCommand(name: string): CommandKind | undefined {
+  return KINDS.find((kind) => name.startsWith(`${kind}_`));
+}
+
+export function pathOfCommand({ template, name }: TestCommand): string {
+  return `${TEMPLATES}/${template}/${name}`;
+}
+
+/** The sorted names of the templates that can run. A template needs a driver or an `anytime_` command. */
+export function runnableTemplates(commands: readonly TestCommand[]): string[] {
+  const drivers = commands.filter(({ kind }) => kind.endsWith('_driver') || kind === 'anytime');
+  return [...new Set(drivers.map(({ template }) => template))].sort();
+}

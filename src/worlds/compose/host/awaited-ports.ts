@@ -1,0 +1,30 @@
+import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
+
+/** How long a service that listens on some of its ports may take to open the rest. */
+export const OTHER_PORTS_WITHIN: Nanos = 10 * SECOND;
+
+/** How long a service may take to open its first port. After that it counts as a background worker. */
+export const FIRST_PORT_WITHIN: Nanos = 60 * SECOND;
+
+/**
+ * Decides by its ports whether a service without a health check is ready. A published port need not listen: a debugger's port is usually closed. So
+ * the first start waits for a limited time, and later starts wait for the ports that were open then.
+ */
+export class AwaitedPorts {
+  private ports: readonly number[];
+  private wasReady = false;
+
+  constructor(ports: readonly number[]) {
+    this.ports = ports;
+  }
+
+  /** A port that the service has yet to open; undefined if it is ready. `waited`: the time since its start. */
+  missing(isOpen: (port: number) => boolean, waited: Nanos): number | undefined {
+    const open = this.ports.filter(isOpen);
+    const isLate = !this.wasReady && waited >= (open.length > 0 ? OTHER_PORTS_WITHIN : FIRST_PORT_WITHIN);
+    if (open.length < this.ports.length && !isLate) return this.ports.find((port) => !isOpen(port));
+    this.ports = open;
+    this.wasReady = true;
+    return undefined;
+  }
+}

@@ -1,0 +1,37 @@
+import { readdirSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { kindOfCommand, TEMPLATES, type TestCommand } from '../../../core/world/test-commands.ts';
+import type { Mount } from '../project.ts';
+import { resolveWithin } from './image-files.ts';
+
+/** The Antithesis test commands that a service has in its image or in its bind mounts. `root`: the unpacked image; null if it is not available. */
+export function testCommandsOf(host: string, root: string | null, mounts: readonly Mount[]): TestCommand[] {
+  const innermostFirst = [...mounts].sort((a, b) => b.target.length - a.target.length);
+  const binds = mounts.filter((mount) => mount.type === 'bind');
+  const realPath = (path: string): string | undefined => {
+    const resolved = root === null ? path : resolveWithin(root, path);
+    const mount = innermostFirst.find(({ target }) => `${resolved}/`.startsWith(`${target}/`));
+    if (mount?.type === 'bind') return join(mount.source, resolved.slice(mount.target.length));
+    const isHidden = mount !== undefined && (mount.type !== 'volume' || mount.noCopy);
+    return root === null || isHidden ? undefined : join(root, resolved);
+  };
+  const statsOf = (path: string) => {
+    const real = realPath(path);
+    return real === undefined ? undefined : statsAt(real);
+  };
+  const namesIn = (directory: string): string[] => {
+    const own = statsOf(directory)?.isDirectory() ? readdirSync(realPath(directory)!) : [];
+    const mounted = binds
+      .filter(({ target }) => target.startsWith(`${directory}/`))
+      .map(({ target }) => posix.relative(directory, target).split('/')[0]!);
+    return [...new Set([...own, ...mounted])].sort();
+  };
+  return namesIn(TEMPLATES).flatMap((template) =>
+    namesIn(`${TEMPLATES}/${template}`).flatMap((name) => {
+      const kind = kindOfCommand(name);
+      const isFile = statsOf(`${TEMPLATES}/${template}/${name}`)?.isFile();
+      return kind !== undefined && isFile ? [{ host, template, name, kind }] : [];
+    }),
+  );
+}

@@ -1,0 +1,91 @@
+import type { Build, BuiltImage } from '../project.ts';
+import { resolvedVariables } from './environment.ts';
+import { pathAt } from './load-files.ts';
+import { type DataMap, isMap, placeOf } from './located.ts';
+import { mapAt } from './merge.ts';
+import type { MountOptions } from './mounts.ts';
+import { isTrue } from './refusals.ts';
+import { Settings } from './settings.ts';
+
+/** A context that is not a local directory, such as a Git repository or `docker-image://alpine`. */
+const REMOTE = /^(https?|ssh|git):|^git@|^github\.com\/|^[\w-]+:\/\//;
+
+/** Reads the `build` of a service; null if it has none. `trail`: the services whose builds need this one. */
+export function buildOf(
+  service: Settings,
+  options: MountOptions,
+  trail: readonly string[] = [],
+): Build | null {
+  if ((service.map.build ?? null) === null) return null;
+  const build = service.within('build');
+  const location = (text: string, from: DataMap, name: string) =>
+    REMOTE.test(text) ? text : pathAt(text, placeOf(from, name) ?? placeOf(service.map, 'build'));
+  const named = build.within('additional_contexts');
+  const contexts: Record<string, string | BuiltImage> = {};
+  for (const [name, text] of Object.entries(build.record('additional_contexts'))) {
+    const context = text?.startsWith('service:')
+      ? imageOfService(text.slice('service:'.length), (why) => named.refuse(name, why), options, trail)
+      : text && location(text, named.map, name);
+    if (context) contexts[name] = context;
+  }
+  const [dockerfile, inline] = [build.text('dockerfile'), build.text('dockerfile_inline')];
+  if (dockerfile !== null && inline !== null)
+    options.findings.refuseInNewRuns(
+      placeOf(build.map, 'dockerfile'),
+      'dockerfile and dockerfile_inline exclude each other',
+    );
+  const args = [...resolvedVariables(build, 'args', options)];
+  return {
+    context: location(build.text('context') ?? '.', build.map, 'context'),
+    dockerfile,
+    inline,
+    args: Object.fromEntries(args.filter((arg): arg is [string, string] => arg[1] !== undefined)),
+    target: build.text('target') || null,
+    contexts,
+    flags: flagsOf(build, options),
+  };
+}
+
+/** The image behind the context `service:NAME`. That service need not run. */
+function imageOfService(
+  name: string,
+  refuse: (why: string) => void,
+  options: MountOptions,
+  trail: readonly string[],
+): BuiltImage | undefined {
+  const map = mapAt(options.project, 'services')[name];
+  if (trail.includes(name)) return void refuse(`the build of ${name} needs its own image`);
+  const service = new Settings(map, options.findings);
+  const build = isMap(map) ? buildOf(service, options, [...trail, name]) : null;
+  if (build === null) return void refuse(`service:${name} must name a service with a build`);
+  return { name, image: service.text('image'), build };
+}
+
+/** The settings that map directly to flags of `docker build`. */
+function flagsOf(build: Settings, { project, findings }: MountOptions): string[] {
+  const secrets = build.each('secrets').flatMap((secret) => {
+    const source = secret.text('source') ?? '';
+    const declared = new Settings(mapAt(project, 'secrets')[source], findings);
+    const [file, variable] = [declared.text('file'), declared.text('environment')];
+    const id = `--secret=id=${secret.text('target') ?? source}`;
+    if (file !== null) return `${id},src=${pathAt(file, placeOf(declared.map, 'file'))}`;
+    if (variable !== null) return `${id},env=${variable}`;
+    findings.refuseInNewRuns(
+      placeOf(secret.map, 'source'),
+      `secrets has no file or variable for ${JSON.stringify(source)}`,
+    );
+    return [];
+  });
+  const keys = build.within('ssh').map;
+  return [
+    ...build.texts('network').map((network) => `--network=${network}`),
+    ...build.texts('shm_size').map((size) => `--shm-size=${size}`),
+    ...build.texts('extra_hosts').map((entry) => `--add-host=${entry.replace('=', ':')}`),
+    ...Object.entries(build.record('ssh')).map(([id, path]) =>
+      path ? `--ssh=${id}=${pathAt(path, placeOf(keys, id))}` : `--ssh=${id}`,
+    ),
+    ...secrets,
+    ...(isTrue(build.map.no_cache) ? ['--no-cache'] : []),
+    ...(isTrue(build.map.pull) ? ['--pull'] : []),
+  ];
+}

@@ -1,0 +1,66 @@
+import { readFileSync } from 'node:fs';
+import { statsAt } from '../../../core/runtime/stats-at.ts';
+import { shownFile } from '../../../core/text/place.ts';
+import { readDotEnv, readRawEnv } from './dot-env.ts';
+import type { Lookup } from './interpolate.ts';
+import { pathAt } from './load-files.ts';
+import { placeOf } from './located.ts';
+import type { MountOptions } from './mounts.ts';
+import { isTrue } from './refusals.ts';
+import type { Settings } from './settings.ts';
+
+/** The variables of a service: those of each `env_file` in order, overridden by `environment`. */
+export function environmentOf(service: Settings, options: MountOptions): Record<string, string> {
+  const { isLegacy } = options.findings;
+  const own = resolvedVariables(service, 'environment', options);
+  const found = new Map<string, string>();
+  const known: Lookup = (name) => options.lookup(name) ?? (isLegacy ? found.get(name) : own.get(name));
+  for (const file of service.each('env_file'))
+    for (const [name, value] of Object.entries(readEnvFile(file, known, Object.fromEntries(found), options)))
+      found.set(name, value);
+  for (const [name, value] of own) {
+    if (value !== undefined) found.set(name, value);
+    else if (!isLegacy) found.delete(name);
+  }
+  return Object.fromEntries(found);
+}
+
+/** Reads a map of variables. A name without a value takes it from the shell or `.env`, and is undefined if neither sets it. */
+export function resolvedVariables(
+  settings: Settings,
+  key: string,
+  { lookup }: MountOptions,
+): ReadonlyMap<string, string | undefined> {
+  const { map } = settings.within(key);
+  const lookupFor = (name: string) => {
+    const place = placeOf(map, name);
+    return (key === 'environment' && place?.isListed && place.lookup) || lookup;
+  };
+  return new Map(
+    Object.entries(settings.record(key)).map(([name, value]) => [name, value ?? lookupFor(name)(name)]),
+  );
+}
+
+function readEnvFile(
+  file: Settings,
+  lookup: Lookup,
+  earlier: Readonly<Record<string, string>>,
+  { findings }: MountOptions,
+): Record<string, string> {
+  const place = placeOf(file.map, 'path');
+  const path = pathAt(file.text('path') ?? '', place);
+  const shown = shownFile(path);
+  const stats = statsAt(path);
+  if (!stats || stats.isDirectory()) {
+    if (stats) findings.refuse(place, `${shown}: is a directory`);
+    else if (file.map.required === undefined || isTrue(file.map.required))
+      findings.refuse(place, `${shown}: no such file; required: false makes it optional`);
+    return {};
+  }
+  const text = readFileSync(path, 'utf8');
+  const format = findings.isLegacy ? null : file.text('format');
+  if (format === 'raw') return readRawEnv(text, shown, lookup);
+  if (format)
+    file.refuse('format', `unknown env_file format ${JSON.stringify(format)}; use raw, or leave it out`);
+  return readDotEnv(text, shown, lookup, (at, name) => findings.noteUnset(at, name), earlier);
+}

@@ -1,0 +1,70 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { didYouMean } from '../../../core/text/did-you-mean.ts';
+import type { Findings } from './findings.ts';
+import { type DataMap, entriesOf, isList, isMap, itemsOf, type MapEntry, mapOf, placeOf } from './located.ts';
+import { mapAt } from './merge.ts';
+import { sharesNetworkOf } from './networks.ts';
+import { isTrue } from './refusals.ts';
+import { replicasOf } from './replicas.ts';
+
+/** Adds the dependencies that `links` and a shared network imply. */
+export function withImpliedDependencies(service: DataMap, all: DataMap, { isLegacy }: Findings): DataMap {
+  const declared = mapAt(service, 'depends_on');
+  const network = sharesNetworkOf(service, all);
+  const links = isList(service.links) && !isLegacy ? itemsOf(service.links) : [];
+  const implied = [
+    ...links.map(([link, place]): MapEntry => [String(link).split(':')[0]!, mapOf([]), place]),
+    ...(network === undefined ? [] : [[network, mapOf([]), placeOf(service, 'network_mode')] as const]),
+  ].filter(([name]) => !Object.hasOwn(declared, name));
+  if (implied.length === 0) return service;
+  const dependencies = mapOf([...entriesOf(declared), ...implied]);
+  return mapOf([...entriesOf(service), ['depends_on', dependencies, placeOf(service, 'depends_on')]]);
+}
+
+/** The services to start, each after its dependencies. `asked`: the services that the user named; default: all that the profiles enable. */
+export function selectServices(
+  services: DataMap,
+  profiles: readonly string[],
+  asked: readonly string[] | undefined,
+  findings: Findings,
+): string[] {
+  const all = Object.keys(services);
+  for (const name of asked ?? [])
+    if (!all.includes(name))
+      throw new UsageError(
+        `unknown service ${JSON.stringify(name)}${didYouMean(name, all)}; there are ${all.join(', ')}`,
+      );
+  const profilesOf = (name: string) => [mapAt(services, name).profiles ?? []].flat().map(String);
+  // Naming a service enables its profiles.
+  const active = [...profiles, ...(asked ?? []).flatMap(profilesOf)];
+  const isEnabled = (name: string) =>
+    profilesOf(name).length === 0 ||
+    active.includes('*') ||
+    profilesOf(name).some((one) => active.includes(one));
+  const hasReplicas = (name: string) => replicasOf(mapAt(services, name)) !== 0;
+
+  const order: string[] = [];
+  const visit = (name: string, trail: readonly string[]): void => {
+    if (order.includes(name)) return;
+    for (const [other, how, place] of entriesOf(mapAt(mapAt(services, name), 'depends_on'))) {
+      const isRequired = !isMap(how) || how.required === undefined || isTrue(how.required);
+      if (other === name) findings.refuse(place, `${name} depends on itself`);
+      else if (trail.includes(other)) findings.refuse(place, `${name} and ${other} depend on each other`);
+      else if (!all.includes(other)) {
+        const why = `${name} depends on ${other}, which is not a service${didYouMean(other, all)}`;
+        if (isRequired) findings.refuse(place, why);
+        else findings.warn(place, why);
+      } else if (findings.isLegacy || (hasReplicas(other) && (isRequired || isEnabled(other)))) {
+        if (!isEnabled(other))
+          findings.warn(
+            place,
+            `${other} starts because ${name} needs it; Docker Compose requires enabling its profile`,
+          );
+        visit(other, [...trail, name]);
+      }
+    }
+    order.push(name);
+  };
+  for (const name of asked ?? all.filter((one) => isEnabled(one) && hasReplicas(one))) visit(name, []);
+  return order;
+}

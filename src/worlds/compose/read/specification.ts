@@ -1,0 +1,123 @@
+/**
+ * The treatment of a key of the Compose specification. A nested object lists the keys of a map, or of the maps in a list; `*` matches any name.
+ *
+ * - `text`, `flag`, `value`: a string, a boolean or any scalar that is honoured
+ * - `texts`: a scalar or a list of scalars that is honoured
+ * - `checked`: `refusals.ts` rejects the values that are not supported
+ * - `ignored`: has no effect, which a note reports
+ * - `inert`: has no effect on running containers in Docker either
+ */
+export type Usage = 'text' | 'flag' | 'value' | 'texts' | 'checked' | 'ignored' | 'inert' | Keys;
+
+export interface Keys {
+  readonly [key: string]: Usage;
+}
+
+function all(usage: Usage, keys: string): Keys {
+  return Object.fromEntries(keys.split(/\s+/).map((key) => [key, usage]));
+}
+
+const VARIABLES: Keys = { '*': 'value' };
+const GRANT: Keys = { ...all('text', 'source target'), ...all('value', 'uid gid mode') };
+
+const BUILD: Keys = {
+  ...all('text', 'context dockerfile dockerfile_inline network target'),
+  ...all(VARIABLES, 'additional_contexts args ssh'),
+  ...all('flag', 'no_cache pull'),
+  ...all(
+    'ignored',
+    'cache_from cache_to entitlements isolation labels no_cache_filter platforms privileged provenance sbom tags ulimits',
+  ),
+  extra_hosts: 'texts',
+  secrets: GRANT,
+  shm_size: 'value',
+};
+
+const DEPLOY: Keys = {
+  ...all('ignored', 'endpoint_mode labels mode placement rollback_config update_config'),
+  replicas: 'value',
+  resources: {
+    limits: 'ignored',
+    reservations: { ...all('ignored', 'cpus generic_resources memory'), devices: 'checked' },
+  },
+  restart_policy: { condition: 'text', max_attempts: 'value', ...all('ignored', 'delay window') },
+};
+
+const MOUNT: Keys = {
+  ...all('text', 'source target type'),
+  bind: { create_host_path: 'flag', ...all('ignored', 'propagation recursive selinux') },
+  consistency: 'inert',
+  image: 'checked',
+  read_only: 'flag',
+  tmpfs: all('value', 'mode size'),
+  volume: { labels: 'ignored', nocopy: 'flag', subpath: 'text' },
+};
+
+const ATTACHMENT: Keys = {
+  ...all(
+    'ignored',
+    'driver_opts gw_priority interface_name ipv6_address link_local_ips mac_address priority',
+  ),
+  aliases: 'texts',
+  ipv4_address: 'checked',
+};
+
+/** The keys of a service in long form. */
+export const SERVICE: Keys = {
+  ...all('text', 'container_name hostname image restart stop_grace_period stop_signal user working_dir'),
+  ...all('flag', 'read_only stdin_open tty'),
+  ...all('value', 'scale shm_size'),
+  ...all('texts', 'command entrypoint expose extra_hosts group_add links profiles tmpfs'),
+  ...all(VARIABLES, 'environment sysctls'),
+  ...all(GRANT, 'configs secrets'),
+  ...all(
+    'checked',
+    `credential_spec devices external_links gpus isolation models network_mode platform post_start pre_start pre_stop privileged
+    provider runtime ulimits use_api_socket volumes_from`,
+  ),
+  ...all(
+    'ignored',
+    `annotations attach blkio_config cap_add cap_drop cgroup cgroup_parent cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period
+    cpu_rt_runtime cpu_shares cpus cpuset develop device_cgroup_rules dns dns_opt dns_search domainname init ipc label_file labels
+    logging mac_address mem_limit mem_reservation mem_swappiness memswap_limit oom_kill_disable oom_score_adj pid pids_limit
+    pull_policy pull_refresh_after security_opt storage_opt userns_mode uts`,
+  ),
+  build: BUILD,
+  depends_on: { '*': { condition: 'text', required: 'flag', restart: 'ignored' } },
+  deploy: DEPLOY,
+  env_file: { ...all('text', 'format path'), required: 'flag' },
+  extends: all('text', 'file service'),
+  healthcheck: {
+    ...all('text', 'interval start_interval start_period timeout'),
+    disable: 'flag',
+    retries: 'value',
+    test: 'texts',
+  },
+  networks: { '*': ATTACHMENT },
+  ports: {
+    ...all('value', 'published target'),
+    protocol: 'text',
+    ...all('inert', 'app_protocol host_ip mode name'),
+  },
+  volumes: MOUNT,
+};
+
+const RESOURCE: Keys = { name: 'text', external: 'checked', labels: 'ignored' };
+const FILE: Keys = { ...RESOURCE, ...all('text', 'environment file'), template_driver: 'ignored' };
+
+/** The top-level keys. Services are checked separately, and only if they run. */
+export const PROJECT: Keys = {
+  ...all('checked', 'include services'),
+  configs: { '*': { ...FILE, content: 'text' } },
+  models: 'ignored',
+  name: 'text',
+  networks: {
+    '*': {
+      ...RESOURCE,
+      ...all('ignored', 'attachable driver driver_opts enable_ipv4 enable_ipv6 internal ipam'),
+    },
+  },
+  secrets: { '*': { ...FILE, ...all('ignored', 'driver driver_opts') } },
+  version: 'inert',
+  volumes: { '*': { ...RESOURCE, driver: 'ignored', driver_opts: VARIABLES } },
+};

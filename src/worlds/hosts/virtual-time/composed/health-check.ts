@@ -1,0 +1,73 @@
+import { MILLISECOND, type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import type { Health } from '../../../compose/host/container.ts';
+import type { Job } from '../../../traced/kernel/job.ts';
+import { SIGKILL, signalFrom } from '../../../traced/kernel/signals.ts';
+import type { ProgramStart } from '../../../traced/readiness-watch.ts';
+
+/** Runs a command beside a service, with its user, variables and folder. Returns why it can't be run; null: it runs. */
+export type RunCommand = (command: readonly string[], job: Job) => string | null;
+
+/** The pause before a check, from the time since the service started and the number of checks so far. */
+export type Schedule = (age: Nanos, checks: number) => Nanos;
+
+/** The number of characters kept from the output of a failed check. */
+const MAX_OUTPUT = 200;
+
+/** Docker's schedule. Even the first check waits for a whole interval. */
+export function dockerSchedule({ interval, startPeriod, startInterval }: Health): Schedule {
+  return (age) => (age < startPeriod ? startInterval : interval);
+}
+
+/** Checks soon, with exponential backoff. */
+export const eagerSchedule: Schedule = (_, checks) => Math.min(500 * MILLISECOND * 2 ** checks, 5 * SECOND);
+
+export interface HealthCheckOptions {
+  readonly start: ProgramStart;
+  readonly run: RunCommand;
+  readonly schedule: Schedule;
+  /** `isUnhealthy`: `retries` checks in a row have failed after the start period. */
+  onFailure(how: string, isUnhealthy: boolean): void;
+}
+
+/** Repeats a health check until it succeeds. */
+export function checkHealth(
+  { command, timeout, startPeriod, retries }: Health,
+  { start, run, schedule, onFailure }: HealthCheckOptions,
+): void {
+  const { machine } = start;
+  const started = machine.now;
+  let checks = 0;
+  let failures = 0;
+  const next = () => machine.at(machine.now + schedule(machine.now - started, checks++), check);
+  const check = () => {
+    if (start.isOver()) return;
+    const counts = machine.now - started >= startPeriod;
+    const fail = (how: string) => {
+      if (counts) failures++;
+      onFailure(how, failures >= retries);
+      next();
+    };
+    let printed = '';
+    let isLate = false;
+    const job: Job = {
+      name: 'health check',
+      onOutput(_, text) {
+        printed = `${printed}${text}`.slice(-MAX_OUTPUT);
+      },
+      onEnd(code) {
+        const how = isLate ? `takes longer than ${timeout / 1e3} s` : `ends with code ${code}`;
+        if (code === 0) start.ready();
+        else fail(printed.trim() === '' ? how : `${how}: ${printed.trim()}`);
+      },
+    };
+    const refused = run(command, job);
+    if (refused !== null) return fail(`can't be run: ${refused}`);
+    machine.at(machine.now + timeout * MILLISECOND, () => {
+      if (job.isOver) return;
+      isLate = true;
+      for (const process of machine.processes.values())
+        if (process.job === job) process.signals.receive(signalFrom(null, SIGKILL));
+    });
+  };
+  next();
+}
