@@ -23,7 +23,8 @@ export interface Semantics {
   readonly ignoresStackTraces: boolean;
   /**
    * Compose files are read without the rules that `Findings.isLegacy` guards. Health checks ignore their timing settings, every listed port must listen,
-   * volumes show whatever is at their mount point, `chroot` always fails, and SDK events need an object as their details.
+   * volumes show whatever is at their mount point, `chroot` always fails, a clock read in a container takes exactly 1 µs, and SDK events need an object
+   * as their details.
    */
   readonly legacyCompose: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */

@@ -61,6 +61,12 @@ const CONTAINER_ENDED = 'the program of its container has ended';
 /** Simulated programs have these means. */
 const PACE: Pace = { look: 1_000, call: 2_000, jitter: 6_000 };
 
+/**
+ * The pace in containers. MySQL and MariaDB calibrate a timer by reading it twice in a loop, until it ticks between the two reads. With an even number
+ * of reads per millisecond that never happens in half of their starts, which then take 20 million reads.
+ */
+const CONTAINER_PACE: Pace = { ...PACE, look: 1_003 };
+
 type OwnOptions = Pick<
   MachineOptions,
   'date' | 'folder' | 'root' | keyof Scheduling | 'onSpin' | 'onRefusal' | 'onExecute'
@@ -102,7 +108,7 @@ export class TracedHost implements Machine {
       random: random.fork('traced'),
       ...own,
       ...(!separateKernels && {
-        pace: PACE,
+        pace: paceOf(own.root, sim),
         // Simulated programs would miss their modules in an image.
         sharesFiles: own.root === undefined,
         newNumber: () => host.newPid(),
@@ -139,7 +145,7 @@ export class TracedHost implements Machine {
       network: host.network.shared(),
       random: host.random.fork(`container/${name}`),
       restart() {},
-      ...(!sim.semantics.separateKernels && { pace: PACE }),
+      ...(!sim.semantics.separateKernels && { pace: paceOf(root, sim) }),
     });
     added.clock = linux.clock;
     added.paused = linux.paused;
@@ -329,6 +335,10 @@ export class TracedHost implements Machine {
   close(): void {
     for (const machine of this.machines) machine.close();
   }
+}
+
+function paceOf(root: MachineRoot | undefined, { semantics }: Simulation): Pace {
+  return root === undefined || semantics.legacyCompose ? PACE : CONTAINER_PACE;
 }
 
 /** The disk of a machine whose traced programs have one for each of their containers, and whose simulated processes have another, or see the first. */

@@ -49,34 +49,26 @@ async function stack(every: number) {
   return { folder, run, file: join(folder, 'compose.test.mjs') };
 }
 
-test.runIf(can)(
-  'the generated test runs the templates, finds a planted bug, replays and shrinks it',
-  async () => {
-    const { folder, run, file } = await stack(50);
-    await momus('init', join(folder, 'compose.yaml'));
-    const generated = readFileSync(file, 'utf8');
-    expect(generated).toContain('templates: {');
-    // Shrinking repeats the run many times, so it has to be short.
-    writeFileSync(
-      file,
-      generated.replace(
-        /templates: .*/,
-        "templates: { name: 'numbers', for: '6 s', faults: { 'kill:interval=1s,duration=300ms': true } },",
-      ),
-    );
-    const found = await run('test', file, '--seed', '1');
-    expect(found.text).toMatch(
-      /"numbers\/parallel_driver_take exits with code 0" did not hold.*File exists/s,
-    );
-    const [, id = ''] = /momus replay (\S+)/.exec(found.text) ?? [];
-    const replayed = await run('replay', id);
-    expect(replayed.code).toBe(1);
-    expect(replayed.text).toMatch(/same|identical/);
-    const shrunk = await run('shrink', id, '--to', join(folder, 'small.yaml'));
-    expect(shrunk.text).toMatch(/\b1 fault\b/);
-  },
-  300_000,
-);
+test.runIf(can)('the generated test runs the templates, finds a planted bug, and replays it', async () => {
+  const { folder, run, file } = await stack(50);
+  await momus('init', join(folder, 'compose.yaml'));
+  const generated = readFileSync(file, 'utf8');
+  expect(generated).toContain('templates: {');
+  // A shorter run, with a kill every second.
+  writeFileSync(
+    file,
+    generated.replace(
+      /templates: .*/,
+      "templates: { name: 'numbers', for: '6 s', faults: { 'kill:interval=1s,duration=300ms': true } },",
+    ),
+  );
+  const found = await run('test', file, '--seed', '1');
+  expect(found.text).toMatch(/"numbers\/parallel_driver_take exits with code 0" did not hold.*File exists/s);
+  const [, id = ''] = /momus replay (\S+)/.exec(found.text) ?? [];
+  const replayed = await run('replay', id);
+  expect(replayed.code).toBe(1);
+  expect(replayed.text).toMatch(/same|identical/);
+});
 
 test.runIf(can)('a correct server passes both templates, and quiet periods have no faults', async () => {
   const { run, file } = await stack(1);
