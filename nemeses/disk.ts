@@ -1,91 +1,29 @@
-import type { Fault, FaultKind, NodeId } from '../src/core/faults/fault.ts';
+import type { NodeId } from '../src/core/faults/fault.ts';
 import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
-import type { Parameters } from '../src/core/world/parameters.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
-import { BENIGN, type SystemModel, wilder } from '../src/core/world/system-model.ts';
-import { episodic } from './shared/episodes.ts';
+import { BENIGN, wilder } from '../src/core/world/system-model.ts';
+import { type Strength, TROUBLES, type Trouble } from './disk-troubles.ts';
+import type { NemesisOptions } from './nemesis.ts';
+import { type Episodes, episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
-import { drawTargets, feasible, nodesForTarget, TARGETS } from './shared/targets.ts';
-
-/** A kind of disk fault: the model that permits it, what it does to a node, and its repair. */
-interface Trouble {
-  readonly needs: SystemModel;
-  readonly uses: readonly FaultKind[];
-  harm(node: NodeId, strength: Strength, random: RandomStream): readonly Fault[];
-  /** Whether it ends the process. */
-  readonly deadly: boolean;
-  /** Repairs after which the node works again. */
-  readonly repair: readonly ('disk/heal' | 'process/start')[];
-}
-
-interface Strength {
-  readonly eio: number;
-  readonly slow: Nanos;
-}
-
-const MAY_CRASH: SystemModel = { ...BENIGN, nodes: 'crash-recovery' };
-
-const TROUBLES: Readonly<Record<string, Trouble>> = {
-  'lose-unsynced': {
-    needs: MAY_CRASH,
-    uses: ['disk/lose-unsynced'],
-    harm: (node, _, random) => [
-      { kind: 'disk/lose-unsynced', node, fate: random.pick(['lost', 'prefix'] as const) },
-    ],
-    deadly: true,
-    repair: ['process/start'],
-  },
-  'torn-write': {
-    needs: MAY_CRASH,
-    uses: ['disk/lose-unsynced'],
-    harm: (node) => [{ kind: 'disk/lose-unsynced', node, fate: 'torn' }],
-    deadly: true,
-    repair: ['process/start'],
-  },
-  eio: {
-    needs: MAY_CRASH,
-    uses: ['disk/eio'],
-    harm: (node, { eio }) => [{ kind: 'disk/eio', node, probability: eio }],
-    deadly: false,
-    repair: ['disk/heal', 'process/start'],
-  },
-  enospc: {
-    needs: MAY_CRASH,
-    uses: ['disk/enospc'],
-    harm: (node) => [{ kind: 'disk/enospc', node }],
-    deadly: false,
-    repair: ['disk/heal', 'process/start'],
-  },
-  slow: {
-    needs: { ...BENIGN, timing: 'partially-synchronous' },
-    uses: ['disk/slow'],
-    harm: (node, { slow }) => [{ kind: 'disk/slow', node, fsync: slow }],
-    deadly: false,
-    repair: ['disk/heal'],
-  },
-  'bit-flip': {
-    needs: { ...BENIGN, nodes: 'byzantine' },
-    uses: ['process/kill', 'disk/bit-flip'],
-    harm: (node) => [
-      { kind: 'process/kill', node },
-      { kind: 'disk/bit-flip', node, file: '' },
-    ],
-    deadly: true,
-    repair: ['process/start'],
-  },
-};
+import type { Move, Script } from './shared/script.ts';
+import { drawTargets, feasible, minority, nodesForTarget, TARGETS } from './shared/targets.ts';
 
 const parameters = {
   kinds: {
     type: 'choices',
     of: Object.keys(TROUBLES),
-    default: Object.keys(TROUBLES).filter((kind) => kind !== 'bit-flip'),
-    about:
-      'a power failure that loses all unsynced writes, or the latest ones; a torn write; I/O errors; a ' +
-      'full disk; slow syncs; a flipped bit of synced data, found at the restart that follows',
+    default: Object.keys(TROUBLES).filter((kind) => TROUBLES[kind]!.type !== 'corruption'),
+    about: 'power losses, I/O errors, full and slow disks; corruption only if it is named',
   },
-  targets: { type: 'choices', of: TARGETS, default: TARGETS, about: 'whose disks' },
+  targets: {
+    type: 'choices',
+    of: TARGETS,
+    default: TARGETS,
+    about: 'whose disks; by default, corruption stays within one minority',
+  },
   ...PACE,
   eio: { type: 'probability', default: 0.2, about: 'probability that a write or sync fails' },
   slow: {
@@ -93,13 +31,18 @@ const parameters = {
     default: 100 * MILLISECOND,
     about: 'how much longer a sync takes; it varies by `spread` too',
   },
+  overlap: {
+    type: 'probability',
+    default: 0.5,
+    about: 'probability that a power loss and an error, a full disk or a slow disk coincide',
+  },
+  files: { type: 'text', default: '', about: 'the data files to corrupt, as a glob or a part of their path' },
 } as const satisfies Parameters;
 
 /**
- * Injects disk faults. Stable storage, on which the crash-recovery model rests, holds what was synced
- * and nothing else: power loss and torn writes are within it, and so is a process that dies of an error or a full disk
- * and comes back. A flipped bit in synced data breaks stable storage: the node may then contradict itself, so only a
- * model with byzantine nodes permits it, and it is not among the defaults. A slow disk is a slow node.
+ * Injects disk faults. Stable storage, on which the crash-recovery model rests, holds what was synced and nothing else. Power losses
+ * are within that model, and so is a process that exits after an error and restarts. Corruption of synced data breaks stable storage,
+ * since the node may then contradict itself. Only a Byzantine model permits it, and it is not among the defaults.
  */
 export const disk = episodic({
   name: 'disk',
@@ -107,34 +50,86 @@ export const disk = episodic({
   parameters,
   permits: ({ kinds }) => kinds.map((kind) => TROUBLES[kind]!.needs).reduce(wilder, BENIGN),
   uses: ({ kinds }) => kinds.flatMap((kind) => [...TROUBLES[kind]!.uses, ...TROUBLES[kind]!.repair]),
-  episodes({ mayFail: nodes, primaries, random }, { kinds, targets, duration, spread, eio, slow }) {
-    const possible = feasible(targets, nodes.length, nodesForTarget, 'nemesis disk: targets');
-    const usable = feasible(kinds, nodes.length, () => 1, 'nemesis disk: kinds');
-    const processes = trackProcesses();
-    return {
-      observe: processes.observe,
-      *episode() {
-        const { harm, deadly, repair } = TROUBLES[random.pick(usable)]!;
-        const up = nodes.filter(processes.isUp);
-        const hit: NodeId[] = [];
-        for (const node of drawTargets(random.pick(possible), nodes.length, up, primaries(), random)) {
-          if (!processes.isUp(node)) continue;
-          hit.push(node);
-          yield* harm(
-            node,
-            { eio, slow: spread === 1 ? slow : lasting(random, { duration: slow, spread }) },
-            random,
-          );
-        }
-        yield { wait: lasting(random, { duration, spread }) };
-        for (const node of hit) {
-          for (const kind of repair) {
-            // A process that died of an error is started again, but not one that another nemesis has ended since.
-            if (kind === 'process/start' && !deadly && !processes.isUp(node)) continue;
-            yield { kind, node };
-          }
-        }
-      },
-    };
-  },
+  episodes: diskEpisodes,
 });
+
+function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof parameters>): Episodes {
+  const { mayFail: nodes, primaries, random, semantics } = options;
+  const { kinds, targets, duration, spread, eio, slow, overlap, files } = values;
+  const possible = feasible(targets, nodes.length, nodesForTarget, 'nemesis disk: targets');
+  const troubles = feasible(kinds, nodes.length, () => 1, 'nemesis disk: kinds').map(
+    (kind) => TROUBLES[kind]!,
+  );
+  const processes = trackProcesses();
+  // Choices that earlier semantics lack have their own stream, and leave the times and targets of a seed alone.
+  const harsh = semantics?.forgivingDisk ? null : random.fork('harsh');
+  const few = Math.max(1, minority((options.aim ?? options.nodes).length));
+  const corruptible =
+    harsh !== null && targets.length === TARGETS.length ? harsh.shuffle(nodes).slice(0, few) : nodes;
+
+  const strength = (from: RandomStream): Strength => ({
+    eio,
+    files,
+    slow: spread === 1 ? slow : lasting(from, { duration: slow, spread }),
+    partial: () => (harsh?.chance(0.75) ? 'subset' : 'prefix'),
+  });
+
+  /** Harms the nodes that are up, and returns them. */
+  function* harm(
+    trouble: Trouble,
+    chosen: readonly NodeId[],
+    from: RandomStream,
+  ): Generator<Move, NodeId[], Nanos> {
+    const hit: NodeId[] = [];
+    for (const node of chosen) {
+      if (!processes.isUp(node)) continue;
+      hit.push(node);
+      for (const fault of trouble.harm(node, strength(from), from)) yield fault;
+    }
+    return hit;
+  }
+
+  function* repair({ type, repair: repairs }: Trouble, hit: readonly NodeId[]): Script {
+    // A process that died of an error is restarted, but not one that another nemesis has ended since.
+    for (const node of hit)
+      for (const kind of repairs)
+        if (kind !== 'process/start' || type !== 'condition' || processes.isUp(node)) yield { kind, node };
+  }
+
+  /** The fault that coincides with this one, if any: a power loss for a condition, and a condition for a power loss. */
+  function partnerOf({ type }: Trouble): Trouble | null {
+    const others = troubles.filter((other) => other.type !== type && other.type !== 'corruption');
+    return type !== 'corruption' && others.length > 0 && harsh?.chance(overlap) ? harsh.pick(others) : null;
+  }
+
+  return {
+    observe: processes.observe,
+    *episode() {
+      const trouble = random.pick(troubles);
+      const up = (trouble.type === 'corruption' ? corruptible : nodes).filter(processes.isUp);
+      const hit = yield* harm(
+        trouble,
+        drawTargets(random.pick(possible), nodes.length, up, primaries(), random),
+        random,
+      );
+      const lasts = lasting(random, { duration, spread });
+      const partner = partnerOf(trouble);
+      const first = partner === null ? lasts : Math.floor(lasts * (0.25 + harsh!.float() / 2));
+      yield { wait: first };
+      if (partner === null) yield* repair(trouble, hit);
+      else if (partner.type === 'power loss') {
+        // The power goes while the disk is slow, full or failing.
+        const down = yield* harm(partner, hit, harsh!);
+        yield { wait: lasts - first };
+        yield* repair(trouble, hit);
+        yield* repair(partner, down);
+      } else {
+        // The node recovers on a disk that is slow, full or failing.
+        for (const node of hit) for (const fault of partner.harm(node, strength(harsh!), harsh!)) yield fault;
+        yield* repair(trouble, hit);
+        yield { wait: lasts - first };
+        yield* repair(partner, hit);
+      }
+    },
+  };
+}

@@ -3,6 +3,7 @@ import type { LinkPolicy } from '../src/core/faults/link.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
 import type { AnyParameterValues, Parameters } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
+import type { Semantics } from '../src/core/world/semantics.ts';
 import type { SystemModel } from '../src/core/world/system-model.ts';
 
 /** The argument of `Nemesis.generator`. */
@@ -26,6 +27,8 @@ export interface NemesisOptions {
   /** The model that faults must keep within. */
   readonly model: SystemModel;
   readonly parameters: AnyParameterValues;
+  /** The behaviour of the run's version of the semantics. Default: the newest. */
+  readonly semantics?: Semantics | undefined;
 }
 
 /**

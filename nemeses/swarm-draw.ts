@@ -109,7 +109,7 @@ const FEATURES: readonly Feature[] = [
   [
     disk,
     ({ random, mayFail, model }) => ({
-      // Flipped bits stay out even where nodes may lie: those who may are few, and a lie does more harm.
+      // Corruption is left out even in a Byzantine model: few nodes may be faulty there, and a lie does more harm.
       kinds: some(random, permitted(disk, defaultsOf(disk).kinds as readonly string[], {}, model)),
       targets: someTargets(random, mayFail),
       eio: logScale(random, 10, 800) / 1000,

@@ -44,6 +44,7 @@ const LOSES: Readonly<Record<UnsyncedFate, string>> = {
   lost: 'unsynced writes are lost',
   prefix: 'the latest unsynced writes are lost',
   torn: 'the latest unsynced writes are lost, and one is torn',
+  subset: 'some unsynced writes are lost',
 };
 
 function afterCalls({ afterCalls: calls }: { readonly afterCalls?: number }): string {

@@ -1,64 +1,90 @@
 const SECOND = 1e9;
 
-/** Rules of a file system for what is safe from a power loss without a sync of its own. Times in ns. */
+/**
+ * What a file system guarantees about unsynced changes in a power loss, and what it does after a failed fsync. Times are in ns.
+ *
+ * Sources:
+ * - Pillai et al., All File Systems Are Not Created Equal, OSDI 2014, table 1: atomicity and ordering.
+ * - Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020, section 3: failed fsync.
+ * - https://docs.kernel.org/admin-guide/ext4.html (`commit`, `data=ordered`, `auto_da_alloc`)
+ * - https://docs.kernel.org/admin-guide/xfs.html (`xfssyncd_centisecs`), and Linux commit ba87ea699ebd
+ * - https://btrfs.readthedocs.io/en/latest/Administration.html (`commit`, `treelog`)
+ * - https://docs.kernel.org/admin-guide/sysctl/vm.html (`dirty_expire_centisecs`, `dirty_writeback_centisecs`)
+ * - https://pubs.opengroup.org/onlinepubs/9699919799/functions/fsync.html
+ */
 export interface Durability {
   /**
-   * Changes of names and attributes go into one journal, in their order: an fsync of any file or directory makes all
-   * earlier ones safe. Without it, a directory must be synced for its names.
+   * The changes of names and attributes that an fsync makes durable:
+   * - `journal`: all earlier ones, whichever file is synced.
+   * - `own`: the synced file's attributes and its own name, or the entries of the synced directory.
+   * - `entries`: only the attributes, or the entries of the synced directory.
    */
-  readonly oneJournal: boolean;
-  /** How often the journal is written without being asked to. */
+  readonly syncedNames: 'journal' | 'own' | 'entries';
+  /** Whether unsynced changes of names reach the disk in order. */
+  readonly ordersNames: boolean;
+  /**
+   * The appended blocks that must be on the disk before the size that covers them. Others may read as zeros.
+   * XFS raises the size whenever one write completes, and writes complete in any order.
+   */
+  readonly sizeFollows: 'all blocks' | 'last block' | 'nothing';
+  /** Whether a power loss can leave a mix of old and new sectors in one block. Copy-on-write prevents that. */
+  readonly tearsBlocks: boolean;
+  /** Whether reads return the old data right after a failed fsync. Otherwise they do after an eviction or a reboot. */
+  readonly revertsOnError: boolean;
+  /** The interval between journal commits. */
   readonly journalEvery: number;
-  /** Written bytes go to the disk by themselves when they are so old. */
+  /** The age at which the kernel writes dirty data back. */
   readonly dataAfter: number;
-  /** Bytes of a file that is renamed over another are on the disk before the journal says so. */
+  /** The data of a file that is renamed over another reaches the disk before the rename. */
   readonly flushOnReplace: boolean;
-  /** So are those of a file that was emptied, written and closed. */
+  /** The data of a file that was truncated, written and closed reaches the disk with the next journal commit. */
   readonly flushOnRewrite: boolean;
 }
 
-/** ext4 less all that it writes by itself: only what was synced is safe, and the journal as far as it was written for that. */
+/** ext4 without its timers and heuristics: data is durable only when synced. For real time, and for earlier semantics. */
 export const JOURNAL_ON_SYNC: Durability = {
-  oneJournal: true,
+  syncedNames: 'journal',
+  ordersNames: true,
+  sizeFollows: 'all blocks',
+  tearsBlocks: true,
+  revertsOnError: false,
   journalEvery: Number.POSITIVE_INFINITY,
   dataAfter: Number.POSITIVE_INFINITY,
   flushOnReplace: false,
   flushOnRewrite: false,
 };
 
-/**
- * File systems as a power loss shows them.
- * - `ext4`: Linux's usual one, in its default mode. The journal is written every 5 s, bytes whose place on the disk is
- *   not yet chosen (delayed allocation) later: so a new file may come back empty, unless it replaced another
- *   (`commit`, `data=ordered`, `auto_da_alloc`: https://docs.kernel.org/admin-guide/ext4.html).
- * - `xfs`: its log is written every 30 s (`xfssyncd_centisecs`: https://docs.kernel.org/admin-guide/xfs.html). A file
- *   renamed over another may come back empty; one that was emptied and written anew is flushed when it is closed
- *   (Linux commit ba87ea699ebd names both this and why sizes follow the data).
- * - `posix`: only what POSIX promises. Nothing is safe that was not synced itself, however old it is
- *   (https://pubs.opengroup.org/onlinepubs/9699919799/functions/fsync.html); see Pillai et al., All File Systems Are
- *   Not Created Equal, OSDI 2014, for what programs expect beyond that.
- *
- * Bytes are written after 30 s (`dirty_expire_centisecs`: https://docs.kernel.org/admin-guide/sysctl/vm.html).
- */
+/** The file system models, each with its default mount options. `posix` gives only the guarantees of POSIX. */
 export const DURABILITY = {
   ext4: {
-    oneJournal: true,
+    ...JOURNAL_ON_SYNC,
     journalEvery: 5 * SECOND,
     dataAfter: 30 * SECOND,
     flushOnReplace: true,
     flushOnRewrite: true,
   },
   xfs: {
-    oneJournal: true,
+    ...JOURNAL_ON_SYNC,
+    sizeFollows: 'last block',
     journalEvery: 30 * SECOND,
     dataAfter: 30 * SECOND,
-    flushOnReplace: false,
     flushOnRewrite: true,
   },
-  posix: { ...JOURNAL_ON_SYNC, oneJournal: false },
+  btrfs: {
+    ...JOURNAL_ON_SYNC,
+    syncedNames: 'own',
+    tearsBlocks: false,
+    revertsOnError: true,
+    journalEvery: 30 * SECOND,
+    dataAfter: 30 * SECOND,
+    flushOnRewrite: true,
+  },
+  posix: { ...JOURNAL_ON_SYNC, syncedNames: 'entries', ordersNames: false, sizeFollows: 'nothing' },
 } as const satisfies Readonly<Record<string, Durability>>;
 
 export type FileSystemKind = keyof typeof DURABILITY;
 
-/** How often the kernel looks for old bytes (`dirty_writeback_centisecs`). */
+export const FILE_SYSTEMS = Object.keys(DURABILITY) as [FileSystemKind, ...FileSystemKind[]];
+
+/** How often the kernel looks for old dirty data. */
 export const FLUSHER_EVERY: number = 5 * SECOND;

@@ -22,6 +22,9 @@ export type Link = readonly [from: NodeId, to: NodeId];
 /** Fate of written but unsynced data when the power goes. */
 export type UnsyncedFate = FaultOf<'disk/lose-unsynced'>['fate'];
 
+/** A kind of damage to durable data. */
+export type Corruption = FaultOf<'disk/corrupt'>['how'];
+
 interface FieldTypes {
   readonly node: NodeId;
   readonly grudge: Grudge;

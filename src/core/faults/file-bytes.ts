@@ -11,14 +11,21 @@ export interface FileBytes {
 
 /** A change of a file's bytes that can be undone, once all later ones of that file are. */
 export interface DataChange {
+  readonly file: FileBytes;
   readonly at: number;
   /** Bytes written from `at` on; 0 when only the size changed. */
   readonly length: number;
   readonly sizeBefore: number;
   readonly sizeAfter: number;
+  /** The bytes that the write replaced, up to the previous end of the file. */
+  readonly before: Uint8Array;
+  /** Identifies the content of a change that was detected later, and whose number therefore does not. */
+  readonly digest?: string;
   /** Undoes it, but leaves the first `kept` of the written bytes: a torn write. */
   undo(kept: number): void;
 }
+
+const NO_BYTES = new Uint8Array(0);
 
 export function writeBytes(file: FileBytes, bytes: Uint8Array, at: number): DataChange {
   const { size: sizeBefore } = file;
@@ -26,7 +33,12 @@ export function writeBytes(file: FileBytes, bytes: Uint8Array, at: number): Data
   const before = file.copy(at, length);
   file.write(bytes, at);
   return {
-    ...{ at, length, sizeBefore, sizeAfter: file.size },
+    file,
+    at,
+    length,
+    sizeBefore,
+    sizeAfter: file.size,
+    before,
     undo(kept) {
       const part = file.copy(at, kept);
       file.resize(sizeBefore);
@@ -38,7 +50,15 @@ export function writeBytes(file: FileBytes, bytes: Uint8Array, at: number): Data
 
 export function resizeBytes(file: FileBytes, size: number): DataChange {
   const { size: sizeBefore } = file;
-  return { at: size, length: 0, sizeBefore, sizeAfter: size, undo: file.resize(size) };
+  return {
+    file,
+    at: size,
+    length: 0,
+    sizeBefore,
+    sizeAfter: size,
+    before: NO_BYTES,
+    undo: file.resize(size),
+  };
 }
 
 /** Flips a bit for good, as a decaying disk does. */

@@ -184,8 +184,14 @@ export const KINDS = declare({
   },
   'disk/lose-unsynced': {
     about:
-      'cuts the power: the process ends, and what it had not synced is lost, cut to a prefix, or torn inside a record',
-    fields: { node: 'node', fate: ['lost', 'prefix', 'torn'], afterCalls: 'count?' },
+      'cuts the power: the process ends, and its unsynced writes are lost, cut to a prefix, torn inside a record, or reduced to any subset that the file system allows',
+    // `state`: the number of one of the possible crash states, instead of a random state.
+    fields: {
+      node: 'node',
+      fate: ['lost', 'prefix', 'torn', 'subset'],
+      afterCalls: 'count?',
+      state: 'count?',
+    },
     label: 'power loss',
     repair: 'process/start',
     process: 'killed',
@@ -193,7 +199,7 @@ export const KINDS = declare({
     worlds: { ...ON_DISKS, running: true },
   },
   'disk/bit-flip': {
-    about: 'flips one bit of synced data in a file whose name contains `file`; empty: in any file',
+    about: 'flips one bit in a data file. `file` is a glob or a part of the path; empty: any data file',
     fields: { node: 'node', file: 'text' },
     label: 'bit flip',
     repair: null,
@@ -201,8 +207,18 @@ export const KINDS = declare({
     isFaulty: true,
     worlds: ON_DISKS,
   },
+  'disk/corrupt': {
+    about:
+      'truncates a data file, or makes one of its blocks misdirected, stale or unreadable. `file` is as for `disk/bit-flip`',
+    fields: { node: 'node', how: ['truncate', 'misdirected', 'stale', 'unreadable'], file: 'text' },
+    label: 'data corrupted',
+    repair: null,
+    process: null,
+    isFaulty: true,
+    worlds: ON_DISKS,
+  },
   'disk/eio': {
-    about: 'has writes and syncs fail with EIO, each with this probability',
+    about: 'makes writes and syncs fail with EIO, each with this probability; a failed sync drops the data',
     fields: { node: 'node', probability: 'probability' },
     label: 'disk errors',
     repair: 'disk/heal',
@@ -229,7 +245,7 @@ export const KINDS = declare({
     worlds: ON_DISKS,
   },
   'disk/heal': {
-    about: 'makes the disk work again; lost and flipped data stay so',
+    about: 'makes the disk work again; lost and damaged data stays so',
     fields: { node: 'node' },
     worlds: { ...ON_DISKS, running: true },
   },

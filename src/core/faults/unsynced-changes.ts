@@ -1,90 +1,101 @@
 import { survivors, tornBytes } from './disk.ts';
 import { type Durability, FLUSHER_EVERY } from './durability.ts';
-import type { UnsyncedFate } from './fault.ts';
-import { type DataChange, heldBy } from './file-bytes.ts';
+import type { Corruption, UnsyncedFate } from './fault.ts';
+import type { DataChange, FileBytes } from './file-bytes.ts';
 import type { Dice } from './random.ts';
 import { type DiskSabotage, rollBack, rollsBack } from './sabotage/disk-sabotage.ts';
+import { corrupt, type Damage, type DataFile, type Victim } from './storage/corruption.ts';
+import { type CrashPlan, planCrash, planPrefix, randomChooser } from './storage/crash-plan.ts';
+import { type CrashStates, listCrashStates } from './storage/crash-states.ts';
+import { BLOCK, type DataEntry, DirtyFile, isResize, type Stamp } from './storage/dirty-file.ts';
+import {
+  abridge,
+  type ByteRange,
+  type DiskObservers,
+  type FileRanges,
+  mergeFiles,
+  notify,
+} from './storage/disk-event.ts';
+import { applyPlan, lossesOf } from './storage/file-plan.ts';
+import { Journal, type NameChange } from './storage/journal.ts';
 
-/** Outcome of a power loss. */
+/** The outcome of a power loss. */
 export interface PowerLoss {
-  /** Changes that were not yet safe. */
+  /** The number of unsynced changes. */
   readonly unsynced: number;
-  /** How many of them survived. */
+  /** How many of them survived in full. */
   readonly kept: number;
-  /** Whether the next one survived in part. */
+  /** Whether one survived in part. */
   readonly torn: boolean;
+  /** The files and bytes that were lost, if any. */
+  readonly lost?: readonly FileRanges[];
+  /** The part of `lost` that a failed fsync had marked clean. */
+  readonly afterFailedSync?: readonly FileRanges[];
 }
 
-/** Place of a change in the order of all changes of a disk, and the time at which it was made, ns. */
-export interface Stamp {
-  readonly number: number;
-  readonly time: number;
+export interface UnsyncedOptions<File> {
+  readonly rules: Durability;
+  /** The path that reports show. */
+  nameOf(file: File): string;
+  /** Between 0 and 1: the offset of the kernel's timers within their periods. */
+  readonly phase?: number;
+  readonly sabotage?: () => DiskSabotage | undefined;
+  /** `Semantics.forgivingDisk`. */
+  readonly isForgiving?: boolean;
+  readonly observers?: DiskObservers;
 }
 
-/** A change of a name or of a file's attributes, with the means to undo it once all later ones are undone. */
-export interface NameChange<File> {
-  /** Folder that has the name; null when attributes changed. */
-  readonly folder: File | null;
-  /** Files that had the name or have it now, or whose attributes changed. */
-  readonly files: readonly File[];
-  /** The folder that was made, moved or removed, if it was one. */
-  readonly movedFolder?: File | null;
-  undo(): void;
-  /** Called once it is safe, if it ever is. */
-  committed?(): void;
+/** The part of a disk that one sync covers. */
+export interface SyncScope {
+  /** The latest change when the sync began. */
+  readonly upTo: number;
+  /** fdatasync instead of fsync. */
+  readonly dataOnly: boolean;
+  /** For msync and synchronous writes, which leave the rest of the file unsynced. */
+  readonly range?: ByteRange | undefined;
 }
 
-type JournalEntry<File> = Stamp &
-  (
-    | { readonly change: NameChange<File> }
-    /** The bytes of this file, as they were then, go to the disk before the journal gets so far. */
-    | { readonly flushed: File }
-  );
-
-/** Bytes that are held at most to undo changes; beyond, all is written out, as a kernel does when memory runs short. */
+/** The most memory held to undo changes. Beyond it everything is written back, as the kernel does under memory pressure. */
 const MAX_UNSYNCED = 512 * 2 ** 20;
 
-/** Places that are drawn until one holds safe bytes. */
+/** The number and the maximum length of the durable writes that are remembered for stale blocks. */
+const RECENT_WRITES = 64;
+const MAX_RECENT_LENGTH = 2 ** 20;
+
+/** Random positions tried by `drawSafeBit`. */
 const FLIP_TRIES = 1000;
 
 /**
- * Changes of a disk that a power loss can still take, in the order in which they were made. Every disk with files and
- * folders keeps one, whether its bytes are in memory or in real files; `File` is what identifies a file there. Programs
- * see each change at once. It is safe when it was synced, or when the kernel wrote it by itself, as `Durability` has it:
- * - The bytes and the size of a file are safe once that file was synced.
- * - Changes of names and attributes go into one journal. An fsync of any file or folder makes all earlier ones safe; an
- *   fdatasync does so only when its file has another size or is itself named in the journal.
- * - So a rename can be safe while the bytes of the renamed file are not: programs must sync the file before.
- *
- * Changes with one number are one: all survive, or none.
+ * The disk model, which all worlds share. Programs see each change at once; this class keeps the means to undo it until it is durable
+ * by the rules of the file system (`Durability`). `File` is whatever identifies a file in a world.
  */
 export class UnsyncedChanges<File> {
-  private readonly durability: Durability;
-  /** Between 0 and 1: when in their periods the kernel's timers fire. */
-  private readonly phase: number;
-  private journal: JournalEntry<File>[] = [];
-  private readonly data = new Map<File, (Stamp & { readonly change: DataChange })[]>();
-  private held = 0;
-  private count = 0;
-  private nextWriteBack = 0;
+  readonly rules: Durability;
+  readonly journal = new Journal<File>((file, upTo) => this.settle(file, ({ number }) => number <= upTo));
+  readonly files = new Map<File, DirtyFile>();
+  private readonly options: UnsyncedOptions<File>;
   private readonly sabotage: () => DiskSabotage | undefined;
-  /** For each file, the latest change that an ignored sync should have made safe. */
+  private recent: { readonly file: File; readonly change: DataChange }[] = [];
+  /** For each file, the latest change that an ignored sync should have made durable. */
   private readonly ignored = new Map<File, number>();
   /** The latest change that was made before any sabotage. */
   private spared = 0;
+  private held = 0;
+  private count = 0;
+  private nextWriteBack = 0;
 
-  constructor(durability: Durability, phase = 0, sabotage: () => DiskSabotage | undefined = () => undefined) {
-    this.sabotage = sabotage;
-    this.durability = durability;
-    this.phase = phase;
+  constructor(options: UnsyncedOptions<File>) {
+    this.options = options;
+    this.rules = options.rules;
+    this.sabotage = options.sabotage ?? (() => undefined);
   }
 
-  /** How many changes there have been: a sync that begins now makes these safe. */
+  /** The number of the latest change. A sync that begins now covers it. */
   get latest(): number {
     return this.count;
   }
 
-  /** Number and time of the next change. The time matters only where the kernel writes by itself. */
+  /** The number and time of the next change. The time matters only for the kernel's timers. */
   stamp(now = 0): Stamp {
     if (now >= this.nextWriteBack) this.writeBack(now);
     if (this.sabotage() === undefined) this.spared = this.count + 1;
@@ -92,95 +103,185 @@ export class UnsyncedChanges<File> {
   }
 
   addName({ number, time }: Stamp, change: NameChange<File>): void {
-    this.journal.push({ number, time, change });
+    this.journal.add({ number, time, change });
+    // The real file system may give the identity of a removed file to a new one.
+    if (change.folder !== null) this.recent = this.recent.filter(({ file }) => !change.files.includes(file));
   }
 
-  addData({ number, time }: Stamp, file: File, change: DataChange): void {
-    const changes = this.data.get(file) ?? [];
-    this.data.set(file, changes);
-    changes.push({ number, time, change });
-    this.held += heldBy(change);
+  addData({ number, time }: Stamp, id: File, change: DataChange): void {
+    const file = this.dirty(id, change.file);
+    this.held -= file.held;
+    file.add({ number, time, change });
+    this.held += file.held;
     if (this.held > MAX_UNSYNCED) this.syncAll();
   }
 
-  /** From now on the journal gets no further before the file's bytes, as they are, are on the disk. */
+  /** From now on the journal advances only once the file's present data is on the disk. */
   flushWithJournal(file: File, now: number): void {
-    if (this.data.has(file)) this.journal.push({ flushed: file, number: this.count, time: now });
+    if (this.files.has(file)) this.journal.add({ flushed: file, number: this.count, time: now });
   }
 
+  /** Whether the model still needs the file's bytes. */
   hasData(file: File): boolean {
-    return this.data.has(file);
+    return this.files.has(file);
   }
 
-  /** The bytes of a file to which nothing leads any more: no power loss can bring them back. */
+  /** Forgets a file that nothing refers to any more. */
   forgetData(file: File): void {
-    this.syncData(file, () => true);
+    this.settle(file, () => true);
+    this.files.delete(file);
   }
 
-  /** An fsync or fdatasync of a file or folder is over that began when `upTo` was the latest change. */
-  sync(file: File, upTo: number, dataOnly: boolean): void {
+  /** Damages one of these files. Its unsynced data is written back first, which the kernel may do at any time. */
+  corrupt(how: Corruption | 'bit-flip', files: readonly DataFile<File>[], dice: Dice): Damage | null {
+    const victims = files.map(({ id, file, open }): Victim => {
+      const writeBack = () => {
+        const bytes = open();
+        if (this.sabotage() === undefined) this.settle(id, () => true);
+        return bytes;
+      };
+      const recentWrites = () => this.recent.filter((write) => write.file === id).map(({ change }) => change);
+      return {
+        file,
+        open: writeBack,
+        recentWrites,
+        markUnreadable: (block) => this.dirty(id, open()).unreadable.add(block),
+      };
+    });
+    const damage = corrupt(how, victims, dice);
+    if (damage !== null) this.emit({ file: damage.file, ranges: damage.ranges });
+    this.count++;
+    return damage;
+  }
+
+  /** The offset of the first unreadable byte among these, or null. */
+  firstUnreadable(file: File, at: number, length: number): number | null {
+    const starts = [...(this.files.get(file)?.unreadable ?? [])].map((block) => block * BLOCK);
+    const hit = starts.filter((start) => start < at + length && start + BLOCK > at);
+    return hit.length === 0 || length === 0 ? null : Math.max(at, Math.min(...hit));
+  }
+
+  /** Completes a successful sync of a file or directory. */
+  sync(file: File, { upTo, dataOnly, range }: SyncScope): void {
     const sabotage = this.sabotage();
     if (sabotage !== undefined) {
       this.ignored.set(file, upTo);
       sabotage.onIgnored();
       return;
     }
-    const isSafe = ({ number }: Stamp) => number <= upTo;
-    const isResized = this.syncData(file, isSafe);
-    if (!this.durability.oneJournal) this.commitOwn(file, upTo);
-    else if (!dataOnly || isResized || this.journal.some((entry) => filesOf(entry).includes(file)))
-      this.commit(isSafe);
+    const isCovered = ({ number }: Stamp) => number <= upTo;
+    const isPart = (size: number) =>
+      range !== undefined && !this.options.isForgiving && (range[0] > 0 || range[1] < size);
+    const dirty = isPart(this.files.get(file)?.bytes.size ?? 0) ? this.files.get(file) : undefined;
+    const isResized = dirty?.syncRange(range!, upTo) ?? this.settle(file, isCovered).some(isResize);
+    if (dirty !== undefined) this.settle(file, (entry) => dirty.isCovered(entry));
+    const { syncedNames } = this.rules;
+    if (syncedNames !== 'journal') this.journal.commitOwn(file, upTo, syncedNames === 'own');
+    else if (!dataOnly || isResized || this.journal.mentions(file)) this.journal.commit(isCovered);
   }
 
-  /** The whole journal is on the disk. */
+  /** Completes a failed sync. Linux marks the pages clean, so a later sync succeeds without writing them. Returns the bytes that the disk lacks. */
+  failSync(id: File, { upTo, range }: SyncScope, dice: Dice): ByteRange[] {
+    const file = this.files.get(id);
+    if (file === undefined || this.options.isForgiving || this.sabotage() !== undefined) return [];
+    const [from, to] = range ?? [0, Infinity];
+    this.held -= file.held;
+    const ranges = file.drop(upTo, (dirty) => {
+      const blocks = dirty.filter((block) => block * BLOCK < to && (block + 1) * BLOCK > from);
+      return blocks.length < 2 || dice.int(2) === 0 ? blocks : [blocks[dice.int(blocks.length)]!];
+    });
+    this.held += file.held;
+    // The state of the disk has changed, and with it the digests of its crash states.
+    this.count++;
+    if (this.rules.revertsOnError) this.report([{ file: this.options.nameOf(id), ranges: file.evict() }]);
+    if (file.isClean) this.files.delete(id);
+    return ranges;
+  }
+
+  /** Half the time, evicts the pages that failed syncs marked clean, so that their old data reappears. */
+  maybeEvict(dice: Dice): FileRanges[] {
+    const files = [...this.files].filter(([, { dropped }]) => dropped.size > 0);
+    if (files.length === 0 || dice.int(2) === 0) return [];
+    const lost = files.map(([id, file]) => ({ file: this.options.nameOf(id), ranges: file.evict() }));
+    for (const [id, { isClean }] of files) if (isClean) this.files.delete(id);
+    return abridge(this.report(lost));
+  }
+
+  /** Commits the whole journal. */
   syncNames(): void {
-    this.commit(() => true);
+    this.journal.commit(() => true);
   }
 
-  /** Everything is safe. */
+  /** Makes every unsynced change durable. */
   syncAll(): void {
-    for (const file of [...this.data.keys()]) this.syncData(file, () => true);
+    for (const file of [...this.files.keys()]) this.settle(file, () => true);
     this.syncNames();
   }
 
-  /** Undoes what the power loss takes. No program lives on that has a file open. */
-  losePower(fate: UnsyncedFate, dice: Dice, now = 0): PowerLoss {
+  /** The files and bytes that a power loss could take now. */
+  unsyncedData(now = 0): FileRanges[] {
     this.writeBack(now);
-    const written = new Map<number, File>();
-    for (const [file, changes] of this.data) for (const { number } of changes) written.set(number, file);
-    const named = this.journal.filter((entry) => 'change' in entry).map(({ number }) => number);
-    const inOrder = [...new Set([...named, ...written.keys()])].sort((a, b) => a - b);
-    const sabotage = this.sabotage();
-    const { whole, torn } = rollsBack(sabotage)
-      ? rollBack(sabotage, inOrder.length, inOrder.filter((number) => number <= this.spared).length)
-      : survivors(fate, inOrder.length, dice);
-    if (sabotage?.kind === 'ignore-fsync') sabotage.onLoss(this.countSynced(inOrder.slice(whole), written));
-    this.ignored.clear();
-    let tears = false;
-    for (const number of inOrder.slice(whole).reverse()) {
-      const file = written.get(number);
-      if (file === undefined) {
-        this.undoNames(number);
-        continue;
-      }
-      const { change } = this.data.get(file)!.pop()!;
-      const { at, length } = change;
-      tears = torn && number === inOrder[whole] && length > 0;
-      change.undo(tears ? tornBytes(at, length, dice) : 0);
+    return mergeFiles(this.describe(planPrefix(this, 0)));
+  }
+
+  /** `unseen`: changes that have happened but are not yet recorded, and that stay unrecorded. */
+  crashStates(now = 0, unseen: readonly (readonly [File, DataChange])[] = []): CrashStates {
+    this.writeBack(now);
+    const { count } = this;
+    for (const [id, change] of unseen)
+      this.dirty(id, change.file).add({ number: ++this.count, time: now, change });
+    const { plans, isComplete } = listCrashStates(this, this.unsyncedNumbers(), this.count);
+    for (const [id] of unseen) {
+      this.files.get(id)?.takeAfter(count);
+      if (this.files.get(id)?.isClean) this.files.delete(id);
     }
-    // What survived is on the disk now.
-    this.syncAll();
-    return { unsynced: inOrder.length, kept: whole, torn: tears };
+    this.count = count;
+    return { digests: [...plans.keys()], isComplete };
   }
 
-  /** How many of these changes an ignored sync covered. `written`: the files of those that changed data. */
-  private countSynced(numbers: readonly number[], written: ReadonlyMap<number, File>): number {
-    const latest = [...this.ignored.values()].reduce((a, b) => Math.max(a, b), 0);
-    const upTo = (file: File | undefined) => (file === undefined ? latest : (this.ignored.get(file) ?? 0));
-    return numbers.filter((number) => number <= upTo(written.get(number))).length;
+  /** Undoes what a power loss takes. `state` selects one of `crashStates` instead of a random state. No program may have a file open. */
+  losePower(
+    fate: UnsyncedFate,
+    dice: Dice,
+    { now = 0, state }: { now?: number; state?: number | undefined } = {},
+  ): PowerLoss {
+    this.writeBack(now);
+    const numbers = this.unsyncedNumbers();
+    const { plan, isTorn } = this.plan(fate, numbers, dice, state);
+    const losses = [...this.files].flatMap(([id, file]) =>
+      lossesOf(file, plan.files.get(id)!).map((loss) => ({ id, ...loss })),
+    );
+    const lost = this.options.isForgiving && !this.options.observers?.size ? [] : this.describe(plan);
+    const sabotage = this.sabotage();
+    if (sabotage?.kind === 'ignore-fsync') {
+      const latest = Math.max(0, ...this.ignored.values());
+      const data = losses.filter(({ id, entry }) => entry.number <= (this.ignored.get(id) ?? 0));
+      sabotage.onLoss(data.length + [...plan.lostNames].filter((number) => number <= latest).length);
+    }
+    this.ignored.clear();
+    const reverted = [...this.files].flatMap(([id, file]) => {
+      const ranges = applyPlan(file, plan.files.get(id)!);
+      if (file.isClean) this.files.delete(id);
+      return ranges.length === 0 ? [] : [{ file: this.options.nameOf(id), ranges }];
+    });
+    this.held = 0;
+    this.journal.crash(plan.lostNames);
+    const all = mergeFiles([...lost, ...reverted]);
+    for (const one of all) this.emit(one);
+    const outcome = {
+      unsynced: numbers.length,
+      kept: numbers.length - plan.lostNames.size - losses.length,
+      torn: isTorn ?? losses.some(({ isWhole }) => !isWhole),
+    };
+    if (this.options.isForgiving || all.length === 0) return outcome;
+    return {
+      ...outcome,
+      lost: abridge(all),
+      ...(reverted.length > 0 && { afterFailedSync: abridge(mergeFiles(reverted)) }),
+    };
   }
 
-  /** Draws a bit of a safe byte in one of these files; null when none is found. */
+  /** Draws a bit of a durable byte in one of these files, for `Semantics.forgivingDisk`. Returns null if it finds none. */
   drawSafeBit<F extends { readonly id: File; readonly size: number }>(
     files: readonly F[],
     dice: Dice,
@@ -188,90 +289,116 @@ export class UnsyncedChanges<File> {
     for (let tries = files.length === 0 ? 0 : FLIP_TRIES; tries > 0; tries--) {
       const file = files[dice.int(files.length)]!;
       const at = dice.int(file.size);
-      if (this.isSafe(file.id, at)) return { in: file, at, bit: dice.int(8) };
+      const spares = ({ change }: DataEntry) =>
+        at < Math.min(change.sizeBefore, change.sizeAfter) &&
+        (at < change.at || at >= change.at + change.length);
+      if ((this.files.get(file.id)?.changes ?? []).every(spares)) return { in: file, at, bit: dice.int(8) };
     }
     return null;
   }
 
-  /** Writes what the kernel has written by itself until now. */
+  /** Makes durable what the kernel's timers have written by now. */
   writeBack(now: number): void {
     if (rollsBack(this.sabotage())) return;
-    const { journalEvery, dataAfter } = this.durability;
-    const journalled = latestOf(journalEvery, this.phase, now);
-    const flushed = latestOf(FLUSHER_EVERY, this.phase, now);
-    this.nextWriteBack = flushed + FLUSHER_EVERY;
-    this.commit(({ time }) => time <= journalled);
-    for (const file of [...this.data.keys()]) this.syncData(file, ({ time }) => time <= flushed - dataAfter);
+    const { phase = 0, isForgiving } = this.options;
+    const { journalEvery, dataAfter } = this.rules;
+    const committed = lastTick(journalEvery, phase, now);
+    const flushed = lastTick(FLUSHER_EVERY, phase, now);
+    const nextCommit = isForgiving || !Number.isFinite(journalEvery) ? Infinity : committed + journalEvery;
+    this.nextWriteBack = Math.min(flushed + FLUSHER_EVERY, nextCommit);
+    this.journal.commit(({ time }) => time <= committed);
+    for (const file of [...this.files.keys()]) this.settle(file, ({ time }) => time <= flushed - dataAfter);
   }
 
-  /** Whether the byte at `at` is on the disk as programs see it. */
-  private isSafe(file: File, at: number): boolean {
-    return (this.data.get(file) ?? []).every(
-      ({ change }) =>
-        at < Math.min(change.sizeBefore, change.sizeAfter) &&
-        (at < change.at || at >= change.at + change.length),
+  private plan(
+    fate: UnsyncedFate,
+    numbers: readonly number[],
+    dice: Dice,
+    state?: number,
+  ): { plan: CrashPlan<File>; isTorn?: boolean } {
+    const sabotage = this.sabotage();
+    if (state !== undefined && !rollsBack(sabotage)) {
+      // A shrunk or edited run may have fewer states than the run that the number comes from.
+      const plans = [...listCrashStates(this, numbers, this.count).plans.values()];
+      return { plan: plans[state % plans.length]! };
+    }
+    if (fate === 'subset' && !rollsBack(sabotage))
+      return { plan: planCrash(this, randomChooser(dice, numbers)) };
+    const { whole, torn } = rollsBack(sabotage)
+      ? rollBack(sabotage, numbers.length, numbers.filter((number) => number <= this.spared).length)
+      : survivors(fate, numbers.length, dice);
+    const lostFrom = numbers[whole] ?? Infinity;
+    const plan = planPrefix(this, lostFrom);
+    for (const [id, filePlan] of torn ? plan.files : []) {
+      const { at = 0, length = 0 } =
+        this.files.get(id)!.changes.find(({ number }) => number === lostFrom)?.change ?? {};
+      if (length === 0 || filePlan.blocks !== null) continue;
+      const kept = tornBytes(at, length, dice);
+      const aligned = this.rules.tearsBlocks ? kept : Math.max(0, kept - ((at + kept) % BLOCK));
+      plan.files.set(id, { ...filePlan, tornBytes: aligned });
+      return { plan, isTorn: true };
+    }
+    return { plan, isTorn: false };
+  }
+
+  /** The names and bytes that a plan loses. */
+  private describe(plan: CrashPlan<File>): FileRanges[] {
+    const names = this.journal.names.flatMap(({ number, change }) =>
+      plan.lostNames.has(number) && change.path !== undefined ? [{ file: change.path(), ranges: [] }] : [],
     );
+    const data = [...this.files].flatMap(([id, file]) => {
+      const losses = lossesOf(file, plan.files.get(id)!);
+      return losses.length === 0
+        ? []
+        : [{ file: this.options.nameOf(id), ranges: losses.flatMap(({ ranges }) => ranges) }];
+    });
+    return [...names, ...data];
   }
 
-  /** The file's first changes, as long as `isSafe` holds, are on the disk. Returns whether its size was among them. */
-  private syncData(file: File, isSafe: (stamp: Stamp) => boolean): boolean {
-    const changes = this.data.get(file) ?? [];
-    const done = takeWhile(changes, isSafe);
-    if (changes.length === 0) this.data.delete(file);
-    for (const { change } of done) this.held -= heldBy(change);
-    return done.some(({ change }) => change.sizeBefore !== change.sizeAfter);
+  /** Tells the observers which of these files lost bytes, and returns those files. */
+  private report(files: readonly FileRanges[]): FileRanges[] {
+    const lost = mergeFiles(files.filter(({ ranges }) => ranges.length > 0));
+    for (const one of lost) this.emit(one);
+    return lost;
   }
 
-  /** The journal is on the disk as far as `isSafe` holds. */
-  private commit(isSafe: (stamp: Stamp) => boolean): void {
-    this.finish(takeWhile(this.journal, isSafe));
+  private emit(lost: FileRanges): void {
+    if (this.options.observers !== undefined)
+      notify(this.options.observers, () => ({ call: 'lost', ...lost }));
   }
 
-  private finish(entries: readonly JournalEntry<File>[]): void {
-    for (const entry of entries)
-      if ('change' in entry) entry.change.committed?.();
-      else this.syncData(entry.flushed, ({ number }) => number <= entry.number);
+  private unsyncedNumbers(): number[] {
+    const entries = [...this.journal.names, ...[...this.files.values()].flatMap(({ changes }) => changes)];
+    return [...new Set(entries.map(({ number }) => number))].sort((a, b) => a - b);
   }
 
-  /**
-   * Without a journal: the names in a folder, or the attributes of a file. A folder that came from elsewhere brings its
-   * earlier moves with it, so that it is never in two places.
-   */
-  private commitOwn(synced: File, upTo: number): void {
-    const safe = new Set<number>();
-    const moved = new Set<File>();
-    for (const entry of this.journal.toReversed()) {
-      if (entry.number > upTo || !('change' in entry)) continue;
-      const { folder, files, movedFolder = null } = entry.change;
-      const isOwn = folder === null ? files.includes(synced) : folder === synced;
-      if (!isOwn && (movedFolder === null || !moved.has(movedFolder))) continue;
-      safe.add(entry.number);
-      if (movedFolder !== null) moved.add(movedFolder);
-    }
-    this.finish(this.journal.filter(({ number }) => safe.has(number)));
-    this.journal = this.journal.filter(({ number }) => !safe.has(number));
+  private dirty(id: File, bytes: FileBytes): DirtyFile {
+    const file = this.files.get(id) ?? new DirtyFile(bytes);
+    this.files.set(id, file);
+    return file;
   }
 
-  private undoNames(number: number): void {
-    while ((this.journal.at(-1)?.number ?? -1) >= number) {
-      const entry = this.journal.pop()!;
-      if ('change' in entry) entry.change.undo();
-    }
+  /** Makes the leading changes of a file durable, and returns them. */
+  private settle(id: File, isDurable: (entry: DataEntry) => boolean): readonly DataEntry[] {
+    const file = this.files.get(id);
+    if (file === undefined) return [];
+    this.held -= file.held;
+    const done = file.settle(isDurable);
+    this.held += file.held;
+    if (file.isClean) this.files.delete(id);
+    for (const { change } of done.slice(-RECENT_WRITES))
+      if (
+        change.length > 0 &&
+        change.length <= MAX_RECENT_LENGTH &&
+        this.recent.push({ file: id, change }) > RECENT_WRITES
+      )
+        this.recent.shift();
+    return done;
   }
 }
 
-function filesOf<File>(entry: JournalEntry<File>): readonly File[] {
-  return 'change' in entry ? entry.change.files : [entry.flushed];
-}
-
-/** Removes the first of `changes`, as long as `isSafe` holds, and returns them. */
-function takeWhile<C extends Stamp>(changes: C[], isSafe: (stamp: Stamp) => boolean): C[] {
-  const stay = changes.findIndex((change) => !isSafe(change));
-  return changes.splice(0, stay === -1 ? changes.length : stay);
-}
-
-/** When a timer last fired that does so every `period`; before all time if it didn't. */
-function latestOf(period: number, phase: number, now: number): number {
-  if (!Number.isFinite(period)) return Number.NEGATIVE_INFINITY;
+/** The last time at which a periodic timer fired; -Infinity for a timer that never fires. */
+function lastTick(period: number, phase: number, now: number): number {
+  if (!Number.isFinite(period)) return -Infinity;
   return Math.floor(now / period - phase) * period + Math.floor(phase * period);
 }

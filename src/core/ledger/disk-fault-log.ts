@@ -18,6 +18,8 @@ export class DiskFaultLog {
     else if (fault.kind === 'disk/enospc') this.begin(fault.node, 'its disk was full (disk/enospc)');
     else if (fault.kind === 'disk/bit-flip')
       this.damaged.set(fault.node, 'bits on its disk were flipped (disk/bit-flip)');
+    else if (fault.kind === 'disk/corrupt')
+      this.damaged.set(fault.node, 'its data was corrupted (disk/corrupt)');
     else if (fault.kind === 'disk/heal') this.now.delete(fault.node);
   }
 

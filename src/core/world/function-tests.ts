@@ -12,7 +12,7 @@ export type TestWorld = (typeof TEST_WORLDS)[number];
 export type Mark = 'skip' | 'todo' | 'only';
 
 /** File systems that lose different data with the power; `posix` keeps only what POSIX guarantees. */
-export type FileSystemName = 'ext4' | 'xfs' | 'posix';
+export type FileSystemName = 'ext4' | 'xfs' | 'btrfs' | 'posix';
 
 /** A function test as its file declares it. Plain data. */
 export interface DeclaredTest {

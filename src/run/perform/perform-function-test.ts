@@ -22,7 +22,7 @@ export async function performFunctionTest(
     world,
     parameters,
     date,
-    fileSystem,
+    fileSystem: spec.fileSystem ?? fileSystem,
     sabotage: sabotageOf(spec),
   };
   const result = await (isReal(world)

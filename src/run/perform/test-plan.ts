@@ -9,6 +9,7 @@ import { faultyNodes } from '../../core/spec/faulty-nodes.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { nemesisMoves, type Script } from '../../core/spec/script.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import { semanticsOf } from '../../core/world/semantics.ts';
 import { wilder } from '../../core/world/system-model.ts';
 import type { World } from '../../core/world/world.ts';
 
@@ -62,6 +63,7 @@ function drawnFaults(
       nodes: world.nodes,
       ...faulty,
       clients: true,
+      semantics: semanticsOf(spec),
       primaries: () => world.primaries(),
       random: dice.fork(`${i}/${nemesis.name}`),
       model: spec.beyondModel ? wilder(spec.model, nemesis.permits(parameters)) : spec.model,

@@ -13,6 +13,7 @@ export const servers: WorldMaker<'servers'> = (deployment, setting) => {
   const { spec, system } = resolved;
   const { clientNetwork, disk, capture } = spec.linux ?? LINUX_DEFAULTS;
   return linuxWorld({
+    fileSystem: spec.fileSystem,
     deployment: withLineFiles(deployment, setting),
     nodes,
     random,

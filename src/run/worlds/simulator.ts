@@ -24,6 +24,7 @@ export const simulatedPrograms: WorldMaker<'programs'> = (deployment, setting) =
     states,
     halt,
     semantics: semanticsOf(resolved.spec),
+    fileSystem: resolved.spec.fileSystem,
     ...(onHappening === undefined ? {} : { onHappening: outsider(onHappening) }),
   });
 };
@@ -48,6 +49,7 @@ export function serversOptions(
     random,
     changesMembers,
     semantics: semanticsOf(spec),
+    fileSystem: spec.fileSystem,
     module: moduleOf(resolved),
     system: system.name,
     workload: spec.workload,

@@ -28,6 +28,7 @@ export const virtualMessages: WorldMaker<'messages'> = async (deployment, settin
     folder,
     halt,
     semantics: semanticsOf(resolved.spec),
+    fileSystem: resolved.spec.fileSystem,
     steady: script?.steady,
     scheduling: schedulingOf(resolved.spec),
     onHappening: onHappening && outsider(onHappening),

@@ -1,6 +1,7 @@
 import { cpSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
 import type { LiePolicy } from '../../core/faults/lie.ts';
 import { HONEST_PROGRAMS } from '../../core/faults/worlds.ts';
@@ -31,6 +32,8 @@ export interface LinuxOptions {
   readonly deployment: ProcessDeployment;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
+  /** The model of the fault-injecting disks; default: ext4. */
+  readonly fileSystem?: FileSystemKind | undefined;
   /** Every kind of fault that the run may want: what it won't want is not set up. */
   readonly faults: ReadonlySet<FaultKind>;
   /** Whether network faults hit clients as if they stood beside the first node. */
@@ -88,6 +91,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     this.folder = folder;
     this.testbed = new Testbed(lease, {
       random,
+      fileSystem: options.fileSystem,
       now: () => this.now(),
       observe: (observation) => this.report(observation),
       fail: this.fail,

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { RandomStream } from '../../core/world/random.ts';
@@ -12,6 +13,7 @@ import { undo } from './undo.ts';
 
 export interface TestbedOptions {
   readonly random: RandomStream;
+  readonly fileSystem?: FileSystemKind | undefined;
   now(): Nanos;
   observe(observation: Observation): void;
   /** Called if the switch fails. */
@@ -71,6 +73,7 @@ export class Testbed {
       mountPoint: join(folder, 'data'),
       backing: join(folder, 'disk'),
       seed: String(this.options.random.fork(`disk/${node}`).uint32()),
+      fileSystem: this.options.fileSystem,
     });
     this.disks.set(node, disk);
     return disk;

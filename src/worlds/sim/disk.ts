@@ -1,52 +1,73 @@
 import { type DiskPolicy, flipBit, HEALTHY_DISK, survivors, tornPart } from '../../core/faults/disk.ts';
-import type { UnsyncedFate } from '../../core/faults/fault.ts';
+import { DURABILITY, type FileSystemKind } from '../../core/faults/durability.ts';
+import type { Corruption, UnsyncedFate } from '../../core/faults/fault.ts';
+import { writeBytes } from '../../core/faults/file-bytes.ts';
 import { rollBack, rollsBack } from '../../core/faults/sabotage/disk-sabotage.ts';
+import { corrupt, type Damage, matchesFile, type Victim } from '../../core/faults/storage/corruption.ts';
+import type { CrashStates } from '../../core/faults/storage/crash-states.ts';
+import {
+  abridge,
+  type DiskEvent,
+  type DiskObservers,
+  type FileRanges,
+  mergeFiles,
+  notify,
+} from '../../core/faults/storage/disk-event.ts';
 import type { PowerLoss } from '../../core/faults/unsynced-changes.ts';
 import { type Disk, DiskError } from '../../core/world/node-program.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { type Chance, streamOfChance } from './chance.ts';
 import { type DiskSync, DiskSyncs } from './disk-syncs.ts';
+import type { MachineDisk } from './machine.ts';
+import { type Change, type Files, modelOf, perform, TextBytes } from './text-files.ts';
 
-/** A change of the cache that is not yet known to be on the platter. */
-type Change =
-  | { readonly do: 'append'; readonly file: string; readonly data: string }
-  | { readonly do: 'write'; readonly file: string; readonly data: string }
-  | { readonly do: 'rename'; readonly file: string; readonly to: string }
-  | { readonly do: 'remove'; readonly file: string };
-
-/** A sync under way, as the program named it. */
+/** A sync in progress, with the actor's tag. */
 export interface Sync extends DiskSync {
   readonly tag: string;
-  /** It makes changes before this number last. */
+  /** It makes the changes before this number durable. */
   readonly upTo: number;
+  /** Its position among the syncs of the disk. */
+  readonly number: number;
+  fails: boolean;
 }
 
-type Files = Map<string, string>;
+export interface SimDiskOptions {
+  /** Default: ext4. */
+  readonly fileSystem?: FileSystemKind | undefined;
+  /** `Semantics.forgivingDisk`. */
+  readonly isForgiving?: boolean;
+}
 
 /**
- * Disk of a program that is written for the simulator: the files that it sees (the cache), those that are safe (the
- * platter), and the changes between them in order. Other disks undo what a power loss takes (`UnsyncedChanges`). This one
- * has a simpler contract, without folders and with one sync for everything; so it performs what survives on the platter,
- * and since strings share their text, an append costs the same however long the file is.
+ * An actor's disk: the files that the actor sees (the cache), the durable files (the platter), and the changes between them. It has no
+ * directories and one sync for everything. Strings share their text, so an append costs the same however long the file is.
  */
-export class SimDisk {
+export class SimDisk implements MachineDisk {
   policy: DiskPolicy = HEALTHY_DISK;
+  readonly observers: DiskObservers = new Set();
   private cache: Files = new Map();
   private platter: Files = new Map();
   private unsynced: Change[] = [];
-  /** Changes that are on the platter or lost: the number of the first in `unsynced`. */
+  /** The number of changes that are durable or lost, and so the number of the first in `unsynced`. */
   private settled = 0;
   /** Changes before this number were covered by a sync that a sabotaged disk ignored. */
   private ignoredUpTo = 0;
   /** Changes before this number were made before any sabotage. */
   private spared = 0;
+  /** The syncs up to this number began before a failed sync discarded their data. */
+  private failedSyncs = 0;
+  /** The latest durable change. */
+  private latest: Change | undefined;
+  private readonly unreadable = new Set<string>();
   private readonly random: RandomStream;
   private readonly pending: DiskSyncs;
+  private readonly options: SimDiskOptions;
 
-  /** `chance`: that of syncs. */
-  constructor(random: RandomStream, chance: Chance = streamOfChance(random)) {
+  /** `chance`: the random numbers for syncs. */
+  constructor(random: RandomStream, chance: Chance = streamOfChance(random), options: SimDiskOptions = {}) {
     this.random = random;
     this.pending = new DiskSyncs(chance);
+    this.options = options;
   }
 
   get syncs(): number {
@@ -54,6 +75,7 @@ export class SimDisk {
   }
 
   read(file: string): string | null {
+    if (this.unreadable.has(file)) throw new DiskError('EIO', `reading ${file} failed`);
     return this.cache.get(file) ?? null;
   }
 
@@ -73,30 +95,113 @@ export class SimDisk {
     perform(this.cache, change);
     this.unsynced.push(change);
     if (this.policy.sabotage === undefined) this.spared = this.settled + this.unsynced.length;
+    if (this.unreadable.size > 0) this.moveUnreadable(change);
+    if (this.observers.size > 0) notify(this.observers, () => this.eventOf(change));
   }
 
   /** Begins a sync; the caller calls `finishSync` at its time. */
   beginSync(tag: string, now: number): Sync {
-    // Field by field: to spread the object would cost as much as all the rest of a sync.
+    // Field by field: spreading the object would cost as much as the rest of a sync.
     const { done, fails, era } = this.pending.begin(this.policy, now);
-    return { tag, upTo: this.settled + this.unsynced.length, done, fails, era };
+    const sync = {
+      tag,
+      upTo: this.settled + this.unsynced.length,
+      number: this.pending.count,
+      done,
+      fails,
+      era,
+    };
+    if (this.observers.size > 0)
+      notify(this.observers, () => ({ call: 'sync', file: this.syncedFile(sync) }));
+    return sync;
   }
 
-  /** Puts the changes that a sync covers on the platter, unless it failed. Returns false if the power went before. */
-  finishSync(sync: Sync): boolean {
+  /**
+   * Makes the changes that a sync covers durable. Returns false if the power went before. If the sync fails and the actor is told at
+   * once (`isReported`), all unsynced changes are discarded, as on Btrfs: another sync does not bring them back.
+   */
+  finishSync(sync: Sync, isReported = true): boolean {
     if (this.pending.isLost(sync)) return false;
     const { sabotage } = this.policy;
-    if (sabotage !== undefined && !sync.fails) {
+    const file = this.observers.size > 0 ? this.syncedFile(sync) : null;
+    if (sync.number <= this.failedSyncs) sync.fails = true;
+    else if (sync.fails) {
+      if (isReported && sabotage === undefined && !this.options.isForgiving) this.discardUnsynced();
+    } else if (sabotage !== undefined) {
       this.ignoredUpTo = sync.upTo;
       sabotage.onIgnored();
-    } else if (!sync.fails && sync.upTo > this.settled) {
-      for (const change of this.unsynced.splice(0, sync.upTo - this.settled)) perform(this.platter, change);
-      this.settled = sync.upTo;
-    }
+    } else if (sync.upTo > this.settled) this.settle(sync.upTo - this.settled);
+    if (file !== null) notify(this.observers, () => ({ call: 'synced', file, failed: sync.fails }));
     return true;
   }
 
-  losePower(fate: UnsyncedFate): PowerLoss {
+  unsyncedData(): FileRanges[] {
+    const files = this.unsynced.map((change): FileRanges => {
+      const { file } = change;
+      if (change.do === 'rename') return { file: change.to, ranges: [] };
+      const from = change.do === 'append' ? (this.platter.get(file)?.length ?? 0) : 0;
+      return { file, ranges: change.do === 'remove' ? [] : [[from, this.cache.get(file)?.length ?? 0]] };
+    });
+    return mergeFiles(files);
+  }
+
+  crashStates(): CrashStates {
+    if (this.unsynced.length === 0) return { digests: [String(this.settled)], isComplete: true };
+    const { digests, isComplete } = this.model().model.crashStates();
+    // State 0 is the platter, whatever is unsynced.
+    return { digests: digests.map((digest, i) => `${this.settled}${i === 0 ? '' : digest}`), isComplete };
+  }
+
+  losePower(fate: UnsyncedFate, state?: number): PowerLoss {
+    const isOrdered = (fate !== 'subset' && state === undefined) || this.policy.sabotage !== undefined;
+    const outcome = isOrdered || this.unsynced.length === 0 ? this.keepPrefix(fate) : this.keepSubset(state);
+    const lost = this.revert();
+    this.pending.losePower();
+    return this.options.isForgiving || lost.length === 0 ? outcome : { ...outcome, lost: abridge(lost) };
+  }
+
+  /** Flips a bit of synced data in a file that matches; null if there is none. The text stays valid. */
+  flipBit(pattern: string): { file: string; at: number } | Damage | null {
+    const files = this.filesMatching(pattern);
+    if (files.length === 0) return null;
+    const [file, text] = this.random.pick(files);
+    const at = this.random.int(text.length);
+    this.replace(file, flipBit(text, at, this.random));
+    if (this.options.isForgiving) return { file, at };
+    notify(this.observers, () => ({ call: 'lost', file, ranges: [[at, at + 1]] }));
+    return { file, at, ranges: [[at, at + 1]] };
+  }
+
+  corrupt(how: Corruption, pattern: string): Damage | null {
+    this.settle(this.unsynced.length);
+    const { latest } = this;
+    const contents = new Map<string, TextBytes>();
+    const victims = this.filesMatching(pattern).map(([file, text]): Victim => {
+      const appended =
+        latest?.do === 'append' && latest.file === file && text.endsWith(latest.data) ? latest.data : '';
+      const bytes = new TextBytes(text.slice(0, text.length - appended.length));
+      const write = writeBytes(bytes, Buffer.from(appended), bytes.size);
+      contents.set(file, bytes);
+      return {
+        file,
+        open: () => bytes,
+        recentWrites: () => (appended === '' ? [] : [write]),
+        markUnreadable: () => this.unreadable.add(file),
+      };
+    });
+    const damage = corrupt(how, victims, this.random);
+    if (damage === null) return null;
+    this.replace(damage.file, contents.get(damage.file)!.text);
+    notify(this.observers, () => ({ call: 'lost', file: damage.file, ranges: damage.ranges }));
+    return damage;
+  }
+
+  /** A failed sync leaves nothing in the cache to evict. */
+  maybeEvict(): FileRanges[] {
+    return [];
+  }
+
+  private keepPrefix(fate: UnsyncedFate): PowerLoss {
     const unsynced = this.unsynced.length;
     const { sabotage } = this.policy;
     const { whole, torn } = rollsBack(sabotage)
@@ -107,29 +212,94 @@ export class SimDisk {
     const next = this.unsynced[whole];
     const tears = torn && next !== undefined && (next.do === 'append' || next.do === 'write');
     if (tears) perform(this.platter, { ...next, data: tornPart(next.data, this.random) });
-    this.cache = new Map(this.platter);
-    this.settled += unsynced;
-    this.unsynced = [];
-    this.pending.losePower();
     return { unsynced, kept: whole, torn: tears };
   }
 
-  /** Flips a bit of safe data in some file whose name contains `name`; null when there is none. */
-  flipBit(name: string): { file: string; at: number } | null {
-    const files = [...this.platter].filter(([file, text]) => file.includes(name) && text.length > 0);
-    if (files.length === 0) return null;
-    files.sort(([a], [b]) => (a < b ? -1 : 1));
-    const [file, text] = this.random.pick(files);
-    const at = this.random.int(text.length);
-    const flipped = flipBit(text, at, this.random);
-    this.platter.set(file, flipped);
-    const cached = this.cache.get(file);
-    if (cached?.startsWith(text)) this.cache.set(file, flipped + cached.slice(text.length));
-    return { file, at };
+  private keepSubset(state: number | undefined): PowerLoss {
+    const { model, files } = this.model();
+    const { unsynced, kept, torn } = model.losePower('subset', this.random, { state });
+    this.platter = files();
+    return { unsynced, kept, torn };
+  }
+
+  private model(): ReturnType<typeof modelOf> {
+    return modelOf(this.platter, this.unsynced, DURABILITY[this.options.fileSystem ?? 'ext4']);
+  }
+
+  private discardUnsynced(): void {
+    this.failedSyncs = this.pending.count;
+    this.revert();
+  }
+
+  /** Replaces the cache by the platter. Returns the files and characters that are lost. */
+  private revert(): FileRanges[] {
+    const names = new Set(
+      this.unsynced.flatMap((change) => (change.do === 'rename' ? [change.file, change.to] : change.file)),
+    );
+    const lost = [...names].sort().flatMap((file): FileRanges[] => {
+      const [cached, durable] = [this.cache.get(file), this.platter.get(file)];
+      if (cached === durable) return [];
+      let from = 0;
+      while (from < (cached?.length ?? 0) && cached![from] === durable?.[from]) from++;
+      return [{ file, ranges: from < (cached?.length ?? 0) ? [[from, cached!.length]] : [] }];
+    });
+    this.cache = new Map(this.platter);
+    this.settled += this.unsynced.length;
+    this.unsynced = [];
+    for (const one of lost) notify(this.observers, () => ({ call: 'lost', ...one }));
+    return lost;
+  }
+
+  private settle(count: number): void {
+    for (const change of this.unsynced.splice(0, count)) {
+      perform(this.platter, change);
+      this.latest = change;
+    }
+    this.settled += count;
+  }
+
+  private filesMatching(pattern: string): [file: string, text: string][] {
+    const matches = (file: string) =>
+      this.options.isForgiving ? file.includes(pattern) : matchesFile(file, pattern);
+    return [...this.platter]
+      .filter(([file, text]) => matches(file) && text.length > 0)
+      .sort(([a], [b]) => (a < b ? -1 : 1));
+  }
+
+  /** Changes the durable content of a file. */
+  private replace(file: string, damaged: string): void {
+    const [text, cached] = [this.platter.get(file)!, this.cache.get(file)];
+    this.platter.set(file, damaged);
+    if (cached?.startsWith(text)) this.cache.set(file, damaged + cached.slice(text.length));
+  }
+
+  /** A file stays unreadable until it is replaced or removed. */
+  private moveUnreadable(change: Change): void {
+    if (change.do === 'append') return;
+    const wasUnreadable = this.unreadable.delete(change.file);
+    if (change.do === 'rename') this.unreadable[wasUnreadable ? 'add' : 'delete'](change.to);
+  }
+
+  private eventOf(change: Change): DiskEvent {
+    const { file } = change;
+    if (change.do === 'rename') return { call: 'rename', file, to: change.to };
+    if (change.do === 'remove') return { call: 'remove', file };
+    return {
+      call: 'write',
+      file,
+      at: this.cache.get(file)!.length - change.data.length,
+      bytes: Buffer.from(change.data),
+    };
+  }
+
+  /** A sync covers the whole disk. Events name the file of its latest change, or else its tag. */
+  private syncedFile({ upTo, tag }: Sync): string {
+    const change = this.unsynced[upTo - this.settled - 1];
+    return change === undefined ? tag : change.do === 'rename' ? change.to : change.file;
   }
 }
 
-/** The disk in a program's context: each call but `sync` is done at once. */
+/** The disk in an actor's context. Every call but `sync` completes at once. */
 export function programDisk(disk: SimDisk, sync: (tag: string) => void): Disk {
   return {
     read: (file) => disk.read(file),
@@ -140,24 +310,4 @@ export function programDisk(disk: SimDisk, sync: (tag: string) => void): Disk {
     remove: (file) => disk.change({ do: 'remove', file }),
     sync,
   };
-}
-
-function perform(files: Files, change: Change): void {
-  switch (change.do) {
-    case 'append':
-      files.set(change.file, (files.get(change.file) ?? '') + change.data);
-      break;
-    case 'write':
-      files.set(change.file, change.data);
-      break;
-    case 'rename': {
-      const text = files.get(change.file);
-      if (text !== undefined) files.set(change.to, text);
-      files.delete(change.file);
-      break;
-    }
-    case 'remove':
-      files.delete(change.file);
-      break;
-  }
 }

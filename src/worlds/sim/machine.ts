@@ -1,17 +1,29 @@
 import type { ClockState } from '../../core/faults/clock.ts';
 import type { DiskPolicy } from '../../core/faults/disk.ts';
-import type { NodeId, UnsyncedFate } from '../../core/faults/fault.ts';
+import type { Corruption, NodeId, UnsyncedFate } from '../../core/faults/fault.ts';
 import type { LiePolicy } from '../../core/faults/lie.ts';
+import type { Damage } from '../../core/faults/storage/corruption.ts';
+import type { CrashStates } from '../../core/faults/storage/crash-states.ts';
+import type { DiskObservers, FileRanges } from '../../core/faults/storage/disk-event.ts';
 
 /** A machine's disk as faults know it. */
 export interface MachineDisk {
   policy: DiskPolicy;
   /** Syncs begun so far. */
   readonly syncs: number;
-  /** Loses unsynced changes as `fate` says. Returns the outcome, which the history keeps. */
-  losePower(fate: UnsyncedFate): unknown;
-  /** Flips a bit of safe data in some file whose name contains `name`; null when there is none. */
-  flipBit(name: string): unknown;
+  readonly observers: DiskObservers;
+  /** The files and bytes that a power loss could take now. */
+  unsyncedData(): readonly FileRanges[];
+  /** The states in which a power loss may leave the disk now. It does not change the run. */
+  crashStates(): CrashStates;
+  /** Loses unsynced changes as `fate` says, or leaves state number `state` of `crashStates`. Returns the outcome for the history. */
+  losePower(fate: UnsyncedFate, state?: number): unknown;
+  /** May evict the pages that failed syncs marked clean. Returns the bytes that reverted. */
+  maybeEvict(): readonly FileRanges[];
+  /** Flips a bit in a data file that matches the pattern; null if there is none. */
+  flipBit(pattern: string): unknown;
+  /** Damages a data file that matches the pattern; null if there is none. */
+  corrupt(how: Corruption, pattern: string): Damage | null;
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Coverage } from '../../core/coverage/coverage.ts';
 import type { ClockCorrection } from '../../core/faults/clock.ts';
+import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { HappeningListener } from '../../core/world/happening.ts';
 import type { RandomStream } from '../../core/world/random.ts';
@@ -17,6 +18,8 @@ export interface SimulationOptions {
   readonly steady?: boolean;
   /** Default: the newest. */
   readonly semantics?: Semantics | undefined;
+  /** The file system of all disks. Default: ext4 for actors, while other machines draw their own. */
+  readonly fileSystem?: FileSystemKind | undefined;
   /** Receives the features of `nodes` and of system calls, by which a search finds new behaviour. */
   readonly coverage?: Coverage | undefined;
   /** Called with everything that happens, at that moment. */

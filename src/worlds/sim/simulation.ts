@@ -1,5 +1,6 @@
 import { endOfProcess } from '../../core/errors/process-end.ts';
 import { type ClockCorrection, correctClock, driftClock, trueClock } from '../../core/faults/clock.ts';
+import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { Link, NodeId } from '../../core/faults/fault.ts';
 import { noteValues } from '../../core/faults/lie.ts';
 import { release } from '../../core/faults/link.ts';
@@ -66,6 +67,7 @@ export class Simulation {
   readonly indexOf: ReadonlyMap<NodeId, number>;
   readonly random: RandomStream;
   readonly semantics: Semantics;
+  readonly fileSystem: FileSystemKind | undefined;
   readonly network: Network;
   readonly clientLinks: Chance;
   /** Random numbers for the lies of Byzantine nodes. */
@@ -85,6 +87,7 @@ export class Simulation {
     this.options = options;
     this.random = random;
     this.semantics = options.semantics ?? NEWEST;
+    this.fileSystem = options.fileSystem;
     for (const { at } of random.branch?.moments ?? []) this.branches.add(at, () => random.branch!.reach());
     this.nodeIds = nodes;
     this.indexOf = new Map(nodes.map((id, i) => [id, i]));
@@ -94,9 +97,10 @@ export class Simulation {
     this.clientLinks = chance(this.random.fork('client-links'), 2 * nodes.length);
     this.clientCuts = new ClientCuts(this.indexOf);
     this.liars = this.random.fork('liars');
+    const disks = { fileSystem: this.fileSystem, isForgiving: this.semantics.forgivingDisk };
     this.nodes = nodes.map((id, i) => {
       const random = this.random.fork(`disk/${id}`);
-      return new SimNode(id, i, trueClock(EPOCH), new SimDisk(random, chance(random, 1)));
+      return new SimNode(id, i, trueClock(EPOCH), new SimDisk(random, chance(random, 1), disks));
     });
     this.machines = new Map(this.nodes.map((node) => [node.id, new ActorRunner(this, node)]));
     this.coverage = options.coverage ? new SimCoverage(options.coverage, this.nodes) : null;
@@ -295,7 +299,7 @@ export class Simulation {
   }
 
   private synced(node: SimNode, end: SyncEnd): void {
-    if (!end.diskDone && !node.disk.finishSync(end.sync)) return;
+    if (!end.diskDone && !node.disk.finishSync(end.sync, end.process.alive && !node.paused)) return;
     end.diskDone = true;
     const { process, sync } = end;
     if (!process.alive) return;

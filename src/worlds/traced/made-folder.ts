@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
 import { MINUTE } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
+import { NEWEST } from '../../core/world/semantics.ts';
 import { BEGINNING } from '../node/machine/host.ts';
 import { lanIn } from '../node/machine/lan-in.ts';
 import { keptFolder, OWN_CACHE } from '../servers/kept-folder.ts';
@@ -57,7 +58,8 @@ export function machineAlone(
   folder: string,
   { root, date = BEGINNING, name = 'alone', neighbours = [name] }: AloneOptions = {},
 ): { readonly machine: VirtualKernel; readonly sim: Simulation; readonly lan: Lan } {
-  const sim = new Simulation({ random: randomOf(1) });
+  // Runs of all versions share the directory, so its content must not depend on the stops that the disk model adds.
+  const sim = new Simulation({ random: randomOf(1), semantics: { ...NEWEST, forgivingDisk: true } });
   const lan = lanIn(sim);
   const networks = new Map(neighbours.map((one) => [one, lan.join(one, sim.join(one))]));
   const machine = new VirtualKernel(sim, {

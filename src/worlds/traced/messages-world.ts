@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { StartError, UnsupportedStartError } from '../../core/errors/start-error.ts';
+import type { FileSystemKind } from '../../core/faults/durability.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import { isNetworkFault } from '../../core/faults/other-links.ts';
 import { isCarriedOut, refuseForeign } from '../../core/faults/worlds.ts';
@@ -31,6 +32,7 @@ export interface MessagesOptions {
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
   readonly semantics: Semantics;
+  readonly fileSystem?: FileSystemKind | undefined;
   /** Whether delay and loss of a message depend on its link and time alone, and not on earlier messages. */
   readonly steady?: boolean | undefined;
   readonly scheduling?: Scheduling;
@@ -45,11 +47,11 @@ const LOOK_EVERY = 10 * MILLISECOND;
 
 /** Programs in any language that talk over stdin and stdout, in virtual time: everything in a run follows from its seed. */
 export function virtualMessagesWorld(options: MessagesOptions): World {
-  const { deployment, random, semantics, steady = false, onHappening } = options;
+  const { deployment, random, semantics, fileSystem, steady = false, onHappening } = options;
   const folder = newRunFolder();
   ignoreStops();
   const leaveCore = stayOnCore();
-  const sim = new Simulation({ random, steady, semantics, ...(onHappening && { onHappening }) });
+  const sim = new Simulation({ random, steady, semantics, fileSystem, ...(onHappening && { onHappening }) });
   haltIn({ sim }, options.halt);
   const sites = options.nodes.map((id, i): NodeSite => {
     return { id, number: i + 1, address: '127.0.0.1', data: '/node/data', home: '/node/home' };

@@ -2,8 +2,6 @@ import { mkdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { outside } from '../../core/determinism/thread-state.ts';
 import type { ClockState } from '../../core/faults/clock.ts';
-import type { DiskPolicy } from '../../core/faults/disk.ts';
-import type { UnsyncedFate } from '../../core/faults/fault.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { Host, HostListener, Running } from '../node/machine/host.ts';
 import type { ProgramToRun } from '../node/process/program.ts';
@@ -11,6 +9,7 @@ import { unexpectedExit } from '../servers/unexpected-exit.ts';
 import type { Machine, MachineDisk } from '../sim/machine.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import { AskedInput } from './descriptors/asked-input.ts';
+import { allDisks } from './disk/all-disks.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
 import { INIT } from './kernel/files/process-files.ts';
 import type { Job } from './kernel/job.ts';
@@ -106,6 +105,7 @@ export class TracedHost implements Machine {
       name,
       network,
       random: random.fork('traced'),
+      host: host.files,
       ...own,
       ...(!separateKernels && {
         pace: paceOf(own.root, sim),
@@ -140,6 +140,7 @@ export class TracedHost implements Machine {
     const added = new VirtualKernel(sim, {
       ...own,
       name: host.name,
+      host: host.files,
       root,
       folder: `${own.folder}-${machines.length}`,
       network: host.network.shared(),
@@ -339,31 +340,4 @@ export class TracedHost implements Machine {
 
 function paceOf(root: MachineRoot | undefined, { semantics }: Simulation): Pace {
   return root === undefined || semantics.legacyCompose ? PACE : CONTAINER_PACE;
-}
-
-/** The disk of a machine whose traced programs have one for each of their containers, and whose simulated processes have another, or see the first. */
-function allDisks(programs: () => readonly MachineDisk[], functions: MachineDisk): MachineDisk {
-  return {
-    get policy() {
-      return programs()[0]!.policy;
-    },
-    set policy(policy: DiskPolicy) {
-      for (const disk of [...programs(), functions]) disk.policy = policy;
-    },
-    get syncs() {
-      return programs().reduce((sum, { syncs }) => sum + syncs, 0);
-    },
-    losePower(fate: UnsyncedFate) {
-      functions.losePower(fate);
-      const lost = programs().map((disk) => disk.losePower(fate));
-      return lost.length === 1 ? lost[0] : lost;
-    },
-    flipBit(name) {
-      for (const disk of programs()) {
-        const flipped = disk.flipBit(name);
-        if (flipped !== null) return flipped;
-      }
-      return null;
-    },
-  };
 }

@@ -50,6 +50,7 @@ export class TracedServers implements NodeServers {
       random,
       date,
       restart,
+      dataDirectory: site.data,
       ...own,
       ...reportOddities(sim, site.id),
       onKill: () => {

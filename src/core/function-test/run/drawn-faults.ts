@@ -23,6 +23,7 @@ import { didYouMean } from '../../text/did-you-mean.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { own } from '../../world/own.ts';
 import type { RandomStream } from '../../world/random.ts';
+import type { Semantics } from '../../world/semantics.ts';
 import type { SystemModel } from '../../world/system-model.ts';
 import { isSimulated, type World } from '../../world/world.ts';
 import type { AimedNemesis } from '../tools/backend.ts';
@@ -37,6 +38,7 @@ const MODEL: SystemModel = { network: 'fair-loss', nodes: 'crash-recovery', timi
 export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
   readonly world: World;
   readonly random: RandomStream;
+  readonly semantics: Semantics;
   readonly lasts: Nanos;
   /** Faults that are injected in place of those that the nemeses would draw, as far as they fall into this time. */
   readonly script?: Script | undefined;
@@ -134,5 +136,6 @@ function generatorOf([text, hosts]: AimedNemesis, options: FaultsOptions, random
     random,
     model: MODEL,
     parameters: given,
+    semantics: options.semantics,
   });
 }

@@ -1,4 +1,4 @@
-import type { Fault, Link, NodeId } from '../../faults/fault.ts';
+import type { Fault, Link, NodeId, UnsyncedFate } from '../../faults/fault.ts';
 import { grudgeOf } from '../../faults/grudge.ts';
 import { didYouMean } from '../../text/did-you-mean.ts';
 import type { Backend, Done } from '../tools/backend.ts';
@@ -8,6 +8,7 @@ import type { Hosts } from './hosts.ts';
 export function faultsByHand(
   hosts: Pick<Hosts, 'names' | 'isUsed'>,
   inject: (fault: Fault, done: Done) => void,
+  defaultFate: UnsyncedFate,
 ): Pick<Backend, 'mistakeIn' | 'kill' | 'pause' | 'resume' | 'losePower' | 'cut' | 'heal' | 'reset'> {
   const links = (host: NodeId, other?: NodeId, way?: 'in' | 'out') => linksOf(hosts.names, host, other, way);
   return {
@@ -20,7 +21,8 @@ export function faultsByHand(
     kill: (node, done) => inject({ kind: 'process/kill', node }, done),
     pause: (node, done) => inject({ kind: 'process/pause', node }, done),
     resume: (node, done) => inject({ kind: 'process/resume', node }, done),
-    losePower: (node, fate, done) => inject({ kind: 'disk/lose-unsynced', node, fate }, done),
+    losePower: (node, fate, done) =>
+      inject({ kind: 'disk/lose-unsynced', node, fate: fate ?? defaultFate }, done),
     cut: (host, other, way, done) =>
       inject({ kind: 'network/cut', grudge: grudgeOf(links(host, other, way)), mode: 'drop' }, done),
     heal: (host, other, done) =>

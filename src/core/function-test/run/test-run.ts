@@ -233,6 +233,7 @@ export class TestRun {
       recording: this.recording,
       ledger: this.ledger,
       semantics: semanticsOf({ ...this.task, written: true }),
+      seed: this.task.seed,
       folder: dirname(this.task.file),
       random: drawsFrom(this.random.fork('test')),
       inject: (fault, done) => this.inject(fault, caller, done),
@@ -289,6 +290,7 @@ export class TestRun {
     playFaults(nemeses, {
       world,
       random: own,
+      semantics: semanticsOf({ ...task, written: true }),
       steerer: steererOf(task, world, this.coverage, own),
       lasts: plan.lasts,
       stop,

@@ -3,6 +3,7 @@ import { explained } from '../../../../checkers/any-run/explained.ts';
 import type { Fault, NodeId } from '../../faults/fault.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
+import type { Seed } from '../../world/random.ts';
 import type { Semantics } from '../../world/semantics.ts';
 import type { Backend, Done } from '../tools/backend.ts';
 import { faultsByHand } from './faults-by-hand.ts';
@@ -15,6 +16,7 @@ export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'pla
   readonly recording: Recording;
   readonly ledger: Ledger;
   readonly semantics: Semantics;
+  readonly seed: Seed;
   /** The folder in which programs are looked for. */
   readonly folder: string;
   /** Injects a fault, and records it. */
@@ -23,6 +25,11 @@ export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'pla
 
 /** In place of the number of an operation: none was recorded, since its process was killed before. */
 const NOT_RECORDED = 0;
+
+/** Seeds alternate, so that a test with a single seed loses everything and a test with two sees a subset too. */
+function defaultFate({ semantics, seed }: BackendOptions): 'lost' | 'subset' {
+  return semantics.forgivingDisk || Number(seed) % 2 === 1 ? 'lost' : 'subset';
+}
 
 /** Performs what one process of a test asks for by the functions of `momus/test`. */
 export function createBackend(caller: Caller, options: BackendOptions): Backend {
@@ -91,7 +98,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       inject({ kind: 'process/kill', node }, ifDone(start));
     },
     ready: (host, done) => hosts.stillReady(host, caller.entering(done)),
-    ...faultsByHand(hosts, inject),
+    ...faultsByHand(hosts, inject, defaultFate(options)),
     faults: (nemeses, ms, done) => options.faults(nemeses, ms, caller.entering(done)),
     begin: (asked) =>
       caller.isAlive() ? recording.begin(where() ?? caller.program, here(), asked) : NOT_RECORDED,

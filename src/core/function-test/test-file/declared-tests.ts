@@ -1,3 +1,4 @@
+import { FILE_SYSTEMS } from '../../faults/durability.ts';
 import { chosenWorld } from '../../spec/auto-world.ts';
 import type { Counts, DeclaredTest, FileSystemName, Mark, TestWorld } from '../../world/function-tests.ts';
 import type { Seed } from '../../world/random.ts';
@@ -156,8 +157,8 @@ function readOptions(
 ): Omit<DeclaredTest, 'name' | 'seeds' | 'mark'> {
   // Throws where there is no such zone.
   if (timeZone !== undefined) Intl.DateTimeFormat('en', { timeZone });
-  if (fileSystem !== undefined && !['ext4', 'xfs', 'posix'].includes(fileSystem))
-    throw new TypeError(`test "${name}": fileSystem is ext4, xfs or posix; got ${fileSystem}`);
+  if (fileSystem !== undefined && !FILE_SYSTEMS.includes(fileSystem))
+    throw new TypeError(`test "${name}": fileSystem is ext4, xfs, btrfs or posix; got ${fileSystem}`);
   const begins = date === undefined ? undefined : new Date(date).getTime();
   if (Number.isNaN(begins)) throw new TypeError(`test "${name}": "${date}" is no date`);
   for (const [parameter, value] of Object.entries(parameters ?? {}))

@@ -85,7 +85,8 @@ export interface Backend {
   ready(host: string, done: Done): void;
   pause(host: string, done: Done): void;
   resume(host: string, done: Done): void;
-  losePower(host: string, fate: UnsyncedFate, done: Done): void;
+  /** A `fate` of null depends on the seed. */
+  losePower(host: string, fate: UnsyncedFate | null, done: Done): void;
   cut(host: string, other: string | undefined, way: 'in' | 'out' | undefined, done: Done): void;
   heal(host: string | undefined, other: string | undefined, done: Done): void;
   reset(host: string, other: string | undefined, done: Done): void;

@@ -274,7 +274,7 @@ function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => 
       mustRun();
       return promised((done) => backend.resume(name, done));
     },
-    losePower(fate: UnsyncedFate = 'lost') {
+    losePower(fate: UnsyncedFate | null = null) {
       mustRun();
       return promised((done) => backend.losePower(name, fate, done));
     },

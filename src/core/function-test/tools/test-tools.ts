@@ -245,7 +245,7 @@ export interface TestHost {
   resume(): Promise<void>;
   /**
    * Simulates a power failure: programs are killed, and unsynced writes are lost in whole or in part, as
-   * `fate` selects. Call `restart` to boot the host again.
+   * `fate` selects. The default is `lost` for odd seeds and `subset` for the others. Call `restart` to boot the host again.
    */
   losePower(fate?: UnsyncedFate): Promise<void>;
 }

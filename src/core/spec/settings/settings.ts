@@ -279,6 +279,16 @@ export const SETTINGS = {
     help: 'running world: the host of a node, such as ssh://root@db1.test; may be repeated',
     repeated: true,
   },
+  /** The model that decides what a power loss or a failed fsync may lose. */
+  fileSystem: {
+    type: ({ oneOf }) => oneOf(['auto', 'ext4', 'xfs', 'btrfs', 'posix']),
+    default: 'auto',
+    inCampaigns: true,
+    inFunctions: true,
+    flag: '--file-system <name>',
+    help: 'the file system that disk faults model: ext4, xfs, btrfs or posix',
+    usually: 'ext4 or xfs, by seed',
+  },
   /** Where threads of traced programs are switched away: at their system calls alone, or between two instructions, too. */
   switches: {
     type: ({ oneOf }) => oneOf(['calls', 'instructions']),

@@ -99,6 +99,7 @@ export class VirtualHosts implements Hosts {
       random: random.fork('world'),
       steady: script?.steady ?? false,
       semantics: semanticsOf({ ...task, written: true }),
+      fileSystem: task.fileSystem,
       coverage,
       ...(onHappening && { onHappening }),
     });
@@ -138,7 +139,6 @@ export class VirtualHosts implements Hosts {
       name,
       network: this.lan.join(name, sim.join(name)),
       random: sim.random.fork(`machine/${name}`),
-      fileSystem: this.run.task.fileSystem,
       date,
       folders,
       listener,

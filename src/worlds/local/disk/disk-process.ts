@@ -6,7 +6,7 @@ import { removeTree } from '../../../core/runtime/remove.ts';
 import type { DiskCommand, DiskSetup, DiskTrouble, FromDisk, ToDisk } from './messages.ts';
 import { Session } from './session.ts';
 
-const { backing, mountPoint, source, seed }: DiskSetup = JSON.parse(process.argv[2]!);
+const { backing, mountPoint, source, seed, fileSystem }: DiskSetup = JSON.parse(process.argv[2]!);
 /** How long it may take to end, ms. */
 const LAST_WAIT = 5_000;
 
@@ -22,7 +22,7 @@ process.on('SIGTERM', () => {});
 
 removeTree(objects);
 mkdirSync(objects, { recursive: true });
-const session = new Session(mountPoint, source, { backing, objects, seed });
+const session = new Session(mountPoint, source, { backing, objects, seed, fileSystem });
 const mounted = session.mount();
 process.once('disconnect', () => {
   // A mount that is only half made can't be ended.
@@ -60,8 +60,8 @@ async function perform(command: DiskCommand) {
       return null;
     case 'lose-power':
       return await session.losePower(command.fate);
-    case 'flip-bit':
-      return await session.flipBit(command.file);
+    case 'corrupt':
+      return await session.corrupt(command.how, command.file);
     case 'sync':
       await session.sync();
       return null;

@@ -1,19 +1,13 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { UnsyncedFate } from '../../../core/faults/fault.ts';
+import type { FileSystemKind } from '../../../core/faults/durability.ts';
+import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
+import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import { RUN_MARK, runMark } from '../run-mark.ts';
 import { within } from '../within.ts';
 import { mountedDisks, removeDisk, sourceOf } from './leftovers.ts';
-import type {
-  DiskAnswers,
-  DiskCommand,
-  DiskSetup,
-  DiskTrouble,
-  FlippedBit,
-  FromDisk,
-  ToDisk,
-} from './messages.ts';
+import type { DiskAnswers, DiskCommand, DiskSetup, DiskTrouble, FromDisk, ToDisk } from './messages.ts';
 import type { DiskPowerLoss } from './volatile-disk.ts';
 
 export interface DiskOptions {
@@ -26,6 +20,8 @@ export interface DiskOptions {
   readonly backing: string;
   /** From which errors, losses and flipped bits are drawn. */
   readonly seed: string;
+  /** Default: ext4. */
+  readonly fileSystem?: FileSystemKind | undefined;
 }
 
 const PROGRAM = new URL('./disk-process.js', import.meta.url);
@@ -59,10 +55,10 @@ export class NodeDisk {
   }
 
   /** Starts its process and mounts it. Throws an `Error` that says why it can't be (see `diskSupport`). */
-  static async mount({ run, node, mountPoint, backing, seed }: DiskOptions): Promise<NodeDisk> {
+  static async mount({ run, node, mountPoint, backing, seed, fileSystem }: DiskOptions): Promise<NodeDisk> {
     mkdirSync(mountPoint, { recursive: true });
     mkdirSync(backing, { recursive: true, mode: 0o700 });
-    const setup: DiskSetup = { mountPoint, backing, seed, source: sourceOf(run, node) };
+    const setup: DiskSetup = { mountPoint, backing, seed, fileSystem, source: sourceOf(run, node) };
     const child = fork(fileURLToPath(PROGRAM), [JSON.stringify(setup)], {
       execArgv: [],
       serialization: 'json',
@@ -103,9 +99,9 @@ export class NodeDisk {
     return this.ask('lose-power', { do: 'lose-power', fate });
   }
 
-  /** Flips a bit of synced bytes in some file whose path on the disk contains `file`; null when there is none. */
-  flipBit(file: string): Promise<FlippedBit | null> {
-    return this.ask('flip-bit', { do: 'flip-bit', file });
+  /** Damages a file whose path on the disk matches `file`; null if there is none. */
+  corrupt(how: Corruption | 'bit-flip', file: string): Promise<Damage | null> {
+    return this.ask('corrupt', { do: 'corrupt', how, file });
   }
 
   /** Makes all that was written so far safe from power losses. */

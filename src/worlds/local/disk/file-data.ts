@@ -86,6 +86,11 @@ export class FileData implements FileBytes {
     if (this.written) removeFile(this.path);
   }
 
+  /** A descriptor from which the file can be read. */
+  descriptor(): number {
+    return this.fd ?? this.reader ?? this.open();
+  }
+
   private setSize(size: number): void {
     // A file of which only this one knows may be shorter, never longer, or old bytes would come back when it grows.
     if (this.isShared || (size < this.size && this.written)) ftruncateSync(this.open(), size);

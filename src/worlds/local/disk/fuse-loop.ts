@@ -22,22 +22,22 @@ import type { FromLoop, LoopSetup, ToLoop } from './loop-messages.ts';
 import { HANDLERS, type Service, SILENT, type SyncRequest, syncAsked } from './requests.ts';
 import { VolatileDisk } from './volatile-disk.ts';
 
-const { backing, objects, seed }: LoopSetup = workerData;
+const { backing, objects, seed, fileSystem }: LoopSetup = workerData;
 const port = parentPort!;
-const disk = new VolatileDisk(objects, randomOf(seed));
+const disk = new VolatileDisk(objects, randomOf(seed), fileSystem);
 const service: Service = { disk, backing, listings: new Map(), nextHandle: 1 };
 const requestBuffer = Buffer.alloc(REQUEST_BYTES);
 const out = Buffer.alloc(OUT_HEADER + MAX_WRITE);
 
-interface SlowSync {
+interface SlowSync extends SyncRequest {
   readonly unique: bigint;
-  readonly inode: Inode;
-  readonly dataOnly: boolean;
   /** Number of the latest change when it began: it makes those up to this one safe. */
   readonly began: number;
 }
 
 const slowSyncs = new Map<number, SlowSync>();
+/** The latest failed sync of each file. Linux reports it once to every handle that was open then. */
+const syncErrors = new WeakMap<Inode, { readonly openedBefore: number; readonly told: Set<number> }>();
 let slow = 0;
 let syncs = 0;
 let fd = -1;
@@ -61,12 +61,13 @@ function perform(message: ToLoop): void {
       slow = message.slow;
       post({ did: 'change' });
       break;
-    case 'flip-bit': {
-      const flipped = disk.flipBit(message.file);
-      post({
-        did: 'flip-bit',
-        flipped: flipped && { file: flipped.file, at: flipped.at, node: flipped.inode.id },
-      });
+    case 'corrupt': {
+      const hit = disk.corrupt(message.how, message.file);
+      const damaged = hit && {
+        damage: { file: hit.file, at: hit.at, ranges: hit.ranges },
+        node: hit.inode.id,
+      };
+      post({ did: 'corrupt', damaged });
       break;
     }
     case 'sync':
@@ -124,8 +125,8 @@ function answer(request: Request): void {
 }
 
 /** A sync makes safe what was there when it began, once it is over. */
-function beginSync(unique: bigint, { inode, dataOnly }: SyncRequest): void {
-  const sync: SlowSync = { unique, inode, dataOnly, began: disk.now };
+function beginSync(unique: bigint, request: SyncRequest): void {
+  const sync: SlowSync = { ...request, unique, began: disk.now };
   if (slow === 0) finishSync(sync);
   else {
     slowSyncs.set(++syncs, sync);
@@ -133,12 +134,15 @@ function beginSync(unique: bigint, { inode, dataOnly }: SyncRequest): void {
   }
 }
 
-function finishSync({ unique, inode, dataOnly, began }: SlowSync): void {
-  if (disk.fails()) send(encodeError(unique, 'EIO'));
-  else {
-    disk.sync(inode, began, dataOnly);
-    send(encodeHeader(out, unique, 0));
-  }
+function finishSync({ unique, inode, handle, dataOnly, began }: SlowSync): void {
+  if (disk.fails()) {
+    disk.failSync(inode, began);
+    syncErrors.set(inode, { openedBefore: service.nextHandle, told: new Set() });
+  } else disk.sync(inode, began, dataOnly);
+  const error = syncErrors.get(inode);
+  const isNew = error !== undefined && handle < error.openedBefore && !error.told.has(handle);
+  if (isNew) error.told.add(handle);
+  send(isNew ? encodeError(unique, 'EIO') : encodeHeader(out, unique, 0));
 }
 
 function send(bytes: Buffer): void {

@@ -1,4 +1,6 @@
-import type { UnsyncedFate } from '../../../core/faults/fault.ts';
+import type { FileSystemKind } from '../../../core/faults/durability.ts';
+import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
+import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import type { DiskFaults, DiskPowerLoss } from './volatile-disk.ts';
 
 /** Start data of the thread that answers the kernel. */
@@ -6,6 +8,7 @@ export interface LoopSetup {
   readonly backing: string;
   readonly objects: string;
   readonly seed: string;
+  readonly fileSystem?: FileSystemKind | undefined;
 }
 
 /**
@@ -19,7 +22,7 @@ export type ToLoop =
   | { readonly do: 'lose-power'; readonly fate: UnsyncedFate }
   /** `slow`: how much longer a sync takes from now on, ns. */
   | { readonly do: 'change'; readonly faults: DiskFaults; readonly slow: number }
-  | { readonly do: 'flip-bit'; readonly file: string }
+  | { readonly do: 'corrupt'; readonly how: Corruption | 'bit-flip'; readonly file: string }
   /** All that was written so far is safe. */
   | { readonly do: 'sync' }
   /** A slow sync is over. */
@@ -29,8 +32,8 @@ export type ToLoop =
 export type FromLoop =
   | { readonly did: 'change' }
   | {
-      readonly did: 'flip-bit';
-      readonly flipped: { readonly file: string; readonly at: number; readonly node: number } | null;
+      readonly did: 'corrupt';
+      readonly damaged: { readonly damage: Damage; readonly node: number } | null;
     }
   | { readonly did: 'sync' }
   | { readonly did: 'lose-power'; readonly loss: DiskPowerLoss }

@@ -1,4 +1,6 @@
-import type { UnsyncedFate } from '../../../core/faults/fault.ts';
+import type { FileSystemKind } from '../../../core/faults/durability.ts';
+import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
+import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import type { DiskPowerLoss } from './volatile-disk.ts';
 
 /** Start data of a disk's process, as JSON in its first argument. */
@@ -9,6 +11,7 @@ export interface DiskSetup {
   readonly backing: string;
   /** Of the named random stream from which errors, losses and flips are drawn. */
   readonly seed: string;
+  readonly fileSystem?: FileSystemKind | undefined;
 }
 
 /** Faults of a disk that last until they are healed. */
@@ -25,21 +28,15 @@ export interface DiskTrouble {
 export type DiskCommand =
   | { readonly do: 'change'; readonly trouble: Partial<DiskTrouble> }
   | { readonly do: 'lose-power'; readonly fate: UnsyncedFate }
-  | { readonly do: 'flip-bit'; readonly file: string }
+  | { readonly do: 'corrupt'; readonly how: Corruption | 'bit-flip'; readonly file: string }
   | { readonly do: 'sync' }
   | { readonly do: 'unmount' };
-
-/** A flipped bit: in which file of the disk, and at which byte. */
-export interface FlippedBit {
-  readonly file: string;
-  readonly at: number;
-}
 
 /** Answers to the commands. */
 export interface DiskAnswers {
   change: null;
   'lose-power': DiskPowerLoss;
-  'flip-bit': FlippedBit | null;
+  corrupt: Damage | null;
   sync: null;
   unmount: null;
 }

@@ -85,7 +85,7 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     const inode = create(service, request, name!, mode);
     inode.data!.handles++;
     const length = answerEntry(inode, out, at);
-    return length + putOpen(out, at + length, 0);
+    return length + putOpen(out, at + length, service.nextHandle++);
   },
   [OPCODE.FUSE_UNLINK]({ disk }, { node, body }) {
     const [name] = strings(body, 0);
@@ -119,10 +119,10 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     disk.rename([{ kind: 'add', directory: parent, name: name!, inode }]);
     return answerEntry(inode, out, at);
   },
-  [OPCODE.FUSE_OPEN]({ disk }, { node }, out, at) {
-    const { data } = known(disk, node);
+  [OPCODE.FUSE_OPEN](service, { node }, out, at) {
+    const { data } = known(service.disk, node);
     if (data !== null) data.handles++;
-    return putOpen(out, at, 0);
+    return putOpen(out, at, service.nextHandle++);
   },
   [OPCODE.FUSE_RELEASE]({ disk }, { node }) {
     const inode = disk.inodes.get(node);
@@ -133,6 +133,7 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     return 0;
   },
   [OPCODE.FUSE_READ]({ disk }, { node, body }, out, at) {
+    disk.requireReadable(file(disk, node), u64(body, 8), body.readUInt32LE(16));
     return file(disk, node).data!.read(out, at, body.readUInt32LE(16), u64(body, 8));
   },
   [OPCODE.FUSE_WRITE]({ disk }, { node, body }, out, at) {
@@ -171,6 +172,7 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
 
 /** An fsync of a file or directory; `dataOnly`: an fdatasync. */
 export interface SyncRequest {
+  readonly handle: number;
   readonly inode: Inode;
   readonly dataOnly: boolean;
 }
@@ -178,7 +180,11 @@ export interface SyncRequest {
 /** The sync that a request asks for; null for other requests. */
 export function syncAsked(disk: VolatileDisk, { opcode, node, body }: Request): SyncRequest | null {
   if (opcode !== OPCODE.FUSE_FSYNC && opcode !== OPCODE.FUSE_FSYNCDIR) return null;
-  return { inode: known(disk, node), dataOnly: (body.readUInt32LE(8) & FUSE_FSYNC_FDATASYNC) !== 0 };
+  return {
+    inode: known(disk, node),
+    handle: u64(body, 0),
+    dataOnly: (body.readUInt32LE(8) & FUSE_FSYNC_FDATASYNC) !== 0,
+  };
 }
 
 const FUSE_FSYNC_FDATASYNC = 1;

@@ -1,12 +1,13 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, statfs, write } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import type { UnsyncedFate } from '../../../core/faults/fault.ts';
+import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
+import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import { stretched } from '../../../core/watchdog/deadline.ts';
 import { encodeInvalidation } from './fuse.ts';
 import { MOUNT_WITHIN } from './leftovers.ts';
 import type { FromLoop, LoopSetup, ToLoop } from './loop-messages.ts';
-import type { DiskTrouble, FlippedBit } from './messages.ts';
+import type { DiskTrouble } from './messages.ts';
 import type { DiskPowerLoss } from './volatile-disk.ts';
 
 const LOOP = new URL('./fuse-loop.js', import.meta.url);
@@ -71,13 +72,13 @@ export class Session {
     return loss;
   }
 
-  async flipBit(file: string): Promise<FlippedBit | null> {
-    const { flipped } = await this.askServing('flip-bit', { do: 'flip-bit', file });
-    if (flipped === null) return null;
+  async corrupt(how: Corruption | 'bit-flip', file: string): Promise<Damage | null> {
+    const { damaged } = await this.askServing('corrupt', { do: 'corrupt', how, file });
+    if (damaged === null) return null;
     // What the kernel has of the file is not true any more. In a thread of its own: the kernel may first wait for a page
     // that the loop has still to deliver. It fails when nothing is cached.
-    await new Promise<void>((resolve) => write(this.fd, encodeInvalidation(flipped.node), () => resolve()));
-    return { file: flipped.file, at: flipped.at };
+    await new Promise<void>((resolve) => write(this.fd, encodeInvalidation(damaged.node), () => resolve()));
+    return damaged.damage;
   }
 
   async sync(): Promise<void> {

@@ -1,9 +1,12 @@
 import { join } from 'node:path';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
-import { JOURNAL_ON_SYNC } from '../../../core/faults/durability.ts';
-import type { UnsyncedFate } from '../../../core/faults/fault.ts';
-import { type DataChange, flipBitOf, resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
-import { type PowerLoss, type Stamp, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
+import { DURABILITY, type FileSystemKind } from '../../../core/faults/durability.ts';
+import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
+import { type DataChange, resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
+import { type Damage, matchesFile } from '../../../core/faults/storage/corruption.ts';
+import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
+import type { NameChange } from '../../../core/faults/storage/journal.ts';
+import { type PowerLoss, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import { FileData } from './file-data.ts';
 import { FileSystemError } from './fuse.ts';
@@ -40,12 +43,22 @@ export class VolatileDisk {
   readonly inodes = new Map<number, Inode>();
   private readonly random: RandomStream;
   private readonly objects: string;
-  private readonly unsynced = new UnsyncedChanges<Inode>(JOURNAL_ON_SYNC);
+  private readonly unsynced: UnsyncedChanges<Inode>;
+  /** The path that each file or directory got last. */
+  private readonly names = new WeakMap<Inode, { readonly directory: Inode; readonly name: string }>();
   private changesBefore = 0;
   private nextId = 1;
 
   /** `objects`: an empty directory in which the bytes of files are kept. */
-  constructor(objects: string, random: RandomStream) {
+  constructor(objects: string, random: RandomStream, fileSystem: FileSystemKind = 'ext4') {
+    // The real kernel keeps its cached pages after a failed sync, so old data reappears only after a power loss.
+    const rules = {
+      ...DURABILITY[fileSystem],
+      journalEvery: Infinity,
+      dataAfter: Infinity,
+      revertsOnError: false,
+    };
+    this.unsynced = new UnsyncedChanges({ rules, nameOf: (inode) => this.pathOf(inode) });
     this.objects = objects;
     this.random = random;
     this.root = this.newInode(S_IFDIR | 0o755, 0, 0);
@@ -88,9 +101,19 @@ export class VolatileDisk {
   rename(changes: readonly EntryChange[]): void {
     const stamp = this.unsynced.stamp();
     for (const change of changes) {
-      const { kind, directory, inode } = change;
+      const { kind, directory, name, inode } = change;
       setEntry(change, kind === 'add');
-      this.addName(stamp, directory, inode, () => setEntry(change, kind !== 'add'));
+      if (kind === 'add') this.names.set(inode, { directory, name });
+      this.addName(stamp, inode, {
+        folder: directory,
+        name,
+        movedFolder: isDirectory(inode) ? inode : null,
+        path: () => join(this.pathOf(directory), name),
+        undo: () => {
+          setEntry(change, kind !== 'add');
+          if (kind !== 'add') this.names.set(inode, { directory, name });
+        },
+      });
       directory.mtime = directory.ctime = inode.ctime = timeNow();
     }
     for (const { inode } of changes) this.forgetUnreachable(inode);
@@ -99,7 +122,7 @@ export class VolatileDisk {
   setAttributes(inode: Inode, change: Partial<Owned>): void {
     const { mode, uid, gid, atime, mtime } = inode;
     const undo = () => Object.assign(inode, { mode, uid, gid, atime, mtime });
-    this.addName(this.unsynced.stamp(), null, inode, undo);
+    this.addName(this.unsynced.stamp(), inode, { folder: null, undo });
     Object.assign(inode, change, { ctime: timeNow() });
   }
 
@@ -124,7 +147,17 @@ export class VolatileDisk {
 
   /** A sync of a file or directory that began at `upTo` is over. */
   sync(inode: Inode, upTo: number, dataOnly: boolean): void {
-    this.unsynced.sync(inode, upTo, dataOnly);
+    this.unsynced.sync(inode, { upTo, dataOnly });
+  }
+
+  /** Such a sync has failed, and drops the data. */
+  failSync(inode: Inode, upTo: number): void {
+    this.unsynced.failSync(inode, { upTo, dataOnly: false }, this.random);
+  }
+
+  /** Throws a `FileSystemError` if one of these bytes is in a bad block. */
+  requireReadable(inode: Inode, at: number, length: number): void {
+    if (this.unsynced.firstUnreadable(inode, at, length) !== null) throw new FileSystemError('EIO');
   }
 
   /** Makes all changes so far safe, which were the set-up of the run, and no longer counts them. */
@@ -147,16 +180,13 @@ export class VolatileDisk {
     return { ...loss, changes };
   }
 
-  /** Flips a bit of safe bytes in some file whose path contains `name`; null when none is found. */
-  flipBit(name: string): { readonly file: string; readonly at: number; readonly inode: Inode } | null {
+  /** Damages a file that matches the pattern; null if there is none. */
+  corrupt(how: Corruption | 'bit-flip', pattern: string): (Damage & { readonly inode: Inode }) | null {
     const files = this.files()
-      .map(({ file, inode }) => ({ file, id: inode, size: inode.data!.size }))
-      .filter(({ file, size }) => file.includes(name) && size > 0);
-    const drawn = this.unsynced.drawSafeBit(files, this.random);
-    if (drawn === null) return null;
-    const { file, id: inode } = drawn.in;
-    flipBitOf(inode.data!, drawn.at, drawn.bit);
-    return { file, at: drawn.at, inode };
+      .filter(({ file }) => matchesFile(file, pattern))
+      .map(({ file, inode }) => ({ file, id: inode, open: () => inode.data! }));
+    const damage = this.unsynced.corrupt(how, files, this.random);
+    return damage && { ...damage, inode: files.find(({ file }) => file === damage.file)!.id };
   }
 
   /** Removes an inode to which no name, no kernel, no program and no unsynced change refers. */
@@ -191,14 +221,19 @@ export class VolatileDisk {
     this.unsynced.addData(this.unsynced.stamp(), inode, change);
   }
 
-  private addName(stamp: Stamp, folder: Inode | null, inode: Inode, undo: () => void): void {
+  private pathOf(inode: Inode): string {
+    const entry = this.names.get(inode);
+    return entry === undefined ? '' : join(this.pathOf(entry.directory), entry.name);
+  }
+
+  private addName(stamp: Stamp, inode: Inode, change: Omit<NameChange<Inode>, 'files'>): void {
     inode.unsynced++;
     this.unsynced.addName(stamp, {
-      folder,
+      ...change,
       files: [inode],
       undo() {
         inode.unsynced--;
-        undo();
+        change.undo();
       },
       committed: () => {
         inode.unsynced--;

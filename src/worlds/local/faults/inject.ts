@@ -66,7 +66,9 @@ export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
       return loss;
     }
     case 'disk/bit-flip':
-      return (await run.disk(fault.node).flipBit(fault.file)) ?? 'no such file';
+      return (await run.disk(fault.node).corrupt('bit-flip', fault.file)) ?? 'no such file';
+    case 'disk/corrupt':
+      return (await run.disk(fault.node).corrupt(fault.how, fault.file)) ?? 'no such file';
     case 'disk/eio':
       return run.disk(fault.node).change({ eio: fault.probability });
     case 'disk/enospc':

@@ -1,3 +1,4 @@
+import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Observation } from '../../../core/world/world.ts';
@@ -7,6 +8,7 @@ import type { StartedProgram } from './program-messages.ts';
 /** `Asked`: the test's description of a program to start. */
 export interface LinuxProviderOptions<Asked> {
   readonly random: RandomStream;
+  readonly fileSystem?: FileSystemKind | undefined;
   /** The name of the host on which this very process is. */
   readonly self: NodeId;
   /**

@@ -88,7 +88,13 @@ export class LinuxProvider<Asked> implements FaultTarget {
       onLines: () => options.onLines(),
     });
     const { random, observe, fail } = options;
-    this.testbed = new Testbed(lease, { random, observe, fail, now: () => this.now() });
+    this.testbed = new Testbed(lease, {
+      random,
+      observe,
+      fail,
+      fileSystem: options.fileSystem,
+      now: () => this.now(),
+    });
     const nodes = Array.from({ length: MAX_HOSTS }, (_, i) => slotOf(i + 1));
     this.testbed.connect(devices, { nodes, faultyClients: false, capture: false, breaks: true });
     openSocketsIn(() => this.hosts.get(options.here() ?? '')?.network, libc);

@@ -1,15 +1,8 @@
-import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
-import { DURABILITY, type FileSystemKind } from '../../../core/faults/durability.ts';
-import type { UnsyncedFate } from '../../../core/faults/fault.ts';
-import { flipBitOf, resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
-import { type PowerLoss, type Stamp, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
-import type { Nanos } from '../../../core/world/nanos.ts';
-import type { RandomStream } from '../../../core/world/random.ts';
-import { type Chance, streamOfChance } from '../../sim/chance.ts';
-import { type DiskSync, DiskSyncs } from '../../sim/disk-syncs.ts';
-import type { MachineDisk } from '../../sim/machine.ts';
+import { resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
+import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
+import { notify } from '../../../core/faults/storage/disk-event.ts';
 import { FileError } from './file-error.ts';
-import { contentOf, type FileTraceEvent, lossesOf, type SizedFile, shownPath } from './file-trace.ts';
+import { contentOf } from './file-trace.ts';
 import type { HostEntry, HostFolder } from './host-folder.ts';
 import {
   type Attributes,
@@ -26,22 +19,14 @@ import {
   SYMLINK,
 } from './inode.ts';
 import { MadeText } from './made-text.ts';
-import type { OuterFiles } from './outer-files.ts';
+import { MemoryDisk, type MemoryDiskOptions } from './memory-disk.ts';
 import { Pages } from './pages.ts';
 import { requirePermission, USER, WRITE } from './permissions.ts';
 import { Watchers } from './watchers.ts';
 
-export interface FileSystemOptions {
-  readonly random: RandomStream;
-  /** True time, ns. */
-  now(): Nanos;
+export interface FileSystemOptions extends MemoryDiskOptions {
   /** The machine's wall clock, ms since 1970: the times of files. */
   wallClock(): number;
-  readonly kind?: FileSystemKind;
-  /** Random numbers for syncs. */
-  readonly chance?: Chance;
-  /** Called with changes, syncs and losses, for the trace of the run. */
-  readonly onEvent?: ((event: FileTraceEvent) => void) | undefined;
 }
 
 /** Content of an inode, by its type. */
@@ -54,43 +39,22 @@ interface Content {
 /** Number of the folder with files that the machine makes up; those of all others are higher. */
 const SHOWN = 1;
 
-/** An fsync or fdatasync under way. */
-export interface FileSync extends DiskSync {
-  readonly inode: Inode;
-  readonly dataOnly: boolean;
-  /** Number of the last change that it makes safe: a power loss no longer takes it. */
-  readonly upTo: number;
-}
-
 /**
  * File system of a simulated machine. It outlives the processes; a power loss takes what was not synced
- * (`UnsyncedChanges`). This class has the basic changes. The system calls, which consist of them, are in `names.ts`,
+ * (`MemoryDisk`). This class has the basic changes. The system calls, which consist of them, are in `names.ts`,
  * `attributes.ts` and `open-file.ts`. Reading changes no times (`noatime`).
  */
-export class FileSystem implements MachineDisk {
-  policy: DiskPolicy = HEALTHY_DISK;
-  readonly kind: FileSystemKind;
+export class FileSystem extends MemoryDisk<FileSystemOptions> {
   readonly root: Inode;
   readonly watchers = new Watchers();
-  /** Folders of the real disk that programs see here, and the inodes at which they are mounted. */
-  readonly folders: HostFolder[] = [];
+  /** The inodes at which `folders` are mounted. */
   readonly mounts = new Set<Inode>();
   /** Directories in which programs have made, renamed or removed something. */
   readonly renamedIn = new WeakSet<Inode>();
-  private readonly options: FileSystemOptions;
-  private readonly durability;
-  private readonly unsynced: UnsyncedChanges<Inode>;
-  private readonly pending: DiskSyncs;
   private nextId = 2;
-  /** Set on a machine with traced programs, which change the same files. */
-  outer: OuterFiles | null = null;
 
   constructor(options: FileSystemOptions) {
-    this.options = options;
-    this.kind = options.kind ?? 'ext4';
-    this.durability = DURABILITY[this.kind];
-    this.unsynced = new UnsyncedChanges(this.durability, options.random.float(), () => this.policy.sabotage);
-    this.pending = new DiskSyncs(options.chance ?? streamOfChance(options.random));
+    super(options);
     this.root = this.newInode(DIRECTORY | 0o755);
     this.root.links = 1;
   }
@@ -162,11 +126,17 @@ export class FileSystem implements MachineDisk {
       const isMoved = namings.some((other) => other.inode === old);
       if (old !== null && !isMoved) this.watchers.notifyRemoved(old);
       this.watchers.notifyName(directory, name);
-      if (old !== null && inode !== null && this.durability.flushOnReplace)
+      if (old !== null && inode !== null && this.unsynced.rules.flushOnReplace)
         this.unsynced.flushWithJournal(inode, stamp.time);
     }
     const [from, to] = namings;
     if (from?.inode === null && to?.inode) this.watchers.notifyMoved(to.inode);
+    if (this.outer !== null || from === undefined) return;
+    notify(this.observers, () => {
+      const file = this.nameOf(from.directory, from.name);
+      if (to !== undefined) return { call: 'rename', file, to: this.nameOf(to.directory, to.name) };
+      return { call: from.inode === null ? 'remove' : 'create', file };
+    });
   }
 
   setAttributes(inode: Inode, change: Partial<Attributes>): void {
@@ -192,6 +162,8 @@ export class FileSystem implements MachineDisk {
     else inode.data!.write(bytes, at);
     this.touch(inode);
     this.options.onEvent?.({ what: 'disk', call: 'write', file: this.nameOf(inode), data: contentOf(bytes) });
+    if (this.outer === null)
+      notify(this.observers, () => ({ call: 'write', file: this.nameOf(inode), at, bytes }));
   }
 
   resize(inode: Inode, size: number): void {
@@ -200,97 +172,11 @@ export class FileSystem implements MachineDisk {
       const stamp = this.stamp();
       this.unsynced.addData(stamp, inode, resizeBytes(inode.data!, size));
       // The journal has that the file was emptied, but not the bytes written after that.
-      if (size === 0 && this.durability.oneJournal) this.unsynced.flushWithJournal(inode, stamp.time);
+      if (size === 0 && this.unsynced.rules.syncedNames === 'journal')
+        this.unsynced.flushWithJournal(inode, stamp.time);
+      notify(this.observers, () => ({ call: 'truncate', file: this.nameOf(inode) }));
     }
     this.touch(inode);
-  }
-
-  /** Closes a file that was emptied and written anew; some file systems then write its bytes with the journal. */
-  closeRewritten(inode: Inode): void {
-    if (this.durability.flushOnRewrite) this.unsynced.flushWithJournal(inode, this.options.now());
-  }
-
-  get syncs(): number {
-    return this.pending.count;
-  }
-
-  /** Begins a sync; the caller calls `finishSync` at its time. */
-  beginSync(inode: Inode, { dataOnly = false } = {}): FileSync {
-    const { latest: upTo } = this.outer ?? this.unsynced;
-    return { inode, dataOnly, upTo, ...this.pending.begin(this.policy, this.options.now()) };
-  }
-
-  /** Makes safe what the sync covers, unless it failed. Returns false if the power went before. */
-  finishSync(sync: FileSync): boolean {
-    if (this.pending.isLost(sync)) return false;
-    const { inode, upTo, dataOnly, fails } = sync;
-    if (!fails) (this.outer ?? this.unsynced).sync(inode, upTo, dataOnly);
-    this.options.onEvent?.({ what: 'synced', tag: this.nameOf(inode), ...(fails ? { error: 'EIO' } : {}) });
-    return true;
-  }
-
-  /** Makes all names and attributes safe, but no bytes of files. */
-  syncNames(): void {
-    this.unsynced.syncNames();
-  }
-
-  /** Makes everything safe. */
-  syncAll(): void {
-    (this.outer ?? this.unsynced).syncAll();
-  }
-
-  /** Whether a power loss would take none of a file's bytes. */
-  isSynced(inode: Inode): boolean {
-    return !this.unsynced.hasData(inode);
-  }
-
-  /** The outcome names the kind of file system, since each loses other things. */
-  losePower(fate: UnsyncedFate): PowerLoss & { readonly fileSystem: FileSystemKind } {
-    this.pending.losePower();
-    const { onEvent } = this.options;
-    const before = onEvent === undefined ? [] : this.sizedFiles();
-    const loss = this.unsynced.losePower(fate, this.options.random, this.options.now());
-    if (onEvent !== undefined) for (const lost of lossesOf(before, this.sizedFiles())) onEvent(lost);
-    return { fileSystem: this.kind, ...loss };
-  }
-
-  /** Flips a bit of synced data, but not in files that are unchanged since they were mounted, such as the programs themselves. */
-  flipBit(name: string): { readonly file: string; readonly at: number } | null {
-    this.unsynced.writeBack(this.options.now());
-    const files = this.files()
-      .map(({ file, inode }) => ({ file, id: inode, size: inode.data!.size }))
-      .filter(({ file, size }) => file.includes(name) && size > 0);
-    const drawn = this.unsynced.drawSafeBit(files, this.options.random);
-    if (drawn === null) return null;
-    flipBitOf(drawn.in.id.data!, drawn.at, drawn.bit);
-    return { file: drawn.in.file, at: drawn.at };
-  }
-
-  /** Regular files with their paths, in the order of the paths, without unchanged files of the real disk. */
-  private files(): { readonly file: string; readonly inode: Inode }[] {
-    const found: { file: string; inode: Inode }[] = [];
-    if (this.outer !== null) return found;
-    const walk = (directory: Inode, path: string): void => {
-      if (typeof directory.names === 'function') return;
-      for (const [name, inode] of namesIn(directory)) {
-        if (isDirectory(inode)) walk(inode, `${path}${name}/`);
-        else if (inode.data?.isOwn) found.push({ file: path + name, inode });
-      }
-    };
-    walk(this.root, '/');
-    return found.sort((a, b) => (a.file < b.file ? -1 : 1));
-  }
-
-  private sizedFiles(): SizedFile[] {
-    return this.files().map(({ inode }) => ({ file: this.nameOf(inode), inode, size: inode.data!.size }));
-  }
-
-  private nameOf(inode: Inode, name?: string): string {
-    return shownPath(
-      inode,
-      name,
-      this.folders.map(({ path }) => path),
-    );
   }
 
   /** Records renames and removals. A new file is recorded when it is written. */
@@ -313,6 +199,8 @@ export class FileSystem implements MachineDisk {
     const named = inode ?? before;
     this.unsynced.addName(stamp, {
       folder: directory,
+      ...(!this.options.isForgiving && { name }),
+      path: () => this.nameOf(directory, name),
       files: [before, inode].filter((one) => one !== null),
       movedFolder: named !== null && isDirectory(named) ? named : null,
       undo: () => placeName(directory, name, before),

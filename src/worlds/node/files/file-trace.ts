@@ -1,5 +1,5 @@
 import type { Happening } from '../../../core/world/happening.ts';
-import { type Inode, pathOf } from './inode.ts';
+import type { Inode } from './inode.ts';
 
 /** Change, sync or loss of a file in the trace of a run, without its time and machine. */
 export type FileTraceEvent =
@@ -38,11 +38,4 @@ export function lossesOf(before: readonly SizedFile[], after: readonly SizedFile
   });
   const back = after.filter(({ file }) => !had.has(file));
   return [...lost, ...back.map(({ file }) => ({ what: 'lost', file, left: 'is back' }) as const)];
-}
-
-/** Path of a file, or of a name in a directory, as traces show it: relative to the project, if it is in one. */
-export function shownPath(inode: Inode, name: string | undefined, projects: readonly string[]): string {
-  const path = name === undefined ? pathOf(inode) : `${pathOf(inode)}/${name}`.replace('//', '/');
-  const project = projects.find((folder) => path.startsWith(`${folder}/`));
-  return project === undefined ? path : path.slice(project.length + 1);
 }

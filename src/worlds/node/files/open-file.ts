@@ -50,12 +50,22 @@ export class OpenFile {
   readonly files: FileSystem;
   /** Number of descriptors, perhaps of several processes. */
   private descriptors = 1;
+  /** The failed syncs of the file that it has reported, or that preceded it. */
+  private seenErrors: number;
 
   constructor(files: FileSystem, inode: Inode, flags: number) {
     this.files = files;
     this.inode = inode;
     this.flags = flags;
+    this.seenErrors = files.syncErrors.get(inode) ?? 0;
     inode.data?.open?.();
+  }
+
+  /** Whether a sync of the file has failed since the last call. Linux reports each failure once to every open file description. */
+  takeSyncError(): boolean {
+    const { seenErrors } = this;
+    this.seenErrors = this.files.syncErrors.get(this.inode) ?? 0;
+    return this.seenErrors > seenErrors;
   }
 
   /** Whether each write returns only when it is synced. */
@@ -68,7 +78,10 @@ export class OpenFile {
     if ((this.flags & O_WRONLY) !== 0) throw new FileError('EBADF');
     if (this.inode.device !== null) return this.inode.device.read(out);
     if (this.inode.data === null) throw new FileError('EISDIR');
-    const count = this.inode.data.read(out, at ?? this.position);
+    const from = at ?? this.position;
+    const bad = this.files.firstUnreadable(this.inode, from, out.length);
+    if (bad === from) throw new FileError('EIO');
+    const count = this.inode.data.read(bad === null ? out : out.subarray(0, bad - from), from);
     if (at === null) this.position += count;
     return count;
   }

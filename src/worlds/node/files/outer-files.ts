@@ -1,13 +1,17 @@
+import type { SyncScope } from '../../../core/faults/unsynced-changes.ts';
 import type { Attributes, Inode, Naming } from './inode.ts';
 
 /** Files of a machine that others change, too, and that keep a journal of their own. The file system of simulated programs only shows them. */
 export interface OuterFiles {
-  /** How many changes there have been: a sync that begins now makes these safe. */
-  readonly latest: number;
   /** Changes names together. Throws a `FileError`. */
   rename(namings: readonly Naming[]): void;
   setAttributes(inode: Inode, change: Partial<Attributes>): void;
-  sync(inode: Inode, upTo: number, dataOnly: boolean): void;
+  /** Returns the number of the latest change that the sync covers. */
+  beginSync(inode: Inode): number;
+  finishSync(inode: Inode, scope: SyncScope, failed: boolean): void;
+  /** A program closes a file that it has truncated. */
+  closing(inode: Inode): void;
+  firstUnreadable(inode: Inode, at: number, length: number): number | null;
   syncAll(): void;
   /** The inode of a file that a program is about to write. */
   writable(inode: Inode): Inode;

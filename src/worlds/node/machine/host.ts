@@ -47,6 +47,8 @@ export interface HostSurroundings extends Steps {
   readonly upcoming: Nanos;
   needsHost: boolean;
   readonly semantics: Semantics;
+  /** The file system of all machines; absent: each draws its own. */
+  readonly fileSystem?: FileSystemKind | undefined;
   /** Trace of the run, if it has one. */
   readonly tracer: Pick<Tracer, 'record'> | null;
 }
@@ -60,8 +62,6 @@ export interface HostOptions {
   /** Folders of the real disk that programs see. */
   readonly folders: readonly HostFolder[];
   readonly listener: HostListener;
-  /** Default: the seed draws one. */
-  readonly fileSystem?: FileSystemKind | undefined;
   /** Starts the machine's programs after a fault ended them; default: each is started as it was. */
   readonly restart?: (() => void) | undefined;
 }
@@ -146,7 +146,8 @@ export class Host implements Machine, Kernel {
     this.clock = trueClock(sim.epoch);
     this.date = options.date - sim.epoch / 1e6;
     this.files = new FileSystem({
-      kind: options.fileSystem ?? drawFileSystem(this.random),
+      kind: sim.fileSystem ?? drawFileSystem(this.random),
+      isForgiving: sim.semantics.forgivingDisk,
       random: this.random.fork('disk'),
       now: () => sim.now,
       wallClock: () => this.date + wallAt(this.clock, sim.now) / 1e6,

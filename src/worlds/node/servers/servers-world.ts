@@ -1,6 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import type { Coverage } from '../../../core/coverage/coverage.ts';
 import { StartError, UnsupportedStartError } from '../../../core/errors/start-error.ts';
+import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import { CLIENTS, type NodeId } from '../../../core/faults/fault.ts';
 import { alsoBeside } from '../../../core/faults/other-links.ts';
 import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
@@ -36,6 +37,7 @@ export interface ServersOptions
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
   readonly semantics: Semantics;
+  readonly fileSystem?: FileSystemKind | undefined;
   /** Whether nemeses may aim at leaders, so that nodes are polled for them; default: yes. */
   readonly watchesLeaders?: boolean | undefined;
   /** Whether nodes leave the cluster and join it again; default: no. */
@@ -84,6 +86,7 @@ class ServersRun {
       steady,
       coverage: options.coverage,
       semantics: options.semantics,
+      fileSystem: options.fileSystem,
       ...(onHappening && { onHappening }),
     });
     this.sim = sim;

@@ -61,6 +61,7 @@ export class SimulatedServers implements NodeServers {
       },
     });
     sim.machines.set(site.id, this.host);
+    this.host.files.dataDirectory = site.data;
     for (const path of [site.data, site.home]) makeFolder(this.host.files, path);
     this.host.files.syncAll();
   }

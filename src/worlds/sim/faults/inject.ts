@@ -110,18 +110,23 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
     case 'disk/lose-unsynced':
       return strike(machine, fault, () => {
         machine.kill(false);
-        return machine.disk.losePower(fault.fate);
+        return machine.disk.losePower(fault.fate, fault.state);
       });
     case 'disk/bit-flip':
       return machine.disk.flipBit(fault.file) ?? 'no such file';
+    case 'disk/corrupt':
+      return machine.disk.corrupt(fault.how, fault.file) ?? 'no such file';
     case 'disk/eio':
       return changeDisk(machine, { eio: fault.probability });
     case 'disk/enospc':
       return changeDisk(machine, { full: true });
     case 'disk/slow':
       return changeDisk(machine, { slow: fault.fsync });
-    case 'disk/heal':
-      return changeDisk(machine, HEALTHY_DISK);
+    case 'disk/heal': {
+      changeDisk(machine, HEALTHY_DISK);
+      const evicted = machine.disk.maybeEvict();
+      return evicted.length === 0 ? undefined : { lost: evicted, afterFailedSync: evicted };
+    }
     default:
       return notCarriedOut(fault);
   }

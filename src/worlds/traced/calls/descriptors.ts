@@ -10,6 +10,7 @@ import { O_ACCMODE, O_CLOEXEC, O_NONBLOCK } from '../kernel/files/open-flags.ts'
 import { type Outcome, PASS_THROUGH, type Process, type Thread } from '../kernel/kernel.ts';
 import { durationOf, isTime, timespecOf } from '../kernel/time/clock.ts';
 import { ownershipBy } from '../kernel/users/permissions.ts';
+import { takeSyncError } from './files/sync-errors.ts';
 import type { Answers, Handler } from './handler.ts';
 import { ioSignalCommand, setAsync, stopIoSignals } from './io-signals.ts';
 import { isOpen } from './open-descriptor.ts';
@@ -112,6 +113,8 @@ export const DESCRIPTOR_CALLS: Answers = {
   close(thread) {
     stopIoSignals(thread.process, thread.int(0));
     thread.process.table.close(thread.int(0));
+    takeSyncError(thread, thread.int(0));
+    thread.process.machine.disk.closing(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`);
     return PASS_THROUGH;
   },
   close_range(thread) {

@@ -1,267 +1,375 @@
-import {
-  chmodSync,
-  linkSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  renameSync,
-  rmdirSync,
-  type Stats,
-  statSync,
-} from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
-import { JOURNAL_ON_SYNC } from '../../../core/faults/durability.ts';
-import type { UnsyncedFate } from '../../../core/faults/fault.ts';
-import { type DataChange, flipBitOf, resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
-import { type PowerLoss, type Stamp, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
-import { removeFile, removeTree } from '../../../core/runtime/remove.ts';
+import { DURABILITY, type FileSystemKind, JOURNAL_ON_SYNC } from '../../../core/faults/durability.ts';
+import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
+import { flipBitOf, resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
+import { type Damage, matchesFile } from '../../../core/faults/storage/corruption.ts';
+import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
+import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
+import {
+  type ByteRange,
+  type DiskObservers,
+  type FileRanges,
+  notify,
+} from '../../../core/faults/storage/disk-event.ts';
+import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
+import { removeTree } from '../../../core/runtime/remove.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
-import { FileData } from '../../local/disk/file-data.ts';
 import type { MachineDisk } from '../../sim/machine.ts';
 import { lookAt, lookBehind } from './look-at.ts';
+import { TrackedFile } from './tracked-file.ts';
+import { idOf, VolatileNames, type VolatileNamesOptions } from './volatile-names.ts';
 
-/** Function to call once the real kernel has changed a name, or has failed to. */
+/** Called once the real kernel has changed a name, or has failed to. */
 export type Made = (succeeded: boolean) => void;
 
 const NOTHING: Made = () => {};
 
-export interface VolatileFilesOptions {
-  /** Folder with the files of the disk. */
+/** With more mapped files than this, the disk checks which of them are still mapped. */
+const FEW_MAPPED = 64;
+
+export interface VolatileFilesOptions extends VolatileNamesOptions {
+  /** The directory with the files of the disk. */
   readonly folder: string;
-  /** Other folders whose changes a power loss can take. */
+  /** Other directories whose changes a power loss can take. */
   readonly others?: readonly string[] | undefined;
-  /** Folder for removed files, whose names a power loss may bring back. */
-  readonly removed: string;
-  /** Folder for files in memory, which a power loss removes. */
+  /** The directory that corruption hits; default: `folder`. */
+  readonly data?: string | undefined;
+  /** The directory for files in memory, which a power loss removes. */
   readonly memory: string;
+  /** Null under `Semantics.forgivingDisk`, which had one model for traced programs. */
+  readonly fileSystem: FileSystemKind | null;
   readonly random: RandomStream;
-  /** Called when a power loss has undone changes, names among them. */
+  readonly observers?: DiskObservers | undefined;
+  now(): Nanos;
+  /** The inode numbers of the files that processes have mapped. */
+  mappedInodes(): ReadonlySet<number>;
+  /** Called when a power loss has undone changes. */
   readonly onPowerLoss: () => void;
-  /** Called before a folder is removed. Gives the function to call when it is there again, with another inode. */
-  readonly onRemoval?: ((removed: Stats) => (restored: Stats) => void) | undefined;
 }
 
-/** The disk of a machine: real files, and a journal by which a power loss undoes all that was not synced (`UnsyncedChanges`). Files are known by device and inode. */
+/** The disk of a machine with traced programs: real files, and the disk model that can undo their unsynced changes. */
 export class VolatileFiles implements MachineDisk {
   policy: DiskPolicy = HEALTHY_DISK;
   syncs = 0;
-  private readonly folder: string;
-  /** All folders whose changes a power loss can take. */
+  /** Whether a block has been made unreadable, so that reads must be checked. */
+  hasBadBlocks = false;
+  readonly observers: DiskObservers;
+  readonly isForgiving: boolean;
+  private readonly options: VolatileFilesOptions;
   private readonly folders: readonly string[];
-  private readonly removed: string;
-  private readonly memory: string;
-  private readonly random: RandomStream;
-  private readonly onPowerLoss: () => void;
-  private readonly onRemoval: (removed: Stats) => (restored: Stats) => void;
-  private readonly unsynced = new UnsyncedChanges<string>(JOURNAL_ON_SYNC, 0, () => this.policy.sabotage);
-  /** Files with unsynced bytes: they are open, so that no other file gets their inodes. */
-  private readonly dirty = new Map<string, FileData>();
-  /** Removed files, by the names under which they are kept. */
-  private readonly kept = new Map<string, string>();
-  /** The number of names that each of them had. */
-  private readonly removedOf = new Map<string, number>();
-  private removals = 0;
+  private readonly unsynced: UnsyncedChanges<string>;
+  private readonly names: VolatileNames;
+  /** Files that are dirty or mapped. They are open, so no other file gets their inodes. */
+  private readonly tracked = new Map<string, TrackedFile>();
+  /** Files that were truncated to zero and not closed since. */
+  private readonly rewritten = new Set<string>();
+  private maxMapped = FEW_MAPPED;
 
-  constructor({
-    folder,
-    others = [],
-    removed,
-    memory,
-    random,
-    onPowerLoss,
-    onRemoval,
-  }: VolatileFilesOptions) {
-    this.folder = folder;
+  constructor(options: VolatileFilesOptions) {
+    const { folder, others = [], fileSystem, random, observers = new Set() } = options;
+    this.options = options;
+    this.observers = observers;
     this.folders = [folder, ...others];
-    this.removed = removed;
-    this.memory = memory;
-    this.random = random;
-    this.onPowerLoss = onPowerLoss;
-    this.onRemoval = onRemoval ?? (() => () => {});
-    outside(() => mkdirSync(removed, { recursive: true }));
-  }
-
-  /** How many changes there have been: what a sync that begins now makes safe. */
-  get now(): number {
-    return this.unsynced.latest;
+    this.isForgiving = fileSystem === null;
+    this.unsynced = new UnsyncedChanges({
+      rules: fileSystem === null ? JOURNAL_ON_SYNC : DURABILITY[fileSystem],
+      nameOf: (id) => options.shown(this.tracked.get(id)!.realPath),
+      phase: this.isForgiving ? 0 : random.fork('timers').float(),
+      sabotage: () => this.policy.sabotage,
+      isForgiving: this.isForgiving,
+      observers,
+    });
+    this.names = new VolatileNames(this.unsynced, options);
+    outside(() => mkdirSync(options.removed, { recursive: true }));
   }
 
   holds(path: string): boolean {
     return this.folders.some((folder) => path.startsWith(`${folder}/`));
   }
 
-  /** `about`: the attributes of the file, where they are known. */
+  /** `about`: the attributes of the file, if they are known. */
   write(path: string, bytes: Buffer, at: number, about = statSync(path)): void {
-    this.change(path, about, (data) => writeBytes(data, bytes, at));
+    const id = idOf(about);
+    const file = this.track(id, path, about.size);
+    this.collect(id, [at, at + bytes.length]);
+    this.unsynced.addData(this.stamp(), id, writeBytes(file, bytes, at));
+    notify(this.observers, () => ({ call: 'write', file: this.shown(path), at, bytes }));
   }
 
   resize(path: string, size: number): void {
     const about = statSync(path);
-    if (about.size !== size) this.change(path, about, (data) => resizeBytes(data, size));
+    if (about.size === size) return;
+    const id = idOf(about);
+    const file = this.track(id, path, about.size);
+    this.collect(id, [size, about.size]);
+    const stamp = this.stamp();
+    this.unsynced.addData(stamp, id, resizeBytes(file, size));
+    if (size === 0 && !this.isForgiving) {
+      // The journal records the truncation, but not the bytes written after it.
+      if (this.unsynced.rules.syncedNames === 'journal') this.unsynced.flushWithJournal(id, stamp.time);
+      if (this.unsynced.rules.flushOnRewrite) this.rewritten.add(id);
+    }
+    notify(this.observers, () => ({ call: 'truncate', file: this.shown(path) }));
+  }
+
+  /** A program is about to close this file. */
+  closing(path: string): void {
+    const about = this.rewritten.size === 0 ? null : outside(() => lookBehind(path));
+    if (about !== null && this.rewritten.delete(idOf(about)))
+      this.unsynced.flushWithJournal(idOf(about), this.options.now());
+  }
+
+  /** A program has mapped this file shared and writable. */
+  mapped(path: string, about: Stats): void {
+    const all = [...this.tracked].filter(([, { isMapped }]) => isMapped);
+    if (all.length >= this.maxMapped) {
+      const inodes = this.options.mappedInodes();
+      const gone = all.filter(([id]) => !inodes.has(Number(id.split(' ')[1])));
+      for (const [id] of gone) this.unmap(id);
+      this.maxMapped = FEW_MAPPED + 2 * (all.length - gone.length);
+      this.closeClean();
+    }
+    const file = this.track(idOf(about), path, about.size);
+    // The path is a descriptor of the program, which may close it.
+    file.descriptor();
+    file.map();
   }
 
   /** A program is about to be run from this file. */
   running(path: string): void {
-    if (lookBehind(path) !== null) this.dirty.get(keyOf(path))?.letRun();
+    const about = lookBehind(path);
+    if (about === null) return;
+    this.unmap(idOf(about));
+    this.tracked.get(idOf(about))?.letRun();
   }
 
-  /** How many names the file with this inode has that programs have removed, and that a power loss may bring back. */
-  removedNames(device: bigint, inode: bigint): number {
-    if (this.kept.size === 0) return 0;
-    return this.removedOf.get(`${device} ${inode}`) ?? 0;
+  /** The offset of the first unreadable byte among these, or null. */
+  firstUnreadable(about: Stats, at: number, length: number): number | null {
+    return this.unsynced.firstUnreadable(idOf(about), at, Math.max(0, Math.min(length, about.size - at)));
   }
 
-  /** The owners or permissions of a file have changed, which are kept elsewhere. */
+  /** How many removed names of this file a power loss may bring back. */
+  removedNames(dev: bigint, ino: bigint): number {
+    return this.names.removedNames(idOf({ dev, ino }));
+  }
+
+  /** The owner or permissions of a file have changed, which are kept elsewhere. */
   changed(about: Pick<Stats, 'dev' | 'ino'>, undo: () => void): void {
-    this.addName(this.unsynced.stamp(), idOf(about), undo);
+    this.unsynced.addName(this.stamp(), { folder: null, files: [idOf(about)], undo });
   }
 
-  /** To be called before a file, a folder or a link is made. */
+  /** To be called before a file, a directory or a link is created. */
   creating(path: string): Made {
     if (!this.holds(path) || lookAt(path) !== null) return NOTHING;
     return (succeeded) => {
       if (!succeeded) return;
-      const about = lstatSync(path);
-      const isFolder = about.isDirectory();
-      this.addName(this.unsynced.stamp(), idOf(about), () => (isFolder ? rmdirSync(path) : removeFile(path)));
+      this.names.created(this.stamp(), path);
+      notify(this.observers, () => ({ call: 'create', file: this.options.shown(path) }));
     };
   }
 
-  /** To be called before a file or folder is removed. */
+  /** To be called before a file or directory is removed. */
   removing(path: string): Made {
     const removed = this.keep(path);
-    return (succeeded) => removed(succeeded ? this.unsynced.stamp() : null);
+    return (succeeded) => {
+      removed?.(succeeded ? this.stamp() : null);
+      if (succeeded && removed !== null)
+        notify(this.observers, () => ({ call: 'remove', file: this.options.shown(path) }));
+    };
   }
 
-  /** To be called before a file or folder is renamed. The removal of one that it replaces belongs to the same change. */
+  /** To be called before a file or directory is renamed. The removal of a file that it replaces belongs to the same change. */
   renaming(from: string, to: string): Made {
     if (!this.holds(from) || !this.holds(to)) return NOTHING;
     const replaced = this.keep(to);
     return (succeeded) => {
-      const stamp = succeeded ? this.unsynced.stamp() : null;
-      replaced(stamp);
-      if (stamp !== null) this.addName(stamp, idOf(lstatSync(to)), () => renameSync(to, from));
+      const stamp = succeeded ? this.stamp() : null;
+      replaced?.(stamp);
+      if (stamp === null) return;
+      this.names.renamed(stamp, from, to);
+      if (replaced !== null && this.unsynced.rules.flushOnReplace)
+        this.unsynced.flushWithJournal(idOf(lstatSync(to)), stamp.time);
+      const { shown } = this.options;
+      notify(this.observers, () => ({ call: 'rename', file: shown(from), to: shown(to) }));
     };
   }
 
-  /** A sync of a file or folder that began at `upTo` is over. */
-  sync(path: string, upTo: number, dataOnly: boolean, about = attributesOf(path)): void {
+  /** A sync of a file or directory begins. Returns the number of the latest change that it covers. */
+  beginSync(path: string, about: Stats, range?: ByteRange): number {
+    this.collect(idOf(about), range);
+    const { latest } = this.unsynced;
+    notify(this.observers, () => ({ call: 'sync', file: this.shown(path) }));
+    return latest;
+  }
+
+  finishSync(path: string, about: Stats, scope: SyncScope, failed = false): void {
+    const id = idOf(about);
     this.syncs++;
-    this.unsynced.sync(idOf(about), upTo, dataOnly);
-    this.closeSafe();
+    this.unsynced.writeBack(this.options.now());
+    if (failed) {
+      this.collect(id);
+      this.unsynced.failSync(id, scope, this.options.random);
+    } else {
+      const hasOwnEntries = about.isDirectory() && this.unsynced.rules.syncedNames !== 'journal';
+      const entries = hasOwnEntries ? this.names.keyOf(realpathSync.native(path)) : undefined;
+      if (entries !== undefined) this.unsynced.sync(entries, scope);
+      this.unsynced.sync(id, scope);
+    }
+    this.closeClean();
+    notify(this.observers, () => ({ call: 'synced', file: this.shown(path), failed }));
+  }
+
+  syncNames(): void {
+    outside(() => this.unsynced.syncNames());
   }
 
   syncAll(): void {
     outside(() => {
+      for (const id of this.tracked.keys()) this.collect(id);
       this.unsynced.syncAll();
-      this.closeSafe();
+      this.closeClean();
     });
   }
 
-  losePower(fate: UnsyncedFate): PowerLoss {
-    return outside(() => {
-      removeTree(this.memory);
-      mkdirSync(this.memory);
-      const loss = this.unsynced.losePower(fate, this.random);
-      this.closeSafe();
-      this.onPowerLoss();
-      return loss;
+  /** The run is over. */
+  close(): void {
+    outside(() => {
+      this.unsynced.syncAll();
+      for (const file of this.tracked.values()) file.close();
+      this.tracked.clear();
     });
   }
 
-  flipBit(name: string): { readonly file: string; readonly at: number } | null {
+  /** Writes through mappings are not included. */
+  unsyncedData(): FileRanges[] {
+    return outside(() => this.unsynced.unsyncedData(this.options.now()));
+  }
+
+  crashStates(): CrashStates {
     return outside(() => {
-      const drawn = this.unsynced.drawSafeBit(this.filesNamed(name), this.random);
+      const unseen = [...this.tracked].flatMap(([id, file]) =>
+        file.mappedWrites(0, Infinity, true).map((change) => [id, change] as const),
+      );
+      return this.unsynced.crashStates(this.options.now(), unseen);
+    });
+  }
+
+  losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem?: FileSystemKind } {
+    const { memory, random, fileSystem, now, onPowerLoss } = this.options;
+    return outside(() => {
+      removeTree(memory);
+      mkdirSync(memory);
+      for (const id of this.tracked.keys()) this.unmap(id);
+      const loss = this.unsynced.losePower(fate, random, { now: now(), state });
+      this.closeClean();
+      onPowerLoss();
+      return fileSystem === null ? loss : { fileSystem, ...loss };
+    });
+  }
+
+  maybeEvict(): FileRanges[] {
+    return outside(() => {
+      for (const [id, { dropped }] of this.unsynced.files) if (dropped.size > 0) this.collect(id);
+      return this.unsynced.maybeEvict(this.options.random);
+    });
+  }
+
+  flipBit(pattern: string): { readonly file: string; readonly at: number } | null {
+    if (!this.isForgiving) return this.corrupt('bit-flip', pattern);
+    const { folder, random } = this.options;
+    return outside(() => {
+      const files = filesIn(folder).filter(({ name }) => name.includes(pattern));
+      const drawn = this.unsynced.drawSafeBit(files, random);
       if (drawn === null) return null;
-      const { file, id, size } = drawn.in;
-      const data = this.dirty.get(id) ?? new FileData(join(this.folder, file), size);
-      flipBitOf(data, drawn.at, drawn.bit);
-      if (!this.dirty.has(id)) data.close();
-      return { file, at: drawn.at };
+      const { name, id, path, size } = drawn.in;
+      flipBitOf(this.track(id, path, size), drawn.at, drawn.bit);
+      this.closeClean();
+      return { file: name, at: drawn.at };
     });
   }
 
-  private change(path: string, about: Stats, make: (data: FileData) => DataChange): void {
-    const key = idOf(about);
-    const data = this.dirty.get(key) ?? new FileData(path, about.size);
-    this.dirty.set(key, data);
-    this.unsynced.addData(this.unsynced.stamp(), key, make(data));
-  }
-
-  private addName(stamp: Stamp, key: string, undo: () => void, committed?: () => void): void {
-    this.unsynced.addName(stamp, { folder: null, files: [key], undo, ...(committed && { committed }) });
-  }
-
-  /** Keeps a file that is about to lose its name, for a power loss to bring back. The returned function gets the stamp of the change, or null if that failed. */
-  private keep(path: string): (stamp: Stamp | null) => void {
-    const about = this.holds(path) ? lookAt(path) : null;
-    if (about === null) return () => {};
-    const key = idOf(about);
-    if (about.isDirectory()) {
-      const onRestored = this.onRemoval(about);
-      const undo = () => {
-        mkdirSync(path);
-        chmodSync(path, about.mode);
-        onRestored(lstatSync(path));
-      };
-      return (stamp) => stamp !== null && this.addName(stamp, key, undo);
-    }
-    const kept = join(this.removed, String(++this.removals));
-    linkSync(path, kept);
-    const count = (more: number) => this.removedOf.set(key, (this.removedOf.get(key) ?? 0) + more);
-    const forget = () => {
-      if (this.kept.delete(kept)) count(-1);
-      removeFile(kept);
-    };
-    return (stamp) => {
-      if (stamp === null) {
-        forget();
-        return;
-      }
-      this.kept.set(kept, key);
-      count(1);
-      const undo = () => {
-        renameSync(kept, path);
-        forget();
-      };
-      this.addName(stamp, key, undo, forget);
-    };
-  }
-
-  /** Closes the files whose bytes are all safe. */
-  private closeSafe(): void {
-    for (const [key, data] of this.dirty) {
-      if (this.unsynced.hasData(key)) continue;
-      data.close();
-      this.dirty.delete(key);
-    }
-  }
-
-  /** Files with bytes whose path contains `name`, in the order of their paths. */
-  private filesNamed(name: string) {
-    const all = readdirSync(this.folder, { recursive: true, encoding: 'utf8' });
-    return all
-      .filter((file) => file.includes(name))
-      .sort()
-      .flatMap((file) => {
-        const path = join(this.folder, file);
-        const about = lstatSync(path);
-        return about.isFile() && about.size > 0 ? [{ file, id: keyOf(path), size: about.size }] : [];
+  corrupt(how: Corruption | 'bit-flip', pattern: string): Damage | null {
+    const { folder, data = folder, random, shown } = this.options;
+    return outside(() => {
+      const files = filesIn(data).map(({ id, path, size }) => {
+        const open = () => {
+          this.collect(id);
+          return this.track(id, path, size);
+        };
+        return { id, file: shown(path), open };
       });
+      const damage = this.unsynced.corrupt(
+        how,
+        files.filter(({ file }) => matchesFile(file, pattern)),
+        random,
+      );
+      this.hasBadBlocks ||= how === 'unreadable';
+      this.closeClean();
+      return damage;
+    });
+  }
+
+  private stamp(): Stamp {
+    return this.unsynced.stamp(this.options.now());
+  }
+
+  private shown(path: string): string {
+    try {
+      return this.options.shown(realpathSync.native(path));
+    } catch {
+      return '(a removed file)';
+    }
+  }
+
+  private track(id: string, path: string, size: number): TrackedFile {
+    const file = this.tracked.get(id) ?? new TrackedFile(path, size);
+    this.tracked.set(id, file);
+    return file;
+  }
+
+  /** Records the writes through mappings in a range of a file. */
+  private collect(id: string, [from, to]: ByteRange = [0, Infinity]): void {
+    const file = this.tracked.get(id);
+    if (file?.isMapped)
+      for (const change of file.mappedWrites(from, to)) this.unsynced.addData(this.stamp(), id, change);
+  }
+
+  private unmap(id: string): void {
+    this.collect(id);
+    this.tracked.get(id)?.unmap();
+  }
+
+  private keep(path: string): ((stamp: Stamp | null) => void) | null {
+    return this.holds(path) ? this.names.keep(path) : null;
+  }
+
+  private closeClean(): void {
+    for (const [id, file] of this.tracked) {
+      if (file.isMapped || this.unsynced.hasData(id)) continue;
+      file.close();
+      this.tracked.delete(id);
+      this.rewritten.delete(id);
+    }
   }
 }
 
-/** The file to which a path leads, also through the links to open files in /proc. */
-function attributesOf(path: string): Stats {
-  return lookBehind(path) ?? lstatSync(path);
-}
-
-function keyOf(path: string): string {
-  return idOf(attributesOf(path));
-}
-
-function idOf({ dev, ino }: Pick<Stats, 'dev' | 'ino'>): string {
-  return `${dev} ${ino}`;
+/** The non-empty regular files below a directory, in the order of their names. */
+function filesIn(folder: string): { name: string; path: string; id: string; size: number }[] {
+  if (lookAt(folder) === null) return [];
+  const entries = readdirSync(folder, { withFileTypes: true });
+  return entries
+    .flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory())
+        return filesIn(path).map((file) => ({ ...file, name: join(entry.name, file.name) }));
+      const about = lstatSync(path);
+      return about.isFile() && about.size > 0
+        ? [{ name: entry.name, path, id: idOf(about), size: about.size }]
+        : [];
+    })
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
 }

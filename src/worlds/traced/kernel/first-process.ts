@@ -23,7 +23,8 @@ export function firstProcess(
   if (typeof begun === 'string') return begun;
   const env = account === null ? command.env : { HOME: account.home, ...command.env };
   const limits = enforcedBy('kernel', machine.limits);
-  const how = { env, reads: job.input !== undefined, isInRoot: files.hasRoot, limits };
+  const stops = { mappedWrites: !machine.disk.isForgiving, reads: machine.disk.hasBadBlocks };
+  const how = { env, reads: job.input !== undefined, isInRoot: files.hasRoot, limits, stops };
   const process = new LinuxProcess(machine, launch({ ...command, ...begun, ...how }, open), job);
   const { table, firstThread } = process;
   if (job.input !== undefined) table.set(0, job.input, false);

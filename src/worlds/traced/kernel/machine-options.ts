@@ -1,6 +1,8 @@
+import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
+import type { FileSystem } from '../../node/files/file-system.ts';
 import type { SimCoverage } from '../../sim/coverage/sim-coverage.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
@@ -26,6 +28,8 @@ export interface Surroundings {
   /** Set to let Momus's own process deal with its events, too. */
   needsHost: boolean;
   readonly semantics: Semantics;
+  /** The file system of all machines; absent: each draws its own. */
+  readonly fileSystem?: FileSystemKind | undefined;
   /** Null or absent unless the run is steered. */
   readonly coverage?: SimCoverage | null;
   at(time: Nanos, act: () => void): Alarm;
@@ -41,6 +45,10 @@ export interface MachineOptions extends Scheduling {
   readonly folder: string;
   /** Its file system; absent: that of the real machine. */
   readonly root?: MachineRoot | undefined;
+  /** The simulated file system of the same host, whose kind and observers its disk shares. */
+  readonly host?: Pick<FileSystem, 'kind' | 'observers' | 'shown'>;
+  /** The only directory that corruption hits, as programs see it. */
+  readonly dataDirectory?: string;
   /** Starts again what ran on the machine. */
   readonly restart: () => void;
   /** Called when a fault has ended what ran. */

@@ -20,7 +20,7 @@ import { randomBytes } from '../descriptors/small.ts';
 import type { UnixDatagrams } from '../descriptors/unix-datagrams.ts';
 import type { FileWatcher } from '../descriptors/watcher.ts';
 import { forgetOpenStates } from '../disk/open-state.ts';
-import { VolatileFiles } from '../disk/volatile-files.ts';
+import type { VolatileFiles } from '../disk/volatile-files.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
 import { SharedPage } from '../trace/clock-page.ts';
 import { ALL_CLOSED, type Command, type Provision, type SourceOfChance } from '../trace/launch.ts';
@@ -32,6 +32,7 @@ import { firstProcess } from './first-process.ts';
 import { Futexes } from './futexes.ts';
 import type { Job } from './job.ts';
 import type { Outcome, Thread } from './kernel.ts';
+import { diskOf } from './machine-disk.ts';
 import type { MachineOptions, Pace, Surroundings } from './machine-options.ts';
 import { endAll } from './orphans.ts';
 import { CODE_OF_NOT_RUN, type LinuxProcess, type ProcessKernel } from './process.ts';
@@ -123,18 +124,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.files = new MachineFiles({ folder, name, address, date, now, isShared, root }, () =>
       this.processes.values(),
     );
-    this.disk = new VolatileFiles({
-      ...{
-        folder: join(folder, 'node'),
-        removed: join(folder, 'removed'),
-        memory: join(folder, root ? 'memory' : 'dev/shm'),
-      },
-      // Simulated programs lose what they have not synced there, too.
-      ...(options.sharesFiles && { others: [join(folder, 'tmp'), join(folder, 'var/tmp')] }),
-      random: random.fork('disk'),
-      onPowerLoss: () => this.files.lostPower(),
-      onRemoval: (removed) => this.files.owners?.keep(removed) ?? (() => {}),
-    });
+    this.disk = diskOf(sim, options, this.files, () => this.processes.values());
     this.network.unix.files = socketFiles(this.files);
     this.sharedMemory = new SharedSegments(join(folder, 'segments'), () => this.processes.values());
     this.files.sharedMemory = () => this.sharedMemory.table;
@@ -341,7 +331,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   close(): void {
     this.kill(false);
     this.page.close();
-    this.disk.syncAll();
+    this.disk.close();
     outside(() => {
       forgetOpenStates();
       for (const act of this.files.atEnd.splice(0)) act();

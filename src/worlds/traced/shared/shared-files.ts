@@ -6,12 +6,15 @@ import {
   readlinkSync,
   renameSync,
   rmdirSync,
+  type Stats,
+  statSync,
   symlinkSync,
   unlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
+import type { SyncScope } from '../../../core/faults/unsynced-changes.ts';
 import { FileError, type FileErrorCode } from '../../node/files/file-error.ts';
 import type { FileSystem } from '../../node/files/file-system.ts';
 import {
@@ -31,7 +34,7 @@ import { socketFiles } from '../../node/machine/socket-files.ts';
 import { noteTimes } from '../calls/files/file-names.ts';
 import { IN_ATTRIB, IN_CREATE, IN_DELETE } from '../descriptors/watcher.ts';
 import type { ChangeOfFile } from '../disk/copies.ts';
-import { lookAt } from '../disk/look-at.ts';
+import { lookAt, lookBehind } from '../disk/look-at.ts';
 import type { Made } from '../disk/volatile-files.ts';
 import type { FileTime } from '../kernel/files/file-times.ts';
 import type { VirtualKernel } from '../kernel/machine.ts';
@@ -64,6 +67,7 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     for (const mount of [...simulated.mounts, find(root, '/dev')])
       for (let way: Inode | null = mount; way !== null; way = way.parent) this.ways.add(way);
     outside(() => this.take(root));
+    if (!machine.disk.isForgiving) machine.disk.syncNames();
     simulated.syncAll();
     root.names = new SharedNames(this, root, namesIn(root));
     simulated.outer = this;
@@ -80,10 +84,6 @@ export class SharedFiles implements OuterFiles, SharedDisk {
   noteChange(path: string, what: number): void {
     this.ownChanges++;
     this.watching.notify(path, what);
-  }
-
-  get latest(): number {
-    return this.machine.disk.now;
   }
 
   real(path: string): string {
@@ -151,11 +151,32 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     this.noteChange(path, IN_ATTRIB);
   }
 
-  sync(inode: Inode, upTo: number, dataOnly: boolean): void {
+  beginSync(inode: Inode): number {
+    return this.withFile(inode, (path, about) => this.machine.disk.beginSync(path, about)) ?? 0;
+  }
+
+  finishSync(inode: Inode, scope: SyncScope, failed: boolean): void {
+    this.withFile(inode, (path, about) => this.machine.disk.finishSync(path, about, scope, failed));
+  }
+
+  closing(inode: Inode): void {
+    if (!this.machine.disk.isForgiving) this.withFile(inode, (path) => this.machine.disk.closing(path));
+  }
+
+  firstUnreadable(inode: Inode, at: number, length: number): number | null {
+    const { disk } = this.machine;
+    return disk.hasBadBlocks
+      ? this.withFile(inode, (_, about) => disk.firstUnreadable(about, at, length))
+      : null;
+  }
+
+  /** Calls `use` with the real file of an inode. Returns null if there is none. */
+  private withFile<Result>(inode: Inode, use: (path: string, about: Stats) => Result): Result | null {
     const { fd } = (inode.data as SharedContent | null) ?? {};
     const path = fd == null ? this.real(pathOf(inode)) : `/proc/self/fd/${fd}`;
-    outside(() => {
-      if (lookAt(path) !== null) this.machine.disk.sync(path, upTo, dataOnly);
+    return outside(() => {
+      const about = lookBehind(path);
+      return about === null ? null : use(path, about);
     });
   }
 
@@ -228,7 +249,9 @@ export class SharedFiles implements OuterFiles, SharedDisk {
     const real = this.real(path);
     disk.resize(real, 0);
     disk.write(real, Buffer.from(data.copy(0, data.size)), 0);
-    if (this.simulated.isSynced(inode)) disk.sync(real, disk.now, false);
+    if (!this.simulated.isSynced(inode)) return;
+    const about = statSync(real);
+    disk.finishSync(real, about, { upTo: disk.beginSync(real, about), dataOnly: false });
   }
 
   /** Programs may have a file open, or watch it: its inode shows the shared one from now on. */

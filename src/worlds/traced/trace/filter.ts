@@ -4,9 +4,9 @@ import { PLAIN_CODE_AT } from './plain-calls.ts';
 
 /** Calls whose answer follows from the program alone and that nobody else can see: they are made without a stop. */
 export const FREE = [
-  ...(['mprotect', 'munmap', 'brk', 'mremap', 'madvise', 'msync', 'membarrier'] as const),
+  ...(['mprotect', 'munmap', 'brk', 'mremap', 'madvise', 'membarrier'] as const),
   ...(['sigaltstack', 'set_robust_list', 'get_robust_list'] as const),
-  ...(['lseek', 'pread64', 'preadv', 'fadvise64'] as const),
+  ...(['lseek', 'fadvise64'] as const),
   ...(['arch_prctl', 'umask', 'clock_getres', 'readahead'] as const),
 ] as const satisfies readonly CallName[];
 
@@ -25,7 +25,12 @@ const [PLACE, HIGH_PLACE] = [8, 12];
 /** The lower half of the second argument, and of the third one. */
 const REQUEST = 24;
 const PROTECTION = 32;
+/** The lower half of the fourth argument. */
+const MAP_FLAGS = 40;
+const PROT_WRITE = 2;
 const PROT_EXEC = 4;
+const MAP_SHARED = 1;
+const MAP_ANONYMOUS = 0x20;
 const SECCOMP_RET_ALLOW = 0x7fff0000;
 const SECCOMP_RET_TRACE = 0x7ff00000;
 /** SIGSYS: these are done in place of the kernel (`signal-mask.ts`), without a turn for others. */
@@ -50,39 +55,62 @@ const TERMINALS: readonly Line[] = [
 export const BEHIND_PLAIN = PLAIN_CODE_AT + PROCESSOR.instructions.call.length;
 
 /** Calls about real files, which programs in images make there without a stop (`plain-calls.ts`). */
-const PLAIN: readonly Line[] = [
+const plain = (stopsForReads: boolean): readonly Line[] => [
   [BPF_LD_W_ABS, 0, 0, PLACE],
   [BPF_JMP_JEQ_K, 0, 7, BEHIND_PLAIN % 2 ** 32],
   [BPF_LD_W_ABS, 0, 0, HIGH_PLACE],
   [BPF_JMP_JEQ_K, 0, 5, Math.floor(BEHIND_PLAIN / 2 ** 32)],
   [BPF_LD_W_ABS, 0, 0, NUMBER_OF_CALL],
-  [BPF_JMP_JEQ_K, 2, 0, CALL.read],
+  [BPF_JMP_JEQ_K, 2, 0, stopsForReads ? CALL.close : CALL.read],
   [BPF_JMP_JEQ_K, 1, 0, CALL.close],
   [BPF_JMP_JEQ_K, 0, 1, CALL.dup],
   [BPF_RET_K, 0, 0, SECCOMP_RET_ALLOW],
   [BPF_LD_W_ABS, 0, 0, NUMBER_OF_CALL],
 ];
 
-/**
- * The filter that makes all other calls stop their thread; of those that map memory, the ones that bring code. `stopsForTerminals`: also programs that ask for a terminal, though there is none, as in
- * the runs of the first releases.
- */
-export function callFilter(stopsForTerminals: boolean): {
+/** The calls that stop only in some processes. */
+export interface OptionalStops {
+  /** Requests for a terminal, although there is none, as in the runs of the first releases. */
+  readonly terminals: boolean;
+  /** msync, and writable shared mappings of files. */
+  readonly mappedWrites: boolean;
+  /** All reads, because the disk has bad blocks. */
+  readonly reads: boolean;
+}
+
+/** The filter that stops a thread at all other calls. Of the calls that map memory, it stops those that map code. */
+export function callFilter({ terminals, mappedWrites, reads }: OptionalStops): {
   readonly program: Buffer;
   readonly length: number;
 } {
-  const free = FREE.map((name) => CALL[name]);
+  const names: CallName[] = [...FREE];
+  if (!mappedWrites) names.push('msync');
+  if (!reads) names.push('pread64', 'preadv');
+  const free = names.map((name) => CALL[name]);
+  // Each jump leads to TRACE, which follows these lines, or to ALLOW after it.
+  const mmap: readonly Line[] = mappedWrites
+    ? [
+        [BPF_LD_W_ABS, 0, 0, PROTECTION],
+        [BPF_JMP_JSET_K, 4, 0, PROT_EXEC],
+        [BPF_JMP_JSET_K, 0, 4, PROT_WRITE],
+        [BPF_LD_W_ABS, 0, 0, MAP_FLAGS],
+        [BPF_JMP_JSET_K, 2, 0, MAP_ANONYMOUS],
+        [BPF_JMP_JSET_K, 0, 1, MAP_SHARED],
+      ]
+    : [
+        [BPF_LD_W_ABS, 0, 0, PROTECTION],
+        [BPF_JMP_JSET_K, 0, 1, PROT_EXEC],
+      ];
   const lines: Line[] = [
     [BPF_LD_W_ABS, 0, 0, ARCHITECTURE],
     [BPF_JMP_JEQ_K, 1, 0, PROCESSOR.inFilters],
     [BPF_RET_K, 0, 0, RET_ENOSYS],
     [BPF_LD_W_ABS, 0, 0, NUMBER_OF_CALL],
-    ...(stopsForTerminals ? [] : [...PLAIN, ...TERMINALS]),
-    ...free.map((call, i) => [BPF_JMP_JEQ_K, free.length - i + 4, 0, call] as const),
-    [BPF_JMP_JEQ_K, 5, 0, CALL.rt_sigprocmask],
-    [BPF_JMP_JEQ_K, 0, 2, CALL.mmap],
-    [BPF_LD_W_ABS, 0, 0, PROTECTION],
-    [BPF_JMP_JSET_K, 0, 1, PROT_EXEC],
+    ...(terminals ? [] : [...plain(reads), ...TERMINALS]),
+    ...free.map((call, i) => [BPF_JMP_JEQ_K, free.length - i + mmap.length + 2, 0, call] as const),
+    [BPF_JMP_JEQ_K, mmap.length + 3, 0, CALL.rt_sigprocmask],
+    [BPF_JMP_JEQ_K, 0, mmap.length, CALL.mmap],
+    ...mmap,
     [BPF_RET_K, 0, 0, SECCOMP_RET_TRACE],
     [BPF_RET_K, 0, 0, SECCOMP_RET_ALLOW],
     [BPF_RET_K, 0, 0, SECCOMP_RET_TRAP],

@@ -8,7 +8,7 @@ import { PROCESSOR } from '../processors/this-processor.ts';
 import { AT_FDCWD, CALL } from './calls.ts';
 import { type ClockPatch, clockPatch } from './clock-page.ts';
 import { answerOwnCalls, type MapCode } from './fast-path-code.ts';
-import { callFilter } from './filter.ts';
+import { callFilter, type OptionalStops } from './filter.ts';
 import { codeOf, type KnownWaits, replaceInstructions } from './instructions.ts';
 import { limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
 import { SHARED_AT, SHARED_BYTES } from './shared-place.ts';
@@ -29,6 +29,8 @@ export interface Command {
   readonly isInRoot?: boolean;
   /** Limits that it has in place of the usual ones. */
   readonly limits?: Limits;
+  /** The calls at which it stops for the sake of the disk model. */
+  readonly stops?: Omit<OptionalStops, 'terminals'>;
 }
 
 /** Sources of chance that are closed before a program begins, below its system calls. Tests leave one open to show that its runs then differ. */
@@ -76,7 +78,7 @@ export function launch(command: Command, open = ALL_CLOSED): Tracee {
 
 function prepare(
   tracee: Tracee,
-  { path, args, env, folder, reads = false, isInRoot = false, limits: others = new Map() }: Command,
+  { path, args, env, folder, reads = false, isInRoot = false, limits: others = new Map(), stops }: Command,
   open: ReadonlySet<SourceOfChance>,
 ): void {
   const pid = tracee.tid;
@@ -86,7 +88,12 @@ function prepare(
     if (result < 0) throw new Error(`call ${number} failed in the new process: errno ${-result}`);
     return result;
   };
-  const { program, length } = callFilter(!isInRoot);
+  const { program, length } = callFilter({
+    terminals: !isInRoot,
+    mappedWrites: false,
+    reads: false,
+    ...stops,
+  });
   const texts = [path, folder, '/dev/null', ...args, ...Object.entries(env).map((pair) => pair.join('='))];
   const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text) + 1, 0);
   const room = call(CALL.mmap, 0, bytes + 8 * texts.length + program.length + 4096, 3, 0x22, -1, 0);

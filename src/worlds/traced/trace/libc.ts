@@ -238,3 +238,10 @@ export function mapFile(path: string, length: number): { readonly bytes: ArrayBu
   if (at === null) throw new Error(`${path} can't be mapped: errno ${koffi.errno()}`);
   return { bytes: koffi.view(at, length), unmap: () => void unmapMemory(at, length) };
 }
+
+/** The offset of the first byte from `at` on that is not in a hole; null if there is none. */
+export function nextData(fd: number, at: number): number | null {
+  const SEEK_DATA = 3;
+  const offset = systemCall(CALL.lseek, fd, at, SEEK_DATA, 0);
+  return offset < 0 ? null : offset;
+}

@@ -253,13 +253,37 @@ console.log('begun');`;
   });
 
   test('a flipped bit is read, also by who has just read the file', async () => {
-    const zeros = '\0'.repeat(5000);
-    writeSafely('table', zeros);
-    expect(readFileSync(at('table'), 'latin1')).toBe(zeros);
-    const flipped = (await disk.flipBit('table'))!;
+    const ones = '\x01'.repeat(5000);
+    writeSafely('table', ones);
+    expect(readFileSync(at('table'), 'latin1')).toBe(ones);
+    const flipped = (await disk.corrupt('bit-flip', 'table'))!;
     expect(flipped.file).toBe('table');
-    await expect.poll(() => readFileSync(at('table'))[flipped.at], { timeout: 20_000 }).not.toBe(0);
-    expect(await disk.flipBit('no such file')).toBe(null);
+    await expect.poll(() => readFileSync(at('table'))[flipped.at], { timeout: 20_000 }).not.toBe(1);
+    expect(await disk.corrupt('bit-flip', 'no such file')).toBe(null);
+  });
+
+  test('a bad block fails reads until it is overwritten', async () => {
+    writeSafely('blocks', 'x'.repeat(4096));
+    expect(await disk.corrupt('unreadable', 'blocks')).toMatchObject({ ranges: [[0, 4096]] });
+    expect(() => readFileSync(at('blocks'))).toThrow(/EIO/);
+    writeSafely('blocks', 'y');
+    expect(readFileSync(at('blocks'), 'utf8')).toBe('y');
+  });
+
+  test('a failed fsync is reported once to each open file, and its data is gone after a reboot', async () => {
+    writeSafely('retried', 'old');
+    const [one, other] = [await open(at('retried'), 'r+'), await open(at('retried'), 'r+')];
+    await one.write('new', 0);
+    await disk.change({ eio: 1 });
+    await expect(one.sync()).rejects.toThrow(/EIO/);
+    await disk.heal();
+    await expect(other.sync()).rejects.toThrow(/EIO/);
+    for (const file of [one, other]) await file.sync().then(() => file.close());
+    expect(readFileSync(at('retried'), 'utf8')).toBe('new');
+    expect(await disk.losePower('lost')).toMatchObject({
+      afterFailedSync: [{ file: 'retried', ranges: [[0, 3]] }],
+    });
+    expect(readFileSync(at('retried'), 'utf8')).toBe('old');
   });
 
   test('fdatasync of a file that has not grown leaves renames unsafe', async () => {

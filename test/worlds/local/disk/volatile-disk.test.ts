@@ -276,21 +276,18 @@ test('a rename may be safe without the bytes of the file, and bytes need a name 
   expect(contents(disk)).toEqual({ config: '100644 ' });
 });
 
-test('a bit is flipped in safe bytes only', () => {
+test('a flipped bit is durable, also in data that was never synced', () => {
   const disk = newDisk(randomOf(1));
   const inode = disk.newInode(S_IFREG | 0o644, 0, 0);
   disk.rename([{ kind: 'add', directory: disk.root, name: 'table', inode }]);
-  disk.write(inode, Buffer.alloc(1000), 0);
-  expect(disk.flipBit('')).toBe(null);
-  disk.sync(inode, disk.now, false);
-  disk.write(inode, Buffer.alloc(990), 10);
-  expect(disk.flipBit('log')).toBe(null);
-  const flipped = disk.flipBit('tab')!;
+  disk.sync(disk.root, disk.now, false);
+  disk.write(inode, Buffer.alloc(1000, 255), 0);
+  expect(disk.corrupt('bit-flip', 'log')).toBe(null);
+  const flipped = disk.corrupt('bit-flip', 'tab')!;
   expect(flipped.file).toBe('table');
-  expect(flipped.at).toBeLessThan(10);
-  const ones = [...inode.data!.copy(0, 1000)].filter((byte) => byte !== 0);
-  expect(ones).toHaveLength(1);
-  expect([1, 2, 4, 8, 16, 32, 64, 128]).toContain(ones[0]);
   disk.losePower('lost');
-  expect(inode.data!.copy(flipped.at, 1)[0]).toBe(ones[0]);
+  const changed = [...inode.data!.copy(0, 1000)].flatMap((byte, at) =>
+    byte === 255 ? [] : [[at, 255 - byte]],
+  );
+  expect(changed).toEqual([[flipped.at, expect.toBeOneOf([1, 2, 4, 8, 16, 32, 64, 128])]]);
 });

@@ -1,3 +1,4 @@
+import type { FileSystemKind } from '../../../../core/faults/durability.ts';
 import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts';
 import { TESTER } from '../../../../core/function-test/run/tester.ts';
 import type { TestSpec } from '../../../../core/spec/test-spec.ts';
@@ -13,12 +14,14 @@ export async function openLinuxProvider(
   listener: HostsListener,
   random: RandomStream,
   started: StartedPrograms,
+  fileSystem: FileSystemKind | undefined,
 ): Promise<HostProvider> {
   const here = () => currentRun.getStore()?.here();
   const find = (asked: ProgramToStart) => programFor(asked, started);
   const hosts = await linuxProvider({
     ...listener,
     random,
+    fileSystem,
     self: TESTER,
     here,
     folder: null,

@@ -1,6 +1,6 @@
 import { drawLatency } from '../../../../core/faults/latency.ts';
 import { FileError } from '../../files/file-error.ts';
-import type { FileSync, FileSystem } from '../../files/file-system.ts';
+import type { FileSync } from '../../files/memory-disk.ts';
 import type { OpenFile } from '../../files/open-file.ts';
 import type { SocketPairEnd } from '../../machine/socket-pair.ts';
 import type { Owner } from '../owner.ts';
@@ -11,19 +11,21 @@ export type Outcome = { readonly value: unknown } | { readonly error: unknown };
 /** A sync of a file, begun when this is made. A call that returns one ends when the sync is done, and then returns `value`. */
 export class Syncing {
   readonly sync: FileSync;
-  private readonly files: FileSystem;
+  private readonly file: OpenFile;
   private readonly value: unknown;
 
-  constructor({ files, inode }: OpenFile, { dataOnly = false, value }: SyncingOptions = {}) {
-    this.files = files;
-    this.sync = files.beginSync(inode, { dataOnly });
+  constructor(file: OpenFile, { dataOnly = false, value }: SyncingOptions = {}) {
+    this.file = file;
+    this.sync = file.files.beginSync(file.inode, { dataOnly });
     this.value = value;
   }
 
   /** To be called when the sync is done. */
   finish(): Outcome {
-    this.files.finishSync(this.sync);
-    return this.sync.fails ? { error: new FileError('EIO') } : { value: this.value };
+    this.file.files.finishSync(this.sync);
+    return this.file.takeSyncError() || this.sync.fails
+      ? { error: new FileError('EIO') }
+      : { value: this.value };
   }
 }
 

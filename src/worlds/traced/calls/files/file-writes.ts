@@ -1,6 +1,5 @@
 import { closeSync, readlinkSync, type Stats, statSync, writeSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
-import { syncDuration } from '../../../../core/faults/disk.ts';
 import { openAnyway } from '../../../local/disk/open-anyway.ts';
 import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
@@ -13,6 +12,7 @@ import { CALL } from '../../trace/calls.ts';
 import type { Answers } from '../handler.ts';
 import { writeTo } from './bytes.ts';
 import { gather, inOnePiece, type Piece, pieces, roomOf } from './pieces.ts';
+import { beginSync, finishSync, type SyncTarget } from './sync.ts';
 
 /** A file of the machine's disk that a program has open, by a path that leads to it whatever its name is now. */
 interface OpenFile {
@@ -63,19 +63,19 @@ export function roomBelowLimit({ process }: Thread, begin: number): number {
   return Math.max(0, Math.min(limit, LONGEST_FILE) - begin);
 }
 
+/** For each thread, the range of its latest write with O_SYNC or O_DSYNC. */
+const synchronousWrites = new WeakMap<Thread, SyncTarget>();
+
 /** A file is written here and not by the real kernel, so that a power loss can undo it. */
 export function writeFile(thread: Thread, from: readonly Piece[], how: Write): Outcome {
   const fd = thread.int(0);
-  const { machine } = thread.process;
-  const { disk, files, schedule } = machine;
+  const { disk, files, schedule } = thread.process.machine;
   const { policy } = disk;
   const file = outside(() => openFile(thread, fd));
   if (file === null) return PASS_THROUGH;
   const syncs = how.syncs ?? file.syncs;
-  if (thread.isLate) {
-    outside(() => disk.sync(file.path, thread.mark, syncs === 'data', file.about));
-    return thread.done;
-  }
+  if (thread.isLate)
+    return finishSync(thread, [{ ...synchronousWrites.get(thread)!, about: file.about }]) || thread.done;
   // The bytes are written already.
   if (thread.isSyncing) return WAITS;
   if (policy.full) return ERRNO.ENOSPC;
@@ -98,12 +98,15 @@ export function writeFile(thread: Thread, from: readonly Piece[], how: Write): O
   if (how.at === null) thread.native({ 1: begin + done, 2: SEEK_SET }, CALL.lseek);
   if (syncs === null || done === 0) return done;
   thread.done = done;
-  thread.mark = disk.now;
-  thread.isSyncing = true;
-  return thread.waitFor(
-    [],
-    thread.within(() => machine.after(syncDuration(policy, schedule))),
-  );
+  const target: SyncTarget = {
+    path: file.path,
+    about: file.about,
+    fd,
+    dataOnly: syncs === 'data',
+    range: [begin, begin + done],
+  };
+  synchronousWrites.set(thread, target);
+  return beginSync(thread, [target]);
 }
 
 /** Puts bytes into a file that a program has open, where it says; gives how many, or the error. */

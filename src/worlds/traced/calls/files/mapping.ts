@@ -3,13 +3,24 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { MapCode } from '../../trace/fast-path-code.ts';
 import type { Answers } from '../handler.ts';
 
-/** Calls that map code, which Momus then changes. Other memory is mapped without a stop (`filter.ts`). */
+const PROT_WRITE = 2;
+const PROT_EXEC = 4;
+const MAP_SHARED = 1;
+
+/** Mappings of code, which Momus patches, and writable shared mappings, which the disk watches. Others do not stop (`filter.ts`). */
 export const MAPPING_CALLS: Answers = {
   mmap(thread) {
     const address = thread.native();
     const fd = thread.int(4);
     if (address < 0 || fd < 0) return address;
     const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
+    const { disk } = thread.process.machine;
+    if (!disk.isForgiving && (thread.int(2) & PROT_WRITE) !== 0 && (thread.int(3) & MAP_SHARED) !== 0)
+      outside(() => {
+        const about = statSync(path);
+        if (about.isFile() && about.nlink > 0 && disk.holds(readlinkSync(path))) disk.mapped(path, about);
+      });
+    if ((thread.int(2) & PROT_EXEC) === 0) return address;
     const code = { address, length: thread.argument(1), offset: thread.argument(5) };
     const EXECUTABLE = 5;
     const map: MapCode = (at, length, flags) =>

@@ -1,25 +1,44 @@
+import { outside } from '../../../../core/determinism/thread-state.ts';
 import { SignalDescription } from '../../descriptors/signals.ts';
+import { lookBehind } from '../../disk/look-at.ts';
+import { openState } from '../../disk/open-state.ts';
 import { ERRNO } from '../../kernel/errno.ts';
-import { PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
+import { type Outcome, PASS_THROUGH, type Thread } from '../../kernel/kernel.ts';
 import type { Answers } from '../handler.ts';
 import { readSignals } from '../processes/signals.ts';
 import { readFrom, writeTo } from './bytes.ts';
 import { writeFile } from './file-writes.ts';
-import { inOnePiece, type Piece, pieces } from './pieces.ts';
+import { inOnePiece, type Piece, pieces, roomOf } from './pieces.ts';
 
 /** The arguments of `readv` and `writev`. */
 const inPieces = (thread: Thread): Piece[] => pieces(thread, thread.argument(1), thread.int(2));
 
+/** The real kernel reads a real file, unless the read includes a bad block. `at`: null for the descriptor's position. */
+function readFile(thread: Thread, into: (thread: Thread) => readonly Piece[], at: number | null): Outcome {
+  const { disk } = thread.process.machine;
+  if (!disk.hasBadBlocks) return PASS_THROUGH;
+  const fd = thread.int(0);
+  const about = outside(() => lookBehind(`/proc/${thread.tracee.tid}/fd/${fd}`));
+  if (!about?.isFile()) return PASS_THROUGH;
+  const from = at ?? outside(() => openState(thread, fd)).position;
+  const bad = disk.firstUnreadable(about, from, roomOf(into(thread)));
+  if (bad === null) return PASS_THROUGH;
+  // Linux returns the bytes before the bad block, and fails the next read.
+  return bad > from && into === inOnePiece ? thread.native({ 2: bad - from }) : ERRNO.EIO;
+}
+
 export const READ_CALLS: Answers = {
+  pread64: (thread) => readFile(thread, inOnePiece, thread.long(3)),
+  preadv: (thread) => readFile(thread, inPieces, thread.long(3)),
   read(thread) {
     const { description } = thread;
-    if (description === undefined) return PASS_THROUGH;
+    if (description === undefined) return readFile(thread, inOnePiece, null);
     if (description instanceof SignalDescription) return readSignals(thread, description);
     return readFrom(thread, description, inOnePiece(thread));
   },
   readv(thread) {
     const { description } = thread;
-    if (description === undefined) return PASS_THROUGH;
+    if (description === undefined) return readFile(thread, inPieces, null);
     return readFrom(thread, description, inPieces(thread));
   },
   write(thread) {
@@ -37,8 +56,9 @@ export const READ_CALLS: Answers = {
   },
   preadv2(thread) {
     const { description } = thread;
-    if (description === undefined) return PASS_THROUGH;
     const HERE = -1;
+    if (description === undefined)
+      return readFile(thread, inPieces, thread.long(3) === HERE ? null : thread.long(3));
     if (thread.long(3) !== HERE) return ERRNO.ESPIPE;
     return readFrom(thread, description, inPieces(thread));
   },

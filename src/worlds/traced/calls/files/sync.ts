@@ -1,32 +1,91 @@
+import type { Stats } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { syncDuration } from '../../../../core/faults/disk.ts';
-import { lookBehind } from '../../disk/look-at.ts';
+import type { ByteRange } from '../../../../core/faults/storage/disk-event.ts';
+import { lookAt, lookBehind } from '../../disk/look-at.ts';
+import { sharedMappings } from '../../disk/mappings.ts';
 import { ERRNO } from '../../kernel/errno.ts';
+import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
 import type { Answers, Handler } from '../handler.ts';
+import { recordSyncError, takeSyncError } from './sync-errors.ts';
 
-/** How long a sync takes is drawn; the real disk is not asked. What was written until it began is safe when it is over. */
+/** A file, or a range of it, that a call syncs. */
+export interface SyncTarget {
+  readonly path: string;
+  readonly about: Stats;
+  /** Null for a mapping. */
+  readonly fd: number | null;
+  readonly dataOnly: boolean;
+  readonly range?: ByteRange | undefined;
+}
+
+/** Begins a sync, which covers what has been written so far. Its duration is drawn; the real disk is not involved. */
+export function beginSync(thread: Thread, targets: readonly SyncTarget[]): Outcome {
+  const { machine } = thread.process;
+  const { disk, schedule } = machine;
+  for (const { path, about, range } of targets)
+    thread.mark = outside(() => disk.beginSync(path, about, range));
+  thread.isSyncing = true;
+  return thread.waitFor(
+    [],
+    thread.within(() => machine.after(syncDuration(disk.policy, schedule))),
+  );
+}
+
+/** Completes a sync when its time has come. Returns 0 or EIO. */
+export function finishSync(thread: Thread, targets: readonly SyncTarget[]): number {
+  const { disk, schedule } = thread.process.machine;
+  const fails = !disk.isForgiving && disk.policy.eio > 0 && schedule.chance(disk.policy.eio);
+  let failedBefore = false;
+  for (const { path, about, fd, dataOnly, range } of targets)
+    outside(() => {
+      failedBefore = fd !== null && takeSyncError(thread, fd, about);
+      if (fails) recordSyncError(thread, fd, about);
+      disk.finishSync(path, about, { upTo: thread.mark, dataOnly, range }, fails);
+    });
+  return fails || failedBefore ? ERRNO.EIO : 0;
+}
+
 const sync =
   (dataOnly: boolean): Handler =>
   (thread) => {
-    const { machine } = thread.process;
-    const { disk, schedule } = machine;
-    const path = `/proc/${thread.tracee.tid}/fd/${thread.int(0)}`;
-    if (thread.process.table.get(thread.int(0)) !== undefined) return ERRNO.EINVAL;
+    const { disk, schedule } = thread.process.machine;
+    const fd = thread.int(0);
+    const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
+    if (thread.process.table.get(fd) !== undefined) return ERRNO.EINVAL;
     const about = outside(() => lookBehind(path));
     if (about === null) return ERRNO.EBADF;
     if (about.isCharacterDevice()) return ERRNO.EINVAL;
-    if (thread.isLate) {
-      outside(() => disk.sync(path, thread.done, dataOnly, about));
-      return 0;
-    }
-    if (disk.policy.eio > 0 && schedule.chance(disk.policy.eio)) return ERRNO.EIO;
-    thread.done = disk.now;
-    thread.isSyncing = true;
-    return thread.waitFor(
-      [],
-      thread.within(() => machine.after(syncDuration(disk.policy, schedule))),
-    );
+    const targets = [{ path, about, fd, dataOnly }];
+    if (thread.isLate) return finishSync(thread, targets);
+    if (disk.isForgiving && disk.policy.eio > 0 && schedule.chance(disk.policy.eio)) return ERRNO.EIO;
+    return beginSync(thread, targets);
   };
+
+const MS_ASYNC = 1;
+const MS_SYNC = 4;
+
+/** With `MS_SYNC`, msync is an fdatasync of the mapped ranges. `MS_ASYNC` does nothing on Linux. */
+const msync: Handler = (thread) => {
+  if (thread.isSyncing && !thread.isLate) return WAITS;
+  const flags = thread.int(2);
+  if (!thread.isLate) {
+    // The real kernel checks the arguments, but must not wait for the real disk.
+    const result = thread.native({ 2: (flags & MS_ASYNC) === 0 ? flags & ~MS_SYNC : flags });
+    if (result < 0 || (flags & MS_SYNC) === 0) return result;
+  }
+  const { disk } = thread.process.machine;
+  const [from, to] = [thread.argument(0), thread.argument(0) + thread.argument(1)];
+  const targets = outside(() =>
+    sharedMappings(thread.tracee.tid).flatMap(({ start, end, offset, path }): SyncTarget[] => {
+      const about = start < to && end > from && disk.holds(path) ? lookAt(path) : null;
+      const range: ByteRange = [offset + Math.max(0, from - start), offset + Math.min(end, to) - start];
+      return about === null ? [] : [{ path, about, fd: null, dataOnly: true, range }];
+    }),
+  );
+  if (targets.length === 0) return 0;
+  return thread.isLate ? finishSync(thread, targets) : beginSync(thread, targets);
+};
 
 const syncAll: Handler = (thread) => {
   thread.process.machine.disk.syncAll();
@@ -36,6 +95,7 @@ const syncAll: Handler = (thread) => {
 export const SYNC_CALLS: Answers = {
   fsync: sync(false),
   fdatasync: sync(true),
+  msync,
   sync: syncAll,
   syncfs: syncAll,
   sync_file_range(thread) {

@@ -1,0 +1,86 @@
+import type { Corruption, Fault, FaultKind, NodeId } from '../src/core/faults/fault.ts';
+import type { Nanos } from '../src/core/world/nanos.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+import { BENIGN, type SystemModel } from '../src/core/world/system-model.ts';
+
+/** A kind of disk fault: the model that permits it, what it does to a node, and its repair. */
+export interface Trouble {
+  /** A power loss and a corruption end the process. A `condition` lasts until it is healed. */
+  readonly type: 'power loss' | 'condition' | 'corruption';
+  readonly needs: SystemModel;
+  readonly uses: readonly FaultKind[];
+  harm(node: NodeId, strength: Strength, random: RandomStream): readonly Fault[];
+  /** Repairs after which the node works again. */
+  readonly repair: readonly ('disk/heal' | 'process/start')[];
+}
+
+export interface Strength {
+  readonly eio: number;
+  readonly slow: Nanos;
+  /** The pattern for the files to corrupt. */
+  readonly files: string;
+  /** What a power loss leaves when it does not lose everything. */
+  partial(): 'prefix' | 'subset';
+}
+
+const MAY_CRASH: SystemModel = { ...BENIGN, nodes: 'crash-recovery' };
+
+/** The process is killed first, so that it finds the damage when it restarts. */
+function corruption(how: Corruption | 'bit-flip'): Trouble {
+  return {
+    type: 'corruption',
+    needs: { ...BENIGN, nodes: 'byzantine' },
+    uses: ['process/kill', how === 'bit-flip' ? 'disk/bit-flip' : 'disk/corrupt'],
+    harm: (node, { files: file }) => [
+      { kind: 'process/kill', node },
+      how === 'bit-flip' ? { kind: 'disk/bit-flip', node, file } : { kind: 'disk/corrupt', node, how, file },
+    ],
+    repair: ['process/start'],
+  };
+}
+
+/** The `kinds` of the disk nemesis. */
+export const TROUBLES: Readonly<Record<string, Trouble>> = {
+  'lose-unsynced': {
+    type: 'power loss',
+    needs: MAY_CRASH,
+    uses: ['disk/lose-unsynced'],
+    harm: (node, { partial }, random) => [
+      { kind: 'disk/lose-unsynced', node, fate: random.pick([true, false]) ? 'lost' : partial() },
+    ],
+    repair: ['process/start'],
+  },
+  'torn-write': {
+    type: 'power loss',
+    needs: MAY_CRASH,
+    uses: ['disk/lose-unsynced'],
+    harm: (node) => [{ kind: 'disk/lose-unsynced', node, fate: 'torn' }],
+    repair: ['process/start'],
+  },
+  eio: {
+    type: 'condition',
+    needs: MAY_CRASH,
+    uses: ['disk/eio'],
+    harm: (node, { eio }) => [{ kind: 'disk/eio', node, probability: eio }],
+    repair: ['disk/heal', 'process/start'],
+  },
+  enospc: {
+    type: 'condition',
+    needs: MAY_CRASH,
+    uses: ['disk/enospc'],
+    harm: (node) => [{ kind: 'disk/enospc', node }],
+    repair: ['disk/heal', 'process/start'],
+  },
+  slow: {
+    type: 'condition',
+    needs: { ...BENIGN, timing: 'partially-synchronous' },
+    uses: ['disk/slow'],
+    harm: (node, { slow }) => [{ kind: 'disk/slow', node, fsync: slow }],
+    repair: ['disk/heal'],
+  },
+  'bit-flip': corruption('bit-flip'),
+  truncate: corruption('truncate'),
+  'misdirected-block': corruption('misdirected'),
+  'stale-block': corruption('stale'),
+  'read-error': corruption('unreadable'),
+};

@@ -1,0 +1,140 @@
+import type { Corruption } from '../fault.ts';
+import { type DataChange, type FileBytes, flipBitOf } from '../file-bytes.ts';
+import type { Dice } from '../random.ts';
+import { BLOCK, blocksOf, rangeIn, undoInBlock } from './dirty-file.ts';
+import type { ByteRange, FileRanges } from './disk-event.ts';
+
+/** A file of a world that corruption may hit. */
+export interface DataFile<File> {
+  readonly id: File;
+  readonly file: string;
+  open(): FileBytes;
+}
+
+/** Such a file as the disk model presents it. */
+export interface Victim {
+  readonly file: string;
+  /** Writes the file's unsynced data back, and returns its bytes. */
+  open(): FileBytes;
+  /** Its latest durable writes, which a stale block can lack. */
+  recentWrites(): readonly DataChange[];
+  markUnreadable(block: number): void;
+}
+
+/** The outcome of a corruption. `at` is the first damaged byte. */
+export interface Damage extends FileRanges {
+  readonly at: number;
+}
+
+/**
+ * Whether a path matches the `file` of a fault. With `*` or `?` the pattern is a glob that matches the end of the path from a
+ * slash on; `**` crosses directories. Otherwise it is a part of the path.
+ */
+export function matchesFile(path: string, pattern: string): boolean {
+  if (!/[*?]/.test(pattern)) return path.includes(pattern);
+  const wildcards: Readonly<Record<string, string>> = {
+    '**/': '(.*/)?',
+    '**': '.*',
+    '*': '[^/]*',
+    '?': '[^/]',
+  };
+  const source = pattern.replace(
+    /\*\*\/|\*+|[^\w/]/g,
+    (part) => wildcards[part] ?? (part[0] === '*' ? '.*' : `\\${part}`),
+  );
+  return new RegExp(`(^|/)${source}$`, 's').test(path);
+}
+
+/**
+ * Damages one of the files, as in Ganesan et al., Redundancy Does Not Imply Fault Tolerance, FAST 2017. Returns null if no file has
+ * suitable data. It skips blocks of zeros, since servers preallocate far more space than a test fills.
+ */
+export function corrupt(how: Corruption | 'bit-flip', victims: readonly Victim[], dice: Dice): Damage | null {
+  for (const left = [...victims]; left.length > 0; ) {
+    const victim = left.splice(dice.int(left.length), 1)[0]!;
+    const bytes = victim.open();
+    const range = how === 'stale' ? staleBlock(victim, bytes, dice) : damageBlock(how, victim, bytes, dice);
+    if (range !== null) return { file: victim.file, at: range[0], ranges: [range] };
+  }
+  return null;
+}
+
+function damageBlock(
+  how: Exclude<Corruption, 'stale'> | 'bit-flip',
+  victim: Victim,
+  bytes: FileBytes,
+  dice: Dice,
+): ByteRange | null {
+  const blocks = usedBlocks(bytes);
+  if (blocks.length === 0) return null;
+  const block = blocks.splice(dice.int(blocks.length), 1)[0]!;
+  const start = block * BLOCK;
+  const content = bytes.copy(start, BLOCK);
+  const whole: ByteRange = [start, start + content.length];
+  const at = start + dice.int(content.findLastIndex((byte) => byte !== 0) + 1);
+  switch (how) {
+    case 'bit-flip':
+      flipBitOf(bytes, at, dice.int(8));
+      return [at, at + 1];
+    case 'truncate': {
+      const { size } = bytes;
+      bytes.resize(at);
+      return [at, size];
+    }
+    case 'misdirected': {
+      // The block gets the content of another one. A file of one block gets a block of free space.
+      const other = new Uint8Array(content.length);
+      if (blocks.length > 0) other.set(bytes.copy(blocks[dice.int(blocks.length)]! * BLOCK, content.length));
+      bytes.write(other, start);
+      return whole;
+    }
+    case 'unreadable':
+      victim.markUnreadable(block);
+      return whole;
+  }
+}
+
+/** Reverts one block to an earlier content, as if the disk had acknowledged a write without performing it. */
+function staleBlock({ recentWrites }: Victim, bytes: FileBytes, dice: Dice): ByteRange | null {
+  for (let writes = recentWrites(); writes.length > 0; ) {
+    const first = dice.int(writes.length);
+    const blocks = blocksOf(writes[first]!);
+    const block = blocks[dice.int(blocks.length)]!;
+    const current = bytes.copy(block * BLOCK, BLOCK);
+    const missed = writes
+      .slice(first)
+      .filter((change) => rangeIn(block, change)[0] < rangeIn(block, change)[1]);
+    const stale = new Uint8Array(BLOCK);
+    stale.set(current);
+    undoInBlock(
+      stale,
+      block,
+      missed.map((change) => ({ number: 0, time: 0, change })),
+    );
+    const from = current.findIndex((byte, i) => byte !== stale[i]);
+    if (from !== -1) {
+      const to = current.findLastIndex((byte, i) => byte !== stale[i]) + 1;
+      bytes.write(stale.subarray(0, current.length), block * BLOCK);
+      return [block * BLOCK + from, block * BLOCK + to];
+    }
+    writes = writes.toSpliced(first, 1);
+  }
+  return null;
+}
+
+/** Only so much of a file is searched for data. */
+const MAX_SEARCHED = 2 ** 30;
+const CHUNK = 2 ** 20;
+const ZEROS = Buffer.alloc(BLOCK);
+
+function usedBlocks(bytes: FileBytes): number[] {
+  const blocks: number[] = [];
+  for (let at = 0; at < Math.min(bytes.size, MAX_SEARCHED); at += CHUNK) {
+    const chunk = bytes.copy(at, CHUNK);
+    for (let offset = 0; offset < chunk.length; offset += BLOCK) {
+      const end = Math.min(offset + BLOCK, chunk.length);
+      if (ZEROS.compare(chunk, offset, end, 0, end - offset) !== 0) blocks.push((at + offset) / BLOCK);
+    }
+  }
+  return blocks;
+}

@@ -1,0 +1,115 @@
+import type { Durability } from '../durability.ts';
+import type { Dice } from '../random.ts';
+import type { DirtyFile } from './dirty-file.ts';
+import { type Chooser, type FilePlan, planFile, prefixPlan } from './file-plan.ts';
+import { type Journal, type NameChange, NameSet } from './journal.ts';
+
+/** The unsynced state of a disk. */
+export interface Unsynced<File> {
+  readonly rules: Durability;
+  readonly journal: Journal<File>;
+  readonly files: ReadonlyMap<File, DirtyFile>;
+}
+
+/** The state in which a power loss leaves a disk. */
+export interface CrashPlan<File> {
+  /** The numbers of the lost changes of names and attributes. */
+  readonly lostNames: ReadonlySet<number>;
+  readonly files: Map<File, FilePlan>;
+}
+
+/** Chooses one of the states that the file system allows. */
+export function planCrash<File>(
+  { rules, journal, files }: Unsynced<File>,
+  chooser: Chooser,
+): CrashPlan<File> {
+  const { transactions } = journal;
+  const numbers = [...transactions.keys()];
+  const lost = rules.ordersNames
+    ? numbers.slice(chooser.pick([0, ...numbers]))
+    : unorderedLosses(transactions, chooser);
+  const lostNames = new Set(lost);
+  const lastKept = numbers.findLast((number) => !lostNames.has(number)) ?? 0;
+  const flushed = new Map<File, number>();
+  for (const entry of journal.flushes) if (entry.number <= lastKept) flushed.set(entry.flushed, entry.number);
+  const journalEnd = rules.ordersNames ? (lost[0] ?? Infinity) : Infinity;
+  const plans = [...files].map(
+    ([id, file]) =>
+      [id, planFile(file, rules, { flushed: flushed.get(id) ?? 0, journalEnd }, chooser)] as const,
+  );
+  return { lostNames, files: new Map(plans) };
+}
+
+/** The state in which the changes before `lostFrom` survive, and whatever a range sync made durable. */
+export function planPrefix<File>(
+  { rules, journal, files }: Unsynced<File>,
+  lostFrom: number,
+): CrashPlan<File> {
+  const chooser: Chooser = {
+    pick: (versions) =>
+      Math.max(
+        0,
+        versions.findLastIndex((number) => number < lostFrom),
+      ),
+    tear: () => 0,
+  };
+  const plans = [...files].map(([id, file]) => {
+    const isOrdered = file.syncedSize < lostFrom;
+    const plan = isOrdered
+      ? prefixPlan(file, lostFrom)
+      : planFile(file, rules, { flushed: 0, journalEnd: lostFrom }, chooser);
+    return [id, plan] as const;
+  });
+  const lostNames = new Set(journal.names.map(({ number }) => number).filter((number) => number >= lostFrom));
+  return { lostNames, files: new Map(plans) };
+}
+
+/** Loses any subset of the changes. A lost change takes with it the later ones that could not have happened without it. */
+function unorderedLosses<File>(
+  transactions: ReadonlyMap<number, readonly NameChange<File>[]>,
+  chooser: Chooser,
+): number[] {
+  const names = new NameSet<File>();
+  const folders = new Set<File>();
+  const depends = (change: NameChange<File>): boolean =>
+    names.has(change) ||
+    (change.folder !== null && folders.has(change.folder)) ||
+    (change.movedFolder != null && (folders.size > 0 || names.hasIn(change.movedFolder)));
+  return [...transactions].flatMap(([number, changes]) => {
+    if (!changes.some(depends) && chooser.pick([0, number]) === 1) return [];
+    for (const change of changes) {
+      names.add(change);
+      if (change.movedFolder != null) folders.add(change.movedFolder);
+    }
+    return [number];
+  });
+}
+
+/** Probabilities that a block or name is up to date. Some bugs need nearly everything to survive, others nearly nothing. */
+const SURVIVAL = [0.1, 0.5, 0.5, 0.9];
+
+/** Probabilities that a block in flight is torn. */
+const TEARING = [0, 0.1, 0.5];
+
+/**
+ * Makes random choices, with a bias that is itself random. One time in three it favours the later of the unsynced changes (`numbers`)
+ * over the earlier ones, which is the order that programs expect least.
+ */
+export function randomChooser(dice: Dice, numbers: readonly number[]): Chooser {
+  const survival = SURVIVAL[dice.int(SURVIVAL.length)]!;
+  const tearing = TEARING[dice.int(TEARING.length)]!;
+  const pivot = numbers.length > 1 && dice.int(3) === 0 ? numbers[1 + dice.int(numbers.length - 1)]! : null;
+  return {
+    pick(versions) {
+      const last = versions.length - 1;
+      if (last === 0) return 0;
+      // Names and sizes are ordered, so a later change often needs the earlier ones.
+      const probability = pivot === null ? survival : versions[last]! >= pivot ? 1 : 0.3;
+      return dice.float() < probability ? last : dice.int(last);
+    },
+    tear(written) {
+      const torn = dice.float() < tearing ? written & dice.int(256) : 0;
+      return torn === written ? 0 : torn;
+    },
+  };
+}

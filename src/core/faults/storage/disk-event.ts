@@ -1,0 +1,63 @@
+/** Bytes `[from, to)` of a file. */
+export type ByteRange = readonly [from: number, to: number];
+
+/** Parts of a file that are unsynced, lost or damaged. `ranges` is empty if only the file's name or size is affected. */
+export interface FileRanges {
+  readonly file: string;
+  readonly ranges: readonly ByteRange[];
+}
+
+/** Something that happened on a disk. Changes are reported after they are made, in the middle of the system call. */
+export type DiskEvent =
+  | { readonly call: 'write'; readonly file: string; readonly at: number; readonly bytes: Uint8Array }
+  | { readonly call: 'truncate' | 'create' | 'remove' | 'sync'; readonly file: string }
+  | { readonly call: 'rename'; readonly file: string; readonly to: string }
+  | { readonly call: 'synced'; readonly file: string; readonly failed: boolean }
+  | ({ readonly call: 'lost' } & FileRanges);
+
+export type DiskObservers = Set<(event: DiskEvent) => void>;
+
+/** Sends an event to the observers. The event is built only if there are any. */
+export function notify(observers: DiskObservers, make: () => DiskEvent): void {
+  if (observers.size === 0) return;
+  const event = make();
+  for (const observer of observers) observer(event);
+}
+
+/** Sorts ranges, and joins those that touch or overlap. */
+export function mergeRanges(ranges: readonly ByteRange[]): ByteRange[] {
+  const merged: [number, number][] = [];
+  for (const [from, to] of ranges.toSorted((a, b) => a[0] - b[0])) {
+    const last = merged.at(-1);
+    if (last !== undefined && from <= last[1]) last[1] = Math.max(last[1], to);
+    else if (from < to) merged.push([from, to]);
+  }
+  return merged;
+}
+
+/** One entry per file, in the order of the names. */
+export function mergeFiles(files: readonly FileRanges[]): FileRanges[] {
+  const byName = new Map<string, (readonly ByteRange[])[]>();
+  for (const { file, ranges } of files) {
+    const lists = byName.get(file) ?? [];
+    byName.set(file, lists);
+    lists.push(ranges);
+  }
+  return [...byName.keys()].sort().map((file) => ({ file, ranges: mergeRanges(byName.get(file)!.flat()) }));
+}
+
+/** Limits for the outcome of a fault in a history. */
+const MAX_FILES = 20;
+const MAX_RANGES = 8;
+
+/** Shortens a list for the history. Files that lost bytes come first; surplus ranges are joined into the last one. */
+export function abridge(files: readonly FileRanges[]): FileRanges[] {
+  return files
+    .toSorted((a, b) => Math.sign(b.ranges.length) - Math.sign(a.ranges.length))
+    .slice(0, MAX_FILES)
+    .map(({ file, ranges }) => {
+      if (ranges.length <= MAX_RANGES) return { file, ranges };
+      const rest: ByteRange = [ranges[MAX_RANGES - 1]![0], ranges.at(-1)![1]];
+      return { file, ranges: [...ranges.slice(0, MAX_RANGES - 1), rest] };
+    });
+}

@@ -1,0 +1,134 @@
+import { type Stamp, takeWhile } from './dirty-file.ts';
+
+/** A change of a name or of a file's attributes. Changes with the same number, such as the halves of a rename, are atomic. */
+export interface NameChange<File> {
+  /** The directory that has the name; null if attributes changed. */
+  readonly folder: File | null;
+  /** The name in that directory. */
+  readonly name?: string;
+  /** Files that had the name or have it now, or whose attributes changed. */
+  readonly files: readonly File[];
+  /** The directory that was created, moved or removed, if it was one. */
+  readonly movedFolder?: File | null;
+  /** The path that reports show for the name. */
+  path?(): string;
+  /** Called in reverse order, after the later changes of the same name are undone. */
+  undo(): void;
+  /** Called when the change becomes durable. */
+  committed?(): void;
+}
+
+export type NameEntry<File> = Stamp & { readonly change: NameChange<File> };
+
+/** The journal passes this entry only once the file's data, as of this number, is on the disk. */
+export type FlushEntry<File> = Stamp & { readonly flushed: File };
+
+type Entry<File> = NameEntry<File> | FlushEntry<File>;
+
+/** A set of directory entries. */
+export class NameSet<File> {
+  private readonly names = new Map<File, Set<string>>();
+
+  add(change: NameChange<File>): void {
+    const [owner, name] = keyOf(change);
+    this.names.set(owner, (this.names.get(owner) ?? new Set<string>()).add(name));
+  }
+
+  has(change: NameChange<File>): boolean {
+    const [owner, name] = keyOf(change);
+    return this.names.get(owner)?.has(name) ?? false;
+  }
+
+  /** Whether it has any entry of a directory. */
+  hasIn(folder: File): boolean {
+    return this.names.has(folder);
+  }
+}
+
+/** The attributes of a file count as its entry with the empty name. */
+function keyOf<File>({ folder, name = '', files }: NameChange<File>): [File, string] {
+  return folder === null ? [files[0]!, ''] : [folder, name];
+}
+
+/** The unsynced changes of names and attributes on one disk, oldest first. */
+export class Journal<File> {
+  private entries: Entry<File>[] = [];
+  private readonly flush: (file: File, upTo: number) => void;
+
+  /** `flush` makes the data of a file durable. */
+  constructor(flush: (file: File, upTo: number) => void) {
+    this.flush = flush;
+  }
+
+  get names(): NameEntry<File>[] {
+    return this.entries.filter((entry) => 'change' in entry);
+  }
+
+  get flushes(): FlushEntry<File>[] {
+    return this.entries.filter((entry) => 'flushed' in entry);
+  }
+
+  /** The changes of names, grouped by their numbers. */
+  get transactions(): Map<number, NameChange<File>[]> {
+    const all = new Map<number, NameChange<File>[]>();
+    for (const { number, change } of this.names) all.set(number, [...(all.get(number) ?? []), change]);
+    return all;
+  }
+
+  add(entry: Entry<File>): void {
+    this.entries.push(entry);
+  }
+
+  mentions(file: File): boolean {
+    return this.entries.some((entry) =>
+      'change' in entry ? entry.change.files.includes(file) : entry.flushed === file,
+    );
+  }
+
+  /** Makes the leading entries durable. */
+  commit(isDurable: (stamp: Stamp) => boolean): void {
+    this.finish(takeWhile(this.entries, isDurable));
+  }
+
+  /**
+   * Makes the entries of a directory durable, or the attributes of a file. Earlier changes of the same names come with them, and so
+   * do the earlier moves of a directory, which is therefore never in two places. `withName`: the file's own name too, and those of
+   * the directories above it.
+   */
+  commitOwn(synced: File, upTo: number, withName: boolean): void {
+    const durable = new Set<number>();
+    const names = new NameSet<File>();
+    const folders = new Set<File>();
+    const isCovered = (change: NameChange<File>): boolean => {
+      const { folder, files, movedFolder = null } = change;
+      if (folder === synced || ((folder === null || withName) && files.includes(synced))) return true;
+      return (folder !== null && names.has(change)) || (movedFolder !== null && folders.has(movedFolder));
+    };
+    for (const [number, changes] of [...this.transactions].reverse()) {
+      if (number > upTo || !changes.some(isCovered)) continue;
+      durable.add(number);
+      for (const change of changes) {
+        if (change.name !== undefined) names.add(change);
+        if (change.movedFolder != null) folders.add(change.movedFolder);
+        if (withName && change.folder !== null) folders.add(change.folder);
+      }
+    }
+    const done = this.entries.filter(({ number }) => durable.has(number));
+    this.entries = this.entries.filter(({ number }) => !durable.has(number));
+    this.finish(done);
+  }
+
+  /** Undoes the changes with these numbers, and makes all others durable. */
+  crash(lost: ReadonlySet<number>): void {
+    const { names } = this;
+    this.entries = [];
+    for (const { number, change } of names.toReversed()) if (lost.has(number)) change.undo();
+    this.finish(names.filter(({ number }) => !lost.has(number)));
+  }
+
+  private finish(entries: readonly Entry<File>[]): void {
+    for (const entry of entries)
+      if ('change' in entry) entry.change.committed?.();
+      else this.flush(entry.flushed, entry.number);
+  }
+}

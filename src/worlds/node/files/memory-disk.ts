@@ -1,0 +1,199 @@
+import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
+import { DURABILITY, type FileSystemKind } from '../../../core/faults/durability.ts';
+import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
+import { flipBitOf } from '../../../core/faults/file-bytes.ts';
+import { type Damage, matchesFile } from '../../../core/faults/storage/corruption.ts';
+import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
+import { type DiskObservers, type FileRanges, notify } from '../../../core/faults/storage/disk-event.ts';
+import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import { type Chance, streamOfChance } from '../../sim/chance.ts';
+import { type DiskSync, DiskSyncs } from '../../sim/disk-syncs.ts';
+import type { MachineDisk } from '../../sim/machine.ts';
+import { type FileTraceEvent, lossesOf, type SizedFile } from './file-trace.ts';
+import type { HostFolder } from './host-folder.ts';
+import { type Inode, isDirectory, namesIn, pathOf } from './inode.ts';
+import type { OuterFiles } from './outer-files.ts';
+
+export interface MemoryDiskOptions {
+  readonly random: RandomStream;
+  /** True time, ns. */
+  now(): Nanos;
+  readonly kind?: FileSystemKind;
+  /** `Semantics.forgivingDisk`. */
+  readonly isForgiving?: boolean;
+  /** Random numbers for syncs. */
+  readonly chance?: Chance;
+  /** Called with changes, syncs and losses, for the trace of the run. */
+  readonly onEvent?: ((event: FileTraceEvent) => void) | undefined;
+}
+
+/** An fsync or fdatasync in progress. */
+export interface FileSync extends DiskSync, SyncScope {
+  readonly inode: Inode;
+}
+
+/** The disk under the file system of simulated Node.js programs: its syncs and its faults. */
+export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements MachineDisk {
+  policy: DiskPolicy = HEALTHY_DISK;
+  readonly kind: FileSystemKind;
+  readonly observers: DiskObservers = new Set();
+  /** Directories of the real disk that programs see here. */
+  readonly folders: HostFolder[] = [];
+  /** The number of failed syncs of each file. */
+  readonly syncErrors = new WeakMap<Inode, number>();
+  /** Set on a machine with traced programs, whose disk then holds the files. */
+  outer: OuterFiles | null = null;
+  /** The only directory that corruption hits. */
+  dataDirectory = '';
+  abstract readonly root: Inode;
+  protected readonly options: Options;
+  protected readonly unsynced: UnsyncedChanges<Inode>;
+  private readonly pending: DiskSyncs;
+  private hasBadBlocks = false;
+
+  constructor(options: Options) {
+    this.options = options;
+    this.kind = options.kind ?? 'ext4';
+    this.unsynced = new UnsyncedChanges({
+      rules: DURABILITY[this.kind],
+      nameOf: (inode) => this.nameOf(inode),
+      phase: options.random.float(),
+      sabotage: () => this.policy.sabotage,
+      isForgiving: options.isForgiving ?? false,
+      observers: this.observers,
+    });
+    this.pending = new DiskSyncs(options.chance ?? streamOfChance(options.random));
+  }
+
+  get syncs(): number {
+    return this.pending.count;
+  }
+
+  /** Closes a file that was truncated and written again. Some file systems then write its data with the journal. */
+  closeRewritten(inode: Inode): void {
+    if (this.outer !== null) this.outer.closing(inode);
+    else if (this.unsynced.rules.flushOnRewrite) this.unsynced.flushWithJournal(inode, this.options.now());
+  }
+
+  /** Begins a sync; the caller calls `finishSync` at its time. */
+  beginSync(inode: Inode, { dataOnly = false } = {}): FileSync {
+    const upTo = this.outer?.beginSync(inode) ?? this.unsynced.latest;
+    const sync = { inode, dataOnly, upTo, ...this.pending.begin(this.policy, this.options.now()) };
+    if (this.outer === null) notify(this.observers, () => ({ call: 'sync', file: this.nameOf(inode) }));
+    return sync;
+  }
+
+  /** Makes the changes that a sync covers durable, or drops them if it failed. Returns false if the power went before. */
+  finishSync(sync: FileSync): boolean {
+    if (this.pending.isLost(sync)) return false;
+    const { inode, fails } = sync;
+    const { isForgiving, random, now, onEvent } = this.options;
+    if (fails && !isForgiving) this.syncErrors.set(inode, (this.syncErrors.get(inode) ?? 0) + 1);
+    if (this.outer !== null) this.outer.finishSync(inode, sync, fails);
+    else {
+      if (!isForgiving) this.unsynced.writeBack(now());
+      if (fails) this.unsynced.failSync(inode, sync, random);
+      else this.unsynced.sync(inode, sync);
+      notify(this.observers, () => ({ call: 'synced', file: this.nameOf(inode), failed: fails }));
+    }
+    onEvent?.({ what: 'synced', tag: this.nameOf(inode), ...(fails ? { error: 'EIO' } : {}) });
+    return true;
+  }
+
+  /** Makes all names and attributes durable, but no data. */
+  syncNames(): void {
+    this.unsynced.syncNames();
+  }
+
+  syncAll(): void {
+    (this.outer ?? this.unsynced).syncAll();
+  }
+
+  /** Whether a power loss would take none of a file's bytes. */
+  isSynced(inode: Inode): boolean {
+    return !this.unsynced.hasData(inode);
+  }
+
+  /** The offset of the first unreadable byte among these, or null. */
+  firstUnreadable(inode: Inode, at: number, length: number): number | null {
+    if (this.outer !== null) return this.outer.firstUnreadable(inode, at, length);
+    if (!this.hasBadBlocks) return null;
+    return this.unsynced.firstUnreadable(inode, at, Math.max(0, Math.min(length, inode.data!.size - at)));
+  }
+
+  unsyncedData(): FileRanges[] {
+    return this.unsynced.unsyncedData(this.options.now());
+  }
+
+  crashStates(): CrashStates {
+    return this.unsynced.crashStates(this.options.now());
+  }
+
+  /** The outcome names the file system, since each loses different things. */
+  losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem: FileSystemKind } {
+    this.pending.losePower();
+    const { onEvent, random, now } = this.options;
+    const before = onEvent === undefined ? [] : this.sizedFiles();
+    const loss = this.unsynced.losePower(fate, random, { now: now(), state });
+    if (onEvent !== undefined) for (const lost of lossesOf(before, this.sizedFiles())) onEvent(lost);
+    return { fileSystem: this.kind, ...loss };
+  }
+
+  maybeEvict(): FileRanges[] {
+    return this.unsynced.maybeEvict(this.options.random);
+  }
+
+  flipBit(pattern: string): { readonly file: string; readonly at: number } | null {
+    if (!this.options.isForgiving) return this.corrupt('bit-flip', pattern);
+    this.unsynced.writeBack(this.options.now());
+    const files = this.files()
+      .map(({ file, inode }) => ({ file, id: inode, size: inode.data!.size }))
+      .filter(({ file, size }) => file.includes(pattern) && size > 0);
+    const drawn = this.unsynced.drawSafeBit(files, this.options.random);
+    if (drawn === null) return null;
+    flipBitOf(drawn.in.id.data!, drawn.at, drawn.bit);
+    return { file: drawn.in.file, at: drawn.at };
+  }
+
+  /** Spares the files that are unchanged since they were mounted, such as the programs themselves. */
+  corrupt(how: Corruption | 'bit-flip', pattern: string): Damage | null {
+    const files = this.files()
+      .filter(({ file }) => file.startsWith(`${this.dataDirectory}/`))
+      .map(({ file, inode }) => ({ id: inode, file: this.shown(file), open: () => inode.data! }))
+      .filter(({ file }) => matchesFile(file, pattern));
+    this.hasBadBlocks ||= how === 'unreadable';
+    return this.unsynced.corrupt(how, files, this.options.random);
+  }
+
+  /** A path as reports show it: relative to the project, if it is in one. */
+  shown(path: string): string {
+    const project = this.folders.find((folder) => path.startsWith(`${folder.path}/`));
+    return project === undefined ? path : path.slice(project.path.length + 1);
+  }
+
+  /** The shown path of a file, or of a name in a directory. */
+  protected nameOf(inode: Inode, name?: string): string {
+    return this.shown(name === undefined ? pathOf(inode) : `${pathOf(inode)}/${name}`.replace('//', '/'));
+  }
+
+  /** Regular files with their paths, in the order of the paths, without unchanged files of the real disk. */
+  private files(): { readonly file: string; readonly inode: Inode }[] {
+    const found: { file: string; inode: Inode }[] = [];
+    if (this.outer !== null) return found;
+    const walk = (directory: Inode, path: string): void => {
+      if (typeof directory.names === 'function') return;
+      for (const [name, inode] of namesIn(directory)) {
+        if (isDirectory(inode)) walk(inode, `${path}${name}/`);
+        else if (inode.data?.isOwn) found.push({ file: path + name, inode });
+      }
+    };
+    walk(this.root, '/');
+    return found.sort((a, b) => (a.file < b.file ? -1 : 1));
+  }
+
+  private sizedFiles(): SizedFile[] {
+    return this.files().map(({ inode }) => ({ file: this.nameOf(inode), inode, size: inode.data!.size }));
+  }
+}

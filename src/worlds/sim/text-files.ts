@@ -1,0 +1,111 @@
+import type { Durability } from '../../core/faults/durability.ts';
+import { type FileBytes, resizeBytes, writeBytes } from '../../core/faults/file-bytes.ts';
+import { UnsyncedChanges } from '../../core/faults/unsynced-changes.ts';
+
+/** A change that an actor made to its disk. */
+export type Change =
+  | { readonly do: 'append'; readonly file: string; readonly data: string }
+  | { readonly do: 'write'; readonly file: string; readonly data: string }
+  | { readonly do: 'rename'; readonly file: string; readonly to: string }
+  | { readonly do: 'remove'; readonly file: string };
+
+/** The contents of an actor's files, by name. */
+export type Files = Map<string, string>;
+
+export function perform(files: Files, change: Change): void {
+  switch (change.do) {
+    case 'append':
+      files.set(change.file, (files.get(change.file) ?? '') + change.data);
+      break;
+    case 'write':
+      files.set(change.file, change.data);
+      break;
+    case 'rename': {
+      const text = files.get(change.file);
+      if (text !== undefined) files.set(change.to, text);
+      files.delete(change.file);
+      break;
+    }
+    case 'remove':
+      files.delete(change.file);
+      break;
+  }
+}
+
+/** A text file as UTF-8. */
+export class TextBytes implements FileBytes {
+  size: number;
+  private buffer: Buffer;
+
+  constructor(text: string) {
+    this.buffer = Buffer.from(text);
+    this.size = this.buffer.length;
+  }
+
+  get text(): string {
+    return this.buffer.toString('utf8', 0, this.size);
+  }
+
+  copy(at: number, length: number): Uint8Array {
+    return Buffer.from(this.buffer.subarray(at, Math.min(at + length, this.size)));
+  }
+
+  write(bytes: Uint8Array, at: number): void {
+    if (bytes.length === 0) return;
+    if (at + bytes.length > this.size) this.resize(at + bytes.length);
+    this.buffer.set(bytes, at);
+  }
+
+  resize(size: number): () => void {
+    const { size: before } = this;
+    const cut = this.copy(size, before - size);
+    if (size > this.buffer.length) this.buffer = Buffer.concat([this.buffer], 2 * size);
+    else if (size < before) this.buffer.fill(0, size, before);
+    this.size = size;
+    return () => {
+      this.resize(before);
+      this.write(cut, size);
+    };
+  }
+}
+
+/**
+ * Replays an actor's unsynced changes on the shared disk model, as the system calls that a program would make for them. This happens
+ * only at a power loss, so an ordinary append stays a string concatenation. `files` returns the model's present contents.
+ */
+export function modelOf(
+  durable: Files,
+  changes: readonly Change[],
+  rules: Durability,
+): { readonly model: UnsyncedChanges<TextBytes>; files(): Files } {
+  const timeless = { ...rules, journalEvery: Infinity, dataAfter: Infinity };
+  const model = new UnsyncedChanges<TextBytes>({ rules: timeless, nameOf: () => '' });
+  const directory = new TextBytes('');
+  const names = new Map([...durable].map(([name, text]) => [name, new TextBytes(text)]));
+  const place = (name: string, file: TextBytes | undefined) =>
+    file === undefined ? names.delete(name) : names.set(name, file);
+  const rename = (...entries: readonly (readonly [name: string, file: TextBytes | undefined])[]): void => {
+    const stamp = model.stamp();
+    for (const [name, file] of entries) {
+      const before = names.get(name);
+      place(name, file);
+      model.addName(stamp, { folder: directory, name, files: [], undo: () => place(name, before) });
+      if (before !== undefined && file !== undefined && rules.flushOnReplace) model.flushWithJournal(file, 0);
+    }
+  };
+  for (const change of changes) {
+    const existing = names.get(change.file);
+    if (change.do === 'remove') rename([change.file, undefined]);
+    else if (change.do === 'rename') rename([change.to, existing], [change.file, undefined]);
+    else {
+      const file = existing ?? new TextBytes('');
+      const rewrites = change.do === 'write' && file.size > 0;
+      if (existing === undefined) rename([change.file, file]);
+      if (rewrites) model.addData(model.stamp(), file, resizeBytes(file, 0));
+      if (change.data !== '')
+        model.addData(model.stamp(), file, writeBytes(file, Buffer.from(change.data), file.size));
+      if (rewrites && rules.flushOnRewrite) model.flushWithJournal(file, 0);
+    }
+  }
+  return { model, files: () => new Map([...names].map(([name, { text }]) => [name, text])) };
+}

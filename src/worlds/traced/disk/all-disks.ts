@@ -1,0 +1,39 @@
+import type { DiskPolicy } from '../../../core/faults/disk.ts';
+import { joinCrashStates } from '../../../core/faults/storage/crash-states.ts';
+import { mergeFiles } from '../../../core/faults/storage/disk-event.ts';
+import type { MachineDisk } from '../../sim/machine.ts';
+
+/**
+ * The disks of a host as one. Its traced programs have a disk for each container. Its simulated processes have another, or use the
+ * first of those. All share the observers of `simulated`.
+ */
+export function allDisks(traced: () => readonly MachineDisk[], simulated: MachineDisk): MachineDisk {
+  const all = () => [simulated, ...traced()];
+  const crashStates = () => joinCrashStates(all().map((disk) => disk.crashStates()));
+  const firstOf = <Result>(damage: (disk: MachineDisk) => Result | null): Result | null =>
+    traced().reduce<Result | null>((result, disk) => result ?? damage(disk), null);
+  return {
+    get policy() {
+      return traced()[0]!.policy;
+    },
+    set policy(policy: DiskPolicy) {
+      for (const disk of all()) disk.policy = policy;
+    },
+    get syncs() {
+      return traced().reduce((sum, { syncs }) => sum + syncs, 0);
+    },
+    observers: simulated.observers,
+    unsyncedData: () => mergeFiles(all().flatMap((disk) => disk.unsyncedData())),
+    crashStates,
+    losePower(fate, state) {
+      const states = state === undefined ? [] : crashStates().states;
+      const [, ...lost] = all().map((disk, i) =>
+        disk.losePower(fate, states[(state ?? 0) % states.length]?.[i]),
+      );
+      return lost.length === 1 ? lost[0] : lost;
+    },
+    maybeEvict: () => all().flatMap((disk) => disk.maybeEvict()),
+    flipBit: (pattern) => firstOf((disk) => disk.flipBit(pattern)),
+    corrupt: (how, pattern) => firstOf((disk) => disk.corrupt(how, pattern)),
+  };
+}

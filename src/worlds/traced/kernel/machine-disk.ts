@@ -1,0 +1,38 @@
+import { join } from 'node:path';
+import { drawFileSystem } from '../../node/machine/drawn-disk.ts';
+import { sharedMappings } from '../disk/mappings.ts';
+import { VolatileFiles } from '../disk/volatile-files.ts';
+import type { MachineFiles } from './files/machine-files.ts';
+import type { MachineOptions, Surroundings } from './machine-options.ts';
+import type { LinuxProcess } from './process.ts';
+
+/** Creates the disk of a machine. */
+export function diskOf(
+  sim: Surroundings,
+  options: MachineOptions,
+  files: MachineFiles,
+  processes: () => Iterable<LinuxProcess>,
+): VolatileFiles {
+  const { folder, root, random, sharesFiles, dataDirectory, host } = options;
+  const seen = (real: string) => files.seen(real);
+  return new VolatileFiles({
+    folder: join(folder, 'node'),
+    // Simulated programs lose unsynced data there too.
+    others: sharesFiles ? [join(folder, 'tmp'), join(folder, 'var/tmp')] : [],
+    data: dataDirectory && join(folder, dataDirectory),
+    removed: join(folder, 'removed'),
+    memory: join(folder, root ? 'memory' : 'dev/shm'),
+    fileSystem: sim.semantics.forgivingDisk ? null : (host?.kind ?? sim.fileSystem ?? drawFileSystem(random)),
+    random: random.fork('disk'),
+    observers: host?.observers,
+    now: () => sim.now,
+    seen,
+    shown: (real) => host?.shown(seen(real)) ?? seen(real),
+    mappedInodes() {
+      const threads = [...processes()].flatMap(({ threads }) => [...threads].slice(0, 1));
+      return new Set(threads.flatMap(({ tracee }) => sharedMappings(tracee.tid).map(({ inode }) => inode)));
+    },
+    onPowerLoss: () => files.lostPower(),
+    onRemoval: (removed) => files.owners?.keep(removed) ?? (() => {}),
+  });
+}
