@@ -31,6 +31,8 @@ export interface TestCommand {
 /** The test commands of a compose project, and control over their processes. */
 export interface TestSuite {
   readonly commands: readonly TestCommand[];
+  /** Whether a fault has killed the host's service, and has not restarted it yet. */
+  isDown(host: NodeId): boolean;
   /** Sends SIGKILL to the processes of every running test command for which `select` returns true. It gets the command's path. */
   kill(select: (path: string) => boolean): void;
 }

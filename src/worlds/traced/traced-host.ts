@@ -252,6 +252,11 @@ export class TracedHost implements Machine {
     return watch !== undefined;
   }
 
+  /** Whether a fault has ended programs that are yet to be restarted. */
+  get isDown(): boolean {
+    return this.interrupted.length > 0;
+  }
+
   /** Sends SIGKILL to all processes of the commands whose path `select` accepts. */
   killCommands(select: (path: string) => boolean): void {
     const commands = [...this.running].filter(({ program }) => program.isCommand && select(program.file));

@@ -169,6 +169,7 @@ test('what no host can have is refused, each with its place and the reason', () 
   e:
     image: e
     network_mode: container:other
+    environment: [PEER=10.5.0.5:80]
 networks: { front: , back: }
 `),
   ).toEqual([

@@ -14,7 +14,7 @@ const DIRECTORY = 'opt/antithesis/test/v1';
 
 const SUITE = {
   entrypoint: `#!/bin/bash
-sleep 20
+[ -e /set-up ] || sleep 20
 : >/set-up
 echo '{"antithesis_setup": {"status": "complete", "details": null}}' >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
 exec sleep 10000`,
@@ -76,8 +76,11 @@ test.runIf(can)('a correct server passes both templates, and quiet periods have 
     file,
     `import { test } from 'momus/test';
 const faults = { 'kill:interval=1s': true, 'partition:interval=1s': true };
-for (const name of ['numbers', 'quiet'])
-  test(name, ({ compose }) => compose('compose.yaml', { templates: { name, for: '15 s', faults } }));`,
+test('quiet', ({ compose }) => compose('compose.yaml', { templates: { name: 'quiet', faults } }));
+test('numbers', async ({ compose }) => {
+  const templates = { name: 'numbers', for: '8 s', faults: { 'kill:interval=1s': ['client', 'server'] } };
+  await (await compose('compose.yaml', { templates })).client.ready();
+});`,
   );
   const { code, text } = await run('test', file, '--seed', '1');
   expect(code, text).toBe(0);

@@ -25,6 +25,9 @@ const ON_PROCESSES = /^(kill|pause|disk)\b/;
 /** The number of characters of a failed command's output that its violation shows. */
 const MAX_OUTPUT = 500;
 
+/** How often a command checks whether its killed container is back. */
+const RETRY_AFTER = 100 * MILLISECOND;
+
 /** The parts of a run that test templates use. */
 export interface TemplateRun {
   readonly hosts: Hosts;
@@ -95,23 +98,21 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
     const details = `exit code ${exitCode} on ${command.host}${output === '' ? '' : `: ${output}`}`;
     recording.note(command.host, promiseNote('always', invariantOf(command), { holds, details }));
   };
+  const execute = (command: TestCommand, done: () => void): void => {
+    if (killed.has(command.kind)) return done();
+    if (hosts.suite?.isDown(command.host)) return void hosts.after(RETRY_AFTER, () => execute(command, done));
+    note(command, 'started');
+    hosts.execute(command.host, { file: pathOfCommand(command), args: [], env: {}, folder: '/' }, (end) => {
+      record(command, end);
+      hosts.after(0, done);
+    });
+  };
   return {
     signals,
     now: () => hosts.now(),
     after: (delay, wake) => hosts.after(delay, wake),
     blindSpot: (description) => ledger.addBlindSpot(description),
-    run: (command) =>
-      new Promise((resolve) => {
-        note(command, 'started');
-        hosts.execute(
-          command.host,
-          { file: pathOfCommand(command), args: [], env: {}, folder: '/' },
-          (end) => {
-            record(command, end);
-            hosts.after(0, resolve);
-          },
-        );
-      }),
+    run: (command) => new Promise((resolve) => execute(command, resolve)),
     kill(kinds) {
       for (const kind of kinds) killed.add(kind);
       hosts.suite?.kill(

@@ -3,7 +3,6 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import { readArchive } from './archives/archive.ts';
 import type { ImageCache, ServiceImage } from './cache.ts';
 import { type Engine, EngineError, type HeldImage } from './engines/engine.ts';
-import { pullImage } from './pull.ts';
 import { isSameRepository, parseReference } from './reference.ts';
 
 /** Finds images: those of the container engine, if there is one, then those that Momus has, then those of registries. */
@@ -50,7 +49,8 @@ export class ImageFinder {
       throw new UsageError(
         'MOMUS_PULL=never: nothing is pulled; momus images load FILE takes it from an archive',
       );
-    if (this.engine === null) return pullImage(this.cache, name);
+    // The HTTP client takes a while to load, and most commands pull nothing.
+    if (this.engine === null) return (await import('./pull.ts')).pullImage(this.cache, name);
     await this.engine.pull(name);
     const held = await this.engine.find(name);
     if (held === undefined) throw new EngineError(`${this.engine.client} has pulled it, and doesn't have it`);

@@ -20,6 +20,13 @@ export interface MountOptions {
 /** Everything that a service finds in its file system besides its image. */
 export function mountsOf(service: Settings, options: MountOptions): Mount[] {
   const volumes = service.each('volumes').flatMap((volume) => volumeMount(volume, options) ?? []);
+  const named = volumes.flatMap((mount) => (mount.type === 'volume' && mount.name !== null ? [mount] : []));
+  for (const { name, place, target, subpath } of named)
+    if (subpath === '' && named.some((other) => other.name === name && other.target !== target))
+      options.findings.warn(
+        undefined,
+        `${place}: the mounts of ${name} in one service do not share files, unless another service mounts it too`,
+      );
   const memory = service.texts('tmpfs').map((text) => {
     const [target, settings = ''] = text.split(':') as [string, string?];
     return tmpfsMount(target, settings, placeOf(service.map, 'tmpfs')?.text ?? '');

@@ -40,14 +40,21 @@ export function networksOf(
           `unknown network ${key}${didYouMean(key, Object.keys(declared))}; name it under networks:`,
         );
       const settings = networks.within(key);
-      if (settings.text('ipv4_address') !== null)
+      const address = settings.text('ipv4_address');
+      if (address && isReferenced(address, project))
         findings.refuse(
           place,
-          'ipv4_address: static addresses are not supported; let the other services reach it by its name',
+          `ipv4_address: static addresses are not supported, and other settings refer to ${address}; use the service's name there`,
         );
       return [nameOf(key, declared, findings), settings.texts('aliases')];
     }),
   );
+}
+
+/** Whether a setting of a service, other than a static address, contains this IP address. */
+function isReferenced(address: string, project: DataMap): boolean {
+  const settings = JSON.stringify(project.services, (key, value) => (key === 'ipv4_address' ? null : value));
+  return settings.match(/\d+(\.\d+){3}/g)?.includes(address) ?? false;
 }
 
 /** The name of a network outside of the file, where several names in it may mean the same one. */

@@ -56,10 +56,9 @@ const MOUNT: Keys = {
 const ATTACHMENT: Keys = {
   ...all(
     'ignored',
-    'driver_opts gw_priority interface_name ipv6_address link_local_ips mac_address priority',
+    'driver_opts gw_priority interface_name ipv4_address ipv6_address link_local_ips mac_address priority',
   ),
   aliases: 'texts',
-  ipv4_address: 'checked',
 };
 
 /** The keys of a service in long form. */

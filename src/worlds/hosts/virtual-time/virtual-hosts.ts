@@ -260,7 +260,7 @@ export class VirtualHosts implements Hosts {
       const variables = { ...this.usedVariables, ...stack?.project.variables };
       if (Object.keys(variables).length > 0) this.usedVariables = variables;
       this.notes.push(...(stack?.imageNotes ?? []));
-      this.suite = { commands: stack?.commands ?? [], kill: (select) => launcher.killCommands(select) };
+      this.suite = launcher.suiteOf(stack?.commands ?? []);
     });
   };
 

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { Recording } from '../../../../core/function-test/run/recording.ts';
 import { own } from '../../../../core/world/own.ts';
+import type { TestCommand, TestSuite } from '../../../../core/world/test-commands.ts';
 import type { Host, HostListener, Running } from '../../../node/machine/host.ts';
 import type { ProgramToRun } from '../../../node/process/program.ts';
 import type { Simulation } from '../../../sim/simulation.ts';
@@ -113,9 +114,16 @@ export class TracedLauncher implements Launcher {
     return this.tracedHosts.get(host)?.lookAgain(running) ?? false;
   }
 
-  /** Kills the running commands whose path `select` accepts. */
-  killCommands(select: (path: string) => boolean): void {
-    for (const traced of this.tracedHosts.values()) traced.killCommands(select);
+  /** Gives these test commands control over their hosts. */
+  suiteOf(commands: readonly TestCommand[]): TestSuite {
+    const { tracedHosts } = this;
+    return {
+      commands,
+      isDown: (name) => [...tracedHosts].some(([host, traced]) => host.name === name && traced.isDown),
+      kill(select) {
+        for (const traced of tracedHosts.values()) traced.killCommands(select);
+      },
+    };
   }
 
   runningOn(host: Host): Iterable<Running> {
