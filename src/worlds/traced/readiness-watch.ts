@@ -10,8 +10,6 @@ export interface ProgramStart {
   readonly since: Nanos;
   /** How it ended last, while others waited; null: it has not. */
   readonly lastEnd: ProgramEnd | null;
-  /** Whether the program was running already, and others only ask again. */
-  readonly isRecheck: boolean;
   /** Whether it has ended, or was started again since. */
   isOver(): boolean;
   ready(): void;
@@ -50,7 +48,7 @@ export class ReadinessWatch {
   }
 
   /** The program was started. */
-  begin(isRecheck = false): void {
+  begin(): void {
     const { machine, isGone, onReady, onFailure } = this.listeners;
     this.since ??= machine.now;
     const look = { onListening() {} };
@@ -63,7 +61,7 @@ export class ReadinessWatch {
       report();
     };
     look.onListening = this.readiness({
-      ...{ machine, since: this.since, lastEnd: this.lastEnd, isRecheck, isOver },
+      ...{ machine, since: this.since, lastEnd: this.lastEnd, isOver },
       ready: () => decide(onReady),
       fail: (why) => decide(() => onFailure(why)),
     });
@@ -78,7 +76,7 @@ export class ReadinessWatch {
   /** Others want to know anew. */
   lookAgain(): void {
     this.since ??= this.listeners.machine.now;
-    if (this.look !== null) this.begin(true);
+    if (this.look !== null) this.begin();
   }
 
   onListening(): void {

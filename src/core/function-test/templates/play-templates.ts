@@ -99,7 +99,7 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
     recording.note(command.host, promiseNote('always', invariantOf(command), { holds, details }));
   };
   const execute = (command: TestCommand, done: () => void): void => {
-    if (killed.has(command.kind)) return done();
+    if (killed.has(command.kind)) return void done();
     if (hosts.suite?.isDown(command.host)) return void hosts.after(RETRY_AFTER, () => execute(command, done));
     note(command, 'started');
     hosts.execute(command.host, { file: pathOfCommand(command), args: [], env: {}, folder: '/' }, (end) => {

@@ -48,7 +48,8 @@ export function readinessOf(
       checkHealth(health, {
         start: { ...start, ready },
         run,
-        schedule: legacyCompose || (wasHealthy && start.isRecheck) ? eagerSchedule : dockerSchedule(health),
+        // After a restart, a long interval would let the system settle before the test goes on, which hides bugs.
+        schedule: legacyCompose || wasHealthy ? eagerSchedule : dockerSchedule(health),
         onFailure(how, isUnhealthy) {
           answer = `: its health check ${how}`;
           // `docker compose up` gives up on an unhealthy dependency. Any other service may still recover.
