@@ -2,9 +2,10 @@
 // finds each bug anew, and shows that its control passes.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { environmentOf, manifestOf } from './environment.mjs';
 import { linkMomus } from './link.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
@@ -88,26 +89,6 @@ function resultsOf(name, file, options) {
   const crashed = results.find(({ state }) => state === 'crashed');
   if (crashed) throw new Error(`${name}/${file} has no verdict with seed ${crashed.seed}: ${crashed.error}`);
   return results;
-}
-
-function manifestOf(name) {
-  return JSON.parse(readFileSync(join(HERE, name, 'package.json'), 'utf8'));
-}
-
-/** Installs what a case names under `conda`, and returns the variables that activate it. Without micromamba those of the machine are used. */
-function environmentOf(name) {
-  const { conda } = manifestOf(name);
-  if (conda === undefined) return undefined;
-  const prefix = join(HERE, 'node_modules/.conda', conda.join('+').replaceAll('=', '-'));
-  const activated = { CONDA_PREFIX: prefix, PATH: join(prefix, 'bin') + delimiter + process.env.PATH };
-  const installed = join(prefix, '.installed');
-  if (existsSync(installed)) return activated;
-  const args = ['create', '--quiet', '--yes', '--prefix', prefix, '--channel', 'conda-forge', ...conda];
-  const { error, status, stderr } = spawnSync('micromamba', args, { encoding: 'utf8' });
-  if (error?.code === 'ENOENT') return undefined;
-  if (status !== 0) throw new Error(`micromamba could not install ${conda.join(', ')}: ${error ?? stderr}`);
-  writeFileSync(installed, '');
-  return activated;
 }
 
 /** Replaces this line in the page's tables of bugs, or adds it to the last of them. */

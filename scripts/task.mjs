@@ -12,6 +12,7 @@ const TASKS = {
     checkers: ['dist/bench/checkers.js'],
     shrink: ['dist/bench/shrink.js'],
     finding: ['dist/bench/finding/index.js'],
+    'crash-points': ['dist/bench/disk/crash-points.js'],
     why: ['dist/bench/why/index.js'],
     programs: [...INTERNALS, '--expose-gc', 'dist/bench/programs.js'],
     virtual: [...INTERNALS, 'dist/bench/virtual.js'],

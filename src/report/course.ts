@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
+import { type Aim, FAULT_EVENTS } from '../core/faults/aim.ts';
 import type { Fault, UnsyncedFate } from '../core/faults/fault.ts';
 import { counted } from '../core/text/counts.ts';
 import { MILLISECOND, SECOND } from '../core/world/nanos.ts';
@@ -35,7 +36,11 @@ function lineOf(history: History, i: number): [where: string, what: string] | nu
     if (!isNemesis || history.pair[i]! >= 0 || history.fName(i) === FAILED) return null;
     return [history.node(i) ?? '', `${history.fName(i)}: ${history.error(i) ?? ''}`];
   }
-  if (isNemesis) return inWords(history.fName(i), history.value(i));
+  if (isNemesis) {
+    const [where, what] = inWords(history.fName(i), history.value(i));
+    const { on } = (history.value(i) ?? {}) as Aim;
+    return [where, on === undefined ? what : `${what} (aimed ${FAULT_EVENTS[on]})`];
+  }
   const row = rowOf(history, i);
   return [row.node ?? '', `${askedOf(row)}: ${answerOf(row)}`];
 }

@@ -8,6 +8,8 @@ import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
 import { columnAfter, nameText, wrap } from '../../report/layout.ts';
 import { ofRun } from '../../report/record/commands.ts';
 import { type RunRecord, recordOf } from '../../report/record/record.ts';
+import { searchInPool } from '../../run/crash-points/in-pool.ts';
+import { USUAL_LIMIT } from '../../run/crash-points/search.ts';
 import { acrossRuns } from '../../run/judging/across-runs.ts';
 import { describeError, isUsage } from '../../run/perform/describe-error.ts';
 import { otherRuns, performOthers } from '../../run/pool/other-runs.ts';
@@ -87,11 +89,21 @@ function wantedOf({ past: { anomalies } }: SavedTest, what: 'passes' | 'fails'):
 
 /** Runs a saved test and, where it failed once and passes now, again under other seeds: a single pass proves little. */
 async function perform(
-  { resolved: { spec }, past }: SavedTest,
+  { resolved, past }: SavedTest,
   runs: number,
   pool: RunPool,
   store: Store,
 ): Promise<TriedTest> {
+  const { spec } = resolved;
+  const { crash, ...test } = spec;
+  // Any change of the program renumbers its steps, so only a search finds the crash point again.
+  if (crash?.state !== undefined)
+    return {
+      result: await searchInPool(
+        { ...resolved, spec: test },
+        { pool, store: store.folder, limit: USUAL_LIMIT },
+      ),
+    };
   const kept = { store: store.folder, keep: 'failures' } as const;
   const own = { spec, seeds: [spec.seed] };
   const [result] = await performOthers([own], pool, kept);

@@ -24,6 +24,10 @@ export const TEST = {
   '--bail': 'stop all runs at the first failure',
   '--explore': 'guided search: steer the faults of each run, and branch from rare states',
   '--mutate': 'rerun a passing test in sabotaged worlds, and report which sabotage it notices',
+  '--crash-points [n]': {
+    help: 'cut the power at every write, sync and response in turn; --crash-points=n tries at most n disk states (default: 1000)',
+    joined: true,
+  },
   '--threads <n>': THREADS,
   '--spec <file>': 'read the test from a YAML file; flags override it',
   ...STORE,

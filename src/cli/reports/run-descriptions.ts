@@ -8,19 +8,27 @@ import { replayOf } from '../commands/replay/replay-of.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { RunDescriptions } from './many-runs.ts';
 
-/** Makes the descriptions of runs that have just been performed. `explored`: how many there were, if a search has drawn them. */
+/** Makes the descriptions of runs that have just been performed. `explored`: how many there were, if a search has drawn them. `crashLimit`: that of a search of crash points. */
 export function descriptionsOf(
   resolved: ResolvedSpec,
   store: Store,
   terminal: Terminal,
   explored?: number,
+  crashLimit?: number,
 ): RunDescriptions {
   const { momus } = terminal;
   const search =
     explored === undefined
       ? undefined
       : [momus, ...testArguments(resolved), '--explore', '--runs', explored].join(' ');
-  const replay: RunDescriptions['replay'] = (run) => replayOf(run, resolved, store, terminal);
+  const replay: RunDescriptions['replay'] = (run) => {
+    if (crashLimit === undefined || run.run !== undefined) return replayOf(run, resolved, store, terminal);
+    const words = testArguments({ ...resolved, spec: { ...resolved.spec, seed: run.seed } });
+    // Crash points take the place of the nemeses.
+    const nemesis = words.indexOf('--nemesis');
+    if (resolved.kind === 'system') words.splice(nemesis, 2);
+    return [momus, ...words, `--crash-points=${crashLimit}`].join(' ');
+  };
   return {
     replay,
     tested: ({ seed }) => testedOf({ ...resolved.spec, seed }),

@@ -34,6 +34,7 @@ interface FieldTypes {
   readonly number: number;
   readonly probability: number;
   readonly count: number;
+  readonly index: number;
   readonly boolean: boolean;
   readonly text: string;
   readonly lies: readonly Lie[];

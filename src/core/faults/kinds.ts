@@ -15,6 +15,7 @@ export type FieldType =
   | 'number'
   | 'probability'
   | 'count'
+  | 'index'
   | 'boolean'
   | 'text'
   | 'lies';
@@ -190,7 +191,7 @@ export const KINDS = declare({
       node: 'node',
       fate: ['lost', 'prefix', 'torn', 'subset'],
       afterCalls: 'count?',
-      state: 'count?',
+      state: 'index?',
     },
     label: 'power loss',
     repair: 'process/start',

@@ -9,7 +9,7 @@ export function withTimes<T extends object>(
   fault: T,
   change: (time: unknown, path: readonly string[]) => unknown,
 ): T {
-  return timesIn(kind).reduce(
+  return [...timesIn(kind), ['within']].reduce(
     (changed, path) => replaced(changed, path, (time) => change(time, path)) as T,
     fault,
   );

@@ -1,4 +1,5 @@
 import type { Nemesis } from '../../../nemeses/nemesis.ts';
+import { ON } from '../../../nemeses/shared/events.ts';
 import { UsageError } from '../errors/usage-error.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
@@ -7,9 +8,18 @@ import { type PlainParameters, readPlainParameters } from './plain-parameters.ts
 
 /**
  * Reads the parameters of a nemesis: those that it declares, and the place of its faults, which every nemesis takes: `hosts`, or
- * `between` for the links of two hosts, which are `links` among the values.
+ * `between` for the links of two hosts, which are `links` among the values. Every nemesis also takes `on`, which is `aimedAt` there.
  */
 export function readNemesisParameters(nemesis: Nemesis, given: PlainParameters): AnyParameterValues {
+  const { on, ...others } = given;
+  if (on === undefined || own(nemesis.parameters, 'on') !== undefined) return readWithPlaces(nemesis, given);
+  const events = readPlainParameters({ on: ON }, { on }, `nemesis ${nemesis.name}`).on;
+  if (events.length === 0)
+    throw new UsageError(`nemesis ${nemesis.name}: on is empty; name at least one event`);
+  return { ...readWithPlaces(nemesis, others), aimedAt: events };
+}
+
+function readWithPlaces(nemesis: Nemesis, given: PlainParameters): AnyParameterValues {
   const where = `nemesis ${nemesis.name}`;
   const { hosts, between, ...others } = given;
   // What it declares itself means what it says there, unless two hosts are named.
@@ -33,7 +43,11 @@ export function readNemesisParameters(nemesis: Nemesis, given: PlainParameters):
   return { ...values, ...(isOwn && { between: ['nodes'] }), links };
 }
 
-/** The parameters as a spec has them, where `links` are called `between`. */
-export function withPlaces({ links, ...parameters }: PlainParameters): PlainParameters {
-  return links === undefined ? parameters : { ...parameters, between: links };
+/** The parameters as a spec has them, where `links` are called `between`, and `aimedAt` is called `on`. */
+export function withPlaces({ links, aimedAt, ...parameters }: PlainParameters): PlainParameters {
+  return {
+    ...parameters,
+    ...(links !== undefined && { between: links }),
+    ...(aimedAt !== undefined && { on: aimedAt }),
+  };
 }

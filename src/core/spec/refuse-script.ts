@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { FAULT_EVENTS } from '../faults/aim.ts';
 import { CLIENTS, type NodeId } from '../faults/fault.ts';
 import { FAULT_KINDS, type FaultKind, type Field, type FieldType, KINDS } from '../faults/kinds.ts';
 import { LIES } from '../faults/lie.ts';
@@ -20,9 +21,16 @@ const FIELDS: Readonly<Record<FieldType, z.ZodType>> = {
   number: z.number(),
   probability: z.number().min(0).max(1),
   count: z.int().min(1),
+  index: z.int().min(0),
   boolean: z.boolean(),
   text: z.string(),
   lies: z.array(z.enum(LIES)),
+};
+
+const AIM = {
+  on: z.enum(Object.keys(FAULT_EVENTS)).optional(),
+  nth: FIELDS.count.optional(),
+  within: time.min(0).optional(),
 };
 
 /** Schemas of faults, without kind and time: a fault that lacks a field would do nothing, without a word. */
@@ -38,7 +46,7 @@ function schemaOf(kind: FaultKind): z.ZodType {
     const schema = FIELDS[type.replace('?', '') as FieldType];
     return [name, isOptional ? schema.optional() : schema] as const;
   });
-  return z.object(Object.fromEntries(fields));
+  return z.object({ ...Object.fromEntries(fields), ...AIM });
 }
 
 /**

@@ -12,7 +12,7 @@ import type { Parameters } from '../world/parameters.ts';
 import type { Branch, Seed } from '../world/random.ts';
 import { NEWEST_SEMANTICS } from '../world/semantics.ts';
 import type { SystemModel } from '../world/system-model.ts';
-import { AUTO, type WorldKind } from '../world/world.ts';
+import { AUTO, isSimulated, type WorldKind } from '../world/world.ts';
 import { chosenWorld } from './auto-world.ts';
 import type { Mistakes } from './mistakes.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
@@ -74,6 +74,8 @@ export function resolveFunctionTest(
   );
   if (traced !== undefined && traced !== 'none' && traced.length > 0 && world !== 'sim')
     mistakes.add(['traced'], `traced: only in the auto world; in the ${world} world all programs are real`);
+  if (input.crash !== undefined && !isSimulated(world))
+    mistakes.add(['crash'], 'crash: only in virtual time');
   if (input.timeLimit === 0) mistakes.add(['timeLimit'], 'no test ends within a time limit of 0');
   const script = input.script as Script | undefined;
   if (script !== undefined) refuseScript(script, null, 0, mistakes);
@@ -91,6 +93,7 @@ export function resolveFunctionTest(
     script,
     branch: input.branch,
     steering: input.steering,
+    crash: input.crash,
     world,
     semantics: input.semantics,
     images: input.images,
@@ -153,6 +156,7 @@ export function functionTestSpec({
   script,
   branch,
   steering,
+  crash,
   world,
   semantics = NEWEST_SEMANTICS,
   images,
@@ -169,6 +173,7 @@ export function functionTestSpec({
   readonly variables?: TestSpec['variables'] | undefined;
   readonly branch?: Branch | undefined;
   readonly steering?: TestSpec['steering'] | undefined;
+  readonly crash?: TestSpec['crash'] | undefined;
   readonly failFast?: boolean | undefined;
 } & Partial<Choices>): TestSpec {
   return {
@@ -187,6 +192,7 @@ export function functionTestSpec({
     ...(script === undefined ? {} : { script }),
     ...(branch === undefined ? {} : { branch }),
     ...(steering && { steering }),
+    ...(crash && { crash }),
     ...choicesInFunctions(choices),
     written: true,
     world,

@@ -1,4 +1,5 @@
 import type { Checker } from '../../../checkers/checker.ts';
+import { asksForEvents, NO_EVENTS } from '../../../nemeses/shared/events.ts';
 import type { Workload, WorkloadOptions } from '../../../workloads/shared/workload.ts';
 import type { NodeId } from '../faults/fault.ts';
 import { type Deployed, deploy } from '../world/deploy.ts';
@@ -137,6 +138,9 @@ export function resolveSpec(
     registry,
     mistakes,
   );
+  for (const [i, { nemesis, parameters }] of nemeses.entries())
+    if (!isSimulated(world) && asksForEvents(parameters))
+      mistakes.add(['nemeses', i, 'parameters'], `nemesis ${nemesis.name}: ${NO_EVENTS}`);
   const checkers = (input.checkers ?? []).flatMap((name, i) => {
     const create = mistakes.named('checker', name, registry.checkers ?? {}, ['checkers', i]);
     return create === undefined ? [] : [create()];
@@ -163,6 +167,7 @@ export function resolveSpec(
     ...(input.script === undefined ? {} : { script: input.script as Script }),
     ...(input.branch === undefined ? {} : { branch: input.branch }),
     ...(input.steering && { steering: input.steering }),
+    ...(input.crash && { crash: input.crash }),
     world,
     semantics: input.semantics ?? NEWEST_SEMANTICS,
     ...choicesOf(input),

@@ -1,3 +1,4 @@
+import type { Aim } from '../faults/aim.ts';
 import type { Fault, FaultKind } from '../faults/fault.ts';
 import type { LinkPolicy } from '../faults/link.ts';
 import type { Nanos } from '../world/nanos.ts';
@@ -58,7 +59,7 @@ export interface ScriptedOperation {
 }
 
 /** A fault or a repair, at its time. */
-export type ScriptedFault = Fault & { readonly at: Nanos; readonly after?: Moment | undefined };
+export type ScriptedFault = Fault & Aim & { readonly at: Nanos; readonly after?: Moment | undefined };
 
 /**
  * A moment of a test that is a function, by what its operations have done. Where time is real they go on at another pace than in the run that is

@@ -1,4 +1,5 @@
 import type * as z from 'zod';
+import type { Crash } from '../world/crash-points.ts';
 import type { Branch, Seed } from '../world/random.ts';
 import type { Steering } from '../world/steering.ts';
 import type { SystemModel } from '../world/system-model.ts';
@@ -33,6 +34,8 @@ export interface TestSpec extends RunSettings, Choices {
   readonly branch?: Branch;
   /** The decisions of a guided search for this run. Only in virtual time. */
   readonly steering?: Steering;
+  /** The run's part in a search of crash points. Only in virtual time. */
+  readonly crash?: Crash;
   /**
    * Whether the workload is a function test; ask `isFunctionTest`. Its code decides what happens, so that only the settings with
    * `inFunctions: true` mean anything.
@@ -63,8 +66,12 @@ export function isFunctionTest({ written }: Pick<TestSpec, 'written'>): boolean 
 }
 
 /** Whether a spec has more than flags can say, so that its seed doesn't repeat its run. */
-export function isChanged({ script, steering }: Pick<TestSpec, 'script' | 'steering'>): boolean {
-  return script !== undefined || steering !== undefined;
+export function isChanged({
+  script,
+  steering,
+  crash,
+}: Pick<TestSpec, 'script' | 'steering' | 'crash'>): boolean {
+  return script !== undefined || steering !== undefined || crash !== undefined;
 }
 
 /** Whether a search may steer the runs of a test: they repeat, and nothing but their seeds decides them. */

@@ -35,6 +35,8 @@ export interface DeclaredTest {
   readonly strict?: boolean | undefined;
   /** Whether a run passes although no operation succeeded. */
   readonly fewSuccesses?: boolean | undefined;
+  /** Whether its crash points are searched; a number limits the crash states. */
+  readonly crashPoints?: true | number | undefined;
   readonly mark?: Mark | undefined;
 }
 

@@ -27,6 +27,8 @@ export interface Semantics {
    * as their details.
    */
   readonly legacyCompose: boolean;
+  /** The `kill` and `disk` nemeses aim no faults at events unless the test asks for it. */
+  readonly timedFaults: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -50,6 +52,7 @@ export const NEWEST: Semantics = {
   forgivingDisk: false,
   ignoresStackTraces: false,
   legacyCompose: false,
+  timedFaults: false,
   wording: [],
 };
 
@@ -87,6 +90,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 2.
   () => ({
     forgivingDisk: true,
+    timedFaults: true,
     ignoresStackTraces: true,
     legacyCompose: true,
   }),

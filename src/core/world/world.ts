@@ -3,6 +3,7 @@ import type { LinkPolicy } from '../faults/link.ts';
 import type { Disks } from '../faults/sabotage/saboteur.ts';
 import type { TraceEvent } from '../runtime/earlier-listeners.ts';
 import type { Client } from './client.ts';
+import type { CrashSites, Step } from './crash-points.ts';
 import type { Nanos } from './nanos.ts';
 
 /**
@@ -46,6 +47,13 @@ export interface Observation {
   readonly error?: string | undefined;
 }
 
+/** Evidence that a simulated world keeps outside the history. */
+export interface WorldFindings {
+  /** Likely causes, in case the run fails. */
+  readonly hints: readonly string[];
+  readonly blindSpots: readonly string[];
+}
+
 /** The environment in which nodes run. Nemeses choose faults; the world injects them. */
 export interface World {
   readonly kind: WorldKind;
@@ -66,8 +74,13 @@ export interface World {
   client(process: number): Client;
   /** The nodes that now believe themselves leader or primary; empty where the system has none or doesn't report them. */
   primaries(): readonly NodeId[];
-  /** Injects a fault. The result becomes the value of its completion in the history. */
-  inject(fault: Fault): Promise<unknown>;
+  /** Injects a fault. The result becomes the value of its completion in the history. `onStrike` is called when a fault that waits for an event strikes. */
+  inject(fault: Fault, onStrike?: () => void): Promise<unknown>;
+  /** Collects `findings` about responses that precede the sync of their data; absent in real time. */
+  watchResponses?(): void;
+  findings?(): WorldFindings;
+  /** Calls `onStep` at each crash point from now on; absent in real time. */
+  crashSites?(onStep: (step: Step) => void): CrashSites;
   /** Undoes every fault: heals the network, clocks and disks, resumes and restarts every process. */
   healAll(): Promise<unknown>;
   start(): Promise<void>;

@@ -16,10 +16,12 @@ import type { SabotageLog } from '../../core/faults/sabotage/sabotage.ts';
 import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import type { LedgerEvidence } from '../../core/ledger/ledger.ts';
 import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
+import { withHints } from '../../core/spec/hints.ts';
 import type { LastOutput, Outcome, Printed } from '../../core/spec/outcome.ts';
 import { beyondAssumptions, type ResolvedSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
 import { inStoredOrder, type TestSpec } from '../../core/spec/test-spec.ts';
+import type { CrashReport } from '../../core/world/crash-points.ts';
 import { deploy } from '../../core/world/deploy.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
@@ -56,6 +58,10 @@ export interface Performed {
   readonly traced?: readonly string[] | undefined;
   readonly servers?: Outcome['servers'];
   readonly programs?: Outcome['programs'];
+  /** The result for a search of crash points. */
+  readonly crash?: CrashReport | undefined;
+  /** Likely causes, in case the run fails. */
+  readonly hints?: readonly string[] | undefined;
   /** Images that services of compose files used. */
   readonly images?: TestSpec['images'] | undefined;
   /** Notes on this machine, which the history of a function test has not. */
@@ -99,10 +105,10 @@ function leastShare({ spec: { script, steering }, servers }: SystemTest): number
 /** The outcome of a run with these verdicts. */
 export function outcomeOf(
   resolved: SystemTest,
-  { history, counts, endedBy, images, ledger = [] }: Performed,
+  { history, counts, endedBy, images, ledger = [], hints }: Performed,
   given: readonly Verdict[],
 ): Outcome {
-  const found = [...given, ...tracingLimits(counts, resolved.spec.switches), ...ledger];
+  const found = withHints([...given, ...tracingLimits(counts, resolved.spec.switches), ...ledger], hints);
   const verdicts = withStrictVerdict(
     found.map((verdict) => withoutImpatience(verdict, history, resolved.spec.timeout)),
     resolved.spec.strict,

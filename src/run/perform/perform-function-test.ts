@@ -23,6 +23,7 @@ export async function performFunctionTest(
     parameters,
     date,
     fileSystem: spec.fileSystem ?? fileSystem,
+    wantsCrashPoints: declared.crashPoints !== undefined,
     sabotage: sabotageOf(spec),
   };
   const result = await (isReal(world)

@@ -5,12 +5,14 @@ import { runTest } from '../../core/controller/run-test.ts';
 import { coverageOf } from '../../core/coverage/coverage.ts';
 import { outsider } from '../../core/determinism/thread-state.ts';
 import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
+import { kindsIn } from '../../core/spec/script.ts';
 import { randomOf } from '../../core/world/random.ts';
 import { NO_STEERING } from '../../core/world/steering.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { RunSpecRequest } from '../../worlds/hosts/worker-process/protocol.ts';
 import { performInWorker, type WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { seesInternals } from '../../worlds/node/realm/internals.ts';
+import { surveyedWorld } from '../crash-points/surveyed-world.ts';
 import { checkersOf, type Performed } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 import { sabotagedWorld } from '../mutate/sabotaged-world.ts';
@@ -59,10 +61,12 @@ async function performHere(
   const coverage = coverageOf(spec.steering ?? (listeners.coverage ? NO_STEERING : undefined));
   const { lineFileOf } = ledger;
   const sabotage = sabotageOf(spec);
-  const { world, saboteur } = sabotagedWorld(
+  const { world: sabotaged, saboteur } = sabotagedWorld(
     ledger.watch(await makeWorld(resolved, random.fork('world'), { ...listeners, coverage, lineFileOf })),
     sabotage,
   );
+  const { world, report } = surveyedWorld(sabotaged, spec);
+  if (mayLosePower(resolved)) world.watchResponses?.();
   const failFast = new FailFast(spec.failFast ? checkersOf(resolved) : []);
   const onEvent = listeners.onEvent && outsider(listeners.onEvent);
   const { history, artifacts } = await runTest({
@@ -72,6 +76,8 @@ async function performHere(
       return onEvent?.(op) === 'stop' ? 'stop' : failFast.onEvent(op);
     },
   });
+  const findings = world.findings?.();
+  for (const spot of findings?.blindSpots ?? []) ledger.addBlindSpot(spot);
   return {
     history,
     counts: { ...activity(history), ...artifacts.counts },
@@ -80,18 +86,27 @@ async function performHere(
     images: artifacts.images,
     ledger: ledger.verdicts(history),
     sabotaged: saboteur?.log,
+    hints: findings?.hints,
+    crash: report(),
   };
+}
+
+function mayLosePower({ spec, nemeses }: SystemTest): boolean {
+  const kinds = nemeses.map(({ nemesis, parameters }) => nemesis.uses(parameters, spec.model));
+  return (spec.script === undefined ? kinds : [kindsIn(spec.script)]).some((used) =>
+    used.has('disk/lose-unsynced'),
+  );
 }
 
 /** Performs a spec in the process of its own that `performTest` has asked: one that sees Node's internal bindings. */
 export async function perform(
   { spec, folder }: RunSpecRequest,
   listeners: Pick<PerformListeners, 'onEvent' | 'onHappening' | 'halt'>,
-): Promise<Pick<Performed, 'counts' | 'endedBy' | 'moments' | 'ledger' | 'sabotaged'>> {
+): Promise<Pick<Performed, 'counts' | 'endedBy' | 'moments' | 'ledger' | 'sabotaged' | 'hints' | 'crash'>> {
   const resolved = resolveSpec(spec, await registryWith(spec));
-  const { counts, endedBy, moments, ledger, sabotaged } = await performTest(resolved, {
+  const { counts, endedBy, moments, ledger, sabotaged, hints, crash } = await performTest(resolved, {
     folder,
     ...listeners,
   });
-  return { counts, endedBy, moments, ledger, sabotaged };
+  return { counts, endedBy, moments, ledger, sabotaged, hints, crash };
 }

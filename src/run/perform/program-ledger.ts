@@ -65,6 +65,10 @@ export class ProgramLedger {
     if (event.process === 'nemesis') this.ledger.observe(event);
   }
 
+  addBlindSpot(description: string): void {
+    this.ledger.addBlindSpot(description);
+  }
+
   private addLine(node: NodeId, line: string): void {
     if (!this.writers.has(node)) this.writers.set(node, {});
     this.recorder.line(this.writers.get(node)!, 'a program', node, line);

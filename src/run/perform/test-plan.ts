@@ -1,3 +1,4 @@
+import { aimedAtEvents } from '../../../nemeses/shared/events.ts';
 import type { TestPlan } from '../../core/controller/run-test.ts';
 import { type Steerer, steererOf } from '../../core/controller/steering/steerer.ts';
 import type { Cues } from '../../core/coverage/coverage.ts';
@@ -11,7 +12,7 @@ import { nemesisMoves, type Script } from '../../core/spec/script.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
 import { wilder } from '../../core/world/system-model.ts';
-import type { World } from '../../core/world/world.ts';
+import { isSimulated, type World } from '../../core/world/world.ts';
 
 /** The plan of a test in this world: clients and nemeses by the spec, or by its script. */
 export function planFor(resolved: SystemTest, world: World, random: RandomStream, cues?: Cues): TestPlan {
@@ -58,8 +59,10 @@ function drawnFaults(
   if (nemeses.length === 0) return null;
   const faulty = faultyNodes(world.nodes, { bears, model: spec.model }, random.fork('faulty'));
   const dice = steerer?.load(random) ?? random;
-  const generators = nemeses.map(({ nemesis, parameters }, i) =>
-    nemesis.generator({
+  // A steered run has cues of its own.
+  const byDefault = isSimulated(spec.world) && steerer === undefined && !semanticsOf(spec).timedFaults;
+  const generators = nemeses.map(({ nemesis, parameters }, i) => {
+    const faults = nemesis.generator({
       nodes: world.nodes,
       ...faulty,
       clients: true,
@@ -68,7 +71,9 @@ function drawnFaults(
       random: dice.fork(`${i}/${nemesis.name}`),
       model: spec.beyondModel ? wilder(spec.model, nemesis.permits(parameters)) : spec.model,
       parameters,
-    }),
-  );
+    });
+    const { name } = nemesis;
+    return aimedAtEvents(faults, { name, parameters, byDefault, random: random.fork(`${i}/events`) });
+  });
   return any(...generators);
 }

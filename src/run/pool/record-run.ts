@@ -36,7 +36,8 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     // A failing run would fail again in the same way, wherever it is entered.
     const seen = outcome.valid === false ? undefined : seenIn(performed, resolved.spec);
     const printed = seed === task.spec.seed ? performed.printed : undefined;
-    const ended = { state: 'judged', seed, outcome, took, seen, printed, ...mutation } as const;
+    const { crash } = performed;
+    const ended = { state: 'judged', seed, outcome, took, seen, printed, crash, ...mutation } as const;
     if (task.keep === 'brought') {
       const whole = outcome.valid === true && repeatable ? {} : { history: encodeHistory(history) };
       const judged = judgedWith(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });

@@ -1,5 +1,6 @@
 import type { Outcome, Printed } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { CrashReport } from '../../core/world/crash-points.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { Judged } from '../../report/record/judged.ts';
 import type { Seen } from '../explore/seen.ts';
@@ -73,6 +74,8 @@ export interface JudgedRun {
   /** In a mutation test: what the unchanged run offers to sabotage, or the result of a mutant. */
   readonly survey?: Survey | undefined;
   readonly fate?: Fate | undefined;
+  /** The result for a search of crash points. */
+  readonly crash?: CrashReport | undefined;
   /** Real time that it took, ms. */
   readonly took: number;
   /** Its id in the store, if it was kept. */

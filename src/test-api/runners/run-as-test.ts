@@ -2,7 +2,6 @@ import { relative } from 'node:path';
 import { Chalk } from 'chalk';
 import { together } from '../../../checkers/compose.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { TestResult, TestTask } from '../../core/function-test/run/task.ts';
 import { TestRun } from '../../core/function-test/run/test-run.ts';
@@ -12,6 +11,7 @@ import type { Printed } from '../../core/spec/outcome.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import { functionTestSpec, usualTracing } from '../../core/spec/resolve-function-test.ts';
 import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { type DeclaredTest, type TestWorld, worldOfTest } from '../../core/world/function-tests.ts';
 import { harmless } from '../../report/harmless.ts';
 import { pointers } from '../../report/judged-run.ts';
@@ -26,6 +26,7 @@ import { StartedPrograms } from '../../worlds/hosts/installed-programs/started-p
 import { isReal, providerFor, type RealWorld } from '../../worlds/hosts/real-time/providers.ts';
 import { RealHosts } from '../../worlds/hosts/real-time/real-hosts.ts';
 import { declaredInWorker, runInWorker } from '../../worlds/hosts/worker-process/run-in-worker.ts';
+import { performAsDeclared } from './perform-as-declared.ts';
 import { askedWorld } from './test-here.ts';
 
 /** The connection of a run with its test runner. */
@@ -66,14 +67,6 @@ export async function runAsTest(
   const chosen = askedWorld() ?? test.world;
   const world = chosen ?? worldOfTest(test);
   const traced = usualTracing(chosen);
-  const performed =
-    here !== undefined && isReal(world)
-      ? await runHere(here, { ...task, timeLimit }, world, signal)
-      : await runInWorker({ ...task, world, traced, date, timeLimit, fileSystem }, { signal }, timeZone);
-  if (performed.mistake !== undefined) throw new UsageError(performed.mistake);
-  // A test in this process has printed its output already.
-  if (here === undefined || !isReal(world)) showPrinted(task.test, performed.printed);
-  showServers(performed);
   const file = `./${relative('', task.file)}`;
   const spec = functionTestSpec({
     system: file,
@@ -86,7 +79,19 @@ export async function runAsTest(
     ...((test.strict ?? isStrictByEnvironment()) && { strict: true }),
     ...(test.fewSuccesses && { fewSuccesses: true }),
   });
-  const judged = judgeFunctionTest(spec, performed);
+  const perform = async ({ script, crash, fileSystem: tried }: TestSpec): Promise<TestResult> => {
+    const inWorker = { ...task, world, traced, date, timeLimit, script, crash };
+    const result =
+      here !== undefined && isReal(world)
+        ? await runHere(here, { ...task, timeLimit }, world, signal)
+        : await runInWorker({ ...inWorker, fileSystem: tried ?? fileSystem }, { signal }, timeZone);
+    if (result.mistake !== undefined) throw new UsageError(result.mistake);
+    return result;
+  };
+  const { performed, outcome: judged } = await performAsDeclared(spec, test, perform);
+  // A test in this process has printed its output already.
+  if (here === undefined || !isReal(world)) showPrinted(task.test, performed.printed);
+  showServers(performed);
   const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec.strict)];
   const outcome = { ...judged, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
   if (outcome.valid === true) {
@@ -161,6 +166,7 @@ function messageOf(record: RunRecord, thrown: ThrownInside | undefined): string 
   return [
     ...(isNews ? [thrown.message.trimEnd()] : []),
     ...(valid === true ? [] : [judgement(others, STYLE)]),
+    ...record.checks.flatMap((check) => (isOther(check) ? [] : (check.notes ?? []))),
     // A program's crash has its own lines.
     ...(thrown === undefined ? [] : lastOutput(record.output, STYLE, '')),
     pointers(record)

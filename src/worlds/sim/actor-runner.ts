@@ -32,6 +32,10 @@ export class ActorRunner implements Machine {
     return this.node.disk;
   }
 
+  get traffic() {
+    return this.node.traffic;
+  }
+
   get clock(): ClockState {
     return this.node.clock;
   }

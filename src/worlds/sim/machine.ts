@@ -5,6 +5,7 @@ import type { LiePolicy } from '../../core/faults/lie.ts';
 import type { Damage } from '../../core/faults/storage/corruption.ts';
 import type { CrashStates } from '../../core/faults/storage/crash-states.ts';
 import type { DiskObservers, FileRanges } from '../../core/faults/storage/disk-event.ts';
+import type { Traffic } from './traffic.ts';
 
 /** A machine's disk as faults know it. */
 export interface MachineDisk {
@@ -33,6 +34,7 @@ export interface MachineDisk {
 export interface Machine {
   readonly id: NodeId;
   readonly disk: MachineDisk;
+  readonly traffic: Traffic;
   clock: ClockState;
   /** Crash-stop: nothing is started on it again. */
   gone: boolean;

@@ -17,14 +17,16 @@ import { programDisk, type SimDisk, type Sync } from './disk.ts';
 import { type Alarm, DELIVER, type EventQueue, SYNCED, TIMER } from './event-queue.ts';
 import { freezeMessage } from './freeze.ts';
 import type { Network } from './network.ts';
-import type { Answer } from './requests.ts';
+import type { Answer, Request } from './requests.ts';
 import type { Tracer } from './trace/tracer.ts';
+import { Traffic } from './traffic.ts';
 
 /** A node of a program that is written for the simulator. Its clock and disk outlive its processes, which run one after another. */
 export class SimNode {
   readonly id: NodeId;
   readonly index: number;
   readonly disk: SimDisk;
+  readonly traffic = new Traffic();
   clock: ClockState;
   /** Null while none runs. */
   process: NodeProcess | null = null;
@@ -46,6 +48,14 @@ export class SimNode {
     this.clock = clock;
     this.disk = disk;
   }
+
+  noteRequest({ id, query }: Request): void {
+    if (this.traffic.isObserved) this.traffic.notify({ call: 'request', id: keyOf(id), content: query });
+  }
+}
+
+function keyOf({ client, id }: RequestId): string {
+  return `${client}/${id}`;
 }
 
 /** A named timer. Setting it to a later time costs nothing: the queued event finds the new deadline and is queued again. */
@@ -160,7 +170,11 @@ export class NodeProcess implements NodeContext<unknown> {
   reply = (to: RequestId, answer: unknown): void => {
     if (!this.alive) return;
     freezeMessage(answer);
-    this.sim.clientById(to.client).answer({ id: to.id, answer }, this.id);
+    const client = this.sim.clientById(to.client);
+    const { traffic } = this.node;
+    if (traffic.isObserved) traffic.notify({ call: 'response', id: keyOf(to), isFirst: true });
+    if (traffic.isHolding) traffic.hold((sends) => sends && client.answer({ id: to.id, answer }, this.id));
+    else client.answer({ id: to.id, answer }, this.id);
   };
 
   setTimer = (name: string, delay: Nanos): void => {

@@ -27,7 +27,7 @@ import {
   WAKE,
 } from './event-queue.ts';
 import { ClientCuts } from './faults/client-cuts.ts';
-import type { Machine } from './machine.ts';
+import { Machines } from './machines.ts';
 import { Stops } from './moments/stops.ts';
 import { Network } from './network.ts';
 import { NodeProcess, SimNode, type SyncEnd, type Timer } from './node.ts';
@@ -63,7 +63,7 @@ export class Simulation {
   readonly nodeIds: readonly NodeId[];
   readonly nodes: readonly SimNode[];
   /** Everything that faults can hit, by name: the nodes, and the machines that joined them. */
-  readonly machines: Map<NodeId, Machine>;
+  readonly machines: Machines = new Machines(this);
   readonly indexOf: ReadonlyMap<NodeId, number>;
   readonly random: RandomStream;
   readonly semantics: Semantics;
@@ -102,7 +102,7 @@ export class Simulation {
       const random = this.random.fork(`disk/${id}`);
       return new SimNode(id, i, trueClock(EPOCH), new SimDisk(random, chance(random, 1), disks));
     });
-    this.machines = new Map(this.nodes.map((node) => [node.id, new ActorRunner(this, node)]));
+    for (const node of this.nodes) this.machines.set(node.id, new ActorRunner(this, node));
     this.coverage = options.coverage ? new SimCoverage(options.coverage, this.nodes) : null;
     this.tracer = onHappening === undefined ? null : new Tracer(this, onHappening, states);
     if (options.ntp !== undefined) for (const node of this.nodes) this.keepCorrect(node, options.ntp);
@@ -170,9 +170,8 @@ export class Simulation {
   }
 
   newClient(process: number): SimClient {
-    const client = new SimClient(this, this.clients.length, process);
-    this.clients.push(client);
-    return client;
+    this.clients.push(new SimClient(this, this.clients.length, process));
+    return this.clients.at(-1)!;
   }
 
   clientById(id: NodeId): SimClient {
@@ -280,6 +279,7 @@ export class Simulation {
       return;
     }
     this.report(REQUEST, node.index, client, request);
+    node.noteRequest(request);
     this.handle(process, () => process.program.onRequest?.(request.id, request.query));
   }
 
@@ -291,11 +291,7 @@ export class Simulation {
     const { process } = timer;
     if (!process.expires(timer, version)) return;
     this.report(TIMER, node.index, 0, timer.name);
-    try {
-      this.settle(process, process.program.onTimer?.(timer.name));
-    } catch (error) {
-      this.crash(process, error);
-    }
+    this.handle(process, () => process.program.onTimer?.(timer.name));
   }
 
   private synced(node: SimNode, end: SyncEnd): void {
@@ -374,10 +370,7 @@ export class Simulation {
     }
   }
 
-  /**
-   * Records an uncaught exception or an unhandled rejection, whose node is not known. Requests whose connection broke may
-   * reject unhandled: a program need not wait for their answers.
-   */
+  /** Records an uncaught exception or unhandled rejection of an unknown node. A program need not await a request whose connection broke. */
   uncaught(error: unknown): void {
     if (error instanceof ConnectionError || error instanceof StoppedError) return;
     const end = endOfProcess(undefined, error);

@@ -1,6 +1,7 @@
 import { Coverage } from '../../core/coverage/coverage.ts';
 import { outsider } from '../../core/determinism/thread-state.ts';
-import type { FaultKind, NodeId } from '../../core/faults/fault.ts';
+import type { Aim } from '../../core/faults/aim.ts';
+import type { Fault, FaultKind, NodeId } from '../../core/faults/fault.ts';
 import { FIXED_MEMBERS, isCarriedOut } from '../../core/faults/worlds.ts';
 import { type EarlierListeners, forEarlier, type TraceEvent } from '../../core/runtime/earlier-listeners.ts';
 import type { Halt } from '../../core/world/halt.ts';
@@ -8,6 +9,9 @@ import { allOf } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { SimDeployment } from '../../core/world/system.ts';
 import type { Artifacts, Observation, TracedArtifacts, World } from '../../core/world/world.ts';
+import { missedEvents, performAimed } from './faults/aimed-faults.ts';
+import { crashSitesOf } from './faults/crash-sites.ts';
+import { durabilityHints, watchResponses } from './faults/early-responses.ts';
 import { healAll, perform } from './faults/inject.ts';
 import { isTaken } from './faults/special-faults.ts';
 import { haltIn } from './moments/halt.ts';
@@ -98,11 +102,14 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
       machines()
         .filter((machine) => machine.leads())
         .map(({ id }) => id),
-    async inject(fault) {
+    async inject(fault: Fault & Aim, onStrike) {
       const able = can(fault.kind);
       if (able !== true) throw new Error(able);
-      return perform(sim, fault);
+      return fault.on === undefined ? perform(sim, fault) : performAimed(sim, fault, fault.on, onStrike);
     },
+    crashSites: (onStep) => crashSitesOf(sim, onStep),
+    watchResponses: () => watchResponses(sim),
+    findings: () => ({ hints: durabilityHints(sim), blindSpots: missedEvents(sim) }),
     healAll: async () => healAll(sim),
     async start() {
       for (const machine of machines()) machine.start();

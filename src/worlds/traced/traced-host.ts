@@ -8,6 +8,7 @@ import type { ProgramToRun } from '../node/process/program.ts';
 import { unexpectedExit } from '../servers/unexpected-exit.ts';
 import type { Machine, MachineDisk } from '../sim/machine.ts';
 import type { Simulation } from '../sim/simulation.ts';
+import type { Traffic } from '../sim/traffic.ts';
 import { AskedInput } from './descriptors/asked-input.ts';
 import { allDisks } from './disk/all-disks.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
@@ -162,6 +163,10 @@ export class TracedHost implements Machine {
 
   get id(): string {
     return this.host.id;
+  }
+
+  get traffic(): Traffic {
+    return this.host.traffic;
   }
 
   get clock(): ClockState {

@@ -36,7 +36,10 @@ export function chosenTests(
   if (first === undefined)
     throw new UsageError(`${spec.system}: none of its tests runs: they are all skipped`);
   const chosen = (one: DeclaredTest): ChosenTest => {
-    const seeds = seedsOf(one, seed === undefined ? undefined : spec.seed, runs);
+    const all = seedsOf(one, seed === undefined ? undefined : spec.seed, runs);
+    // The many seeds of such a test serve to vary the moment of its crash.
+    const isSearched = flags.crashPoints !== undefined && one.crashPoints === undefined && runs === undefined;
+    const seeds = isSearched ? all.slice(0, 1) : all;
     const asked = {
       ...Object.fromEntries(settings),
       // Each test may declare its own world.

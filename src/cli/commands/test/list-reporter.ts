@@ -1,4 +1,6 @@
+import type { Verdict } from '../../../../checkers/checker.ts';
 import { columnAfter, nameText } from '../../../report/layout.ts';
+import { CRASH_POINTS } from '../../../run/crash-points/verdict.ts';
 import { blindSpotList, manyRuns } from '../../reports/many-runs.ts';
 import { showServers } from '../../reports/run-results.ts';
 import { showPrinted } from '../../reports/show-printed.ts';
@@ -10,6 +12,8 @@ import type { FinishedTest, Reporter, RunFlags } from './run-tests.ts';
 /** Lines that are shown of what a test printed. */
 const MAX_PRINTED = 10;
 
+const isOfSearch = ({ checker }: Verdict): boolean => checker === CRASH_POINTS;
+
 /** Reports the function tests of a file: one line for each test, then the failures. */
 export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, terminal: Terminal): Reporter {
   const column = columnAfter(tests.map(({ resolved }) => resolved.spec.workload));
@@ -17,6 +21,11 @@ export function listReporter(tests: readonly ChosenTest[], flags: RunFlags, term
     onStart: () => terminal.out(`${terminal.paint.bold(nameText(tests[0]!.resolved.spec.system))}\n`),
     onTestEnd({ resolved, seeds, results, descriptions }) {
       terminal.out(testLine(resolved.spec.workload, results, seeds.length, column, terminal));
+      for (const result of results) {
+        const verdict = result.state === 'judged' ? result.outcome.verdicts.find(isOfSearch) : undefined;
+        const seed = results.length === 1 ? '' : `seed ${result.seed}: `;
+        if (verdict?.valid === true) terminal.out(`    ${terminal.paint.dim(`${seed}${verdict.notes![0]}`)}`);
+      }
       // The output of all seeds would hide the results. An explored run cannot be replayed from its seed.
       const [first] = results;
       if (first?.state === 'judged' && !flags.explore)

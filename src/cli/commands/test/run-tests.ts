@@ -24,11 +24,12 @@ import { interruptible } from '../../terminal/interrupt.ts';
 import { type PrintAbove, withProgress } from '../../terminal/progress.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { ChosenTest } from './chosen-tests.ts';
+import { crashLimitOf, searchSeeds } from './crash-points.ts';
 import { verifyDeterminism } from './verify-determinism.ts';
 
 export type RunFlags = Pick<
   TestFlags,
-  'bail' | 'explore' | 'threads' | 'store' | 'json' | 'verifyDeterminism' | 'report'
+  'bail' | 'explore' | 'crashPoints' | 'threads' | 'store' | 'json' | 'verifyDeterminism' | 'report'
 >;
 
 /** A test whose runs have ended. */
@@ -55,12 +56,14 @@ export async function runTests(
   onResults?: (results: readonly RunResult[]) => void,
 ): Promise<number> {
   for (const test of tests) refuseModes(test, flags);
+  const limits = tests.map(({ resolved }) => crashLimitOf(resolved, flags));
   const specs = tests.map(({ resolved }) => resolved.spec);
   const pool = poolFor(specs, flags.threads);
   for (const { resolved } of tests) warnOfLateVerdict(resolved, terminal);
   if (flags.verifyDeterminism) return verifyDeterminism(tests[0]!.resolved, terminal);
 
-  if (flags.bail) pool.stopAtFailure();
+  // In a search of crash points, not every failing run is a failure of the test.
+  if (flags.bail && limits.every((limit) => limit === undefined)) pool.stopAtFailure();
   const store = new Store(flags.store);
   store.prepare();
   const reporter = flags.json ? undefined : textReporter;
@@ -71,12 +74,17 @@ export async function runTests(
     keep: total === 1 ? 'all' : 'failures',
     untilInvalid: false,
   } as const;
+  let crashStates = 0;
+  const onPlan = (states: number) => void (crashStates += states);
   const perform = async (above: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
-    const running = tests.map(({ resolved, seeds }) =>
-      flags.explore
+    const running = tests.map(({ resolved, seeds }, i) => {
+      const limit = limits[i];
+      if (limit !== undefined)
+        return searchSeeds({ resolved, seeds }, { pool, store: store.folder, limit, onPlan }, flags.bail);
+      return flags.explore
         ? explore(resolved, { pool, runs: seeds.length, ...shared })
-        : pool.run({ spec: resolved.spec, seeds, ...shared }),
-    );
+        : pool.run({ spec: resolved.spec, seeds, ...shared });
+    });
     const finished: FinishedTest[] = [];
     for (const [i, { resolved, seeds }] of tests.entries()) {
       const results = acrossRuns(await running[i]!);
@@ -85,6 +93,7 @@ export async function runTests(
         store,
         terminal,
         flags.explore ? seeds.length : undefined,
+        limits[i],
       );
       const test = { resolved, seeds, results, descriptions };
       finished.push(test);
@@ -92,22 +101,27 @@ export async function runTests(
     }
     return finished;
   };
+  const progress = {
+    get total() {
+      return Math.max(total + crashStates, pool.runsDone);
+    },
+    unit: 'runs',
+    done: () => pool.runsDone,
+  };
   const { result: finished, interrupted } = await interruptible(
     () => pool.stop(),
     terminal,
-    () =>
-      total === 1
-        ? perform()
-        : withProgress({ total, unit: 'runs', done: () => pool.runsDone }, terminal, perform),
+    () => (total === 1 && limits[0] === undefined ? perform() : withProgress(progress, terminal, perform)),
   );
   await pool.close();
 
   const results = finished.flatMap((test) => test.results);
   refuseUsage(results);
   warnOfLostRecords(results, terminal);
-  // Exploration and --bail are biased towards failures, so their rates mean nothing.
-  for (const test of finished)
-    if (test.seeds.length > 1 && !flags.explore && !flags.bail) noteRates(test.results, store);
+  // Searches and --bail are biased towards failures, so their rates mean nothing.
+  for (const [i, test] of finished.entries())
+    if (test.seeds.length > 1 && !flags.explore && !flags.bail && limits[i] === undefined)
+      noteRates(test.results, store);
   onResults?.(results);
   if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
   reporter?.onEnd(finished, store);

@@ -8,8 +8,15 @@ import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { type TestFlags, typedBehind } from '../../flags/test-flags.ts';
 import { freshSeed } from './seeds.ts';
 
+/** The nemesis for which crash points stand in a spec test. The system model must permit it. */
+const POWER_LOSS = [{ name: 'disk', parameters: { kinds: 'lose-unsynced' } }];
+
 /** The test that a command line asks for; throws a `UsageError` that names every mistake in it. */
 export async function readTest(system: string | undefined, flags: TestFlags): Promise<ResolvedSpec> {
+  const hasCrashPoints = flags.crashPoints !== undefined;
+  const other = (['explore', 'mutate', 'verifyDeterminism', 'nemesis'] as const).find((name) => flags[name]);
+  if (hasCrashPoints && other !== undefined)
+    throw new UsageError(`--crash-points cannot be combined with --${other.replace('D', '-d')}`);
   const given = readSpecFlags(settingsOf(system, flags), flagOf);
   const file = flags.spec === undefined ? undefined : readSpecFile(flags.spec);
   const input = { ...file?.data, ...given, model: { ...file?.data.model, ...given.model } };
@@ -18,12 +25,13 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
   if (input.system === undefined)
     throw new UsageError(`name a system to test: ${Object.keys(registry.systems).join(', ')}`);
   const named = own(registry.systems, input.system);
-  const needsVirtualTime = flags.explore || flags.mutate || flags.verifyDeterminism;
+  const needsVirtualTime = flags.explore || flags.mutate || flags.verifyDeterminism || hasCrashPoints;
   const isOpen = named !== undefined && chosenWorld(input.world) === undefined;
   return resolveSpec(
     {
       ...input,
       ...(isOpen && needsVirtualTime && { world: autoWorld(named, input, true) }),
+      ...(hasCrashPoints && named !== undefined && { nemeses: POWER_LOSS }),
       ...(Object.keys(linux).length === 0 ? {} : { linux }),
       system: input.system,
       seed: input.seed ?? freshSeed(),

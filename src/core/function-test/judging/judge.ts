@@ -14,6 +14,7 @@ import type { LedgerEvidence } from '../../ledger/ledger.ts';
 import { hostPlatform } from '../../runtime/platform.ts';
 import { isAuto } from '../../spec/auto-world.ts';
 import { withStrictVerdict } from '../../spec/blind-spots.ts';
+import { withHints } from '../../spec/hints.ts';
 import type { LastOutput, Outcome } from '../../spec/outcome.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
@@ -42,6 +43,8 @@ interface Performed {
   readonly programs?: Outcome['programs'];
   readonly images?: TestSpec['images'] | undefined;
   readonly variables?: TestSpec['variables'] | undefined;
+  /** Likely causes, in case the run fails. */
+  readonly hints?: readonly string[] | undefined;
   /** Notes on this machine, which the history has not. */
   readonly notes?: readonly string[] | undefined;
 }
@@ -69,6 +72,7 @@ export function judgeFunctionTest(
     images,
     variables,
     notes = [],
+    hints,
   }: Performed,
 ): Outcome {
   const hasTraced = spec.world === 'virtual' || traced.length > 0;
@@ -91,7 +95,7 @@ export function judgeFunctionTest(
   ];
   // A violation needs no further evidence.
   const verdicts = found.some(({ valid }) => valid === false)
-    ? found
+    ? withHints(found, hints)
     : withStrictVerdict(
         [
           ...found,

@@ -1,11 +1,13 @@
 import type { DeclaredNemesis } from '../../../../checkers/any-run/idle-nemeses.ts';
 import { hostsCalled, nemeses } from '../../../../nemeses/index.ts';
+import { aimedAtEvents, asksForEvents, NO_EVENTS } from '../../../../nemeses/shared/events.ts';
 import { branching } from '../../controller/branching.ts';
 import { HEAL, Interpreter, type InterpreterOptions } from '../../controller/interpreter.ts';
 import { refuseFaults } from '../../controller/refuse-faults.ts';
 import { errorMessage } from '../../controller/settle.ts';
 import type { Steerer } from '../../controller/steering/steerer.ts';
 import { UsageError } from '../../errors/usage-error.ts';
+import type { Aim } from '../../faults/aim.ts';
 import { any } from '../../generator/choice.ts';
 import type { Generator, Planned } from '../../generator/generator.ts';
 import { timeLimit } from '../../generator/limits.ts';
@@ -48,6 +50,8 @@ export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
   readonly staged: Staged;
   /** Ends the faults early. */
   readonly stop?: AbortSignal | undefined;
+  /** Called with the hosts of each `disk` nemesis that may cut the power. */
+  readonly onPowerLoss: (hosts: readonly string[]) => void;
   /** Called with each nemesis that is to draw faults. */
   readonly onNemesis: (nemesis: DeclaredNemesis) => void;
 }
@@ -57,7 +61,9 @@ export async function playFaults(plan: readonly AimedNemesis[], options: FaultsO
   const { world, random, lasts, script, steerer, staged, onEvent } = options;
   refuseUnsupported('the script', kindsIn(script), world, policyIn(script));
   const dice = steerer?.load(random) ?? random;
-  const together = any(...plan.map((aimed, i) => generatorOf(aimed, options, dice.fork(`${i}`))));
+  const together = any(
+    ...plan.map((aimed, i) => generatorOf(aimed, options, dice.fork(`${i}`), random.fork(`${i}/events`))),
+  );
   const steered = steerer?.steer(together, () => interpreter.wake()) ?? together;
   const calls = { 'process/kill': random.fork('calls'), 'disk/lose-unsynced': random.fork('calls/power') };
   const drawn = onNemesis(
@@ -98,7 +104,7 @@ function refuseUnsupported(...faults: Parameters<typeof refuseFaults>): void {
 /** Delays half of all kills and power failures by a few system calls, so that they also strike between two calls that no time separates. */
 function amidCalls(op: Planned, streams: Readonly<Record<string, RandomStream>>): Planned {
   const random = own(streams, op.f);
-  if (random === undefined || random.chance(0.5)) return op;
+  if (random === undefined || random.chance(0.5) || (op.value as Aim).on !== undefined) return op;
   return { ...op, value: { ...(op.value as object), afterCalls: 1 + random.int(MAX_CALLS) } };
 }
 
@@ -108,7 +114,12 @@ function scripted({ faults }: Script, now: Nanos, lasts: Nanos): Generator {
   return any(timeline(nemesisMoves(due)), sleep(lasts));
 }
 
-function generatorOf([text, hosts]: AimedNemesis, options: FaultsOptions, random: RandomStream): Generator {
+function generatorOf(
+  [text, hosts]: AimedNemesis,
+  options: FaultsOptions,
+  random: RandomStream,
+  events: RandomStream,
+): Generator {
   const { world } = options;
   const { nodes } = world;
   const { name, parameters } = parseNemesis(text);
@@ -127,7 +138,13 @@ function generatorOf([text, hosts]: AimedNemesis, options: FaultsOptions, random
   const kinds = nemesis.uses(given, MODEL);
   if (options.script === undefined) options.onNemesis({ name, kinds });
   refuseUnsupported(`nemesis ${name}`, kinds, world, nemesis.shapes?.(given));
-  return nemesis.generator({
+  if (name === 'disk' && kinds.has('disk/lose-unsynced')) {
+    const places = given.hosts === undefined ? undefined : String(given.hosts).split('+');
+    options.onPowerLoss(places?.flatMap((host) => hostsCalled(host, nodes, 'faults')) ?? aim);
+  }
+  const isVirtual = isSimulated(world.kind);
+  if (!isVirtual && asksForEvents(given)) throw new UsageError(`faults: ${name}: ${NO_EVENTS}`);
+  const faults = nemesis.generator({
     nodes,
     mayFail: nodes,
     aim: links.length > 0 || (aim.length === nodes.length && 'but' in hosts) ? undefined : aim,
@@ -138,4 +155,7 @@ function generatorOf([text, hosts]: AimedNemesis, options: FaultsOptions, random
     parameters: given,
     semantics: options.semantics,
   });
+  // A steered run has cues of its own.
+  const byDefault = isVirtual && options.steerer === undefined && !options.semantics.timedFaults;
+  return aimedAtEvents(faults, { name, parameters: given, byDefault, random: events });
 }

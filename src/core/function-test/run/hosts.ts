@@ -90,7 +90,9 @@ export interface Caller {
   /** False once it was killed; its code may still run to its next system call. */
   isAlive(): boolean;
   /** From now on `where` says for which host the code of this process acts; undefined: for its own. */
-  setWhere(where: () => NodeId | undefined): void;
+  readonly setWhere: Backend['setWhere'];
+  /** How often faults have ended the programs of a host; absent in real time. */
+  killsOf?(host: NodeId): number;
   /** Begins a function that acts for a program on a host; `killed` is called when that is killed. Returns what ends it. */
   visit(host: NodeId, killed: () => void): () => void;
   /** Makes a callback that enters this process, and keeps it alive until then. */

@@ -8,6 +8,7 @@ import type { LedgerEvidence } from '../../ledger/ledger.ts';
 import type { LastOutput, Printed, Servers } from '../../spec/outcome.ts';
 import type { ScriptedFault } from '../../spec/script.ts';
 import type { TestSpec } from '../../spec/test-spec.ts';
+import type { CrashReport } from '../../world/crash-points.ts';
 import type { Counts, FileSystemName, TestWorld } from '../../world/function-tests.ts';
 import type { Halt } from '../../world/halt.ts';
 import type { HappeningListener } from '../../world/happening.ts';
@@ -23,6 +24,7 @@ type Setting =
   | 'script'
   | 'branch'
   | 'steering'
+  | 'crash'
   | 'traced'
   | 'switches'
   | 'schedule'
@@ -45,6 +47,8 @@ export interface TestTask extends Optional<Pick<TestSpec, Setting>> {
   readonly fileSystem?: FileSystemName | undefined;
   /** Parameters in place of those that the test declares. */
   readonly parameters?: Counts | undefined;
+  /** Whether the test declares `crashPoints`. */
+  readonly wantsCrashPoints?: boolean | undefined;
   readonly sabotage?: Sabotage | undefined;
 }
 
@@ -86,6 +90,10 @@ export interface TestResult {
   readonly variables?: TestSpec['variables'] | undefined;
   /** Notes on this machine, which the history has not. */
   readonly notes?: readonly string[] | undefined;
+  /** The result for a search of crash points. */
+  readonly crash?: CrashReport | undefined;
+  /** Likely causes, in case the run fails. */
+  readonly hints?: readonly string[] | undefined;
   /** The last lines of output of each host. */
   readonly output: LastOutput;
   /** The output of all hosts, where that is kept. */

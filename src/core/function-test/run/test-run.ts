@@ -25,6 +25,8 @@ import { Signals } from '../templates/signals.ts';
 import type { AimedNemesis, Backend, Done, TemplatePlan } from '../tools/backend.ts';
 import { UNFINISHED } from '../tools/clients.ts';
 import { messageOf } from '../tools/errors.ts';
+import { CrashRun } from './crash-run.ts';
+import { crashingBackend } from './crashing-backend.ts';
 import { playFaults } from './drawn-faults.ts';
 import { drawsFrom } from './draws.ts';
 import { failedEvent, failureOf, type TestFailure, type ThrownInside, thrownInside } from './failure.ts';
@@ -32,6 +34,7 @@ import type { Caller, Hosts } from './hosts.ts';
 import { OperationCounts } from './operation-counts.ts';
 import { Outputs } from './outputs.ts';
 import { awaitPendingWork } from './pending-work.ts';
+import { recordedAtStrike } from './recorded-at-strike.ts';
 import { Recording } from './recording.ts';
 import { sabotagedBackend } from './sabotaged-backend.ts';
 import type { TestListeners, TestResult, TestTask } from './task.ts';
@@ -61,6 +64,8 @@ export class TestRun {
   readonly coverage: Coverage | undefined;
   /** The first thing that went wrong in the test. */
   failure: TestFailure | undefined;
+  /** Undefined unless the run belongs to a search of crash points. */
+  readonly crashRun: CrashRun | undefined;
   private thrown: ThrownInside | undefined;
   private readonly hosts: Hosts;
   private readonly failFast: FailFast;
@@ -101,11 +106,20 @@ export class TestRun {
         this.ledger.observe(event);
         this.operations.note(event);
         this.signals.note(event);
+        this.crashRun?.observe(event);
         if (this.failFast.onEvent(event) === 'stop') this.end();
       },
       () => this.hosts.receiveMessages?.(),
     );
     this.hosts = hostsOf(this);
+    const { hosts, recording, ledger } = this;
+    const isScripted = task.script !== undefined;
+    const hasFailed = () => this.hasFailed();
+    this.crashRun = task.crash && new CrashRun(task.crash, { hosts, recording, isScripted, hasFailed });
+    if (task.wantsCrashPoints && task.crash === undefined)
+      ledger.addBlindSpot(
+        'the test asks for crash points, but this run does not search them; use momus test',
+      );
   }
 
   async perform(): Promise<TestResult> {
@@ -133,6 +147,9 @@ export class TestRun {
       for (const event of this.lateEvents ?? []) this.task.onEvent?.(event);
       atReturn = undefined;
     }
+    const isReal = !isSimulated(this.task.world ?? 'sim');
+    const findings = isReal ? undefined : hosts.asWorld().findings?.();
+    for (const spot of findings?.blindSpots ?? []) ledger.addBlindSpot(spot);
     const history = atReturn?.history ?? recording.history;
     return {
       history,
@@ -148,6 +165,8 @@ export class TestRun {
       images: hosts.images?.(),
       variables: hosts.variables?.(),
       notes: hosts.notes,
+      hints: [...(this.crashRun?.hints ?? []), ...(findings?.hints ?? [])],
+      crash: this.crashRun?.report,
       endedBy: this.failFast.end,
       refused: hosts.hints?.whyRefused(undefined, true),
       thrown: this.thrown,
@@ -209,6 +228,7 @@ export class TestRun {
   fail(error: unknown, how?: string): void {
     if (this.isOver) return;
     const isLate = this.lateEvents !== null;
+    if (this.plan !== null) this.crashRun?.onErrorAmidFaults(error);
     // A client that a test has left open may lose its connection, and that is no violation.
     if (isLate && !isBug(error) && !isThrownByUser(error))
       this.ledger.addBlindSpot(`work that the test left pending failed: ${thrownBy(error).error}`);
@@ -244,14 +264,26 @@ export class TestRun {
         this.refuse(new UsageError(`${at === undefined ? '' : `${at}: `}${messageOf(error)}`));
       },
     });
-    return sabotagedBackend(backend, this.hosts, this.saboteur);
+    return crashingBackend(sabotagedBackend(backend, this.hosts, this.saboteur), {
+      caller,
+      hosts: this.hosts,
+      run: this.crashRun,
+    });
   }
 
-  private inject(fault: Fault, caller: Caller, done: Done): void {
+  private inject(asked: Fault, caller: Caller, done: Done): void {
     if (this.isOver) return;
-    const can = this.hosts.asWorld().can(fault.kind);
-    if (can === true) caller.inject(fault, () => this.recording.inject(fault), done);
-    else done(can);
+    const can = this.hosts.asWorld().can(asked.kind);
+    if (can !== true) {
+      done(can);
+      return;
+    }
+    const { fault, onStrike } = this.crashRun?.prepare(asked) ?? { fault: asked };
+    const begin = () => {
+      onStrike?.();
+      return this.recording.inject(fault);
+    };
+    caller.inject(fault, begin, done);
   }
 
   private playTemplates(plan: TemplatePlan, done: Done): void {
@@ -285,7 +317,7 @@ export class TestRun {
       if (this.plan === plan) this.plan = null;
       done(error);
     };
-    const world = hosts.asWorld();
+    const { world, record } = recordedAtStrike(hosts.asWorld(), (event) => recording.append(event));
     const own = random.fork(`faults/${call}`);
     playFaults(nemeses, {
       world,
@@ -296,9 +328,10 @@ export class TestRun {
       stop,
       script: task.script,
       staged: { call, operations: this.operations },
+      onPowerLoss: (hit) => this.crashRun?.onNemesis(hit, plan.lasts),
       onNemesis: (nemesis) => this.ledger.addNemesis(nemesis),
       onEvent: ({ index, time, ...event }) => {
-        recording.append(event);
+        record(event);
         this.noteDrawn(event);
       },
     }).then(

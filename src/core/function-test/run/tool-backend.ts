@@ -45,9 +45,9 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
   };
   return {
     random: options.random,
-    setWhere(asked) {
+    setWhere(asked, cutOff) {
       where = asked;
-      caller.setWhere(asked);
+      caller.setWhere(asked, cutOff);
     },
     visit(host, killed) {
       hosts.add(host);

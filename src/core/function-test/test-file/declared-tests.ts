@@ -44,6 +44,11 @@ export interface TestOptions<P extends Counts = Counts> {
    * Otherwise a pass becomes `unknown` if a transaction read data that a concurrent transaction changed.
    */
   readonly serialTransactions?: boolean;
+  /**
+   * Crashes the host after every write, sync, rename, unlink and response in turn, in every disk state that may result. The crash takes the place
+   * of the test's `losePower()` or `disk` nemesis. A number limits the crash states to try; the default is 1,000.
+   */
+  readonly crashPoints?: boolean | number;
   /** Makes a pass with a blind spot `unknown`, as `--strict` does. */
   readonly strict?: boolean;
   /** Accepts a run in which no operation succeeded, as `--few-successes` does. */
@@ -58,6 +63,7 @@ const OPTIONS = [
   'timeZone',
   'date',
   'fileSystem',
+  'crashPoints',
   'parameters',
   'serialTransactions',
   'strict',
@@ -151,10 +157,13 @@ export function seedsOf(test: string, seeds: number | readonly Seed[]): readonly
   return all;
 }
 
-function readOptions(
-  { world, running, timeZone, date, timeLimit, fileSystem, parameters, strict, fewSuccesses }: TestOptions,
-  name: string,
-): Omit<DeclaredTest, 'name' | 'seeds' | 'mark'> {
+function readOptions(options: TestOptions, name: string): Omit<DeclaredTest, 'name' | 'seeds' | 'mark'> {
+  const { world, running, timeZone, date, timeLimit, fileSystem, parameters, strict, fewSuccesses } = options;
+  const { crashPoints = false } = options;
+  if (typeof crashPoints !== 'boolean' && !(Number.isSafeInteger(crashPoints) && crashPoints >= 1))
+    throw new TypeError(
+      `test "${name}": crashPoints must be true, or a whole number from 1 on; got ${crashPoints}`,
+    );
   // Throws where there is no such zone.
   if (timeZone !== undefined) Intl.DateTimeFormat('en', { timeZone });
   if (fileSystem !== undefined && !FILE_SYSTEMS.includes(fileSystem))
@@ -173,6 +182,7 @@ function readOptions(
     date: begins,
     timeLimit: timeLimit === undefined ? undefined : timeOf(timeLimit) * 1e6,
     parameters,
+    crashPoints: crashPoints === false ? undefined : crashPoints,
     strict: strict === undefined ? undefined : Boolean(strict),
     fewSuccesses: fewSuccesses === undefined ? undefined : Boolean(fewSuccesses),
   };

@@ -45,6 +45,15 @@ export type ErrorSource =
   | 'thread'
   | 'command';
 
+/** The crashes of hosts in a search of crash points, as functions of the test on those hosts notice them. */
+export interface Crashes {
+  /** How often faults have ended the programs of a host. */
+  killsOf(host: string): number;
+  /** Defined while a host is down after an early crash: the error of a call to it, or null if the call returns nothing. */
+  outageOf(host: string): { readonly error: string | null } | undefined;
+  onSleep(host: string): void;
+}
+
 /**
  * Serves the tools that one process of a test calls. It may belong to another realm than that process, so it takes and returns plain values, and
  * calls back instead of making promises, which would never settle in a simulated process.
@@ -52,8 +61,10 @@ export type ErrorSource =
 export interface Backend {
   /** Draws a number in [0, 1) from the test's own stream, or from the one with this name. */
   random(stream?: string): number;
-  /** From now on `where` says for which host the code of this process acts; undefined: for its own. */
-  setWhere(where: () => string | undefined): void;
+  /** From now on `where` says for which host the code of this process acts; undefined: for its own. `cutOff` returns a test of whether that host has crashed since the code began. */
+  setWhere(where: () => string | undefined, cutOff?: () => (() => boolean) | undefined): void;
+  /** Present in a search of crash points. */
+  readonly crashes?: Crashes;
   /** Begins a function that acts for a program on a host; `killed` is called when that is killed. Returns what ends it. */
   visit(host: string, killed: () => void): () => void;
   addressOf(host: string): string;

@@ -4,6 +4,7 @@ import type { CommandEnd } from '../../world/command-end.ts';
 import type { AimedNemesis, Backend, CheckFailure, Done, TemplatePlan } from './backend.ts';
 import { createClients } from './clients.ts';
 import type { Connections } from './connections.ts';
+import { crashable } from './crashable.ts';
 import { checkError } from './errors.ts';
 import { MisuseError, refuseUnknownOptions, validated } from './options.ts';
 import { createPromises } from './promises.ts';
@@ -96,20 +97,27 @@ export async function allSettled(most: Time): Promise<void> {
 /** Creates the tools of a test for one process. In virtual time this module is loaded in the simulated process itself. */
 export function createTools(backend: Backend, { keepApart, countSent }: Connections): TestTools {
   const where: CurrentVisit = new AsyncLocalStorage();
-  const isKilled = () => where.getStore()?.isKilled === true;
+  const isKilled = () => {
+    const visit = where.getStore();
+    return visit !== undefined && (visit.isKilled || visit.isCutOff());
+  };
   const here = () => where.getStore()?.name;
-  backend.setWhere(here);
+  const { crashes } = backend;
+  backend.setWhere(here, crashes && (() => where.getStore()?.isCutOff));
   let areApart = false;
   const visit: Visiting = (name, act, source) => {
     if (!areApart) keepApart(here);
     areApart = true;
-    return visiting(name, backend, where, act, source);
+    const call = () => visiting(name, backend, where, act, source);
+    return crashes === undefined ? call() : crashable(name, crashes, call, source);
   };
 
   const sleeping = (keepsAlive: boolean) => (time: Time) =>
     new Promise<void>((resolve) => {
       const timer = setTimeout(() => isKilled() || resolve(), timeOf(time));
       if (!keepsAlive) timer.unref();
+      const name = crashes && here();
+      if (name !== undefined) crashes?.onSleep(name);
     });
   const sleep = sleeping(true);
 
@@ -229,6 +237,8 @@ function aimed(plan: FaultPlan, but: readonly string[]): AimedNemesis[] {
 interface Visit {
   readonly name: string;
   isKilled: boolean;
+  /** In a search of crash points: whether its host has crashed since it began, even if it has returned before. */
+  isCutOff(): boolean;
 }
 
 type CurrentVisit = AsyncLocalStorage<Visit>;
@@ -286,7 +296,8 @@ const VERIFIES = /\b(assert(\.\w+)*|expect|check)\(/;
 
 /** Calls a function that acts for a host. If that is killed meanwhile, its promise has no value, and the function no effect any more. */
 function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: () => R, source: string): R {
-  const visit: Visit = { name, isKilled: false };
+  const kills = backend.crashes?.killsOf(name);
+  const visit: Visit = { name, isKilled: false, isCutOff: () => backend.crashes?.killsOf(name) !== kills };
   let killed = () => {};
   const end = backend.visit(name, () => {
     visit.isKilled = true;
@@ -310,7 +321,7 @@ function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: (
       killed = () => resolve(undefined);
       if (visit.isKilled) killed();
       result.finally(end).then(resolve, (error) => {
-        if (!visit.isKilled) backend.raise(error, 'caught');
+        if (!visit.isKilled && !visit.isCutOff()) backend.raise(error, 'caught');
         reject(error);
       });
     });

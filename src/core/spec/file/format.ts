@@ -12,11 +12,12 @@ import { choicesOf, isFunctionTest, type TestSpec } from '../test-spec.ts';
 
 /** A spec as a user would write it, durations with their units. */
 export function plainSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
-  const { script, branch, steering } = spec;
+  const { script, branch, steering, crash } = spec;
   const moves = {
     ...(script === undefined ? {} : { script: plainScript(script) }),
     ...(branch === undefined ? {} : { branch: timed(branch) }),
     ...(steering && { steering: { ...steering, branches: steering.branches.map(timed) } }),
+    ...(crash && { crash }),
   };
   if (!isFunctionTest(spec)) return { ...plainSettings(spec), ...moves };
   const {

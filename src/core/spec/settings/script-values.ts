@@ -59,6 +59,16 @@ export const script = settings({
 /** A moment from which on a run has other chance. */
 export const branch = settings({ at: duration, seed });
 
+/** The part of a run in a search of crash points. */
+export const crash = settings({
+  survey: z.boolean().optional(),
+  powerLoss: count.optional(),
+  host: z.string().optional(),
+  step: count.optional(),
+  skips: z.boolean().optional(),
+  state: z.int().min(0).optional(),
+});
+
 const factor = z.number().min(1).max(1_000);
 
 /** How a search has steered a run. */

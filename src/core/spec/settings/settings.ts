@@ -239,6 +239,8 @@ export const SETTINGS = {
   branch: { type: ({ branch }) => branch, inFunctions: true },
   /** How a search has timed the faults of the run, and the moments at which it has given it other chance. */
   steering: { type: ({ steering }) => steering, inFunctions: true },
+  /** The crash state of a run that a search of crash points has made. */
+  crash: { type: ({ crash }) => crash, inFunctions: true },
   /** Kinds of anomalies that the run showed when it was saved. */
   anomalies: { type: ({ z }) => z.array(z.string()).readonly(), inFunctions: true },
   /** Faults of that run, and how many of so many other runs failed then. */

@@ -23,7 +23,9 @@ export function processCaller(
     host,
     program: process,
     isAlive: () => process.alive,
-    setWhere(where) {
+    killsOf: (name) => sim.machines.killsOf(name),
+    setWhere(where, cutOff) {
+      process.cutOff = cutOff;
       process.elsewhere = () => {
         const name = where();
         return name === undefined ? undefined : hosts.add(name);

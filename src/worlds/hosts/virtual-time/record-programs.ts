@@ -26,6 +26,7 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
     onLine: ({ name }, running, line) => recorder.line(running, basename(running.program.file), name, line),
     onOutput: ({ name }, running, stream, text) => {
       outputs.add(name, text, sim.now, !states.isStartingServer(running));
+      run.crashRun?.onAcknowledgement(name, 'some output');
       const level = stream === 'stderr' ? 'error' : 'log';
       sim.tracer?.record({ what: 'console', node: name, level, text });
     },

@@ -23,6 +23,7 @@ import { keepScopes } from '../../node/modules/scopes.ts';
 import { evaluateOn } from '../../node/process/evaluate.ts';
 import type { Process } from '../../node/process/process.ts';
 import type { ProgramToRun } from '../../node/process/program.ts';
+import { watchResponses } from '../../sim/faults/early-responses.ts';
 import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
 import { runSimulation } from '../../sim/run.ts';
 import { Simulation } from '../../sim/simulation.ts';
@@ -114,6 +115,7 @@ export class VirtualHosts implements Hosts {
     ]);
     this.listener = this.states.observe(this.programListener());
     this.simulated = new NodeLauncher(this.sim, options.inputs);
+    watchResponses(this.sim);
     keepScopes(halt?.evaluates ?? false);
     haltIn({ sim: this.sim, hosts: this.hostsAtHalt() }, halt);
   }

@@ -10,6 +10,7 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { SabotageLog } from '../../../core/faults/sabotage/sabotage.ts';
 import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import type { CrashReport } from '../../../core/world/crash-points.ts';
 import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import type { Halt } from '../../../core/world/halt.ts';
 import type { Happening } from '../../../core/world/happening.ts';
@@ -65,6 +66,8 @@ export interface SpecResult {
   readonly moments?: Moments | undefined;
   readonly sabotaged?: SabotageLog | undefined;
   readonly ledger?: readonly Verdict[] | undefined;
+  readonly crash?: CrashReport | undefined;
+  readonly hints?: readonly string[] | undefined;
 }
 
 /** A message of the parent. Only a request gets a response. */

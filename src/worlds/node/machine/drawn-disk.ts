@@ -15,7 +15,7 @@ const SLOWER = 10;
  * File systems of real servers: the defaults of Debian and Ubuntu, and of Red Hat and Amazon Linux. Each machine draws one,
  * since they lose different things with the power.
  */
-const FILE_SYSTEMS = ['ext4', 'xfs'] as const;
+export const FILE_SYSTEMS = ['ext4', 'xfs'] as const;
 
 /** Draws the file system of a machine from its random stream. */
 export function drawFileSystem(random: RandomStream): FileSystemKind {

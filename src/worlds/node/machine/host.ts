@@ -49,6 +49,7 @@ export interface HostSurroundings extends Steps {
   readonly semantics: Semantics;
   /** The file system of all machines; absent: each draws its own. */
   readonly fileSystem?: FileSystemKind | undefined;
+  readonly machines?: { beforeCall(): void };
   /** Trace of the run, if it has one. */
   readonly tracer: Pick<Tracer, 'record'> | null;
 }
@@ -99,10 +100,7 @@ export interface Running {
 /** The writer of lines on a machine without programs, where only functions of the test act. */
 const NO_PROGRAM: Running = { program: { file: 'test', args: [], env: {}, cwd: '/' }, pid: 0, process: null };
 
-/**
- * A simulated machine on which unmodified Node programs run as `Process`es. Its network, files and clock outlive them, and
- * faults hit them here (`Machine`). To its processes it is the kernel (`Kernel`).
- */
+/** A simulated machine, and the kernel of the unmodified Node programs that run on it. Its network, files and clock outlive them. */
 export class Host implements Machine, Kernel {
   readonly id: string;
   readonly network: NetworkStack;
@@ -178,6 +176,10 @@ export class Host implements Machine, Kernel {
 
   get disk(): FileSystem {
     return this.files;
+  }
+
+  get traffic() {
+    return this.network.traffic;
   }
 
   get semantics(): Semantics {
@@ -303,10 +305,7 @@ export class Host implements Machine, Kernel {
     return true;
   }
 
-  /**
-   * Lets a process of another machine run code on behalf of this one. `killed` is called when a fault ends the programs here.
-   * Returns the function that ends it.
-   */
+  /** Lets a process of another machine run code for this one, until the returned function is called. A fatal fault calls `killed`. */
   receive(killed: () => void): () => void {
     this.isUsed = true;
     this.guests.add(killed);
@@ -314,6 +313,7 @@ export class Host implements Machine, Kernel {
   }
 
   called(): void {
+    this.sim.machines?.beforeCall();
     this.neighbours?.called();
     if (this.awaited !== null && --this.awaited.calls < 0) this.awaited.strike();
   }

@@ -55,6 +55,7 @@ export class Process implements Owner, Runner {
   alive = true;
   /** Gives the machine on whose behalf the code runs now, if that is another one than its own. */
   elsewhere: (() => Kernel | undefined) | null = null;
+  cutOff: Owner['cutOff'];
   /** The function of Node's library that makes the text of a stack. */
   private stackDescriber: Untyped;
   private readonly listener: ProcessListener;
@@ -206,7 +207,7 @@ export class Process implements Owner, Runner {
   }
 
   fail(error: unknown, isRejection = false): void {
-    if (error instanceof Ended || !this.alive) return;
+    if (error instanceof Ended || !this.alive || this.cutOff?.()?.()) return;
     const on = this.here.name;
     let uncaught = error;
     let code: number | undefined;

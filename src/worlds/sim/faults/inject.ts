@@ -1,6 +1,7 @@
 import { resetClock, stepClock, strobeClock } from '../../../core/faults/clock.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
 import type { Fault, NodeId, RepairKind } from '../../../core/faults/fault.ts';
+import { faultCalled } from '../../../core/faults/kinds.ts';
 import { REPAIRS } from '../../../core/faults/repair.ts';
 import { rollsBack } from '../../../core/faults/sabotage/disk-sabotage.ts';
 import { notCarriedOut } from '../../../core/faults/worlds.ts';
@@ -83,6 +84,12 @@ function machineOf({ machines }: Simulation, id: NodeId): Machine {
 }
 
 function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unknown {
+  // A pause that was aimed before a response holds that response until the process resumes or dies.
+  if (fault.kind === 'process/resume') machine.traffic.release(true);
+  else if (faultCalled(fault.kind)?.process === 'killed') {
+    machine.traffic.release(false);
+    sim.machines.noteKill(machine.id);
+  }
   switch (fault.kind) {
     case 'clock/step':
       machine.clock = stepClock(machine.clock, sim.now, fault.by);

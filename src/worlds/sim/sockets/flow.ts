@@ -1,5 +1,6 @@
 import { LOST } from '../../../core/faults/link.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
+import type { Release } from '../traffic.ts';
 import { ByteQueue } from './byte-queue.ts';
 import type { End } from './end.ts';
 import { Flight } from './flight.ts';
@@ -43,6 +44,8 @@ export class Flow {
   private asked = 0;
   /** Whether the writer waits for room in the send buffer. */
   private writerWaits = false;
+  /** Whether a fault keeps written data from being sent. */
+  private isHeld = false;
 
   constructor(wires: Wires, from: End, to: End) {
     this.wires = wires;
@@ -65,6 +68,16 @@ export class Flow {
     this.unsent.push(taken === bytes.length ? bytes : bytes.subarray(0, taken));
     this.push();
     return taken;
+  }
+
+  /** Sends nothing until the returned function is called, as if the writer had not yet made its call. */
+  hold(): Release {
+    this.isHeld = true;
+    return (sends) => {
+      this.isHeld = false;
+      if (!sends) this.unsent.clear();
+      this.push();
+    };
   }
 
   /** Sends a FIN after all that was written. */
@@ -124,7 +137,7 @@ export class Flow {
   }
 
   private push(): void {
-    while (!this.stalled && this.from.known) {
+    while (!this.stalled && !this.isHeld && this.from.known) {
       if (this.opening) {
         this.opening = false;
         this.launch(OPEN, BARE);

@@ -1,5 +1,6 @@
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { HostNames } from '../names/host-names.ts';
+import { Traffic } from '../traffic.ts';
 import {
   ANY,
   ANY6,
@@ -52,6 +53,7 @@ export class NetworkStack implements Callee, Receiver {
   readonly ports = new Ports<Listener>();
   readonly datagramPorts = new Ports<DatagramSocket>();
   readonly unix: UnixSockets;
+  readonly traffic = new Traffic();
   /** Addresses of machines with which it shares no network, in either direction. */
   apart: ReadonlySet<string> = new Set();
   /** TCP ports that lead to those of other machines, as an engine publishes ports of its containers. */

@@ -1,5 +1,6 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
-import type { Endpoint } from './address.ts';
+import type { Traffic } from '../traffic.ts';
+import { type Endpoint, isLoopback } from './address.ts';
 import { ByteQueue } from './byte-queue.ts';
 import type { End } from './end.ts';
 import type { NetworkError } from './errors.ts';
@@ -17,6 +18,7 @@ export type Readiness = 'connected' | 'readable' | 'writable' | 'broken';
 
 /** The part of a network stack that its connections use. */
 export interface Kernel extends Peer {
+  readonly traffic: Traffic;
   /** Drops a connection that is over. */
   forget(socket: StreamSocket): void;
 }
@@ -51,6 +53,10 @@ export class StreamSocket implements End {
   private error: NetworkError | null = null;
   private keptAlive: KeepAlive | null = null;
   private readonly queued: ((socket: StreamSocket) => boolean) | null;
+  /** Whether another machine opened the connection, so that its owner reads requests and writes responses. */
+  private readonly serves: boolean;
+  /** Whether its owner has read data since it last wrote. */
+  private hasRequest = false;
 
   /** `queued`: queues the socket of a listener once the handshake is over; false if the queue is full. */
   constructor(
@@ -65,6 +71,8 @@ export class StreamSocket implements End {
     this.local = local;
     this.remote = remote;
     this.queued = queued;
+    const isLocal = local.port === 0 || remote.address === local.address || isLoopback(remote.address);
+    this.serves = queued !== null && !isLocal;
   }
 
   get port(): number {
@@ -127,6 +135,7 @@ export class StreamSocket implements End {
       const bytes = this.received.take(limit);
       if (this.received.size === 0) this.notifiedReadable = false;
       this.incoming?.drained();
+      if (this.serves) this.noteRequest(bytes);
       return bytes;
     }
     // After the other end's FIN, later errors don't matter to readers.
@@ -147,7 +156,21 @@ export class StreamSocket implements End {
     if (this.error !== null) return this.takeError()!;
     if (this.outgoing === null) return 'ENOTCONN';
     if (!this.known || this.finished) return 'EPIPE';
+    if (this.serves && bytes.length > 0) this.noteResponse(this.outgoing);
     return this.outgoing.write(bytes);
+  }
+
+  private noteRequest(content: Uint8Array): void {
+    const { traffic } = this.host;
+    if (!this.hasRequest && traffic.isObserved) traffic.notify({ call: 'request', id: this, content });
+    this.hasRequest = true;
+  }
+
+  private noteResponse(outgoing: Flow): void {
+    const { traffic } = this.host;
+    if (traffic.isObserved) traffic.notify({ call: 'response', id: this, isFirst: this.hasRequest });
+    this.hasRequest = false;
+    if (traffic.isHolding) traffic.hold(outgoing.hold());
   }
 
   /** Sends a FIN. The other end may go on writing. */

@@ -11,6 +11,7 @@ import type { Alarm } from '../../sim/event-queue.ts';
 import { FREE_LOOKS } from '../../sim/free-looks.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
+import type { Traffic } from '../../sim/traffic.ts';
 import { answerCall } from '../calls/answer.ts';
 import { coverCall } from '../calls/coverage.ts';
 import { answerLook } from '../calls/looks.ts';
@@ -321,6 +322,10 @@ export class VirtualKernel implements Machine, ProcessKernel {
 
   drift(ppm: number): void {
     this.clock = driftClock(this.clock, this.now, ppm);
+  }
+
+  get traffic(): Traffic {
+    return this.network.traffic;
   }
 
   leads(): boolean {

@@ -1,4 +1,5 @@
 import { drawLatency, type Latency } from '../../../../core/faults/latency.ts';
+import { FileError } from '../../files/file-error.ts';
 import { internals, type Untyped } from '../../realm/internals.ts';
 import type { Owner } from '../owner.ts';
 import { type CallNames, errorFor } from './errors.ts';
@@ -57,7 +58,7 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
     const run = isFree ? pool.runAtOnce.bind(pool) : pool.run.bind(pool);
     const fault = (error: unknown) => errorFor(owner, error, namesOf(call, args));
     if (request === undefined) {
-      const outcome = isFree ? outcomeOf(act) : atOnce(files, act);
+      const outcome = isFree ? outcomeOf(act) : unlessCutOff(files, act);
       if ('value' in outcome) return outcome.value;
       const error = fault(outcome.error) as Untyped;
       // Older versions pass an object for some errors.
@@ -80,6 +81,14 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
     return undefined;
   };
   return callee;
+}
+
+/** A synchronous call of a function whose host has crashed fails, and has no effect unless it began before. */
+function unlessCutOff(files: ProcessFiles, act: () => unknown): Outcome {
+  const isCutOff = files.takesTime ? files.owner.cutOff?.() : undefined;
+  if (isCutOff === undefined) return atOnce(files, act);
+  const outcome = atOnce(files, () => isCutOff() || act());
+  return isCutOff() ? { error: new FileError('EIO') } : outcome;
 }
 
 /** Carries out a synchronous call: the process waits for it, also until a sync is done. */

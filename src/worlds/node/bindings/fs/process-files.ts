@@ -82,10 +82,12 @@ export class ProcessFiles implements Handle {
     if (!this.takesTime) return;
     const { owner, acting } = this;
     this.acting = null;
+    const isCutOff = owner.cutOff?.();
     owner.wait();
     this.acting = acting;
     owner.kernel.called();
     if (!owner.alive) owner.exit(1);
+    if (isCutOff?.()) throw new FileError('EIO');
   }
 
   get keepsAlive(): boolean {

@@ -73,7 +73,16 @@ export class ThreadPool {
   /** Calls `act` on one of the threads, and then `done` in the process, with the outcome. */
   run(act: () => unknown, done: (outcome: Outcome) => void): void {
     this.underWay++;
-    const begin = () => this.begin(act, done);
+    const isCutOff = this.owner.cutOff?.();
+    // The calls of a function whose host has crashed have no effect, and never return.
+    const begin =
+      isCutOff === undefined
+        ? () => this.begin(act, done)
+        : () =>
+            this.begin(
+              () => isCutOff() || act(),
+              (outcome) => isCutOff() || done(outcome),
+            );
     if (this.free > 0) begin();
     else this.waiting.push(begin);
   }

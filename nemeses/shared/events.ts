@@ -1,0 +1,82 @@
+import { type Aim, FAULT_EVENTS, type FaultEvent } from '../../src/core/faults/aim.ts';
+import { REPAIRS } from '../../src/core/faults/repair.ts';
+import type { Generator } from '../../src/core/generator/generator.ts';
+import { type Nanos, SECOND } from '../../src/core/world/nanos.ts';
+import { own } from '../../src/core/world/own.ts';
+import type { AnyParameterValues, Parameter } from '../../src/core/world/parameters.ts';
+import type { RandomStream } from '../../src/core/world/random.ts';
+
+/** The value of `on` for a fault that strikes at its drawn time. */
+const TIME = 'time';
+
+/** The parameter `on`, which every nemesis takes. */
+export const ON = {
+  type: 'choices',
+  of: [...Object.keys(FAULT_EVENTS), TIME],
+  default: [TIME],
+  about: 'the events at which faults strike',
+} as const satisfies Parameter;
+
+/** The events at which nemeses aim some of their faults unless `on` says otherwise. */
+const USUAL_EVENTS: Readonly<Record<string, readonly FaultEvent[]>> = {
+  kill: ['response', 'before-response', 'after-sync'],
+  disk: ['response', 'response', 'before-sync', 'after-sync'],
+};
+
+/** The share of their episodes that those nemeses aim. */
+const USUAL_SHARE = 1 / 3;
+
+/** How long a fault waits for an event that the test has asked for. */
+const ASKED_WAIT: Nanos = 2 * SECOND;
+
+export interface EventOptions {
+  /** The name and the parameters of the nemesis. */
+  readonly name: string;
+  readonly parameters: AnyParameterValues;
+  /** Whether faults are aimed without the parameter `on`. */
+  readonly byDefault: boolean;
+  /** A stream of its own, so that the nemesis draws the same faults. */
+  readonly random: RandomStream;
+}
+
+/** The error for such parameters in real time. */
+export const NO_EVENTS = 'faults can be aimed at events (on) only in virtual time';
+
+/** Whether the parameters of a nemesis ask for events, which only virtual time has. */
+export function asksForEvents({ aimedAt }: AnyParameterValues): boolean {
+  return Array.isArray(aimedAt) && aimedAt.some((event) => event !== TIME);
+}
+
+/** Aims the first fault of each episode at an event. The other faults of the episode follow at the same moment. */
+export function aimedAtEvents(faults: Generator, options: EventOptions): Generator {
+  const draw = drawOf(options);
+  if (draw === undefined) return faults;
+  let isFirst = true;
+  return {
+    next(context) {
+      const step = faults.next(context);
+      if (step === 'done') return step;
+      if ('pending' in step) {
+        isFirst ||= step.pending.until !== undefined;
+        return step;
+      }
+      const { op } = step;
+      if (!isFirst || Object.hasOwn(REPAIRS, op.f)) return step;
+      isFirst = false;
+      const aim = draw();
+      return aim === undefined ? step : { op: { ...op, value: { ...(op.value as object), ...aim } } };
+    },
+    observe: faults.observe?.bind(faults),
+  };
+}
+
+function drawOf({ name, parameters, byDefault, random }: EventOptions): (() => Aim | undefined) | undefined {
+  const asked = parameters.aimedAt as readonly (FaultEvent | typeof TIME)[] | undefined;
+  if (asked !== undefined)
+    return () => {
+      const on = random.pick(asked);
+      return on === TIME ? undefined : { on, within: ASKED_WAIT };
+    };
+  const usual = byDefault ? own(USUAL_EVENTS, name) : undefined;
+  return usual && (() => (random.chance(USUAL_SHARE) ? { on: random.pick(usual) } : undefined));
+}

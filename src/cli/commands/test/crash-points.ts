@@ -1,0 +1,45 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import { isSimulated } from '../../../core/world/world.ts';
+import { type PoolSearchOptions, searchInPool } from '../../../run/crash-points/in-pool.ts';
+import { USUAL_LIMIT } from '../../../run/crash-points/search.ts';
+import type { RunResult } from '../../../run/pool/run-task.ts';
+import { readCount } from '../../flags/read-count.ts';
+import type { TestFlags } from '../../flags/test-flags.ts';
+import type { ChosenTest } from './chosen-tests.ts';
+
+type Flags = Pick<TestFlags, 'crashPoints' | 'explore' | 'verifyDeterminism'>;
+
+/** The number of crash states to try if the flag or the test asks for crash points; otherwise undefined. */
+export function crashLimitOf(
+  resolved: ResolvedSpec,
+  { crashPoints, explore, verifyDeterminism }: Flags,
+): number | undefined {
+  const { spec } = resolved;
+  const declared = resolved.kind === 'function' ? resolved.declared.crashPoints : undefined;
+  // The spec of one crash state, and other kinds of search, take precedence over the test's option.
+  if (crashPoints === undefined && (declared === undefined || spec.crash || explore || verifyDeterminism))
+    return undefined;
+  if (!isSimulated(spec.world))
+    throw new UsageError(`crash points need virtual time, which the ${spec.world} world does not have`);
+  if (spec.crash !== undefined)
+    throw new UsageError('--crash-points: this spec describes a single crash state; leave out its crash');
+  if (typeof crashPoints === 'string' && crashPoints !== '') return readCount(crashPoints, '--crash-points');
+  return typeof declared === 'number' ? declared : USUAL_LIMIT;
+}
+
+/** Searches the crash points of a test under each of its seeds. */
+export async function searchSeeds(
+  { resolved, seeds }: ChosenTest,
+  options: PoolSearchOptions,
+  bail = false,
+): Promise<RunResult[]> {
+  const results: RunResult[] = [];
+  for (const seed of seeds) {
+    const result = await searchInPool({ ...resolved, spec: { ...resolved.spec, seed } }, options);
+    results.push(result);
+    if (result.state === 'stopped' || (bail && result.state === 'judged' && result.outcome.valid === false))
+      break;
+  }
+  return results;
+}

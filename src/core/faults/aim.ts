@@ -1,0 +1,23 @@
+/** The events at which a fault can be aimed, each with the moment at which the fault strikes. */
+export const FAULT_EVENTS = {
+  response: 'just after a response',
+  'before-response': 'just before a response',
+  write: 'just after a change of a file',
+  'before-sync': 'during a sync',
+  'after-sync': 'just after a sync',
+  any: 'just after a response, a change of a file or a sync',
+} as const;
+
+export type FaultEvent = keyof typeof FAULT_EVENTS;
+
+/** Fields that delay a fault of any kind until an event on its node. Only virtual time has such events; other worlds inject the fault at once. */
+export type Aim = {
+  readonly on?: FaultEvent | undefined;
+  /** Which occurrence of the event, from 1 on. Default: the first. */
+  readonly nth?: number | undefined;
+  /** The fault strikes after this time (ns) if the event has not happened. Default: `USUAL_WAIT`. */
+  readonly within?: number | undefined;
+};
+
+/** 200 ms. */
+export const USUAL_WAIT = 200_000_000;

@@ -1,0 +1,145 @@
+import type { Op } from '../../../../histories/op.ts';
+import { Survey } from '../../crash-points/survey.ts';
+import type { Fault, NodeId } from '../../faults/fault.ts';
+import { isBug } from '../../ledger/classify.ts';
+import type { Crash, CrashReport, CrashSites, Step } from '../../world/crash-points.ts';
+import type { Nanos } from '../../world/nanos.ts';
+import { messagesOf } from '../tools/errors.ts';
+import type { Hosts } from './hosts.ts';
+import type { Recording } from './recording.ts';
+import { TESTER } from './tester.ts';
+
+/** Errors of operations that a crash has interrupted. */
+const INTERRUPTION =
+  /ECONN|EPIPE|ETIMEDOUT|EHOSTUNREACH|fetch failed|terminated|socket hang up|was killed with/;
+
+export interface CrashRunOptions {
+  readonly hosts: Hosts;
+  readonly recording: Recording;
+  /** Whether the test's faults come from a script. */
+  readonly isScripted: boolean;
+  hasFailed(): boolean;
+}
+
+/** The part of a function test's run that serves a search of crash points: it lists them, or crashes a host at one. */
+export class CrashRun {
+  readonly crash: Crash;
+  /** Whether the early crash made a call of `run` or `start` throw, or return nothing. */
+  hitCall = false;
+  restartFailed = false;
+  /** Says where the host crashed, in case the run fails. */
+  readonly hints: string[] = [];
+  /** The number of functions of the test that run on hosts. */
+  visits = 0;
+  private readonly options: CrashRunOptions;
+  private readonly sites: CrashSites;
+  private readonly survey: Survey | undefined;
+  private readonly steps = new Map<NodeId, number>();
+  /** When each host last lost power by hand; infinite while that fault is about to strike. */
+  private readonly lostPower = new Map<NodeId, Nanos>();
+  /** Hosts that have had a step since then. */
+  private readonly active = new Set<NodeId>();
+  private powerLosses = 0;
+  private isDown = false;
+  private hasNemesis = false;
+  private wasInterrupted = false;
+
+  constructor(crash: Crash, options: CrashRunOptions) {
+    this.crash = crash;
+    this.options = options;
+    this.sites = options.hosts.asWorld().crashSites!((step) => this.onStep(step));
+    this.survey = crash.survey ? new Survey(this.sites) : undefined;
+  }
+
+  get report(): CrashReport {
+    const { hasNemesis, hitCall, restartFailed } = this;
+    const wasInterrupted = this.wasInterrupted || this.isDown;
+    return {
+      points: [],
+      isCut: false,
+      ...this.survey?.report,
+      hasNemesis,
+      hitCall,
+      restartFailed,
+      wasInterrupted,
+    };
+  }
+
+  /** Whether a host has crashed early, and the test has not reached its `losePower()` yet. */
+  isOut(host: NodeId): boolean {
+    return this.isDown && host === this.crash.host;
+  }
+
+  observe({ type }: Op): void {
+    if (type === 'ok') this.survey?.acknowledge();
+  }
+
+  /** The test calls `run` or `start` on a host. */
+  onCall(host: NodeId): void {
+    if (this.survey !== undefined) this.survey.calls++;
+    if (!this.active.has(host)) this.sites.note(host, 'the start of its work');
+  }
+
+  /** A host does something from which the test may conclude that an operation is complete. */
+  onAcknowledgement(host: NodeId, what: string): void {
+    if (host === TESTER) return;
+    this.survey?.acknowledge();
+    this.sites.note(host, what);
+  }
+
+  /** `faults(...)` begins with a nemesis that cuts the power of these hosts. */
+  onNemesis(hosts: readonly NodeId[], lasts: Nanos): void {
+    this.hasNemesis = true;
+    if (this.options.isScripted) this.survey?.openWindow(hosts, this.options.hosts.now(), lasts);
+  }
+
+  /** The test throws while `faults(...)` is under way. */
+  onErrorAmidFaults(error: unknown): void {
+    if (this.hasNemesis && !isBug(error) && INTERRUPTION.test(messagesOf(error))) this.wasInterrupted = true;
+  }
+
+  /** Prepares a fault by hand. Returns the fault to inject, and the function to call when it strikes. */
+  prepare(fault: Fault): { readonly fault: Fault; onStrike?(): void } {
+    if (fault.kind !== 'disk/lose-unsynced') return { fault };
+    const { node } = fault;
+    const { hosts, hasFailed } = this.options;
+    const { powerLoss, state = 0 } = this.crash;
+    const round = ++this.powerLosses;
+    this.lostPower.set(node, Number.POSITIVE_INFINITY);
+    return {
+      fault: round === powerLoss ? { ...fault, fate: 'subset', state } : fault,
+      onStrike: () => {
+        this.lostPower.set(node, hosts.now());
+        this.active.delete(node);
+        if (!this.hasNemesis) this.survey?.addPowerLoss(node, round, hosts.now());
+        if (!this.isOut(node)) return;
+        this.isDown = false;
+        this.wasInterrupted ||= hasFailed();
+        this.sites.restore(node);
+      },
+    };
+  }
+
+  private onStep(step: Step): void {
+    const { host, time } = step;
+    if (host === TESTER) return;
+    // A function of the test sees each of its calls return, and may count any of them as an acknowledgement.
+    if (this.visits > 0) this.survey?.acknowledge();
+    if (this.hasNemesis) this.survey?.addTimed(step);
+    if (this.hasNemesis || time <= (this.lostPower.get(host) ?? -1)) return;
+    const number = (this.steps.get(host) ?? 0) + 1;
+    this.steps.set(host, number);
+    this.active.add(host);
+    this.survey?.addEarly(step, number);
+    if (host === this.crash.host && number === this.crash.step) this.strike(step);
+  }
+
+  private strike({ host, what }: Step): void {
+    const { recording } = this.options;
+    const { state = 0 } = this.crash;
+    this.isDown = true;
+    this.hints.push(`${host} crashed after ${what}, and stayed down until the test called losePower()`);
+    const record = recording.inject({ kind: 'disk/lose-unsynced', node: host, fate: 'subset', state });
+    record(this.sites.crash(host, state));
+  }
+}

@@ -1,0 +1,76 @@
+import { neverBegun } from '../../world/command-end.ts';
+import type { Backend, Done } from '../tools/backend.ts';
+import type { CrashRun } from './crash-run.ts';
+import type { Caller, Hosts } from './hosts.ts';
+
+export interface CrashingOptions {
+  readonly caller: Caller;
+  readonly hosts: Pick<Hosts, 'after'>;
+  readonly run: CrashRun | undefined;
+}
+
+/** The backend of a process in a search of crash points. It reports the test's calls, and lets none of them reach a host that has crashed early. */
+export function crashingBackend(backend: Backend, { caller, hosts, run }: CrashingOptions): Backend {
+  if (run === undefined) return backend;
+  const killsOf = (host: string) => caller.killsOf?.(host) ?? 0;
+  /** A power loss ends the programs first, and then undoes their writes. The test must not go on in between. */
+  const afterFault = <Result>(host: string, done: (result: Result) => void) => {
+    const kills = killsOf(host);
+    return (result: Result): void => {
+      if (killsOf(host) === kills) done(result);
+      else {
+        const enter = caller.entering(() => done(result));
+        hosts.after(0, () => enter(null));
+      }
+    };
+  };
+  /** The error of a call to a host that is down; null if such calls return nothing instead. */
+  const errorOn = (host: string): string | null => {
+    run.hitCall = true;
+    return run.crash.skips ? null : `${host} lost power`;
+  };
+  const unlessOut = (host: string, done: Done, call: (done: Done) => void) =>
+    run.isOut(host) ? done(errorOn(host)) : call(afterFault(host, done));
+  return {
+    ...backend,
+    crashes: {
+      killsOf,
+      outageOf: (host) => (run.isOut(host) ? { error: errorOn(host) } : undefined),
+      onSleep: (host) => run.onAcknowledgement(host, 'a call of sleep()'),
+    },
+    visit(host, killed) {
+      const onKill = afterFault<null>(host, killed);
+      const leave = backend.visit(host, () => onKill(null));
+      run.onCall(host);
+      run.visits++;
+      return () => {
+        leave();
+        run.visits--;
+        run.onAcknowledgement(host, 'the return of a function');
+      };
+    },
+    start: (host, program, args, env, done) =>
+      unlessOut(host, done, (started) => {
+        backend.start(host, program, args, env, started);
+        run.onCall(host);
+      }),
+    execute(host, program, args, env, done) {
+      if (run.isOut(host)) return done({ ...neverBegun(''), error: errorOn(host) });
+      const ended: typeof done = (end) => {
+        if (run.isOut(host) && end.error !== null) return done({ ...end, error: errorOn(host) && end.error });
+        run.onAcknowledgement(host, `the end of ${program}`);
+        done(end);
+      };
+      backend.execute(host, program, args, env, afterFault(host, ended));
+      run.onCall(host);
+    },
+    restart: (host, done) =>
+      unlessOut(host, done, (restarted) =>
+        backend.restart(host, (error) => {
+          run.restartFailed ||= error !== null && host === run.crash.host;
+          restarted(error);
+        }),
+      ),
+    ready: (host, done) => unlessOut(host, done, (ready) => backend.ready(host, ready)),
+  };
+}

@@ -1,0 +1,63 @@
+import { together } from '../../../checkers/compose.ts';
+import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { judgedWith } from '../../report/record/judged.ts';
+import type { RunPool } from '../pool/run-pool.ts';
+import type { JudgedRun, RunResult } from '../pool/run-task.ts';
+import { historyOf } from '../shrink/shrink-run.ts';
+import { searchCrashPoints } from './search.ts';
+import { verdictOf } from './verdict.ts';
+
+export interface PoolSearchOptions {
+  readonly pool: RunPool;
+  /** Folder of the store. */
+  readonly store: string;
+  readonly limit: number;
+  onPlan?(states: number): void;
+}
+
+/** Searches the crash points of a test. Returns the run that failed, which is stored, or else one that passed, with the verdict of the search. */
+export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOptions): Promise<RunResult> {
+  const { pool, store } = options;
+  const run = async (spec: TestSpec, keep: 'brought' | 'all'): Promise<RunResult> => {
+    const [result] = await pool.runInOneThread({
+      spec,
+      seeds: [spec.seed],
+      store,
+      keep,
+      untilInvalid: false,
+    });
+    return result ?? { state: 'stopped', seed: spec.seed, run: undefined };
+  };
+  const search = await searchCrashPoints<JudgedRun>(resolved.spec, {
+    ...options,
+    drawsFileSystem:
+      resolved.kind === 'function' ? resolved.declared.fileSystem === undefined : resolved.servers,
+    parallel: pool.threads,
+    async perform(spec) {
+      const result = await run(spec, 'brought');
+      return result.state === 'judged' ? result : undefined;
+    },
+  });
+  const { failure, passed } = search;
+  const shown = failure === undefined ? passed! : await run(failure.spec, 'all');
+  if (shown.state !== 'judged') return shown;
+  const history = failure?.trial?.history;
+  const { outcome, judged } = shown;
+  const verdict = verdictOf(search, history === undefined ? undefined : historyOf({ history }));
+  const verdicts = withStrictVerdict([...outcome.verdicts, verdict], outcome.spec.strict);
+  const { crashes, output, injected, findings } = judged;
+  return {
+    ...shown,
+    // A pass is that of the whole search, and only the search repeats it.
+    outcome: {
+      ...outcome,
+      ...(failure === undefined && { spec: resolved.spec }),
+      valid: together(verdicts.map(({ valid }) => valid)),
+      verdicts,
+    },
+    judged: judgedWith(verdicts, findings, { crashes, output, injected }),
+    printed: undefined,
+  };
+}

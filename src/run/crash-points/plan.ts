@@ -1,0 +1,107 @@
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { CrashPoint } from '../../core/world/crash-points.ts';
+import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
+
+/** How long a host stays down after a scripted crash. */
+const DOWNTIME: Nanos = 100 * MILLISECOND;
+
+/** A run that has listed its crash points. */
+export interface Surveyed {
+  readonly spec: TestSpec;
+  readonly points: readonly CrashPoint[];
+}
+
+/** One disk state at one crash point. */
+export interface CrashState {
+  /** Equal for states with equal disks and equal acknowledgements. */
+  readonly key: string;
+  /** The spec of the survey that listed it. */
+  readonly base: TestSpec;
+  readonly number: number;
+}
+
+export interface PlannedPoint {
+  readonly point: CrashPoint;
+  /** Equal for the points that precede one call of `losePower()`. */
+  readonly round: string;
+  readonly states: readonly CrashState[];
+}
+
+/** The crash points of several surveys. Surveys with the same steps, on different file systems, share their points. */
+export function mergedPoints(surveys: readonly Surveyed[]): PlannedPoint[] {
+  const stepsOf = ({ points }: Surveyed) =>
+    JSON.stringify(points.map(({ host, time, when, progress }) => [host, time, when, progress]));
+  const groups = new Map<string, Surveyed[]>();
+  for (const survey of surveys) {
+    const steps = stepsOf(survey);
+    groups.set(steps, [...(groups.get(steps) ?? []), survey]);
+  }
+  return [...groups.values()].flatMap((group, g) =>
+    group[0]!.points.map((point, i) => {
+      const round = `${g}/${point.round}`;
+      const states = new Map<string, CrashState>();
+      for (const { spec: base, points } of group)
+        for (const [number, digest] of points[i]!.digests.entries()) {
+          const key = `${round}/${point.progress}/${digest}/${point.host}`;
+          if (!states.has(key)) states.set(key, { key, base, number });
+        }
+      const isBounded = group.some(({ points }) => points[i]!.isBounded);
+      return { point: { ...point, isBounded }, round, states: [...states.values()] };
+    }),
+  );
+}
+
+export function countStates(points: readonly PlannedPoint[]): number {
+  return new Set(points.flatMap(({ states }) => states.map(({ key }) => key))).size;
+}
+
+/** Chooses points with at most `limit` distinct states, in their order: the ends of each round, then others that are spread evenly. */
+export function withinLimit(points: readonly PlannedPoint[], limit: number): PlannedPoint[] {
+  if (countStates(points) <= limit) return [...points];
+  const isEnd = ({ point }: PlannedPoint) => point.round > 0 && point.stage !== 'partial';
+  const chosen = new Map<PlannedPoint, PlannedPoint>();
+  const keys = new Set<string>();
+  for (const planned of new Set([...points.filter(isEnd).reverse(), ...spread(points)])) {
+    const states = planned.states.filter(({ key }) => keys.has(key) || (keys.size < limit && keys.add(key)));
+    const isWhole = states.length === planned.states.length;
+    if (states.length > 0)
+      chosen.set(
+        planned,
+        isWhole ? planned : { ...planned, point: { ...planned.point, isBounded: true }, states },
+      );
+    if (keys.size === limit) break;
+  }
+  return points.flatMap((planned) => chosen.get(planned) ?? []);
+}
+
+/** The items in an order whose every prefix covers the list evenly. Its stride is irrational, so it does not keep hitting the same step of a loop. */
+function spread<T>(items: readonly T[]): T[] {
+  const GOLDEN = 0.618033988749895;
+  return items
+    .map((item, i) => ({ item, rank: (i * GOLDEN) % 1 }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ item }) => item);
+}
+
+/** The spec of a survey, as an ordinary run. */
+export function withoutSurvey({ crash: { survey: _, ...crash } = {}, ...spec }: TestSpec): TestSpec {
+  return spec.written ? { ...spec, crash } : spec;
+}
+
+/** The spec of the run that crashes in one state. */
+export function specOf(
+  { host: node, address }: CrashPoint,
+  { base, number: state }: CrashState,
+  skips = false,
+): TestSpec {
+  const spec = withoutSurvey(base);
+  if (!('at' in address))
+    return { ...spec, crash: { ...spec.crash, ...address, ...(skips && { skips }), state } };
+  const { at, nth } = address;
+  const aim = nth === undefined ? {} : ({ on: 'any', nth } as const);
+  const faults = [
+    { at, kind: 'disk/lose-unsynced', node, fate: 'subset', state, ...aim },
+    { at: at + DOWNTIME, kind: 'process/start', node },
+  ] as const;
+  return { ...spec, script: { ...spec.script, faults } };
+}

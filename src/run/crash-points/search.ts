@@ -1,0 +1,243 @@
+import type { Outcome } from '../../core/spec/outcome.ts';
+import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
+import type { CrashPoint, CrashReport } from '../../core/world/crash-points.ts';
+import { FILE_SYSTEMS } from '../../worlds/node/machine/drawn-disk.ts';
+import {
+  type CrashState,
+  countStates,
+  mergedPoints,
+  type PlannedPoint,
+  type Surveyed,
+  specOf,
+  withinLimit,
+  withoutSurvey,
+} from './plan.ts';
+
+/** The number of crash states that a search tries unless the test names another. */
+export const USUAL_LIMIT = 1_000;
+
+/** A run of the search. */
+export interface Trial {
+  readonly outcome: Outcome;
+  readonly crash?: CrashReport | undefined;
+}
+
+export interface SearchOptions<T extends Trial> {
+  /** Performs and judges a run. Undefined: it has no verdict, which ends the search. */
+  perform(spec: TestSpec): Promise<T | undefined>;
+  readonly limit: number;
+  /** Whether the seed would draw the file system, unless the spec names one. The search then tries each. */
+  readonly drawsFileSystem: boolean;
+  /** The number of runs to keep under way. It does not change the result. */
+  readonly parallel?: number | undefined;
+  /** Called with the number of states that the search is going to try. */
+  onPlan?(states: number): void;
+}
+
+/**
+ * The result of a crash state. `interrupted`: the test ended before its checks. `premature`: the checks failed, but they had not passed at any earlier
+ * crash point either, so they may expect work that the crash prevented.
+ */
+export type StateResult = 'recovered' | 'interrupted' | 'premature' | 'undecided';
+
+export interface SearchResult<T extends Trial> {
+  readonly points: readonly CrashPoint[];
+  /** The number of distinct crash states, and of those that have each result. */
+  readonly states: number;
+  readonly results: Readonly<Record<StateResult, number>>;
+  readonly limit: number;
+  /** Whether the survey left out steps. */
+  readonly isCut: boolean;
+  /** The run to store and show: the first that is invalid or has no verdict, or else the first that is undecided. */
+  readonly failure?:
+    | { readonly spec: TestSpec; readonly trial?: T | undefined; readonly point?: CrashPoint }
+    | undefined;
+  /** The last run that passed. */
+  readonly passed?: T | undefined;
+  /** The goals and invariants that any run reached. */
+  readonly reached: Readonly<Record<string, boolean>>;
+}
+
+/** Runs a test once for each distinct disk state at each of its crash points, until one does not recover. */
+export function searchCrashPoints<T extends Trial>(
+  spec: TestSpec,
+  options: SearchOptions<T>,
+): Promise<SearchResult<T>> {
+  return new Search(options).run(spec);
+}
+
+/** How a run with an early crash treated the test's calls to the host. A pass shows what the checks expect only for runs of the same kind. */
+type Calls = 'unaffected' | 'thrown' | 'skipped';
+
+interface Task {
+  readonly planned: PlannedPoint;
+  readonly state: CrashState;
+}
+
+class Search<T extends Trial> {
+  private readonly options: SearchOptions<T>;
+  private readonly results = new Map<string, StateResult>();
+  /** Runs that were begun ahead of their turn. */
+  private readonly ahead = new Map<string, Promise<T | undefined>>();
+  /** For each round, the kinds of runs in which a crash point has recovered in all its states. */
+  private readonly recovered = new Map<string, Set<Calls>>();
+  private readonly callsOf = new Map<string, Calls>();
+  /** The calls of `run` and `start` whose error the test does not catch. */
+  private readonly uncaught = new Set<string>();
+  private readonly reached: Record<string, boolean> = {};
+  private failure: SearchResult<T>['failure'];
+  private undecided: SearchResult<T>['failure'];
+  /** A survey that did not pass. */
+  private unsound: SearchResult<T>['failure'];
+  private passed: T | undefined;
+  private isCut = false;
+
+  constructor(options: SearchOptions<T>) {
+    this.options = options;
+  }
+
+  async run(spec: TestSpec): Promise<SearchResult<T>> {
+    const { limit, onPlan } = this.options;
+    const all = mergedPoints(await this.surveys(spec));
+    // A test that fails as it is written needs no search, only the name of a state.
+    const wanted = this.unsound === undefined ? all : all.filter(({ point }) => 'powerLoss' in point.address);
+    const chosen = this.failure === undefined ? withinLimit(wanted, limit) : [];
+    onPlan?.(countStates(chosen));
+    await this.tryAll(chosen);
+    await Promise.allSettled(this.ahead.values());
+    const results = { recovered: 0, interrupted: 0, premature: 0, undecided: 0 };
+    for (const result of this.results.values()) results[result]++;
+    const { isCut, passed, reached } = this;
+    const failure = this.failure ?? this.unsound ?? this.undecided;
+    const points = all.map(({ point }) => point);
+    return { points, states: countStates(all), results, limit, isCut, failure, passed, reached };
+  }
+
+  private async surveys(test: TestSpec): Promise<Surveyed[]> {
+    const { drawsFileSystem, perform } = this.options;
+    const isDrawn = drawsFileSystem && test.fileSystem === undefined;
+    const withoutFaults = (spec: TestSpec) => ({ ...spec, script: { ...spec.script, faults: [] } });
+    let base = isFunctionTest(test) ? test : withoutFaults(test);
+    const surveys: Surveyed[] = [];
+    for (const fileSystem of isDrawn ? FILE_SYSTEMS : [undefined]) {
+      const survey = { ...(fileSystem && { fileSystem }), crash: { survey: true } };
+      let trial = await perform({ ...base, ...survey });
+      // The crash takes the place of all faults that `faults(...)` would draw.
+      if (trial?.crash?.hasNemesis && base.script?.faults.length !== 0) {
+        base = withoutFaults(base);
+        trial = await perform({ ...base, ...survey });
+      }
+      const spec = { ...base, ...survey };
+      if (trial?.crash === undefined) {
+        this.failure = { spec: withoutSurvey(spec) };
+        return [];
+      }
+      if (trial.outcome.valid === true) this.passed = trial;
+      else if (this.unsound?.trial?.outcome.valid !== false)
+        this.unsound = { spec: withoutSurvey(spec), trial };
+      this.isCut ||= trial.crash.isCut;
+      surveys.push({ spec, points: trial.crash.points });
+    }
+    return surveys;
+  }
+
+  private async tryAll(points: readonly PlannedPoint[]): Promise<void> {
+    const tasks = points.flatMap((planned) => planned.states.map((state) => ({ planned, state })));
+    let next = 0;
+    for (const planned of points) {
+      const { point, round, states } = planned;
+      let isInterrupted = false;
+      for (const state of states) {
+        next++;
+        if (this.results.get(state.key) === 'recovered') continue;
+        // The test ends at the same place whatever the disk holds.
+        const result: StateResult | undefined = isInterrupted
+          ? 'interrupted'
+          : await this.tryOne(
+              { planned, state },
+              tasks.slice(next, next + 20 * (this.options.parallel ?? 1)),
+            );
+        if (result === undefined) return;
+        isInterrupted = result === 'interrupted' && point.round > 0;
+        this.results.set(state.key, result);
+      }
+      if (states.every(({ key }) => this.results.get(key) === 'recovered')) {
+        const kinds = this.recovered.get(round) ?? new Set();
+        this.recovered.set(round, kinds.add(this.callsOf.get(states[0]!.key)!));
+      }
+    }
+  }
+
+  /** Returns undefined if the search ends at this state. */
+  private async tryOne(task: Task, following: readonly Task[]): Promise<StateResult | undefined> {
+    const { point, round } = task.planned;
+    const skips = this.skips(task);
+    const spec = specOf(point, task.state, skips);
+    const running = this.begin(task);
+    this.beginAhead(task, following);
+    const trial = await running;
+    this.ahead.delete(this.idOf(task));
+    const stop = () => void (this.failure = { spec, trial, point });
+    if (trial?.crash === undefined) return stop();
+    const { valid, verdicts } = trial.outcome;
+    const { wasInterrupted, hitCall, restartFailed } = trial.crash;
+    const failed = verdicts.filter((verdict) => verdict.valid === false).map(({ checker }) => checker);
+    if (wasInterrupted) {
+      if (failed.some((checker) => !['failures', 'crashes', 'ledger'].includes(checker))) return stop();
+      if (!hitCall || skips) return 'interrupted';
+      this.uncaught.add(`${round}/${point.calls}`);
+      return this.tryOne(task, following);
+    }
+    const calls = !hitCall ? 'unaffected' : skips ? 'skipped' : 'thrown';
+    if (valid === true) {
+      this.passed = trial;
+      this.callsOf.set(task.state.key, calls);
+      for (const { reached = {} } of verdicts)
+        for (const [goal, isReached] of Object.entries(reached)) this.reached[goal] ||= isReached;
+      return 'recovered';
+    }
+    const mustHold = (point.stage === 'complete' && !hitCall) || this.hasRecovered(round, calls);
+    if (valid === 'unknown') {
+      if (!mustHold) return 'premature';
+      this.undecided ??= { spec, trial, point };
+      return 'undecided';
+    }
+    // Checkers and invariants know which operations were interrupted, and no test expects a program to crash.
+    const isOwnCheck = !restartFailed && failed.every((checker) => checker === 'failures');
+    return mustHold || (!isOwnCheck && point.stage !== 'first') ? stop() : 'premature';
+  }
+
+  private hasRecovered(round: string, calls: Calls): boolean {
+    const kinds = this.recovered.get(round);
+    return kinds !== undefined && (calls === 'unaffected' || kinds.has(calls) || kinds.has('unaffected'));
+  }
+
+  private skips({ planned: { point, round } }: Task): boolean {
+    return 'step' in point.address && this.uncaught.has(`${round}/${point.calls}`);
+  }
+
+  private idOf(task: Task): string {
+    return `${task.state.key}/${JSON.stringify(task.planned.point.address)}/${this.skips(task)}`;
+  }
+
+  private begin(task: Task): Promise<T | undefined> {
+    const id = this.idOf(task);
+    const running =
+      this.ahead.get(id) ?? this.options.perform(specOf(task.planned.point, task.state, this.skips(task)));
+    this.ahead.set(id, running);
+    // An error surfaces when the run has its turn.
+    running.catch(() => {});
+    return running;
+  }
+
+  private beginAhead(task: Task, following: readonly Task[]): void {
+    const keys = new Set([task.state.key]);
+    for (const other of following) {
+      const { key } = other.state;
+      if (keys.size >= (this.options.parallel ?? 1)) return;
+      if (keys.has(key) || this.results.get(key) === 'recovered') continue;
+      keys.add(key);
+      void this.begin(other);
+    }
+  }
+}

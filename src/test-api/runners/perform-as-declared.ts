@@ -1,0 +1,43 @@
+import { together } from '../../../checkers/compose.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import { judgeFunctionTest } from '../../core/function-test/judging/judge.ts';
+import type { TestResult } from '../../core/function-test/run/task.ts';
+import { withStrictVerdict } from '../../core/spec/blind-spots.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { DeclaredTest } from '../../core/world/function-tests.ts';
+import { isSimulated } from '../../core/world/world.ts';
+import { harmless } from '../../report/harmless.ts';
+import { searchCrashPoints, type Trial, USUAL_LIMIT } from '../../run/crash-points/search.ts';
+import { verdictOf } from '../../run/crash-points/verdict.ts';
+
+interface JudgedTest extends Trial {
+  readonly performed: TestResult;
+  readonly outcome: Outcome;
+}
+
+/** Performs and judges a test. If it declares `crashPoints`, returns the run that the search shows, with the verdict of the search. */
+export async function performAsDeclared(
+  spec: TestSpec,
+  { crashPoints, fileSystem }: DeclaredTest,
+  performOne: (spec: TestSpec) => Promise<TestResult>,
+): Promise<JudgedTest> {
+  const perform = async (one: TestSpec): Promise<JudgedTest> => {
+    const performed = await performOne(one);
+    return { performed, outcome: judgeFunctionTest(one, performed), crash: performed.crash };
+  };
+  if (crashPoints === undefined) return perform(spec);
+  if (!isSimulated(spec.world))
+    throw new UsageError(`crash points need virtual time, which the ${spec.world} world does not have`);
+  const limit = crashPoints === true ? USUAL_LIMIT : crashPoints;
+  const search = await searchCrashPoints(spec, { perform, limit, drawsFileSystem: fileSystem === undefined });
+  const { performed, outcome } =
+    search.failure === undefined ? search.passed! : await perform(search.failure.spec);
+  const verdict = verdictOf(search, performed.history);
+  if (verdict.valid === true) console.log(harmless(`${spec.workload}: ${verdict.notes![0]}`));
+  const verdicts = withStrictVerdict([...outcome.verdicts, verdict], spec.strict);
+  return {
+    performed,
+    outcome: { ...outcome, verdicts, valid: together(verdicts.map(({ valid }) => valid)) },
+  };
+}

@@ -1,0 +1,72 @@
+import { type Aim, FAULT_EVENTS, type FaultEvent, USUAL_WAIT } from '../../../core/faults/aim.ts';
+import type { Fault, NodeId } from '../../../core/faults/fault.ts';
+import type { Machine } from '../machine.ts';
+import type { Simulation } from '../simulation.ts';
+import { perform } from './inject.ts';
+import { isAimedAt, observeMachine } from './machine-events.ts';
+
+/** Events after which no response may leave before the fault has struck. */
+const BEFORE_RESPONSES: readonly FaultEvent[] = ['before-response', 'after-sync'];
+
+/** For each event that a test has asked for, whether any fault struck at it. */
+const asked = new WeakMap<Simulation, Map<FaultEvent, boolean>>();
+
+/** Waits for the event at which a fault is aimed, and injects the fault. `onStrike` is called just before that. Resolves to the outcome. */
+export function performAimed(
+  sim: Simulation,
+  fault: Fault & Aim,
+  on: FaultEvent,
+  onStrike?: () => void,
+): Promise<unknown> {
+  const { nth = 1, within = USUAL_WAIT } = fault;
+  const named = namedBy(fault);
+  return new Promise((resolve, reject) => {
+    let left = nth;
+    const strike = (machine?: Machine) => {
+      // A fault of a nemesis's defaults names no time, and may well miss.
+      if (fault.within !== undefined) noteAim(sim, on, machine !== undefined);
+      if (machine !== undefined) machine.traffic.isHolding = false;
+      try {
+        onStrike?.();
+        const outcome = perform(sim, fault);
+        if (outcome !== 'paused') machine?.traffic.release(true);
+        resolve(outcome);
+      } catch (error) {
+        reject(error);
+      }
+      sim.unsettled = true;
+    };
+    const stop = sim.machines.watch((machine) => {
+      if (!named.has(machine.id)) return () => {};
+      return observeMachine(machine, (event) => {
+        if (!isAimedAt(on, event) || --left !== 0) return;
+        stop();
+        deadline.wake = null;
+        machine.traffic.isHolding = BEFORE_RESPONSES.includes(on);
+        sim.machines.afterCall(() => strike(machine));
+      });
+    });
+    const deadline = sim.at(sim.now + within, () => {
+      stop();
+      strike();
+    });
+  });
+}
+
+/** Describes the events that faults waited for in vain throughout a run, as blind spots. */
+export function missedEvents(sim: Simulation): string[] {
+  return [...(asked.get(sim) ?? [])]
+    .filter(([, wasHit]) => !wasHit)
+    .map(([on]) => `no fault struck ${FAULT_EVENTS[on]} (on=${on}): the event never happened in time`);
+}
+
+function noteAim(sim: Simulation, on: FaultEvent, isHit: boolean): void {
+  const events = asked.get(sim) ?? new Map<FaultEvent, boolean>();
+  asked.set(sim, events.set(on, isHit || events.get(on) === true));
+}
+
+function namedBy(fault: Fault): Set<NodeId> {
+  if ('node' in fault) return new Set([fault.node]);
+  if ('grudge' in fault) return new Set(Object.entries(fault.grudge ?? {}).flat(2));
+  return new Set('links' in fault ? fault.links?.flat() : []);
+}

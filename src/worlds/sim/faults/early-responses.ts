@@ -1,0 +1,158 @@
+import type { NodeId } from '../../../core/faults/fault.ts';
+import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import type { Simulation } from '../simulation.ts';
+import { type MachineEvent, observeMachine } from './machine-events.ts';
+
+/** Hints that a run keeps. */
+const MAX_HINTS = 3;
+
+/** Characters of a request that a hint shows. */
+const LONGEST_REQUEST = 60;
+
+/** The part of a file that is not synced. */
+type Unsynced = 'data' | 'name';
+
+interface Request {
+  readonly id: unknown;
+  readonly content: unknown;
+  /** The files that were changed for it, and not synced since. */
+  files?: Map<string, Unsynced>;
+}
+
+interface EarlyResponse {
+  readonly request: Request;
+  readonly time: Nanos;
+  readonly unsynced: Unsynced;
+}
+
+/**
+ * Finds responses that a host sent while the changes that it had made for the request were unsynced. A change belongs to the request that the host
+ * read last. Many programs leave logs and caches unsynced on purpose, so a response becomes a hint only when a fault loses data of that file.
+ */
+export class EarlyResponses {
+  private readonly host: NodeId;
+  private readonly onHint: (file: string, hint: string) => void;
+  private readonly syncsAll: boolean;
+  private latest: Request | undefined;
+  /** Requests with unsynced changes and without a response. */
+  private readonly open = new Map<unknown, Request>();
+  /** The latest early response for each file. */
+  private readonly early = new Map<string, EarlyResponse>();
+
+  /** `syncsAll`: a sync covers all files, as an actor's does. */
+  constructor(host: NodeId, onHint: (file: string, hint: string) => void, syncsAll = false) {
+    this.syncsAll = syncsAll;
+    this.host = host;
+    this.onHint = onHint;
+  }
+
+  observe(event: MachineEvent, now: Nanos): void {
+    switch (event.call) {
+      case 'request':
+        this.latest = { id: event.id, content: event.content };
+        break;
+      case 'response':
+        this.respond(event.id, now);
+        break;
+      case 'write':
+      case 'truncate':
+        this.change(event.file, 'data');
+        break;
+      case 'create':
+        this.change(event.file, 'name');
+        break;
+      case 'rename':
+        this.rename(event.file, event.to);
+        break;
+      case 'synced':
+        if (!event.failed) this.sync(event.file);
+        break;
+      case 'lost':
+        this.lose(event.file);
+        break;
+    }
+  }
+
+  private change(file: string, unsynced: Unsynced): void {
+    const { latest } = this;
+    if (latest === undefined) return;
+    latest.files ??= new Map();
+    if (latest.files.get(file) !== 'data') latest.files.set(file, unsynced);
+    this.open.set(latest.id, latest);
+  }
+
+  private rename(from: string, to: string): void {
+    const unsynced = this.latest?.files?.get(from) ?? 'name';
+    this.latest?.files?.delete(from);
+    this.change(to, unsynced);
+    const early = this.early.get(from);
+    if (early !== undefined) this.early.set(to, early);
+    this.early.delete(from);
+  }
+
+  /** On most file systems any sync makes all names durable. */
+  private sync(synced: string): void {
+    const isCovered = (file: string, unsynced: Unsynced) =>
+      this.syncsAll || file === synced || unsynced === 'name';
+    for (const [id, { files }] of this.open) {
+      for (const [file, unsynced] of files!) if (isCovered(file, unsynced)) files!.delete(file);
+      if (files!.size === 0) this.open.delete(id);
+    }
+    for (const [file, { unsynced }] of this.early) if (isCovered(file, unsynced)) this.early.delete(file);
+  }
+
+  private respond(id: unknown, time: Nanos): void {
+    if (this.latest?.id === id) this.latest = undefined;
+    const request = this.open.get(id);
+    if (request === undefined) return;
+    this.open.delete(id);
+    for (const [file, unsynced] of request.files!) this.early.set(file, { request, time, unsynced });
+  }
+
+  private lose(file: string): void {
+    const early = this.early.get(file);
+    if (early === undefined) return;
+    this.early.delete(file);
+    const what = early.unsynced === 'data' ? `its write to ${file}` : `the name of ${file}`;
+    const response = `${this.host} responded to ${requestText(early.request.content)} at ${(early.time / SECOND).toFixed(3)} s`;
+    this.onHint(file, `hint: ${response} before ${what} was synced, and later lost changes of that file`);
+  }
+}
+
+/** The hints of each simulation that collects them, by host and file. */
+const found = new WeakMap<Simulation, Map<string, string>>();
+
+/** Collects hints about early responses from now on. This does not change the run. */
+export function watchResponses(sim: Simulation): void {
+  const hints = new Map<string, string>();
+  found.set(sim, hints);
+  sim.machines.watch((machine) => {
+    const onHint = (file: string, hint: string) => {
+      const key = `${machine.id}/${file}`;
+      if (hints.size < MAX_HINTS && !hints.has(key)) hints.set(key, hint);
+    };
+    const responses = new EarlyResponses(machine.id, onHint, sim.indexOf.has(machine.id));
+    return observeMachine(machine, (event) => responses.observe(event, sim.now));
+  });
+}
+
+export function durabilityHints(sim: Simulation): string[] {
+  return [...(found.get(sim)?.values() ?? [])];
+}
+
+/** The beginning of a request: the query of an actor as JSON, the request line of HTTP, or else the printable characters. */
+function requestText(content: unknown): string {
+  if (!ArrayBuffer.isView(content)) return shortened(JSON.stringify(content, withoutBigInts) ?? 'a request');
+  const { buffer, byteOffset, byteLength } = content;
+  const text = Buffer.from(buffer, byteOffset, Math.min(byteLength, 4 * LONGEST_REQUEST)).toString('latin1');
+  const words = /^([A-Z]+ [!-~]+) HTTP\//.exec(text)?.[1] ?? text.replace(/[^!-~]+/g, ' ').trim();
+  return words === '' ? 'a request' : `"${shortened(words)}"`;
+}
+
+function withoutBigInts(_: string, value: unknown): unknown {
+  return typeof value === 'bigint' ? String(value) : value;
+}
+
+function shortened(text: string): string {
+  return text.length > LONGEST_REQUEST ? `${text.slice(0, LONGEST_REQUEST)}...` : text;
+}

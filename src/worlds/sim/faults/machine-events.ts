@@ -1,0 +1,36 @@
+import type { FaultEvent } from '../../../core/faults/aim.ts';
+import type { DiskEvent } from '../../../core/faults/storage/disk-event.ts';
+import type { Machine } from '../machine.ts';
+import type { TrafficEvent } from '../traffic.ts';
+
+export type MachineEvent = DiskEvent | TrafficEvent;
+
+/** Observes the disk, the requests and the responses of a machine. Returns the function that stops it. */
+export function observeMachine(
+  { disk, traffic }: Machine,
+  observer: (event: MachineEvent) => void,
+): () => void {
+  disk.observers.add(observer);
+  traffic.observers.add(observer);
+  return () => {
+    disk.observers.delete(observer);
+    traffic.observers.delete(observer);
+  };
+}
+
+/** Whether a fault that is aimed at `on` strikes at this event. */
+export function isAimedAt(on: FaultEvent, event: MachineEvent): boolean {
+  switch (event.call) {
+    case 'request':
+    case 'lost':
+      return false;
+    case 'response':
+      return on === 'response' || on === 'any' || (on === 'before-response' && event.isFirst);
+    case 'sync':
+      return on === 'before-sync';
+    case 'synced':
+      return on === 'after-sync' || on === 'any';
+    default:
+      return on === 'write' || on === 'any';
+  }
+}

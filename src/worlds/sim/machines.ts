@@ -1,0 +1,62 @@
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import type { Machine } from './machine.ts';
+
+/** Begins to observe a machine, and returns the function that stops it. */
+type Watcher = (machine: Machine) => () => void;
+
+interface Clock {
+  readonly now: Nanos;
+  at(time: Nanos, act: () => void): unknown;
+}
+
+/** The machines of a simulation by name. Machines join during a run, and a host is replaced when it starts its first traced program. */
+export class Machines extends Map<NodeId, Machine> {
+  private readonly clock: Clock;
+  private readonly watchers = new Map<Watcher, Map<NodeId, () => void>>();
+  private readonly kills = new Map<NodeId, number>();
+  private readonly deferred = new Set<() => void>();
+
+  constructor(clock: Clock) {
+    super();
+    this.clock = clock;
+  }
+
+  override set(id: NodeId, machine: Machine): this {
+    for (const [watcher, stops] of this.watchers) {
+      stops.get(id)?.();
+      stops.set(id, watcher(machine));
+    }
+    return super.set(id, machine);
+  }
+
+  /** Observes all present and future machines. Returns the function that stops it. */
+  watch(watcher: Watcher): () => void {
+    const stops = new Map([...this].map(([id, machine]) => [id, watcher(machine)]));
+    this.watchers.set(watcher, stops);
+    return () => {
+      if (this.watchers.delete(watcher)) for (const stop of stops.values()) stop();
+    };
+  }
+
+  noteKill(id: NodeId): void {
+    this.kills.set(id, this.killsOf(id) + 1);
+  }
+
+  /** How often faults have ended the programs of a machine. */
+  killsOf(id: NodeId): number {
+    return this.kills.get(id) ?? 0;
+  }
+
+  /** Calls `act` once the present system call is over, and before the next one. No fault can strike in the middle of a call. */
+  afterCall(act: () => void): void {
+    const once = () => this.deferred.delete(once) && act();
+    this.deferred.add(once);
+    this.clock.at(this.clock.now, once);
+  }
+
+  /** To be called before a system call of a simulated process, which may make several calls within one event. */
+  beforeCall(): void {
+    if (this.deferred.size > 0) for (const once of [...this.deferred]) once();
+  }
+}

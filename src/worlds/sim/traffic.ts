@@ -1,0 +1,36 @@
+/**
+ * A request that a machine's program has read, or a response that it is about to send. Both have the same `id`. On sockets, a request is data read
+ * from a connection that another machine opened, and a response is data written to that connection.
+ */
+export type TrafficEvent =
+  | { readonly call: 'request'; readonly id: unknown; readonly content: unknown }
+  /** `isFirst`: false for the later parts of a response. */
+  | { readonly call: 'response'; readonly id: unknown; readonly isFirst: boolean };
+
+/** Sends a response that was held back, or drops it. */
+export type Release = (sends: boolean) => void;
+
+/** The requests and responses of one machine, for faults that are aimed at them. */
+export class Traffic {
+  /** Called in the middle of a system call. */
+  readonly observers = new Set<(event: TrafficEvent) => void>();
+  /** Whether a fault is about to strike that must precede all further responses. Their senders then call `hold`. */
+  isHolding = false;
+  private readonly held: Release[] = [];
+
+  get isObserved(): boolean {
+    return this.observers.size > 0;
+  }
+
+  notify(event: TrafficEvent): void {
+    for (const observer of this.observers) observer(event);
+  }
+
+  hold(release: Release): void {
+    this.held.push(release);
+  }
+
+  release(sends: boolean): void {
+    for (const release of this.held.splice(0)) release(sends);
+  }
+}

@@ -1,0 +1,143 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import type { Verdict } from '../../checkers/checker.ts';
+import { temporaryFolder } from '../histories/temporary.ts';
+import { CRASH_PROJECT } from './crash-project.ts';
+import { momus } from './momus.ts';
+
+const temporary = temporaryFolder();
+const file = (name: string) => join(temporary('project'), name);
+const store = () => ['--store', temporary('store')];
+
+beforeAll(() => {
+  mkdirSync(file(''));
+  for (const [name, text] of Object.entries(CRASH_PROJECT)) writeFileSync(file(name), text);
+});
+
+/** The exit code of `momus test`, the stored run, and all that the verdicts say in words. */
+async function tested(...argv: string[]) {
+  const { code, out, err } = await momus('test', ...argv, '--json', ...store());
+  if (out === '') throw new Error(err);
+  const { run, verdicts } = JSON.parse(out) as { run: string; verdicts: Verdict[] };
+  const text = verdicts.flatMap(({ notes = [], reason = [], vacuous }) => [reason, notes, vacuous].flat());
+  return { code, run, text: text.join('\n') };
+}
+
+const ofTest = (name: string, ...flags: string[]) => tested(file('db.test.mjs'), '-t', name, ...flags);
+
+async function expectReplay(run: string): Promise<void> {
+  const { code, out } = await momus('replay', run, ...store());
+  expect([code, out]).toEqual([1, expect.stringContaining('the same run')]);
+}
+
+describe('crash points of function tests', () => {
+  test('a test that asserts on acknowledged operations checks every state', async () => {
+    const { code, text } = await ofTest('server safely');
+    expect([code, text]).toEqual([0, expect.stringMatching(/^all \d+ crash states recover/m)]);
+  });
+
+  test('a crash after a response differs from one before it, though the disks are equal', async () => {
+    const { code, text, run } = await ofTest('server late');
+    expect(code).toBe(1);
+    expect(text).toMatch(/does not recover: db loses power after .*; lost: .*data/);
+    expect(text).toMatch(/hint: db responded to "PUT \/1" at .* before its write to \S*data was synced/);
+    await expectReplay(run);
+  });
+
+  test('a crash between two calls of a function is found, shrinks, and is searched again as a regression', async () => {
+    const { code, text, run } = await ofTest('library inPlace');
+    expect([code, text]).toEqual([1, expect.stringMatching(/loses power after the truncation of \S*data/)]);
+    await expectReplay(run);
+    const saved = join(temporary('regressions'), 'small.yaml');
+    mkdirSync(temporary('regressions'));
+    expect((await momus('shrink', run, '--to', saved, ...store())).code).toBe(1);
+    expect((await momus('regress', temporary('regressions'), '--known', ...store())).code).toBe(0);
+  });
+
+  test.each([
+    ['library safely', 'it may expect work that the crash prevented'],
+    ['counted', 'it may expect work that the crash prevented'],
+    ['uncaught', 'the crash interrupted an operation'],
+  ])(
+    '%s: an interrupted operation is no violation, and the pass does not claim all states',
+    async (name, why) => {
+      const { code, text } = await ofTest(name);
+      expect([code, text]).toEqual([0, expect.stringMatching(/^\d+ of \d+ crash states recover/m)]);
+      expect(text).toContain(why);
+    },
+  );
+
+  test('a limit that cuts the search is a blind spot', async () => {
+    const { code, text } = await ofTest('server safely', '--crash-points=2', '--strict');
+    expect([code, text]).toEqual([2, expect.stringContaining('not tried: the limit is 2')]);
+    expect(text).toMatch(/^2 of \d+ crash states recover/m);
+  });
+
+  test('a test without a crash point does not pass', async () => {
+    const { code, text } = await ofTest('no power loss');
+    expect([code, text]).toEqual([2, expect.stringContaining('there is no crash point')]);
+  });
+
+  test('the crash takes the place of a disk nemesis', async () => {
+    const { code, run } = await ofTest('nemesis late', '--crash-points');
+    expect(code).toBe(1);
+    await expectReplay(run);
+    expect((await ofTest('nemesis safely', '--crash-points')).text).toMatch(/^all \d+ crash states recover/m);
+  });
+});
+
+describe('crash points of spec tests', () => {
+  const RAFT = [
+    'raft',
+    '--nodes',
+    '1',
+    '--time-limit',
+    '400ms',
+    '--rate',
+    '20',
+    '--seed',
+    '1',
+    '--crash-points',
+  ];
+
+  test('correct actors recover from every state', async () => {
+    const { code, text } = await tested(...RAFT);
+    expect([code, text]).toEqual([0, expect.stringMatching(/^all \d+ crash states recover/m)]);
+  });
+
+  test('a missing sync is found, and its run replays', async () => {
+    const { code, text, run } = await tested(...RAFT, '--bug', 'log-not-fsynced');
+    expect([code, text]).toEqual([1, expect.stringContaining('does not recover: n1 loses power')]);
+    await expectReplay(run);
+  });
+
+  test.each([
+    [['--nemesis', 'kill'], 'cannot be combined with --nemesis'],
+    [['--explore'], 'cannot be combined with --explore'],
+    [['--crash-points=0'], 'is not a whole number'],
+    [['--node-faults', 'crash-stop'], 'goes beyond the model'],
+  ])('%j is rejected', async (flags, message) => {
+    const { code, err } = await momus('test', ...RAFT, ...flags, ...store());
+    expect([code, err]).toEqual([64, expect.stringContaining(message)]);
+  });
+});
+
+describe('faults aimed at events', () => {
+  test('a power loss just after a response takes the acknowledged write', async () => {
+    const { code, text, run } = await ofTest('aimed');
+    expect([code, text]).toEqual([1, expect.stringContaining('hint: db responded to "PUT /1"')]);
+    await expectReplay(run);
+  });
+
+  test.each(['kill', 'pause', 'partition'])(
+    '%s strikes between a commit and its acknowledgement',
+    async (name) => {
+      expect((await ofTest(`before response ${name}`)).code).toBe(0);
+    },
+  );
+
+  test('an event that never happens is a blind spot', async () => {
+    expect((await ofTest('no event')).text).toContain('no fault struck just after a sync');
+  });
+});
