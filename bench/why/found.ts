@@ -31,7 +31,8 @@ export function measureFound(name: string, cause: FoundCause): Omit<Measurement,
     const screen = momus('show', failed.run!).split('\n').slice(0, FIRST_SCREEN);
     const why = JSON.parse(momus('why', failed.run!, '--no-report', '--json')) as Inevitability;
     const named = why.answer === 'moment' && why.event!.what === 'fault' ? why.event : why.ownFault;
-    const answer = named === undefined ? why.answer : `${inSeconds(named.time)} ${named.text}`;
+    const shown = named ?? (why.answer === 'moment' ? why.event : undefined);
+    const answer = shown === undefined ? why.answer : `${inSeconds(shown.time)} ${shown.text}`;
     if (cause === 'none')
       return {
         cause,
@@ -40,19 +41,12 @@ export function measureFound(name: string, cause: FoundCause): Omit<Measurement,
         isNamed: why.answer === 'always',
         isOfKind: named === undefined,
       };
-    const { kind, node = '', isBack } = cause;
-    const isNamed =
-      named?.kind === kind && named.text.includes(node) && (!isBack || named.text.includes('set back'));
-    const row = `${kind} ${node}${isBack ? ' -' : ''}`;
-    const isInVerdict = screen.some((line) => line.replace(/ +/g, ' ').includes(row));
-    return {
-      cause: row.trim(),
-      answer,
-      runs: why.runs,
-      isInVerdict,
-      isNamed,
-      isOfKind: named?.kind === kind,
-    };
+    const { kinds, node = '', isBack } = cause;
+    const isOfKind = kinds.some((kind) => kind === named?.kind);
+    const isNamed = isOfKind && answer.includes(node) && (!isBack || answer.includes('set back'));
+    const rows = kinds.map((kind) => `${kind} ${node}${isBack ? ' -' : ''}`.trim());
+    const isInVerdict = screen.some((line) => rows.some((row) => line.replace(/ +/g, ' ').includes(row)));
+    return { cause: rows.join(' or '), answer, runs: why.runs, isInVerdict, isNamed, isOfKind };
   } finally {
     rmSync(store, { recursive: true, force: true });
   }

@@ -1,22 +1,29 @@
 import { formatTime } from '../../checkers/history/describe.ts';
 import type { Fault, Grudge, NodeId } from '../core/faults/fault.ts';
 import type { Endpoint, Happening } from '../core/world/happening.ts';
-import type { Nanos } from '../core/world/nanos.ts';
+import { inSeconds, type Nanos } from '../core/world/nanos.ts';
 import { faultName } from './browser/format/names.ts';
 import { describeFault } from './fault-table.ts';
 import { messageName } from './message-name.ts';
 
-/** Leaders of a run, as far as nodes say whether they lead. */
+/** Leaders of a run, as far as nodes say whether they lead, and corrections of clocks. */
 export interface Reigns {
   led(node: NodeId, time: Nanos): boolean;
+  /** When the clock of a node was next corrected. */
+  correctedAfter(node: NodeId, time: Nanos): Nanos | undefined;
 }
 
 /** An event that chance decided, as a sentence without its time: `the network cut n5, the leader, off`. */
 export function turnText(happening: Happening, reigns: Reigns): string {
   const named = (node: NodeId) => (reigns.led(node, happening.time) ? `${node}, the leader,` : node);
   switch (happening.what) {
-    case 'fault':
-      return faultText(happening.fault, named);
+    case 'fault': {
+      const { fault, time } = happening;
+      // The correction of a fast clock is a jump backwards, which is often what does the harm.
+      const back =
+        fault.kind === 'clock/step' && fault.by > 0 ? reigns.correctedAfter(fault.node, time) : undefined;
+      return `${faultText(fault, named)}${back === undefined ? '' : `, and set back at ${inSeconds(back)}`}`;
+    }
     case 'sent':
       return messageText(happening);
     default:
@@ -41,6 +48,11 @@ function faultText(fault: Fault, named: (node: NodeId) => string): string {
       const alone = aloneIn(fault.grudge);
       if (alone !== undefined) return `the network cut ${named(alone)} off`;
       return `the network was cut: ${describeFault({ kind: fault.kind, value: fault })}`;
+    }
+    case 'network/shape': {
+      const nodes = [...new Set(fault.links.flat())].sort().join(' ');
+      const policy = describeFault({ kind: fault.kind, value: { policy: fault.policy } });
+      return `links between ${nodes} became slow or lossy: ${policy.replace(/^policy \{(.*)\}$/, '$1')}`;
     }
     case 'process/kill':
       return `${named(fault.node)} was killed`;

@@ -27,6 +27,8 @@ export const ALWAYS = 0.1;
 export class Turns {
   private readonly moments = new Map<Nanos, { readonly happening: Happening; readonly of: Class }>();
   private readonly reigns: { readonly time: Nanos; readonly node: string; readonly leads: boolean }[] = [];
+  /** Without a node: all clocks. */
+  private readonly corrections: { readonly time: Nanos; readonly node?: string }[] = [];
 
   readonly listen = (happening: Happening): void => {
     if (happening.what === 'state') {
@@ -34,6 +36,9 @@ export class Turns {
       if (typeof leads === 'boolean') this.reigns.push({ time: happening.time, node: happening.node, leads });
       return;
     }
+    if (happening.what === 'healed') this.corrections.push({ time: happening.time });
+    if (happening.what === 'fault' && happening.fault.kind === 'clock/reset')
+      this.corrections.push({ time: happening.time, node: happening.fault.node });
     const of = classOf(happening);
     if (of === undefined) return;
     const known = this.moments.get(happening.time);
@@ -45,6 +50,7 @@ export class Turns {
   clear(): void {
     this.moments.clear();
     this.reigns.length = 0;
+    this.corrections.length = 0;
   }
 
   /** The candidates until `end`, in the order of time; `near`: the time of the violation. */
@@ -66,6 +72,10 @@ export class Turns {
       const weight = weights.get(happening.time)! / (1 + Math.log(ranks.get(of)!));
       return { happening, weight };
     });
+  }
+
+  correctedAfter(node: string, time: Nanos): Nanos | undefined {
+    return this.corrections.find((one) => one.time > time && (one.node ?? node) === node)?.time;
   }
 
   /** Whether a node believed itself leader just before this time. */
