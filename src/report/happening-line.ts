@@ -68,6 +68,8 @@ export function happeningText(happening: Happening): string {
       return `disk synced ${happening.tag}${happening.error === undefined ? '' : ` failed: ${happening.error}`}`;
     case 'lost':
       return `${happening.file} ${happening.left} after the power loss`;
+    case 'data':
+      return `followed value: ${json(happening.data)}`;
     case 'fault': {
       const { fault, answer } = happening;
       const { kind, ...value } = fault;

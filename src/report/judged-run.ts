@@ -7,6 +7,7 @@ import { wrap } from './layout.ts';
 import type { RunRecord } from './record/record.ts';
 import { serversText } from './servers.ts';
 import type { Style } from './style.ts';
+import { trailText } from './trail/trail-text.ts';
 
 /** The report of one run for a person: first the violation, whether the system model permits it, and why. */
 export function judgedRun(record: RunRecord, style: Style): string {
@@ -75,7 +76,8 @@ export function pointers({ folder, report, commands, why }: RunRecord): Pointer[
 export function wholeRun(record: RunRecord, style: Style): string {
   const look = pointers(record).map(([name, what]) => `  ${style.paint.dim(name)}  ${what}`);
   const cause = record.why === undefined ? [] : [inevitableText(record.why, style), ''];
-  return [judgedRun(record, style), '', ...cause, runFacts(record, style), ...look].join('\n');
+  const trail = record.trail === undefined ? [] : [trailText(record.trail, style), ''];
+  return [judgedRun(record, style), '', ...trail, ...cause, runFacts(record, style), ...look].join('\n');
 }
 
 /** How much happened in a run, and where it ended if that was before its time. */

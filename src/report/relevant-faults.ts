@@ -20,6 +20,7 @@ export interface RelevantFaults {
 const DESTRUCTIVE: ReadonlySet<string> = new Set([
   'disk/lose-unsynced',
   'disk/bit-flip',
+  'disk/corrupt',
   'disk/eio',
   'process/kill',
   'kill',

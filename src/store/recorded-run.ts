@@ -12,10 +12,19 @@ import { anomalyKinds, type Outcome } from '../core/spec/outcome.ts';
 import { functionTestSpec } from '../core/spec/resolve-function-test.ts';
 import type { SpecInput } from '../core/spec/schema.ts';
 import type { TestSpec } from '../core/spec/test-spec.ts';
+import type { DataTrail } from '../core/world/data-trail.ts';
 import { FIRST_SEMANTICS, impliedSettings } from '../core/world/semantics.ts';
 import { isSimulated } from '../core/world/world.ts';
 import { ensureFile, textIn } from './plain-file.ts';
-import { HISTORY_FILE, RUN_FILE, type RunManifest, SPEC_FILE, VERDICT_FILE, WHY_FILE } from './run-folder.ts';
+import {
+  HISTORY_FILE,
+  RUN_FILE,
+  type RunManifest,
+  SPEC_FILE,
+  TRAIL_FILE,
+  VERDICT_FILE,
+  WHY_FILE,
+} from './run-folder.ts';
 
 /** A stored run: its spec, its verdict and its history. */
 export interface RecordedRun {
@@ -35,6 +44,8 @@ export interface RecordedRun {
   readonly anomalies: readonly string[];
   /** When its failure became inevitable, where `momus why` has found that. */
   readonly why: Inevitability | undefined;
+  /** The trail of its lost value, where a replay has followed that. */
+  readonly trail: DataTrail | undefined;
   /** All that the run was made of. No system is loaded for that: it may have changed, or be gone. */
   spec(): TestSpec;
   /** The history, or as much of it as reached the disk. */
@@ -57,7 +68,8 @@ export function openRun(folder: string): RecordedRun {
     record: manifestIn(folder),
     ...{ valid, verdicts, beyond, endedBy, output, reason },
     anomalies: anomalyKinds({ verdicts }),
-    why: whyIn(folder),
+    why: addedIn(join(folder, WHY_FILE)),
+    trail: trailIn(folder),
     spec: () => specIn(specFile),
     async history() {
       const file = join(folder, HISTORY_FILE);
@@ -104,9 +116,14 @@ export function manifestIn(folder: string): RunManifest | undefined {
   throw new UsageError(`${path}: has no fingerprint; delete it to replay the run without comparing`);
 }
 
-/** Reads the answer of `momus why`; undefined where it was never asked, or nobody can read it any more. */
-function whyIn(folder: string): Inevitability | undefined {
-  const path = join(folder, WHY_FILE);
+/** Reads the trail of a run's lost value; undefined if there is none. */
+export function trailIn(folder: string): DataTrail | undefined {
+  const trail = addedIn<DataTrail>(join(folder, TRAIL_FILE));
+  return Array.isArray(trail?.steps) && Array.isArray(trail.conclusion) ? trail : undefined;
+}
+
+/** Reads a file that a later command has added to a run; undefined if it is missing or unreadable. */
+function addedIn<T>(path: string): T | undefined {
   const text = textIn(path);
   if (text === undefined) return undefined;
   try {

@@ -12,6 +12,7 @@ import type { Inevitability } from '../core/spec/inevitability.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
 import type { FailureRate } from '../core/spec/past-failure.ts';
 import type { TestSpec } from '../core/spec/test-spec.ts';
+import type { DataTrail } from '../core/world/data-trail.ts';
 import { isSimulated } from '../core/world/world.ts';
 import { COMMIT, VERSION } from '../version.ts';
 import { renamePatiently, writeAtomically } from './atomic-write.ts';
@@ -25,6 +26,8 @@ export const VERDICT_FILE = 'verdict.json';
 export const RUN_FILE = 'run.json';
 /** The answer of `momus why`, where it was asked. */
 export const WHY_FILE = 'why.json';
+/** The trail of the value that the run lost, where a replay has followed it. */
+export const TRAIL_FILE = 'trail.json';
 /** The page that shows the run. */
 export const REPORT_FILE = 'report.html';
 
@@ -225,6 +228,11 @@ export function writeRate(path: string, rate: FailureRate): void {
 /** Adds to a run when its failure became inevitable. */
 export function writeInevitability(path: string, found: Inevitability): void {
   writeAtomically(join(path, WHY_FILE), asJson(found));
+}
+
+/** Adds to a run what happened to its lost value. */
+export function writeTrail(path: string, trail: DataTrail): void {
+  writeAtomically(join(path, TRAIL_FILE), asJson(trail));
 }
 
 /** The fingerprint of a stored run; undefined where it can't be read, or where a newer release wrote part of the run, which then stays as it is. */

@@ -24,7 +24,7 @@ import { inQuotes } from '../core/text/in-quotes.ts';
 import { lastLogLines } from './last-output.ts';
 import { makeFolders } from './make-folders.ts';
 import { ensureFile, hasFile, isFile } from './plain-file.ts';
-import { manifestIn } from './recorded-run.ts';
+import { manifestIn, trailIn } from './recorded-run.ts';
 import {
   beginRun,
   keepRun,
@@ -112,11 +112,12 @@ export class Store {
     return join(this.runs, id);
   }
 
-  /** Facts about a stored run for its record, by its id or its path: folder, page, output, versions, the command that repeats it. */
+  /** Facts about a stored run for its record, by its id or its path: folder, page, output, trail, versions, the command that repeats it. */
   place(run: string) {
     const folder = this.find(run);
     const record = manifestIn(folder);
     const report = join(folder, REPORT_FILE);
+    const trail = trailIn(folder);
     const isHere = resolve(dirname(folder)) === resolve(this.runs);
     return {
       // A path needs no store.
@@ -124,6 +125,7 @@ export class Store {
       ...{ folder, output: lastLogLines(folder) },
       ...(hasFile(report) ? { report } : {}),
       ...(record && { versions: { momus: record.momus, commit: record.commit, node: record.node } }),
+      ...(trail && { trail }),
       // Else its id will do.
       replay: record?.replay,
     };

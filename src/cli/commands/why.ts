@@ -2,15 +2,18 @@ import { dirname, join } from 'node:path';
 import type { Validity } from '../../../checkers/checker.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { counted } from '../../core/text/counts.ts';
+import { allOf } from '../../core/world/happening.ts';
 import { inevitableText } from '../../report/inevitable.ts';
 import { ofRun } from '../../report/record/commands.ts';
+import { trailText } from '../../report/trail/trail-text.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import { RunBudget } from '../../run/pool/run-budget.ts';
 import { compareRuns } from '../../run/stored-runs/compare-runs.ts';
+import { followLostValue } from '../../run/trail/follow-lost-value.ts';
 import { findCause } from '../../run/why/find-cause.ts';
 import { Turns } from '../../run/why/turns.ts';
-import { REPORT_FILE, writeInevitability } from '../../store/run-folder.ts';
+import { REPORT_FILE, writeInevitability, writeTrail } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT, exitCode } from '../exit-codes.ts';
 import { readBudget } from '../flags/budget.ts';
@@ -32,11 +35,17 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   const store = new Store(flags.store);
   const { resolved, recorded } = await openSimulated(run, store);
   const turns = new Turns();
-  const listeners = { onHappening: turns.listen, onRestart: () => turns.clear(), states: true };
+  const following = recorded && followLostValue(recorded.verdicts, await recorded.history());
+  const onHappening = allOf([turns.listen, following?.onHappening]);
+  const listeners = { onHappening, halt: following?.halt, onRestart: () => turns.clear(), states: true };
   const { outcome, history } = await runJudgedInThread(resolved, listeners);
   const repeats =
     recorded?.record === undefined || (await compareRuns(recorded, history, outcome.fingerprint)).same;
   refuseOther(run, outcome.valid, repeats, ofRun('replay', { momus, run, store: store.named }));
+
+  const folder = recorded && dirname(recorded.specFile);
+  const trail = following?.trail();
+  if (trail !== undefined) writeTrail(folder!, trail);
 
   const pool = poolOf(flags.threads);
   const budget = new RunBudget(time);
@@ -46,17 +55,21 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
     return `${counted(done, 'branch')} tried, ${done === 0 ? 'at most' : 'about'} ${roughly(left)} left`;
   };
   const { result, interrupted } = await withPool(pool, progress, terminal, () =>
-    findCause(outcome, history, turns, { pool, budget }),
+    findCause(outcome, history, turns, { pool, budget, culprit: trail?.culprit }),
   );
   const isPartial = interrupted || (budget.affords(result.runs) === 0 && result.removal === undefined);
   const found = { ...result, ...(isPartial && { isPartial, runs: pool.runsDone }) };
 
-  const folder = recorded && dirname(recorded.specFile);
   // A partial answer does not replace a complete one.
   if (folder !== undefined && (!isPartial || recorded?.why === undefined || recorded.why.isPartial))
     writeInevitability(folder, found);
-  if (flags.json) out(jsonOutput({ run, ...found }));
-  else out(`${inevitableText(found, terminal)}\n\n  ${paint.dim(`${counted(found.runs, 'branch')} tried`)}`);
+  if (flags.json) out(jsonOutput({ run, ...found, ...(trail && { trail }) }));
+  else {
+    const tried = `  ${paint.dim(`${counted(found.runs, 'branch')} tried`)}`;
+    out(
+      [inevitableText(found, terminal), ...(trail ? [trailText(trail, terminal)] : []), tried].join('\n\n'),
+    );
+  }
   if (interrupted) return EXIT.interrupted;
   if (folder !== undefined && flags.report) {
     const file = join(folder, REPORT_FILE);

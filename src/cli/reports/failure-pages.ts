@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { anomalyKinds } from '../../core/spec/outcome.ts';
 import { ofRun } from '../../report/record/commands.ts';
+import { trailText } from '../../report/trail/trail-text.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import type { RunResult } from '../../run/pool/run-task.ts';
+import { trailIn } from '../../store/recorded-run.ts';
 import { REPORT_FILE } from '../../store/run-folder.ts';
 import type { Store } from '../../store/store.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -27,11 +29,14 @@ export function failuresOf(results: readonly RunResult[]): Failure[] {
   );
 }
 
-/** Writes a page for the first run of each kind of failure, beside its verdict, and prints its path. A page that fails changes no verdict. */
+/**
+ * Writes a page for the first run of each kind of failure, beside its verdict, and prints its path and the trail of a lost value. A page that
+ * fails changes no verdict. `isWhole`: the whole run was printed already, with any stored trail.
+ */
 export async function writeFailurePages(
   failures: readonly Failure[],
   store: Store,
-  { json }: { readonly json?: boolean },
+  { json, isWhole }: { readonly json?: boolean; readonly isWhole?: boolean },
   terminal: Terminal,
 ): Promise<void> {
   const { momus, paint, paintErr } = terminal;
@@ -43,8 +48,11 @@ export async function writeFailurePages(
       if (terminal.watched)
         terminal.err(`${run} runs once more for its report (--no-report: none is written)`);
     }, SOON);
-    const problem = await writePage({ file, momus, runs: [{ folder }] });
+    const isShown = isWhole === true && trailIn(folder) !== undefined;
+    const problem = await writePage({ file, momus, runs: [{ folder, follows: true }] });
     clearTimeout(notice);
+    const trail = json || isShown ? undefined : trailIn(folder);
+    if (trail !== undefined) terminal.out(`\n${trailText(trail, terminal)}\n`);
     if (problem !== undefined) {
       const again = `${ofRun('replay', { momus, run, store: store.named })} --report`;
       terminal.err(paintErr.yellow(`no report of ${run}: ${problem}; ${again} tries again`));

@@ -1,4 +1,5 @@
 import type { Fault, NodeId } from '../faults/fault.ts';
+import type { CarryingMessage, FileCopy } from './data-trail.ts';
 import type { Nanos } from './nanos.ts';
 
 /** One end of a message's journey: a node, or a client by its process. */
@@ -38,6 +39,8 @@ export type Happening = { readonly time: Nanos } & (
     }
   /** Remains of a file of an unmodified program after a power loss: `has 0 of 120 bytes`. */
   | { readonly what: 'lost'; readonly node: NodeId; readonly file: string; readonly left: string }
+  /** A message to the node, or one of its files, holds the value that a replay follows. */
+  | { readonly what: 'data'; readonly node: NodeId; readonly data: CarryingMessage | FileCopy }
   /** A fault was injected or repaired; `answer` is the result. */
   | { readonly what: 'fault'; readonly fault: Fault; readonly answer: unknown }
   | { readonly what: 'healed' }

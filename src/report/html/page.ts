@@ -3,10 +3,12 @@ import { isUntimed } from '../../../checkers/history/describe.ts';
 import type { History } from '../../../histories/history.ts';
 import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
 import type { Inevitability } from '../../core/spec/inevitability.ts';
+import type { DataTrail } from '../../core/world/data-trail.ts';
 import type { Happening } from '../../core/world/happening.ts';
 import type { Check, Command, Fact, Turn } from '../browser/format/header.ts';
 import { sentencesOf } from '../inevitable.ts';
 import { nameText } from '../layout.ts';
+import { trailTitle } from '../trail/trail-text.ts';
 import { downsByFaults, pageFaults } from './faults.ts';
 import { findingsOf } from './findings.ts';
 import { LogGrowth } from './logged.ts';
@@ -32,6 +34,8 @@ export interface Shown {
   readonly atHome: boolean;
   /** When its failure became inevitable, where that is known. */
   readonly why?: Inevitability | undefined;
+  /** The trail of its lost value, where that is known. */
+  readonly trail?: DataTrail | undefined;
 }
 
 /** Collects all that a page shows of a run. Made before the run, so that its `trace` can take the run's trace events. */
@@ -54,7 +58,7 @@ export class PageMaker {
   /** The run as one compressed piece of data; `html` puts it into a page. */
   pack(shown: Shown): Buffer {
     const { trace, nodes, texts } = this;
-    const { history, verdicts, atHome, title, facts, commands, valid, why } = shown;
+    const { history, verdicts, atHome, title, facts, commands, valid, why, trail } = shown;
     const end = history.length === 0 ? 1 : Math.max(1, history.time[history.length - 1]!);
     const operations = operationsOf(history, nodes, texts, atHome);
     const findings = findingsOf(verdicts, history, operations, nodes, atHome, new LogGrowth(trace));
@@ -81,6 +85,9 @@ export class PageMaker {
         facts,
         commands,
         ...(why && { turn: turnOf(why) }),
+        ...(trail && {
+          trail: { title: trailTitle(trail), steps: trail.steps, conclusion: trail.conclusion },
+        }),
         valid,
         findings,
         checks: verdicts.map(checkOf),

@@ -3,10 +3,13 @@ import type { LastOutput } from '../../core/spec/outcome.ts';
 import { runsToConfirm } from '../../core/spec/past-failure.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { DataTrail } from '../../core/world/data-trail.ts';
 import { isSimulated } from '../../core/world/world.ts';
 
 /** The place where a run is kept, and the command by which this user calls Momus. */
 export interface Place {
+  /** The stored trail of its lost value. */
+  readonly trail?: DataTrail | undefined;
   /** `npx momus` */
   readonly momus: string;
   readonly run?: string | undefined;

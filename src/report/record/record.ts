@@ -4,6 +4,7 @@ import { plainSpec } from '../../core/spec/file/format.ts';
 import type { Inevitability } from '../../core/spec/inevitability.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
+import type { DataTrail } from '../../core/world/data-trail.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { formatModel } from '../../core/world/system-model.ts';
@@ -30,6 +31,8 @@ export interface RunRecord extends Judged {
   readonly beyond: readonly string[];
   /** When its failure became inevitable, once `momus why` has found that. */
   readonly why?: Inevitability | undefined;
+  /** The trail of the value that it lost, once its report or `momus why` has followed that value. */
+  readonly trail?: DataTrail | undefined;
   /** The violation that stopped the run early. */
   readonly endedBy?: (EarlyEnd & { readonly timeLimit: Nanos }) | undefined;
   /** Statistics: operations, ok, fail, info, faults, nanoseconds of simulated time ... */
@@ -75,6 +78,7 @@ export function recordOf(known: Known, judged: Judged, place: Place): RunRecord 
     findings: judged.findings,
     blindSpots: judged.blindSpots,
     ...(known.why && { why: known.why }),
+    ...(place.trail && { trail: place.trail }),
     crashes: judged.crashes,
     output: { ...place.output, ...judged.output, ...known.output },
     commands: commandsFor(spec, valid, place),

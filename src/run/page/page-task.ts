@@ -23,6 +23,8 @@ export type PageRun = StoredRun | RecordedHistory | NewRun;
 /** A run in the store, by its folder. Runs of the sim world are repeated for the page; of others it shows the records. */
 export interface StoredRun {
   readonly folder: string;
+  /** Whether to follow a value that the run lost, and to store its trail with the run. */
+  readonly follows?: boolean;
 }
 
 /** A history in a file, which any tool may have recorded. */

@@ -19,7 +19,7 @@ try {
   const packed: PackedRun[] = [];
   for (const run of runs) {
     // Beside another run even one that does not repeat is worth showing: it may be from before a fix.
-    if ('folder' in run) packed.push(await storedRun(run.folder, momus, runs.length > 1));
+    if ('folder' in run) packed.push(await storedRun(run.folder, momus, runs.length > 1, run.follows));
     else if ('history' in run) packed.push(await recordedHistory(run, momus));
     else packed.push(await newRun(run, momus));
   }

@@ -5,28 +5,41 @@ import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { nodesOf, type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
+import { allOf } from '../../core/world/happening.ts';
+import { isSimulated } from '../../core/world/world.ts';
 import type { PageMaker } from '../../report/html/page.ts';
 import { worldEvents } from '../../report/html/recorded.ts';
 import { shownRun } from '../../report/html/shown-run.ts';
 import { textIn } from '../../store/plain-file.ts';
 import { openRun, type RecordedRun, readStoredSpec } from '../../store/recorded-run.ts';
-import { VERDICT_FILE } from '../../store/run-folder.ts';
+import { VERDICT_FILE, writeTrail } from '../../store/run-folder.ts';
 import { recordedHappenings } from '../../worlds/local/record/happenings.ts';
 import { performTest } from '../perform/perform-test.ts';
 import { compareRuns } from '../stored-runs/compare-runs.ts';
+import { type Following, followLostValue } from '../trail/follow-lost-value.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { type PackedRun, pageFor } from './packed-run.ts';
 
 /**
  * Packs a run in the store for a page. Throws a `UsageError` for a run that was cut short, and for one that does not repeat, unless
- * `orRecorded`: then the page shows its records.
+ * `orRecorded`: then the page shows its records. `follows`: see `StoredRun`.
  */
-export async function storedRun(folder: string, momus: string, orRecorded: boolean): Promise<PackedRun> {
+export async function storedRun(
+  folder: string,
+  momus: string,
+  orRecorded: boolean,
+  follows = false,
+): Promise<PackedRun> {
   const recorded = openRun(folder);
   if (recorded.record === undefined)
     throw new UsageError(`${folder}: the run was cut short, so nothing was judged`);
   const resolved = await resolvedIn(recorded.specFile);
-  const repeated = resolved.spec.world === 'sim' ? await repeat(resolved, recorded) : undefined;
+  const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);
+  const following = mayFollow ? followLostValue(recorded.verdicts, await recorded.history()) : undefined;
+  const isRepeated = resolved.spec.world === 'sim' || following !== undefined;
+  const repeated = isRepeated ? await repeat(resolved, recorded, following) : undefined;
+  const followed = repeated && following?.trail();
+  if (followed !== undefined) writeTrail(folder, followed);
   if (repeated === undefined && resolved.spec.world === 'sim' && !orRecorded)
     throw new UsageError('it did not replay: the system is not deterministic, or has changed since');
   const { page, history } = repeated ?? (await readBack(folder, resolved, recorded));
@@ -41,7 +54,10 @@ export async function storedRun(folder: string, momus: string, orRecorded: boole
     ['node', node],
   ] as const;
   const shown = shownRun(resolved, outcome, history, { momus, run: basename(folder), versions });
-  return { title: shown.title, packed: page.pack({ ...shown, why: recorded.why }) };
+  return {
+    title: shown.title,
+    packed: page.pack({ ...shown, why: recorded.why, trail: followed ?? recorded.trail }),
+  };
 }
 
 async function resolvedIn(file: string): Promise<ResolvedSpec> {
@@ -57,10 +73,14 @@ interface TracedRun {
 }
 
 /** Repeats a run, and traces it; undefined if the repetition differs. */
-async function repeat(resolved: ResolvedSpec, recorded: RecordedRun): Promise<TracedRun | undefined> {
+async function repeat(
+  resolved: ResolvedSpec,
+  recorded: RecordedRun,
+  following: Following | undefined,
+): Promise<TracedRun | undefined> {
   const page = pageFor(resolved);
-  const { onHappening } = page.trace;
-  const { history } = await performTest(resolved, { onHappening, states: true });
+  const onHappening = allOf([page.trace.onHappening, following?.onHappening]);
+  const { history } = await performTest(resolved, { onHappening, halt: following?.halt, states: true });
   const { same } = await compareRuns(recorded, history, fingerprint(history));
   return same ? { page, history } : undefined;
 }

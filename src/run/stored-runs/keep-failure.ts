@@ -28,7 +28,11 @@ export async function keepFailure(
     if (valid === false && replay === undefined && !shown.has(kind)) {
       shown.add(kind);
       const folder = store.folderOf(run);
-      await writePage({ file: join(folder, REPORT_FILE), momus: 'npx momus', runs: [{ folder }] });
+      await writePage({
+        file: join(folder, REPORT_FILE),
+        momus: 'npx momus',
+        runs: [{ folder, follows: true }],
+      });
     }
     return store.place(run);
   } catch (error) {

@@ -47,7 +47,7 @@ export function replayPage(
       ] as const;
       const origin = { momus, run: folder && basename(folder), versions };
       const shown = shownRun(resolved, outcome, history, origin);
-      const text = html(shown.title, [page.pack(shown)]);
+      const text = html(shown.title, [page.pack({ ...shown, trail: recorded?.trail })]);
       writing('--report', file, () => writeFileSync(file, text));
       return file;
     },

@@ -125,7 +125,8 @@ export async function runTests(
   onResults?.(results);
   if (interrupted && flags.json) terminal.err(endOfStopped(results, total));
   reporter?.onEnd(finished, store);
-  if (flags.report && !interrupted) await writeFailurePages(failuresOf(results), store, flags, terminal);
+  if (flags.report && !interrupted)
+    await writeFailurePages(failuresOf(results), store, { ...flags, isWhole: total === 1 }, terminal);
   // The records name the pages that were just written.
   if (flags.json) for (const test of finished) printJson(test.results, test.descriptions, terminal);
   return interrupted ? EXIT.interrupted : worst(results);

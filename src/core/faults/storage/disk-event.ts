@@ -10,7 +10,8 @@ export interface FileRanges {
 /** Something that happened on a disk. Changes are reported after they are made, in the middle of the system call. */
 export type DiskEvent =
   | { readonly call: 'write'; readonly file: string; readonly at: number; readonly bytes: Uint8Array }
-  | { readonly call: 'truncate' | 'create' | 'remove' | 'sync'; readonly file: string }
+  | { readonly call: 'truncate'; readonly file: string; readonly size: number }
+  | { readonly call: 'create' | 'remove' | 'sync'; readonly file: string }
   | { readonly call: 'rename'; readonly file: string; readonly to: string }
   | { readonly call: 'synced'; readonly file: string; readonly failed: boolean }
   | ({ readonly call: 'lost' } & FileRanges);

@@ -17,6 +17,8 @@ export interface Header {
   readonly commands: readonly Command[];
   /** When the failure became inevitable, where that was looked for. */
   readonly turn?: Turn | undefined;
+  /** The trail of a lost value, where it was followed. */
+  readonly trail?: Trail | undefined;
   /** When the run was over, ns. */
   readonly end: number;
   /** Whether times are times, and not only the numbers of events. */
@@ -45,6 +47,13 @@ export interface Turn {
   readonly text: readonly string[];
   /** How many futures from a moment failed, in the order of time. */
   readonly shares: readonly { readonly at: number; readonly failed: number; readonly runs: number }[];
+}
+
+export interface Trail {
+  readonly title: string;
+  /** `node` is empty for a step of the client. */
+  readonly steps: readonly { readonly time: number; readonly node: string; readonly text: string }[];
+  readonly conclusion: readonly string[];
 }
 
 export type Fact = readonly [name: string, value: string];

@@ -13,6 +13,7 @@ import { Facts } from './facts.tsx';
 import { Message, pointsAt } from './message.tsx';
 import { NodeLog } from './node-log.tsx';
 import { Stack } from './stack.tsx';
+import { Trail } from './trail.tsx';
 import { Marked, Values } from './values.tsx';
 
 /** Faults that are listed; more would say that any of them matters. */
@@ -81,6 +82,7 @@ function Violation({ store, finding }: { readonly store: Store; readonly finding
       )}
       <Chain store={store} finding={finding} />
       <Meanwhile store={store} finding={finding} />
+      <Trail store={store} />
       {event !== null && since === undefined && (
         <NodeLog store={store} node={event.node} around={event.time} />
       )}

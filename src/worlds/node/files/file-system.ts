@@ -174,7 +174,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
       // The journal has that the file was emptied, but not the bytes written after that.
       if (size === 0 && this.unsynced.rules.syncedNames === 'journal')
         this.unsynced.flushWithJournal(inode, stamp.time);
-      notify(this.observers, () => ({ call: 'truncate', file: this.nameOf(inode) }));
+      notify(this.observers, () => ({ call: 'truncate', file: this.nameOf(inode), size }));
     }
     this.touch(inode);
   }

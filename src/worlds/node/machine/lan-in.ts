@@ -15,11 +15,15 @@ function packetLog({ tracer }: Simulation): PacketListener | null {
   if (tracer === null) return null;
   let packets = 0;
   return {
-    sent(from, to, arrives, content) {
+    sent(from, to, arrives, content, bytes) {
       const message = ++packets;
       tracer.record({ what: 'sent', message, from, to, arrives, content });
+      if (arrives === null && bytes !== undefined) tracer.onPayload?.(from, to, content, bytes, false);
       return message;
     },
-    received: (message, from, to, content) => tracer.record({ what: 'received', message, from, to, content }),
+    received(message, from, to, content, bytes) {
+      tracer.record({ what: 'received', message, from, to, content });
+      if (bytes !== undefined) tracer.onPayload?.(from, to, content, bytes, true);
+    },
   };
 }

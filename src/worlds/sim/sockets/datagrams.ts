@@ -22,12 +22,13 @@ export function sendDatagram(
   const { marks } = socket;
   const content = { protocol: 'udp', ports: `${source.port} > ${to.port}`, ...shown(bytes) } as const;
   const carry = (at: Nanos) => {
-    const message = wires.listener?.sent(host.name, receiver.name, at === LOST ? null : at, content) ?? 0;
+    const message =
+      wires.listener?.sent(host.name, receiver.name, at === LOST ? null : at, content, bytes) ?? 0;
     if (at === LOST) return;
     const arrived = wires.carried(host, receiver, bytes);
     wires.at(at, () => {
       if (!receiver.powered) return;
-      wires.listener?.received(message, host.name, receiver.name, content);
+      wires.listener?.received(message, host.name, receiver.name, content, arrived);
       if (take(receiver, to, { from: source, bytes: arrived, to: to.address, at, marks })) return;
       const back = wires.carry(receiver, host, BARE);
       if (back !== LOST) wires.at(back, () => socket.unreachable());

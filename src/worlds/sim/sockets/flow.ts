@@ -184,7 +184,7 @@ export class Flow {
     const { wires, from, to } = this;
     if (wires.listener === null) return 0;
     const content = contentOf(from.port, to.port, kind, bytes);
-    return wires.listener.sent(from.host.name, to.host.name, at === LOST ? null : at, content);
+    return wires.listener.sent(from.host.name, to.host.name, at === LOST ? null : at, content, bytes);
   }
 
   private arrive(): void {
@@ -216,7 +216,7 @@ export class Flow {
     const { wires, from, to } = this;
     if (wires.listener !== null) {
       const content = contentOf(from.port, to.port, kind, bytes);
-      wires.listener.received(message, from.host.name, to.host.name, content);
+      wires.listener.received(message, from.host.name, to.host.name, content, bytes);
     }
     if (kind === RESET) {
       breakOff(to);

@@ -27,9 +27,9 @@ export interface Links {
 
 /** Trace of the packets that carry data or events of programs. It has no effect on the run. */
 export interface PacketListener {
-  /** `arrives` is null for a lost packet. Returns the number of the message. */
-  sent(from: NodeId, to: NodeId, arrives: Nanos | null, content: PacketContent): number;
-  received(message: number, from: NodeId, to: NodeId, content: PacketContent): void;
+  /** `arrives` is null for a lost packet. `bytes`: all its data. Returns the number of the message. */
+  sent(from: NodeId, to: NodeId, arrives: Nanos | null, content: PacketContent, bytes?: Uint8Array): number;
+  received(message: number, from: NodeId, to: NodeId, content: PacketContent, bytes?: Uint8Array): void;
 }
 
 /** Called when a connection is refused. `byFault`: by an injected fault, and not because nothing listens there. */

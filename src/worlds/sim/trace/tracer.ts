@@ -30,6 +30,14 @@ interface Traced {
   processOf(client: number): number;
 }
 
+type PayloadListener = (
+  from: Endpoint,
+  to: Endpoint,
+  content: unknown,
+  bytes: Uint8Array | undefined,
+  isDelivered: boolean,
+) => void;
+
 /** Fields of a program, by name. */
 type ProgramState = Readonly<Record<string, unknown>>;
 
@@ -47,6 +55,8 @@ type Untimed<H = Happening> = H extends Happening ? Omit<H, 'time'> : never;
  * a run is the same with and without it.
  */
 export class Tracer {
+  /** Receives each message when it is delivered or dropped, with all its bytes if it is a packet. */
+  onPayload: PayloadListener | undefined;
   private readonly sim: Traced;
   private readonly listener: HappeningListener;
   private readonly watchesStates: boolean;
@@ -72,6 +82,7 @@ export class Tracer {
     const message = ++this.messages;
     if (arrives !== null) this.underWay.set(this.sim.queue.newest, message);
     this.record({ what: 'sent', message, from, to, arrives, content });
+    if (arrives === null) this.onPayload?.(from, to, content, undefined, false);
   }
 
   /** Follows a message that was queued anew because its receiver was paused; `order` was its place in the queue before. */
@@ -172,6 +183,7 @@ export class Tracer {
     const message = this.underWay.get(order)!;
     this.underWay.delete(order);
     this.record({ what: 'received', message, from, to, content });
+    this.onPayload?.(from, to, content, undefined, true);
   }
 
   private look(node: NodeId, program: Program): void {

@@ -113,7 +113,7 @@ export class VolatileFiles implements MachineDisk {
       if (this.unsynced.rules.syncedNames === 'journal') this.unsynced.flushWithJournal(id, stamp.time);
       if (this.unsynced.rules.flushOnRewrite) this.rewritten.add(id);
     }
-    notify(this.observers, () => ({ call: 'truncate', file: this.shown(path) }));
+    notify(this.observers, () => ({ call: 'truncate', file: this.shown(path), size }));
   }
 
   /** A program is about to close this file. */

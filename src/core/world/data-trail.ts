@@ -1,0 +1,56 @@
+import type { NodeId } from '../faults/fault.ts';
+import type { Nanos } from './nanos.ts';
+
+/** A value to look for in the messages and files of a run. Plain data. */
+export interface FollowedValue {
+  readonly value: string;
+  /** When the operation that wrote it began and ended, if that is known. */
+  readonly operation?: { readonly start: Nanos; readonly end: Nanos } | undefined;
+  /** When it was found to be missing. */
+  readonly missed: Nanos;
+}
+
+/** The first message between two endpoints that carried the value. Clients of actors are named `client`. */
+export interface CarryingMessage {
+  readonly kind: 'message';
+  readonly from: NodeId;
+  readonly content: unknown;
+  readonly isDelivered: boolean;
+  /** Whether the value is so short that earlier matches on the receiver were coincidences. */
+  readonly isAmbiguous: boolean;
+}
+
+/** The state of one copy of the value in a file. It is reported again whenever it changes. */
+export interface FileCopy {
+  readonly kind: 'copy';
+  readonly id: number;
+  /** The file that it was written to, and the name that this file got last. */
+  readonly file: string;
+  readonly renamed?: { readonly time: Nanos; readonly to: string } | undefined;
+  /** False if the value is not visible in these bytes: they were only written while its operation was in flight. */
+  readonly isMatch: boolean;
+  readonly written: Nanos;
+  readonly synced?: Nanos | undefined;
+  readonly syncFailed?: Nanos | undefined;
+  /** `lost`: a fault destroyed it. Otherwise the program did. */
+  readonly gone?:
+    | { readonly time: Nanos; readonly how: 'lost' | 'removed' | 'truncated' | 'overwritten' | 'replaced' }
+    | undefined;
+}
+
+/** The trail of a lost value, for people. Plain data. */
+export interface DataTrail {
+  readonly value: string;
+  readonly steps: readonly TrailStep[];
+  /** Sentences that say where the value was lost. */
+  readonly conclusion: readonly string[];
+  /** The fault that destroyed it or kept it from other nodes. */
+  readonly culprit?: { readonly kind: string; readonly time: Nanos } | undefined;
+}
+
+export interface TrailStep {
+  readonly time: Nanos;
+  /** Empty for a step of the client. */
+  readonly node: NodeId;
+  readonly text: string;
+}

@@ -1,0 +1,56 @@
+import type { Fault, NodeId } from '../../core/faults/fault.ts';
+import type { CarryingMessage, FileCopy } from '../../core/world/data-trail.ts';
+import type { Happening } from '../../core/world/happening.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+
+export type Message = CarryingMessage & { readonly time: Nanos; readonly node: NodeId };
+export type Copy = FileCopy & { readonly node: NodeId };
+
+export interface InjectedFault {
+  readonly time: Nanos;
+  readonly fault: Fault;
+}
+
+/** Collects the events of a trace that concern a followed value. */
+export class Observations {
+  readonly messages: Message[] = [];
+  readonly faults: InjectedFault[] = [];
+  private readonly byId = new Map<number, Copy>();
+
+  readonly listen = (happening: Happening): void => {
+    const { time } = happening;
+    if (happening.what === 'fault' && happening.answer !== 'was dead')
+      this.faults.push({ time, fault: happening.fault });
+    if (happening.what !== 'data') return;
+    const { node, data } = happening;
+    if (data.kind === 'message') this.messages.push({ ...data, time, node });
+    else this.byId.set(data.id, { ...data, node });
+  };
+
+  /** The copies in files, oldest first. If the value was visible in none, these are the writes during its operation. */
+  get copies(): Copy[] {
+    const arrivals = this.messages.filter(({ isDelivered, isAmbiguous }) => isDelivered && isAmbiguous);
+    const arrivalOn = (node: NodeId) => (arrivals.find((one) => one.node === node) ?? arrivals[0])?.time ?? 0;
+    const all = [...this.byId.values()].filter(({ node, written }) => written >= arrivalOn(node));
+    return all.some(({ isMatch }) => isMatch) ? all.filter(({ isMatch }) => isMatch) : all;
+  }
+
+  /** The first kill or power loss of a node in a period. */
+  crashOf(node: NodeId, from: Nanos, to: Nanos): InjectedFault | undefined {
+    return this.faults.find((one) => one.time >= from && one.time <= to && crashes(one.fault, node));
+  }
+
+  /** The last fault up to a time that fits. */
+  lastFault(time: Nanos, fits: (fault: Fault) => boolean): InjectedFault | undefined {
+    return this.faults.findLast((one) => one.time <= time && fits(one.fault));
+  }
+}
+
+export function crashes(fault: Fault, node: NodeId): boolean {
+  return (fault.kind === 'process/kill' || fault.kind === 'disk/lose-unsynced') && fault.node === node;
+}
+
+/** The last name of the file of a copy. */
+export function fileOf({ file, renamed }: FileCopy): string {
+  return renamed?.to ?? file;
+}

@@ -1,0 +1,112 @@
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { DataTrail, TrailStep } from '../../core/world/data-trail.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import type { LostWrite } from '../lost-write.ts';
+import { messageName } from '../message-name.ts';
+import { conclusionOf } from './conclusion.ts';
+import { type Copy, fileOf, type Message, type Observations } from './observations.ts';
+
+/** Nodes and dropped messages that a trail shows, and files of each node. */
+const MAX_NODES = 5;
+const MAX_FILES = 2;
+
+/** Summarizes what happened to a lost value. Undefined if there is nothing to say, or no sign that a value that a check names was lost at all. */
+export function trailOf(lost: LostWrite, seen: Observations): DataTrail | undefined {
+  const { copies, messages } = seen;
+  const { operation } = lost;
+  const holders = holdersOf(lost, seen);
+  if (holders.size === 0) return undefined;
+  const { sentences, culprit, isDestroyed } = conclusionOf(lost, seen, holders);
+  if (!lost.isCertain && (!isDestroyed || culprit === undefined)) return undefined;
+  const nodes = [...holders.keys()].slice(0, MAX_NODES);
+  const dropped = messages.filter(({ isDelivered, node }) => !isDelivered && !holders.has(node));
+  const steps: TrailStep[] = [
+    ...messages.filter(({ isDelivered, node }) => isDelivered && nodes.includes(node)).map(messageStep),
+    ...dropped.slice(0, MAX_NODES).map(messageStep),
+    ...nodes.flatMap((node) => mostRelevant(copies.filter((copy) => copy.node === node)).flatMap(copySteps)),
+    ...(lost.seen === undefined
+      ? []
+      : [{ time: lost.seen, node: '', text: 'the last read that returns it begins' }]),
+    { time: lost.missed, node: '', text: lost.isCertain ? 'a read misses it' : 'it is missed' },
+  ];
+  const crashes = nodes.flatMap((node): TrailStep[] => {
+    const isCulprit = culprit !== undefined && 'node' in culprit.fault && culprit.fault.node === node;
+    const crash = isCulprit ? culprit : seen.crashOf(node, holders.get(node)!, lost.missed);
+    const text = CRASHES[crash?.fault.kind ?? ''];
+    return text === undefined ? [] : [{ time: crash!.time, node, text }];
+  });
+  const response = operation ? [{ time: operation.end, node: '', text: 'the client gets the response' }] : [];
+  const isVisible = messages.length > 0 || copies.some(({ isMatch }) => isMatch);
+  return {
+    value: lost.value,
+    steps: [...response, ...crashes, ...steps].sort((a, b) => a.time - b.time),
+    conclusion: [...(isVisible ? [] : [ENCODED]), ...sentences],
+    ...(culprit && { culprit: { kind: culprit.fault.kind, time: culprit.time } }),
+  };
+}
+
+const ENCODED =
+  'The value is not visible in any message or file, so it is probably encoded. These steps follow from timing alone.';
+
+const CRASHES: Readonly<Record<string, string>> = {
+  'process/kill': 'is killed',
+  'disk/lose-unsynced': 'loses power',
+};
+
+/** The nodes that had the value, in the order in which they got it. */
+function holdersOf({ node, operation }: LostWrite, { messages, copies }: Observations): Map<NodeId, Nanos> {
+  const arrivals = [
+    ...messages.filter(({ isDelivered }) => isDelivered),
+    ...copies.map((copy) => ({ node: copy.node, time: copy.written })),
+  ];
+  if (arrivals.length === 0 && node !== undefined && operation !== undefined)
+    arrivals.push({ node, time: operation.start });
+  const holders = new Map<NodeId, Nanos>();
+  for (const one of arrivals.sort((a, b) => a.time - b.time))
+    if (!holders.has(one.node)) holders.set(one.node, one.time);
+  return holders;
+}
+
+/** The copies of one node that explain the most: the first, and the one that lasted longest, unless it is the same story in the same file. */
+function mostRelevant(copies: readonly Copy[]): Copy[] {
+  const endOf = ({ gone }: Copy) => gone?.time ?? Number.MAX_SAFE_INTEGER;
+  const isLost = ({ gone }: Copy) => Number(gone?.how === 'lost');
+  const [first] = copies;
+  if (first === undefined) return [];
+  if (!first.isMatch) return copies.toSorted((a, b) => isLost(b) - isLost(a)).slice(0, MAX_FILES);
+  const last = copies.reduce((best, copy) => (endOf(copy) > endOf(best) ? copy : best));
+  if (last === first) return [first];
+  // That the program replaced its first copy by a later one is no news.
+  return [isLost(first) ? first : { ...first, gone: undefined, renamed: undefined }, last];
+}
+
+function messageStep({ time, node, from, content, isDelivered }: Message): TrailStep {
+  const { ports, text } = (content ?? {}) as { readonly ports?: unknown; readonly text?: unknown };
+  const isBinary = typeof text === 'string' && /[^\t\n\r -~]/.test(text.slice(0, 24));
+  const name = isBinary ? '' : messageName(content);
+  const message =
+    name !== '' ? `"${name}"` : typeof ports === 'string' ? `a packet (ports ${ports})` : 'a message';
+  if (isDelivered) return { time, node, text: `receives it from ${from} in ${message}` };
+  return { time, node: from, text: `sends it to ${node} in ${message}, which is dropped` };
+}
+
+function copySteps(copy: Copy): TrailStep[] {
+  const { node, file, isMatch, written, synced, syncFailed, renamed, gone } = copy;
+  const step = (time: Nanos | undefined, text: string) => (time === undefined ? [] : [{ time, node, text }]);
+  const name = fileOf(copy);
+  const ends = {
+    lost: synced === undefined ? `loses the unsynced bytes in ${name}` : `loses its copy in ${name}`,
+    removed: `removes ${name}`,
+    truncated: `truncates ${name}`,
+    overwritten: `overwrites it in ${name}`,
+    replaced: `replaces ${name} by another file`,
+  };
+  const isRenamedFirst = renamed !== undefined && renamed.time < (synced ?? syncFailed ?? 0);
+  return [
+    ...step(written, isMatch ? `writes it to ${file}` : `writes to ${file} during the operation`),
+    ...step(synced, `syncs ${isRenamedFirst ? name : file}`),
+    ...step(syncFailed, `fails to sync ${isRenamedFirst ? name : file}`),
+    ...step(renamed?.time, `renames ${file} to ${name}`),
+    ...step(gone?.time, gone === undefined ? '' : ends[gone.how]),
+  ];
+}

@@ -1,0 +1,35 @@
+import type { Verdict } from '../../../checkers/checker.ts';
+import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import type { History } from '../../../histories/history.ts';
+import type { DataTrail, FollowedValue } from '../../core/world/data-trail.ts';
+import type { Halt } from '../../core/world/halt.ts';
+import type { HappeningListener } from '../../core/world/happening.ts';
+import { lostWriteOf } from '../../report/lost-write.ts';
+import { destroysData } from '../../report/relevant-faults.ts';
+import { Observations } from '../../report/trail/observations.ts';
+import { trailOf } from '../../report/trail/trail.ts';
+
+const FOLLOWER = new URL('../../worlds/sim/trace/data-follower.js', import.meta.url).href;
+
+/** Listeners for a replay that follows a lost value. */
+export interface Following {
+  readonly halt: Halt;
+  readonly onHappening: HappeningListener;
+  /** The result, once the replay is over. */
+  trail(): DataTrail | undefined;
+}
+
+/** Prepares to follow the first value that the violations of a run miss; undefined if they miss none. */
+export function followLostValue(verdicts: readonly Verdict[], history: History): Following | undefined {
+  const mayBeDestroyed = faultsOf(history).spans.some(({ kind }) => destroysData(kind));
+  const lost = verdicts
+    .map(({ anomalies: [first] }) => first && lostWriteOf(first, history))
+    .find((one) => one !== undefined && (one.isCertain || mayBeDestroyed));
+  if (lost === undefined) return undefined;
+  const seen = new Observations();
+  return {
+    halt: { at: 0, module: FOLLOWER, task: lost satisfies FollowedValue },
+    onHappening: seen.listen,
+    trail: () => trailOf(lost, seen),
+  };
+}

@@ -1,0 +1,61 @@
+/** Values with fewer characters also occur by coincidence, such as in counters and checksums. */
+const DISTINCTIVE = 6;
+
+/** The names of fields and headers whose numbers are bookkeeping, not data. */
+const BOOKKEEPING =
+  /((term|index|commit|seq|sequence|\bid|_id|[a-z]Id|length|ballot|round|time|stamp|clock|version|revision|slot|view|epoch|counter|client|process|timeout|port)\\?"?\s*[:=]\s*\\?"?|\r\n[*$]|^[*$]|\d[.:-]|HTTP\/)$/i;
+
+/** Recognizes a value in payloads, which are given as Latin-1 text. It knows JSON, URL, hex and base64 encoding. */
+export class ValuePattern {
+  /** Whether a match may well be a coincidence. */
+  readonly isAmbiguous: boolean;
+  private readonly plain: readonly string[];
+  private readonly encoded: readonly string[];
+
+  constructor(value: string) {
+    const bytes = Buffer.from(value);
+    const latin1 = (text: string) => Buffer.from(text).toString('latin1');
+    this.isAmbiguous = bytes.length < DISTINCTIVE && !/[a-z].*\d/i.test(value);
+    const escaped = [JSON.stringify(value).slice(1, -1), encodeURIComponent(bytes.toString())];
+    this.plain = [...new Set([value, ...escaped].map(latin1))];
+    const base64 = bytes.toString('base64');
+    this.encoded =
+      bytes.length < DISTINCTIVE ? [`"${base64}"`] : [bytes.toString('hex'), ...base64Parts(bytes)];
+  }
+
+  /**
+   * The range of the first occurrence; undefined if there is none. `isBinary`: the value may touch letters, as in a record without separators.
+   * `prefix` must precede it.
+   */
+  find(text: string, isBinary = false, prefix = ''): readonly [from: number, to: number] | undefined {
+    for (const form of this.plain)
+      for (let at = text.indexOf(prefix + form); at >= 0; at = text.indexOf(prefix + form, at + 1)) {
+        const [from, to] = [at + prefix.length, at + prefix.length + form.length];
+        if (this.standsAlone(text, from, to, isBinary)) return [from, to];
+      }
+    for (const form of this.encoded) {
+      const at = text.indexOf(form);
+      if (at >= 0) return [at, at + form.length];
+    }
+    return undefined;
+  }
+
+  private standsAlone(text: string, from: number, to: number, isBinary: boolean): boolean {
+    const isDigit = (at: number) => /\d/.test(text[at] ?? '');
+    // `order-1` is not in `order-17`.
+    if ((isDigit(from) && isDigit(from - 1)) || (isDigit(to - 1) && isDigit(to))) return false;
+    if (!this.isAmbiguous) return true;
+    if (BOOKKEEPING.test(text.slice(Math.max(0, from - 24), from)) || /^[.:]\d/.test(text.slice(to, to + 2)))
+      return false;
+    return isBinary || !/[a-z]/i.test((text[from - 1] ?? '') + (text[to] ?? ''));
+  }
+}
+
+/** The characters that bytes have within a longer base64 text, for each of the three alignments. */
+function base64Parts(bytes: Buffer): string[] {
+  return [0, 1, 2].map((offset) =>
+    Buffer.concat([Buffer.alloc(offset), bytes])
+      .toString('base64')
+      .slice(Math.ceil((4 * offset) / 3), Math.floor((4 * (offset + bytes.length)) / 3)),
+  );
+}
