@@ -5,7 +5,17 @@ import { temporaryFolder } from '../histories/temporary.ts';
 import { momus } from './momus.ts';
 
 const temporary = temporaryFolder();
-const FAILING = ['lamport-clock', '--bug', 'missing-max', '--time-limit', '1s', '--settle', '1s', '--seed', '1'];
+const FAILING = [
+  'lamport-clock',
+  '--bug',
+  'missing-max',
+  '--time-limit',
+  '1s',
+  '--settle',
+  '1s',
+  '--seed',
+  '1',
+];
 const RUN = 'lamport-clock-missing-max-1';
 
 test('--bail stops at the first failure', async () => {

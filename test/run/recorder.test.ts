@@ -21,7 +21,10 @@ function fullStore(): { store: Store; asked: string[] } {
       asked.push('append');
       if (asked.length > 1) throw new HistoryFileError('history.jsonl', undefined, 'the disk is full');
     },
-    finish: () => asked.push('finish'),
+    finish() {
+      asked.push('finish');
+      return 'run-1';
+    },
     restart: () => asked.push('restart'),
     fail: () => asked.push('fail'),
     close: () => asked.push('close'),
