@@ -10,7 +10,10 @@ import type { Style } from './style.ts';
 export function faultTable(proof: Proof, { paint, width }: Style, indent: string): string {
   const { faults, moreFaults, faultsTitle } = proof;
   if (faults.length === 0) return '';
-  const others = faultsTitle === undefined ? `, after ${moreFaults} earlier` : `, ${faults.length} of ${faults.length + moreFaults}`;
+  const others =
+    faultsTitle === undefined
+      ? `, after ${moreFaults} earlier`
+      : `, ${faults.length} of ${faults.length + moreFaults}`;
   const title = `${faultsTitle ?? 'faults meanwhile'} (s)${moreFaults === 0 ? '' : others}`;
   const rows = faults.map(({ kind, value, begin, end, files }) => {
     const time = `${seconds(begin)} - ${end === undefined ? 'the end' : seconds(end)}`;
