@@ -133,7 +133,17 @@ class Converter {
     all: readonly Pair<Node, Node | null>[],
   ): MapEntry[] {
     const name = isScalar(key) ? String(key.value) : '';
-    if (name !== '<<') return [[name, this.convert(value), this.placeOf(key, value)]];
+    if (name !== '<<') {
+      const place = this.placeOf(key, value);
+      const mayInherit = place.tag === '!reset' && !this.options.findings.isLegacy;
+      const inherited = mayInherit ? this.inheritedAs(name, all) : undefined;
+      if (inherited === undefined) return [[name, this.convert(value), place]];
+      this.options.findings.warn(
+        place,
+        `as in Docker Compose, !reset keeps the ${name} from <<; use !override`,
+      );
+      return [[name, inherited[1], { ...place, tag: '!override' }]];
+    }
     const own = new Set(all.map((pair) => (isScalar(pair.key) ? String(pair.key.value) : '')));
     const merged = this.convert(value);
     const bases = (Array.isArray(merged) ? merged : [merged]).filter((base) => isDataMap(base));
@@ -141,6 +151,14 @@ class Converter {
     return [...bases]
       .reverse()
       .flatMap((base) => entriesOf(base).filter(([inherited]) => !own.has(inherited)));
+  }
+
+  /** The entry with this name that the merge keys among `pairs` provide. */
+  private inheritedAs(name: string, pairs: readonly Pair<Node, Node | null>[]): MapEntry | undefined {
+    return pairs
+      .filter(({ key }) => isScalar(key) && key.value === '<<')
+      .flatMap((pair) => this.entries(pair, []))
+      .findLast(([inherited]) => inherited === name);
   }
 
   private scalar(node: Scalar): Data {
