@@ -1,5 +1,5 @@
 import type { NodeId } from '../src/core/faults/fault.ts';
-import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
+import { MILLISECOND, type Nanos, SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { BENIGN, wilder } from '../src/core/world/system-model.ts';
@@ -38,6 +38,9 @@ const parameters = {
   },
   files: { type: 'text', default: '', about: 'the data files to corrupt, as a glob or a part of their path' },
 } as const satisfies Parameters;
+
+/** An overlap makes an episode at most this much longer, so that it still ends within the quiet period of a swarm. */
+const MAX_OVERLAP: Nanos = SECOND;
 
 /**
  * Injects disk faults. Stable storage, on which the crash-recovery model rests, holds what was synced and nothing else. Power losses
@@ -114,22 +117,23 @@ function diskEpisodes(options: NemesisOptions, values: ParameterValues<typeof pa
       );
       const lasts = lasting(random, { duration, spread });
       const partner = partnerOf(trouble);
-      const first = partner === null ? lasts : Math.floor(lasts * (0.25 + harsh!.float() / 2));
-      yield { wait: first };
-      if (partner === null) yield* repair(trouble, hit);
-      else if (partner.type === 'power loss') {
-        // The power goes while the disk is slow, full or failing.
+      const together = () => Math.floor(Math.min(lasts, MAX_OVERLAP) * (0.25 + 0.75 * harsh!.float()));
+      if (partner?.type === 'power loss') {
+        // The power fails while the disk is slow, full or failing.
+        yield { wait: together() };
         const down = yield* harm(partner, hit, harsh!);
-        yield { wait: lasts - first };
+        yield { wait: lasts };
         yield* repair(trouble, hit);
         yield* repair(partner, down);
-      } else {
-        // The node recovers on a disk that is slow, full or failing.
-        for (const node of hit) for (const fault of partner.harm(node, strength(harsh!), harsh!)) yield fault;
-        yield* repair(trouble, hit);
-        yield { wait: lasts - first };
-        yield* repair(partner, hit);
+        return;
       }
+      yield { wait: lasts };
+      if (partner === null) return yield* repair(trouble, hit);
+      // The node recovers on a disk that is slow, full or failing.
+      for (const node of hit) for (const fault of partner.harm(node, strength(harsh!), harsh!)) yield fault;
+      yield* repair(trouble, hit);
+      yield { wait: together() };
+      yield* repair(partner, hit);
     },
   };
 }

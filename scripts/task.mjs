@@ -13,6 +13,7 @@ const TASKS = {
     shrink: ['dist/bench/shrink.js'],
     finding: ['dist/bench/finding/index.js'],
     'crash-points': ['dist/bench/disk/crash-points.js'],
+    disk: ['dist/bench/disk/model.js'],
     why: ['dist/bench/why/index.js'],
     programs: [...INTERNALS, '--expose-gc', 'dist/bench/programs.js'],
     virtual: [...INTERNALS, 'dist/bench/virtual.js'],

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { formatTime } from '../../checkers/history/describe.ts';
 import type { Grudge, Link, NodeId } from '../core/faults/fault.ts';
+import type { FileRanges } from '../core/faults/storage/disk-event.ts';
 import { withTimes } from '../core/faults/times.ts';
 import { cutTable } from './layout.ts';
 import type { Proof, ProofFault } from './proof.ts';
@@ -15,12 +16,20 @@ export function faultTable(proof: Proof, { paint, width }: Style, indent: string
       ? `, after ${moreFaults} earlier`
       : `, ${faults.length} of ${faults.length + moreFaults}`;
   const title = `${faultsTitle ?? 'faults meanwhile'} (s)${moreFaults === 0 ? '' : others}`;
-  const rows = faults.map(({ kind, value, begin, end, files }) => {
+  const rows = faults.map(({ kind, value, begin, end, damage }) => {
     const time = `${seconds(begin)} - ${end === undefined ? 'the end' : seconds(end)}`;
-    const damage = files === undefined ? '' : `; damaged ${files.map((file) => basename(file)).join(', ')}`;
-    return [time, kind, `${describeFault({ kind, value })}${damage}`] as const;
+    const damaged = damage === undefined ? '' : `; damaged ${damage.map(describeDamage).join(', ')}`;
+    return [time, kind, `${describeFault({ kind, value })}${damaged}`] as const;
   });
   return `${indent}${paint.dim(title)}\n${cutTable(rows, width, indent)}`;
+}
+
+/** A file with the first of its byte ranges; the history has more. */
+function describeDamage({ file, ranges }: FileRanges): string {
+  const shown = ranges.slice(0, 2).map(([from, to]) => (to - from === 1 ? from : `${from}-${to - 1}`));
+  return ranges.length === 0
+    ? basename(file)
+    : `${basename(file)} (bytes ${shown.join(', ')}${ranges.length > 2 ? ', …' : ''})`;
 }
 
 /** A fault in a few words. */

@@ -3,6 +3,7 @@ import { isUntimed } from '../../checkers/history/describe.ts';
 import type { FaultSpan } from '../../checkers/history/fault-spans.ts';
 import type { History } from '../../histories/history.ts';
 import { type Key, NEMESIS } from '../../histories/op.ts';
+import type { FileRanges } from '../core/faults/storage/disk-event.ts';
 import type { Nanos } from '../core/world/nanos.ts';
 import { type ProofRow, rowAround } from './proof-row.ts';
 import { relevantFaults } from './relevant-faults.ts';
@@ -14,8 +15,8 @@ export interface ProofFault {
   readonly begin: Nanos;
   /** Absent when it was never repaired. */
   readonly end: Nanos | undefined;
-  /** The files in which it destroyed data. */
-  readonly files?: readonly string[] | undefined;
+  /** The files and bytes that it lost or damaged. */
+  readonly damage?: readonly FileRanges[] | undefined;
 }
 
 /** The operations that prove an anomaly, and the world in which they took place. Plain data. */
@@ -51,17 +52,26 @@ export function proofOf(anomaly: Anomaly, history: History, spans: readonly Faul
 
 function proofFault({ kind, from, begin, end }: FaultSpan, history: History): ProofFault {
   const outcome = history.pair[from]! < 0 ? null : history.value(history.pair[from]!);
-  const { lost } = (outcome ?? {}) as { readonly lost?: readonly { readonly file?: unknown }[] };
-  const files = Array.isArray(lost)
-    ? lost.map((one) => one?.file).filter((file) => typeof file === 'string')
-    : [];
+  const damage = damageIn(outcome);
   return {
     kind,
     value: history.value(from),
     begin,
     end: Number.isFinite(end) ? end : undefined,
-    ...(files.length > 0 && { files: [...new Set(files)] }),
+    ...(damage.length > 0 && { damage }),
   };
+}
+
+/** The files and bytes that the outcome of a fault names. Histories of other tools may have anything there. */
+function damageIn(outcome: unknown): FileRanges[] {
+  if (Array.isArray(outcome)) return outcome.flatMap(damageIn);
+  const { lost, file, ranges } = (outcome ?? {}) as Readonly<Record<string, unknown>>;
+  if (Array.isArray(lost)) return damageIn(lost);
+  const isRange = (range: unknown) =>
+    Array.isArray(range) && range.length === 2 && range.every(Number.isFinite);
+  return typeof file === 'string'
+    ? [{ file, ranges: Array.isArray(ranges) ? ranges.filter(isRange) : [] }]
+    : [];
 }
 
 /** The clients' operations that prove an anomaly, in the order in which they began. */

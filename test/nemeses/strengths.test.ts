@@ -141,7 +141,41 @@ test('a torn write is a power loss that tears, a lost one never does', () => {
       ),
     );
   expect(fates('torn-write')).toEqual(new Set(['torn']));
-  expect(fates('lose-unsynced')).toEqual(new Set(['lost', 'prefix']));
+  expect(fates('lose-unsynced')).toEqual(new Set(['lost', 'prefix', 'subset']));
+});
+
+test('disk faults overlap unless overlap is 0', () => {
+  const overlaps = (given: Record<string, unknown>) => {
+    const seen = new Set<string>();
+    for (const seed of SEEDS) {
+      let condition: string | null = null;
+      for (const { fault } of schedule('disk', { seed, nodes: 1, given })) {
+        if (fault.kind === 'disk/heal') condition = null;
+        else if (['disk/slow', 'disk/enospc', 'disk/eio'].includes(fault.kind)) condition = fault.kind;
+        else if (condition !== null) seen.add(`${fault.kind} during ${condition}`);
+      }
+    }
+    return [...seen];
+  };
+  const expected = ['disk/lose-unsynced during disk/slow', 'process/start during disk/enospc'];
+  expect(overlaps({})).toEqual(expect.arrayContaining(expected));
+  expect(overlaps({ overlap: 0 })).toEqual([]);
+});
+
+test('corruption stays within one minority unless targets are named', () => {
+  const victims = (seed: number, given: Record<string, unknown>) => {
+    const faults = schedule('disk', {
+      seed,
+      given: { kinds: 'truncate+read-error', files: '*.wal', ...given },
+    });
+    return new Set(
+      faults.flatMap(({ fault }) =>
+        fault.kind === 'disk/corrupt' && fault.file === '*.wal' ? fault.node : [],
+      ),
+    );
+  };
+  expect(Math.max(...SEEDS.map((seed) => victims(seed, {}).size))).toBe(2);
+  expect(victims(1, { targets: 'all' }).size).toBe(5);
 });
 
 test('processes that may have died of their disk are started once it is well', () => {

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { TROUBLES } from '../../nemeses/disk-troubles.ts';
 import { nemeses } from '../../nemeses/registry.ts';
 import { minority } from '../../nemeses/shared/targets.ts';
 import { drawSwarm, SWARM_NEMESES } from '../../nemeses/swarm-draw.ts';
@@ -89,6 +90,8 @@ test('over 200 seeds each kind of fault is drawn, weak and strong', () => {
   }
   // The system says how many lie.
   strengths.delete('byzantine liars');
+  // Each episode draws whether its faults overlap.
+  strengths.delete('disk overlap');
   // Storms and lulls rest on durations that are near what was drawn for them.
   for (const name of NAMES) strengths.delete(`${name} spread`);
   for (const [name, values] of strengths)
@@ -96,7 +99,9 @@ test('over 200 seeds each kind of fault is drawn, weak and strong', () => {
   for (const { name, parameters } of SWARM_NEMESES) {
     for (const [key, parameter] of Object.entries(parameters)) {
       if (parameter.type !== 'choices') continue;
-      const all = parameter.of.filter((choice) => choice !== 'bit-flip' && choice !== 'hours');
+      const all = parameter.of.filter(
+        (choice) => TROUBLES[choice]?.type !== 'corruption' && choice !== 'hours',
+      );
       expect(
         all.filter((choice) => !kinds.has(`${name} ${key} ${choice}`)),
         `${name} ${key}`,

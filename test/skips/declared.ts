@@ -116,6 +116,7 @@ export const DECLARED: readonly Declaration[] = [
   },
   { path: 'test/core/verdicts/', needs: [TRACING, PYTHON, GCC] },
   { path: 'test/worlds/traced/', needs: [TRACING, GCC] },
+  { path: 'test/worlds/traced/disk-model.test.ts', needs: [program('/usr/bin/python3', 'python3')] },
   { path: 'test/worlds/traced/code/atomics.test.ts', needs: [ARM64] },
   { path: 'test/worlds/traced/copies.test.ts', name: /may not be read/, needs: [NOT_ROOT] },
   { path: 'test/worlds/traced/users/users.test.ts', needs: [SUPERUSER] },

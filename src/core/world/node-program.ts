@@ -112,7 +112,7 @@ export interface Disk {
   list(): string[];
   /**
    * Starts making all writes, renames and removals so far durable, then calls the actor's `onSynced(tag)`.
-   * Syncs complete in the order in which they started.
+   * Syncs complete in the order in which they started. A failed sync discards all unsynced changes.
    */
   sync(tag: string): void;
 }

@@ -343,6 +343,20 @@ const DISKS: readonly Case[] = [
       expect([...got].filter((character, i) => character !== text[i])).toHaveLength(1);
     },
   },
+  {
+    name: 'a truncated file has only a prefix of what was synced',
+    local: true,
+    async play(laboratory) {
+      const file = laboratory.name();
+      const text = 'abcdefghij'.repeat(50);
+      await laboratory.ask('n1', { do: 'append', file, text });
+      await laboratory.ask('n1', { do: 'sync' });
+      const damage = await laboratory.inject({ kind: 'disk/corrupt', node: 'n1', how: 'truncate', file });
+      const got = await laboratory.ask<string>('n1', { do: 'read', file });
+      expect(got).toBe(text.slice(0, got.length));
+      expect(damage).toMatchObject({ ranges: [[got.length, text.length]] });
+    },
+  },
 ];
 
 const PROCESSES: readonly Case[] = [

@@ -147,7 +147,7 @@ export class VolatileDisk {
 
   /** A sync of a file or directory that began at `upTo` is over. */
   sync(inode: Inode, upTo: number, dataOnly: boolean): void {
-    this.unsynced.sync(inode, { upTo, dataOnly });
+    this.unsynced.sync(inode, { upTo, dataOnly: dataOnly && !isDirectory(inode) });
   }
 
   /** Such a sync has failed, and drops the data. */

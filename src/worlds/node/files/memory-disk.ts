@@ -95,7 +95,9 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     else {
       if (!isForgiving) this.unsynced.writeBack(now());
       if (fails) this.unsynced.failSync(inode, sync, random);
-      else this.unsynced.sync(inode, sync);
+      // On a directory, fdatasync does the same as fsync.
+      else
+        this.unsynced.sync(inode, isDirectory(inode) && !isForgiving ? { ...sync, dataOnly: false } : sync);
       notify(this.observers, () => ({ call: 'synced', file: this.nameOf(inode), failed: fails }));
     }
     onEvent?.({ what: 'synced', tag: this.nameOf(inode), ...(fails ? { error: 'EIO' } : {}) });

@@ -217,7 +217,11 @@ export class VolatileFiles implements MachineDisk {
       const hasOwnEntries = about.isDirectory() && this.unsynced.rules.syncedNames !== 'journal';
       const entries = hasOwnEntries ? this.names.keyOf(realpathSync.native(path)) : undefined;
       if (entries !== undefined) this.unsynced.sync(entries, scope);
-      this.unsynced.sync(id, scope);
+      // On a directory, fdatasync does the same as fsync.
+      this.unsynced.sync(
+        id,
+        about.isDirectory() && !this.isForgiving ? { ...scope, dataOnly: false } : scope,
+      );
     }
     this.closeClean();
     notify(this.observers, () => ({ call: 'synced', file: this.shown(path), failed }));

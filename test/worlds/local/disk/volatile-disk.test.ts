@@ -155,7 +155,7 @@ function disturb(disk: VolatileDisk, steps: Step[], random: RandomStream): boole
     case 4: {
       const dataOnly = random.chance(0.5);
       disk.sync(inode, disk.now, dataOnly);
-      let commits = !dataOnly;
+      let commits = !dataOnly || isDirectory(inode);
       for (const done of steps.filter(({ safe }) => !safe)) {
         if (done.of === 'data' && done.to === id) {
           commits ||= done.resizes();

@@ -150,7 +150,7 @@ test.each(['ext4', 'xfs'] as const)(
           expect(texts()).toEqual(shown(model.seen));
           const unsynced = model.changes().length;
           const { kept, ...loss } = files.losePower(fate);
-          expect(loss).toEqual({ fileSystem: kind, unsynced, torn: false });
+          expect(loss).toMatchObject({ fileSystem: kind, unsynced, torn: false });
           if (fate === 'lost') expect(kept).toBe(0);
           expect(texts()).toEqual(model.after(kept));
         },

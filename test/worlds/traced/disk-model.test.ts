@@ -1,0 +1,126 @@
+import { existsSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { FILE_SYSTEMS, type FileSystemKind } from '../../../src/core/faults/durability.ts';
+import type { VirtualKernel } from '../../../src/worlds/traced/kernel/machine.ts';
+import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { withMachine } from './run-program.ts';
+
+const PYTHON = '/usr/bin/python3';
+const can = (await virtualSupport()) === true && existsSync(PYTHON);
+
+interface Tools {
+  readonly disk: VirtualKernel['disk'];
+  shell(script: string): string;
+  python(code: string): string;
+  reboot(state?: number): unknown;
+}
+
+function on<T>(kind: FileSystemKind, act: (tools: Tools) => T): T {
+  const host = { kind, observers: new Set<never>(), shown: (path: string) => path };
+  return withMachine(
+    1,
+    (machine, run) =>
+      act({
+        disk: machine.disk,
+        shell: (script) => run('/bin/sh', '-c', script).output.trim(),
+        python: (code) => run(PYTHON, '-S', '-c', `import mmap, os\n${code}`).output.trim(),
+        reboot(state) {
+          machine.kill(false);
+          return machine.disk.losePower('lost', state);
+        },
+      }),
+    { host },
+  );
+}
+
+/** What `look` prints in each state that a power loss may leave after `script`. */
+function statesAfter(kind: FileSystemKind, script: string, look: string): string[] {
+  return on(kind, ({ disk, shell, reboot }) => {
+    const seen = new Set<string>();
+    for (let state = 0, count = 1; state < count; state++) {
+      shell(`mkdir ${state}; cd ${state}; printf old > old; sync; ${script}`);
+      count = disk.crashStates().digests.length;
+      reboot(state);
+      seen.add(shell(`cd ${state}; ${look}`).replaceAll('\n', ' '));
+    }
+    return [...seen].sort();
+  });
+}
+
+describe.runIf(can)('the disk of traced programs', () => {
+  test('keeps a write through a mapping only after msync, fsync or sync, and through a kill', () => {
+    on('ext4', ({ shell, python, reboot }) => {
+      shell('for f in a b c d; do yes . | head -c 8192 > $f; done; sync');
+      python(`
+def mapped(name):
+    fd = os.open(name, os.O_RDWR); pages = mmap.mmap(fd, 8192); pages[0] = pages[4096] = 120
+    return fd, pages
+mapped('d'); os.sync()
+mapped('a')
+mapped('b')[1].flush(4096, 4096)
+os.fsync(mapped('c')[0])`);
+      const marks = () =>
+        shell('for f in a b c d; do head -c 1 $f; tail -c 4096 $f | head -c 1; echo; done').split('\n');
+      expect(marks()).toEqual(['xx', 'xx', 'xx', 'xx']);
+      expect(reboot()).toMatchObject({ lost: [{ file: '/node/a' }, { file: '/node/b', ranges: [[0, 1]] }] });
+      expect(marks()).toEqual(['..', '.x', 'xx', 'xx']);
+    });
+  });
+
+  test('reports a failed fsync once to each descriptor, and loses the data at the reboot', () => {
+    on('ext4', ({ disk, shell, python, reboot }) => {
+      shell('printf old > f; sync');
+      disk.observers.add(({ call }) => {
+        if (call === 'write' || call === 'synced')
+          disk.policy = { ...disk.policy, eio: call === 'write' ? 1 : 0 };
+      });
+      const results = python(`
+one, other = os.open('f', os.O_RDWR), os.open('f', os.O_RDWR)
+os.write(one, b'new')
+def sync(fd):
+    try: os.fsync(fd); return 'ok'
+    except OSError: return 'EIO'
+print(sync(one), sync(one), sync(os.open('f', os.O_RDWR)), sync(other), sync(other))`);
+      expect(results).toBe('EIO ok ok EIO ok');
+      expect(shell('cat f')).toBe('new');
+      reboot();
+      expect(shell('cat f')).toBe('old');
+    });
+  });
+
+  test('fails read and pread at a bad block until the file is rewritten', () => {
+    on('ext4', ({ disk, shell, python }) => {
+      shell('printf data > f.db; printf other > g');
+      expect(disk.corrupt('unreadable', '*.db')).toEqual({ file: '/node/f.db', at: 0, ranges: [[0, 4]] });
+      expect(shell('head -c 4 f.db')).toMatch(/Input\/output error/);
+      expect(python(`os.pread(os.open('f.db', 0), 2, 1)`)).toMatch(/Input\/output error/);
+      expect(shell('printf again > f.db; cat f.db g')).toBe('againother');
+    });
+  });
+
+  test.each([
+    ['ext4', ['[new]', '[old]']],
+    ['xfs', ['[]', '[new]', '[old]']],
+    ['btrfs', ['[]', '[new]', '[old]']],
+  ] as const)('on %s leaves a file that was replaced without an fsync as %j', (kind, states) => {
+    expect(statesAfter(kind, 'printf new > new; mv new old', 'echo "[$(cat old)]"')).toEqual(states);
+  });
+
+  test.each([
+    ['ext4', ['a b old']],
+    ['xfs', ['a b old']],
+    ['btrfs', ['a b old', 'b old']],
+    ['posix', ['a b old', 'a old', 'b old', 'old']],
+  ] as const)('on %s an fsync of one of two new files leaves %j', (kind, states) => {
+    expect(statesAfter(kind, ': > a; : > b; sync b', 'ls')).toEqual(states);
+  });
+
+  test.each(FILE_SYSTEMS)('on %s keeps what fdatasync of the file and its directories covered', (kind) => {
+    const script = 'mkdir d; printf new > d/t; sync -d d/t; mv d/t d/f; mv d e; rm old; sync -d e .';
+    expect(statesAfter(kind, script, 'ls . e; cat e/f')).toEqual(['.: e  e: f new']);
+  });
+
+  test('on posix loses a directory whose own name was not synced, with its synced files', () => {
+    expect(statesAfter('posix', 'mkdir d; printf new > d/f; sync d/f d', 'ls')).toEqual(['d old', 'old']);
+  });
+});
