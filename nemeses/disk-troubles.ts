@@ -19,7 +19,7 @@ export interface Strength {
   readonly slow: Nanos;
   /** The pattern for the files to corrupt. */
   readonly files: string;
-  /** What a power loss leaves when it does not lose everything. */
+  /** Draws the fate for a power loss that does not lose everything. */
   partial(): 'prefix' | 'subset';
 }
 

@@ -28,13 +28,14 @@ for (const retry of ['on', 'off'])
     check,
   }) => {
     await host('db').start('postgres', '-c', `data_sync_retry=${retry}`);
-    await sql('CREATE TABLE t (n int, padding text)');
+    // One row per page, so that no later insert rewrites a page that the disk dropped.
+    await sql('CREATE TABLE t (n int, padding text) WITH (fillfactor = 10)');
     let last = 0;
     const insert = async (n) => void (await sql(`INSERT INTO t VALUES (${n}, repeat('x', 1500))`));
     await Promise.all([
-      faults({ for: '4 s', 'disk:kinds=eio+lose-unsynced,eio=0.1,interval=500ms,duration=1s': ['db'] }),
+      faults({ for: '4 s', 'disk:kinds=eio+lose-unsynced,eio=0.05,interval=300ms,duration=2s': ['db'] }),
       clients(2, { rate: 8, for: '4 s' }, ({ record, random }) =>
-        random(3) === 0 ? sql('CHECKPOINT').catch(() => {}) : record('add', ++last, insert),
+        random(2) === 0 ? sql('CHECKPOINT').catch(() => {}) : record('add', ++last, insert),
       ),
     ]);
     await host('db').losePower();

@@ -1,7 +1,7 @@
 const SECOND = 1e9;
 
 /**
- * What a file system guarantees about unsynced changes in a power loss, and what it does after a failed fsync. Times are in ns.
+ * The guarantees of a file system for unsynced changes in a power loss, and its behaviour after a failed fsync. Times are in ns.
  *
  * Sources:
  * - Pillai et al., All File Systems Are Not Created Equal, OSDI 2014, table 1: atomicity and ordering.
@@ -88,3 +88,9 @@ export const FILE_SYSTEMS = Object.keys(DURABILITY) as [FileSystemKind, ...FileS
 
 /** How often the kernel looks for old dirty data. */
 export const FLUSHER_EVERY: number = 5 * SECOND;
+
+/** The last time at which a periodic timer fired; -Infinity for a timer that never fires. */
+export function lastTick(period: number, phase: number, now: number): number {
+  if (!Number.isFinite(period)) return -Infinity;
+  return Math.floor(now / period - phase) * period + Math.floor(phase * period);
+}

@@ -1,5 +1,5 @@
 import { survivors, tornBytes } from './disk.ts';
-import { type Durability, FLUSHER_EVERY } from './durability.ts';
+import { type Durability, FLUSHER_EVERY, lastTick } from './durability.ts';
 import type { Corruption, UnsyncedFate } from './fault.ts';
 import type { DataChange, FileBytes } from './file-bytes.ts';
 import type { Dice } from './random.ts';
@@ -61,9 +61,6 @@ const MAX_UNSYNCED = 512 * 2 ** 20;
 /** The number and the maximum length of the durable writes that are remembered for stale blocks. */
 const RECENT_WRITES = 64;
 const MAX_RECENT_LENGTH = 2 ** 20;
-
-/** Random positions tried by `drawSafeBit`. */
-const FLIP_TRIES = 1000;
 
 /**
  * The disk model, which all worlds share. Programs see each change at once; this class keeps the means to undo it until it is durable
@@ -281,22 +278,6 @@ export class UnsyncedChanges<File> {
     };
   }
 
-  /** Draws a bit of a durable byte in one of these files, for `Semantics.forgivingDisk`. Returns null if it finds none. */
-  drawSafeBit<F extends { readonly id: File; readonly size: number }>(
-    files: readonly F[],
-    dice: Dice,
-  ): { readonly in: F; readonly at: number; readonly bit: number } | null {
-    for (let tries = files.length === 0 ? 0 : FLIP_TRIES; tries > 0; tries--) {
-      const file = files[dice.int(files.length)]!;
-      const at = dice.int(file.size);
-      const spares = ({ change }: DataEntry) =>
-        at < Math.min(change.sizeBefore, change.sizeAfter) &&
-        (at < change.at || at >= change.at + change.length);
-      if ((this.files.get(file.id)?.changes ?? []).every(spares)) return { in: file, at, bit: dice.int(8) };
-    }
-    return null;
-  }
-
   /** Makes durable what the kernel's timers have written by now. */
   writeBack(now: number): void {
     if (rollsBack(this.sabotage())) return;
@@ -355,7 +336,7 @@ export class UnsyncedChanges<File> {
     return [...names, ...data];
   }
 
-  /** Tells the observers which of these files lost bytes, and returns those files. */
+  /** Reports the files that lost bytes to the observers, and returns them. */
   private report(files: readonly FileRanges[]): FileRanges[] {
     const lost = mergeFiles(files.filter(({ ranges }) => ranges.length > 0));
     for (const one of lost) this.emit(one);
@@ -395,10 +376,4 @@ export class UnsyncedChanges<File> {
         this.recent.shift();
     return done;
   }
-}
-
-/** The last time at which a periodic timer fired; -Infinity for a timer that never fires. */
-function lastTick(period: number, phase: number, now: number): number {
-  if (!Number.isFinite(period)) return -Infinity;
-  return Math.floor(now / period - phase) * period + Math.floor(phase * period);
 }

@@ -117,7 +117,7 @@ export class SimDisk implements MachineDisk {
   }
 
   /**
-   * Makes the changes that a sync covers durable. Returns false if the power went before. If the sync fails and the actor is told at
+   * Makes the changes that a sync covers durable. Returns false if the power went before. If the sync fails and the actor gets the error at
    * once (`isReported`), all unsynced changes are discarded, as on Btrfs: another sync does not bring them back.
    */
   finishSync(sync: Sync, isReported = true): boolean {

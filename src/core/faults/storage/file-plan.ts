@@ -107,7 +107,7 @@ function sectorsOf(block: number, { change }: DataEntry, size: number): number {
   return end <= first ? 0 : (1 << end) - (1 << first);
 }
 
-/** What a plan takes from one change. */
+/** The part of one change that a plan loses. */
 export interface ChangeLoss {
   readonly entry: DataEntry;
   readonly ranges: readonly ByteRange[];

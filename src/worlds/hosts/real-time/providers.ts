@@ -6,10 +6,12 @@ import type { OpenProvider } from './host-provider.ts';
 
 /** Providers of hosts by the worlds in real time, as a test that names such a world gets them. */
 const PROVIDERS = {
-  linux: ({ fileSystem }, started) => async (listener, random) => {
-    const { openLinuxProvider } = await import('./linux/provider.ts');
-    return openLinuxProvider(listener, random, started, fileSystem);
-  },
+  linux:
+    ({ fileSystem }, started) =>
+    async (listener, random) => {
+      const { openLinuxProvider } = await import('./linux/provider.ts');
+      return openLinuxProvider(listener, random, started, fileSystem);
+    },
   running:
     ({ running = {} }) =>
     async (listener) => {

@@ -37,7 +37,7 @@ interface SlowSync extends SyncRequest {
 
 const slowSyncs = new Map<number, SlowSync>();
 /** The latest failed sync of each file. Linux reports it once to every handle that was open then. */
-const syncErrors = new WeakMap<Inode, { readonly openedBefore: number; readonly told: Set<number> }>();
+const syncErrors = new WeakMap<Inode, { readonly openedBefore: number; readonly reported: Set<number> }>();
 let slow = 0;
 let syncs = 0;
 let fd = -1;
@@ -137,11 +137,11 @@ function beginSync(unique: bigint, request: SyncRequest): void {
 function finishSync({ unique, inode, handle, dataOnly, began }: SlowSync): void {
   if (disk.fails()) {
     disk.failSync(inode, began);
-    syncErrors.set(inode, { openedBefore: service.nextHandle, told: new Set() });
+    syncErrors.set(inode, { openedBefore: service.nextHandle, reported: new Set() });
   } else disk.sync(inode, began, dataOnly);
   const error = syncErrors.get(inode);
-  const isNew = error !== undefined && handle < error.openedBefore && !error.told.has(handle);
-  if (isNew) error.told.add(handle);
+  const isNew = error !== undefined && handle < error.openedBefore && !error.reported.has(handle);
+  if (isNew) error.reported.add(handle);
   send(isNew ? encodeError(unique, 'EIO') : encodeHeader(out, unique, 0));
 }
 

@@ -5,6 +5,7 @@ import { flipBitOf } from '../../../core/faults/file-bytes.ts';
 import { type Damage, matchesFile } from '../../../core/faults/storage/corruption.ts';
 import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
 import { type DiskObservers, type FileRanges, notify } from '../../../core/faults/storage/disk-event.ts';
+import { drawDurableBit } from '../../../core/faults/storage/forgiving-flip.ts';
 import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
@@ -153,7 +154,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     const files = this.files()
       .map(({ file, inode }) => ({ file, id: inode, size: inode.data!.size }))
       .filter(({ file, size }) => file.includes(pattern) && size > 0);
-    const drawn = this.unsynced.drawSafeBit(files, this.options.random);
+    const drawn = drawDurableBit(this.unsynced.files, files, this.options.random);
     if (drawn === null) return null;
     flipBitOf(drawn.in.id.data!, drawn.at, drawn.bit);
     return { file: drawn.in.file, at: drawn.at };

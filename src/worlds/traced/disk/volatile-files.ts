@@ -14,6 +14,7 @@ import {
   type FileRanges,
   notify,
 } from '../../../core/faults/storage/disk-event.ts';
+import { drawDurableBit } from '../../../core/faults/storage/forgiving-flip.ts';
 import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import { removeTree } from '../../../core/runtime/remove.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
@@ -287,7 +288,7 @@ export class VolatileFiles implements MachineDisk {
     const { folder, random } = this.options;
     return outside(() => {
       const files = filesIn(folder).filter(({ name }) => name.includes(pattern));
-      const drawn = this.unsynced.drawSafeBit(files, random);
+      const drawn = drawDurableBit(this.unsynced.files, files, random);
       if (drawn === null) return null;
       const { name, id, path, size } = drawn.in;
       flipBitOf(this.track(id, path, size), drawn.at, drawn.bit);

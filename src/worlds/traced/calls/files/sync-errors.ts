@@ -6,7 +6,7 @@ import type { Thread } from '../../kernel/kernel.ts';
 /**
  * Linux reports a failed write-back once to every descriptor that had the file open (`errseq_t`, since 4.13). Without that, a second
  * process would see its fsync succeed for data that the first one's fsync dropped. For each process: the descriptors that have yet to
- * be told, each with its file.
+ * report it, each with its file.
  */
 const unreported = new WeakMap<Thread['process'], Map<number, string>>();
 

@@ -1,0 +1,22 @@
+import type { Dice } from '../random.ts';
+import type { DataEntry, DirtyFile } from './dirty-file.ts';
+
+/** Random positions that are tried. */
+const TRIES = 1000;
+
+/** Draws the bit to flip under `Semantics.forgivingDisk`: any bit of a durable byte in one of these files. Returns null if it finds none. */
+export function drawDurableBit<File, Candidate extends { readonly id: File; readonly size: number }>(
+  dirty: ReadonlyMap<File, DirtyFile>,
+  files: readonly Candidate[],
+  dice: Dice,
+): { readonly in: Candidate; readonly at: number; readonly bit: number } | null {
+  for (let tries = files.length === 0 ? 0 : TRIES; tries > 0; tries--) {
+    const file = files[dice.int(files.length)]!;
+    const at = dice.int(file.size);
+    const spares = ({ change }: DataEntry) =>
+      at < Math.min(change.sizeBefore, change.sizeAfter) &&
+      (at < change.at || at >= change.at + change.length);
+    if ((dirty.get(file.id)?.changes ?? []).every(spares)) return { in: file, at, bit: dice.int(8) };
+  }
+  return null;
+}
