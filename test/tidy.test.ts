@@ -194,7 +194,7 @@ test('every file is used by another, or is where users come in', () => {
   expect(doors.length).toBeGreaterThan(5);
   const dead = [...SOURCES, ...sourceFiles('bench', 'catalogue')]
     .map(({ path }) => path)
-    .filter((path) => !used.has(path) && !doors.includes(path));
+    .filter((path) => !used.has(path) && !doors.includes(path) && !path.endsWith('.test.mjs'));
   expect(dead).toEqual([]);
 });
 

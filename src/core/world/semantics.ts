@@ -17,7 +17,10 @@ export interface Semantics {
   readonly separateKernels: boolean;
   /** The traced nodes of a spec test lack the environment variables that name the file for assertions (`LINE_VARIABLES`). */
   readonly omitsLineVariables: boolean;
-  /** A power loss keeps a prefix of the unsynced writes, writes through mmap are durable at once, and a failed fsync loses nothing. */
+  /**
+   * A power loss keeps a prefix of the unsynced writes, writes through mmap are durable at once, a failed fsync loses nothing,
+   * disk faults do not overlap, and in a function test a program that exits after a disk fault stays down.
+   */
   readonly forgivingDisk: boolean;
   /** The event for a program's exit quotes the last error in its log, and does not look for a stack trace. */
   readonly ignoresStackTraces: boolean;

@@ -237,6 +237,7 @@ export class TracedHost implements Machine {
           const isLeft = code === 128 + SIGKILL && machine.outerId !== INIT && !machine.processes.has(INIT);
           const why = isLeft && !isFirst ? { expected: CONTAINER_ENDED } : {};
           listener.onEnd(host, running, { code, printed: { error: why.expected ?? error, log }, ...why });
+          if (running.isInterrupted) this.interrupted.push(program);
           return;
         }
         this.watches.get(running)?.end({ code, error, log });
@@ -274,7 +275,10 @@ export class TracedHost implements Machine {
     this.awaited?.();
     const hadSimulated = this.host.start();
     const hadTraced = this.interrupted.length > 0 && this.linux.start();
-    return hadSimulated || hadTraced;
+    // A program that exited after a disk fault is restarted while the others still run.
+    const exited = this.gone || this.sim.semantics.forgivingDisk ? [] : this.interrupted.splice(0);
+    for (const program of exited) this.run(program);
+    return hadSimulated || hadTraced || exited.length > 0;
   }
 
   /** The signal comes a moment later: a process may send it in the midst of a call. */

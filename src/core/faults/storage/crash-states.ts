@@ -35,13 +35,23 @@ export function listCrashStates<File>(
     }
     return true;
   };
-  const all = take(combinations(disk), 4 * MAX_CRASH_STATES + 1);
-  if (all.length <= 4 * MAX_CRASH_STATES && collect(all) && collect(tears(disk)))
+  if (!hasTooMany(disk) && collect(combinations(disk)) && collect(tears(disk)))
     return { plans, isComplete: true };
   plans.clear();
   const prefixes = spread(numbers).map((number) => planPrefix(disk, number));
   collect(interleave([deviations(disk, false), deviations(disk, true), prefixes.values(), tears(disk)]));
   return { plans, isComplete: false };
+}
+
+/** Whether the choices on the way to the newest state already make more combinations than there is room for. */
+function hasTooMany<File>(disk: Unsynced<File>): boolean {
+  let product = 1;
+  const pick = ({ length }: readonly number[]): number => {
+    product *= length;
+    return length - 1;
+  };
+  planCrash(disk, { pick, tear: () => 0 });
+  return product > 4 * MAX_CRASH_STATES;
 }
 
 /** Every sequence of choices, counted like an odometer. */
@@ -111,12 +121,6 @@ function digestOf<File>({ files }: Unsynced<File>, plan: CrashPlan<File>, latest
 function spread<T>(items: readonly T[]): T[] {
   const count = Math.min(items.length, MAX_CRASH_STATES / 4);
   return Array.from({ length: count }, (_, i) => items[Math.floor(((i + 1) * items.length) / count) - 1]!);
-}
-
-function take<T>(items: Iterable<T>, count: number): T[] {
-  const taken: T[] = [];
-  for (const item of items) if (taken.push(item) === count) break;
-  return taken;
 }
 
 function* interleave<T>(sources: readonly Iterator<T>[]): Generator<T> {

@@ -34,8 +34,13 @@ export function recordPrograms(run: TestRun, { sim, states, hints, tester }: Rec
       const { process, program } = running;
       recording.lose(process ?? running, name, 'its program has ended');
       if (process === tester.process) tester.onEnd(end);
-      else if (end.code !== 0)
-        recording.observe(crashOf({ node: name, file: program.file, end, isAwaited }, run, hints));
+      else if (end.code !== 0) {
+        const failed = { node: name, file: program.file, end, isAwaited };
+        recording.observe(crashOf(failed, run, hints));
+        const isServer = !program.isCommand && !isAwaited;
+        running.isInterrupted =
+          isServer && !sim.semantics.forgivingDisk && diskFaultOf(failed, run) !== undefined;
+      }
     },
     onKilled: (host, running) => {
       recording.lose(running.process ?? running, host.name, 'killed');
@@ -52,6 +57,14 @@ interface FailedProgram {
   readonly isAwaited: boolean;
 }
 
+/** The disk fault that excuses an exit. Stopping is a legitimate reaction to a failing disk, unlike an unrelated exception. */
+function diskFaultOf(
+  { node, end: { error } }: Pick<FailedProgram, 'node' | 'end'>,
+  run: TestRun,
+): string | undefined {
+  return error === undefined || isDiskError(error) ? run.ledger.diskFaults.of(node) : undefined;
+}
+
 /** The history event for a program that exited with an error. */
 function crashOf(
   { node, file, end, isAwaited }: FailedProgram,
@@ -59,8 +72,7 @@ function crashOf(
   hints: NetworkExplanations,
 ): Observation {
   const { code, error, how, printed } = end;
-  // Stopping is a legitimate reaction to a failing disk, unlike an unrelated exception.
-  const diskFault = error === undefined || isDiskError(error) ? run.ledger.diskFaults.of(node) : undefined;
+  const diskFault = diskFaultOf({ node, end }, run);
   if (diskFault !== undefined && !isAwaited)
     run.ledger.addNote(`${basename(file)} on ${node} stopped, which is legitimate: ${diskFault}`);
   const reason = end.expected ?? (isAwaited ? 'its start was awaited' : diskFault);

@@ -91,6 +91,8 @@ export interface HostListener {
 
 /** One run of a program on a machine, from its start to its end. */
 export interface Running {
+  /** Set by the listener when a fault made it exit. It is then restarted like a program that was killed. */
+  isInterrupted?: boolean;
   readonly program: ProgramToRun;
   readonly pid: number;
   /** Null until it has begun, and once it has ended. */
@@ -284,6 +286,7 @@ export class Host implements Machine, Kernel {
         onExit: (end) => {
           this.running.delete(running);
           listener.onEnd(this, running, end);
+          if (running.isInterrupted) this.interrupted.push(running.program);
           running.process = null;
         },
       },
