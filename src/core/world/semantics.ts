@@ -32,6 +32,8 @@ export interface Semantics {
   readonly legacyCompose: boolean;
   /** The `kill` and `disk` nemeses aim no faults at events unless the test asks for it. */
   readonly timedFaults: boolean;
+  /** Go servers in spec tests run one goroutine at a time, since they see one core. */
+  readonly serialGo: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -56,6 +58,7 @@ export const NEWEST: Semantics = {
   ignoresStackTraces: false,
   legacyCompose: false,
   timedFaults: false,
+  serialGo: false,
   wording: [],
 };
 
@@ -94,6 +97,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   () => ({
     forgivingDisk: true,
     timedFaults: true,
+    serialGo: true,
     ignoresStackTraces: true,
     legacyCompose: true,
   }),

@@ -8,3 +8,11 @@ export const ENVIRONMENT = { LANG: 'C.UTF-8', TZ: 'UTC', PYTHONDONTWRITEBYTECODE
 export function environmentOf({ omitsLineVariables }: Semantics): Readonly<Record<string, string>> {
   return omitsLineVariables ? ENVIRONMENT : { ...ENVIRONMENT, ...LINE_VARIABLES };
 }
+
+/**
+ * The variables of a traced server. On one core, Go runs no other goroutine for a while after one enters fsync, which hides every bug
+ * where a response overtakes its sync.
+ */
+export function serverEnvironmentOf(semantics: Semantics): Readonly<Record<string, string>> {
+  return semantics.serialGo ? environmentOf(semantics) : { ...environmentOf(semantics), GOMAXPROCS: '2' };
+}

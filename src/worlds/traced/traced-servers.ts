@@ -10,7 +10,7 @@ import type { NodeServers, NodeServersOptions } from '../node/servers/node-serve
 import { ServerLog } from '../node/servers/server-log.ts';
 import type { CommandOptions } from '../servers/server-processes.ts';
 import { ByteChannel, ChannelEnd } from './descriptors/byte-channel.ts';
-import { environmentOf } from './environment.ts';
+import { serverEnvironmentOf } from './environment.ts';
 import type { Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
@@ -172,7 +172,11 @@ export class TracedServers implements NodeServers {
       site: { home },
       sim,
     } = this.options;
-    return { path, args, env: { ...environmentOf(sim.semantics), PATH, HOME: home, TMPDIR: home, ...env } };
+    return {
+      path,
+      args,
+      env: { ...serverEnvironmentOf(sim.semantics), PATH, HOME: home, TMPDIR: home, ...env },
+    };
   }
 }
 

@@ -197,6 +197,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
         // A command may have left others that still write.
         if (instance.isCommand && instance.processes.pids().length === 0) this.programs.remove(key);
         this.ended(name, exit, isAwaited);
+        instance.isKilled ||= exit.code !== 0 && !isAwaited && this.diskFaults.of(name) !== undefined;
       },
     });
     if (program.prepare !== undefined) {
