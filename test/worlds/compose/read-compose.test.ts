@@ -369,3 +369,11 @@ test('a stored run of an earlier release reads the files as that release did', (
     'healthcheck has no setting "intervall" (did you mean "interval"?)',
   );
 });
+
+test('an inherited build without a context uses the project directory', () => {
+  const { services, folder } = read({
+    'compose.yaml': 'services: { a: { extends: { file: lib/b.yaml, service: b } } }',
+    'lib/b.yaml': 'services: { b: { build: { target: t } } }',
+  });
+  expect(services[0]!.build).toMatchObject({ context: folder, target: 't' });
+});

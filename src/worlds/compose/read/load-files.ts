@@ -40,7 +40,18 @@ export function loadFiles(
   trail: readonly string[] = [],
 ): DataMap {
   const documents = files.flatMap((file) => loadFile(file, around, trail));
-  return withoutResets(documents.reduce((base, over) => merge(base, over), mapOf([])));
+  const project = withoutResets(documents.reduce((base, over) => merge(base, over), mapOf([])));
+  if (around.findings.isLegacy) return project;
+  return withServices(project, (name, services) => withBuildContext(services[name] as DataMap, around));
+}
+
+/** The default `context` of a build is the project directory, even if the build is inherited from a file in another directory. */
+function withBuildContext(service: DataMap, { folder }: Surroundings): DataMap {
+  const { build } = service;
+  if (!isMap(build) || (build.context ?? null) !== null) return service;
+  const place = placeOf(service, 'build');
+  const complete = mapOf([...entriesOf(build), ['context', folder, place && { text: place.text, folder }]]);
+  return mapOf([...entriesOf(service), ['build', complete, place]]);
 }
 
 /** The top-level `name` of the last file that has one. It is needed before the files are loaded, because they may refer to it. */

@@ -167,4 +167,12 @@ export const PROBES: Readonly<Record<string, string | Files>> = {
       'services: { b: { extends: c, env_file: e, ports: [1] }, c: { build: ., volumes: ["./d:/d"] } }',
     'lib/e': 'A=1',
   },
+  'the default context of an inherited build': {
+    'compose.yaml': one('extends: { file: lib/b.yaml, service: b }'),
+    'lib/b.yaml': 'services: { b: { build: { target: t } } }',
+  },
+  'the default context of an included build': {
+    'compose.yaml': 'include: [lib/b.yaml]\nservices: { a: { build: { dockerfile: D } }, c: { extends: a } }',
+    'lib/b.yaml': one('build: { target: t }'),
+  },
 };
