@@ -114,6 +114,30 @@ test('a pull survives a rate limit, an overloaded server, a reset and a broken d
   expect([failures, isBroken]).toEqual([[], true]);
 });
 
+test("the target of a redirect gets its own token, and not the registry's password", async () => {
+  const serve = registry();
+  const logins: unknown[] = [];
+  const other = await listen(
+    createServer((request, response) => {
+      const { authorization, host } = request.headers;
+      if (request.url!.startsWith('/token')) {
+        logins.push(authorization);
+        response.end('{"token":"anonymous"}');
+      } else if (authorization === 'Bearer anonymous') serve(request, response);
+      else response.writeHead(401, { 'www-authenticate': `Bearer realm="http://${host}/token"` }).end();
+    }),
+  );
+  const port = await listen(
+    createServer(({ url }, response) => {
+      response.writeHead(307, { location: `http://127.0.0.1:${other}${url}` }).end();
+    }),
+  );
+  const auths = { [`127.0.0.1:${port}`]: { auth: btoa('ann:secret') } };
+  writeInHome('config.json', JSON.stringify({ auths }));
+  expect(await pulledFiles(`127.0.0.1:${port}/app:1`)).toEqual(['file']);
+  expect(logins).toEqual([undefined]);
+});
+
 test('images of Docker Hub come from the first mirror that has them', async () => {
   // Keeps a fallback to Docker Hub on this machine.
   const targets = await startProxy(1);

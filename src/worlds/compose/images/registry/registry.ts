@@ -24,12 +24,16 @@ const MAX_REDIRECTS = 5;
 /** Attempts to download a layer from its start. A broken download is resumed first, but not every server supports ranges. */
 const ATTEMPTS = 3;
 
+/** A response, and the URL that sent it after any redirects. */
+type Reached = readonly [response: Reply, url: URL];
+
 /** The part of a registry that has one repository (OCI distribution specification, pull). */
 export class Repository {
   private readonly reference: ImageReference;
   /** Possible addresses; only the one that has answered once it has. */
   private addresses: readonly string[];
-  private authorization: string | undefined;
+  /** The `Authorization` header for each origin that has required one. */
+  private readonly authorizations = new Map<string, string>();
 
   private readonly client = new RegistryClient();
 
@@ -102,27 +106,31 @@ export class Repository {
       throw new RegistryError(`the registry sent something else than ${digest}`);
   }
 
-  /** Asks with the proof of who asks, once the registry wants one. */
+  /** Sends a request, and authenticates if the server requires it. */
   private async get(path: string, headers: Readonly<Record<string, string>> = {}): Promise<Reply> {
     const target = `/v2/${this.reference.repository}/${path}`;
-    let response = await this.reach(target, headers);
+    const [first, { origin, host }] = await this.reach(target, headers);
+    let response = first;
     const wanted = headerOf(response, 'www-authenticate');
     if (response.statusCode === 401 && wanted !== undefined) {
       await response.body.dump();
-      this.authorization = await authorize(wanted, this.reference, this.addresses, this.client);
-      response = await this.reach(target, headers);
+      // The target of a redirect chooses its own token server, which must not get the registry's credentials.
+      const isOwn = this.addresses.some((address) => new URL(address).origin === origin);
+      const reference = isOwn ? this.reference : { ...this.reference, registry: host };
+      this.authorizations.set(origin, await authorize(wanted, reference, [origin], this.client));
+      [response] = await this.reach(target, headers);
     }
     if (response.statusCode === 200) return response;
     throw new RegistryError(await refusal(response, this.reference));
   }
 
-  private async reach(target: string, headers: Readonly<Record<string, string>>): Promise<Reply> {
+  private async reach(target: string, headers: Readonly<Record<string, string>>): Promise<Reached> {
     const errors: unknown[] = [];
     for (const address of this.addresses) {
       try {
-        const response = await this.follow(new URL(address + target), headers);
+        const reached = await this.follow(new URL(address + target), headers);
         this.addresses = [address];
-        return response;
+        return reached;
       } catch (error) {
         if (error instanceof RegistryError) throw error;
         errors.push(error);
@@ -131,20 +139,21 @@ export class Repository {
     throw asRegistryError(errors.at(-1), this.reference.registry);
   }
 
-  private async follow(first: URL, headers: Readonly<Record<string, string>>): Promise<Reply> {
+  private async follow(first: URL, headers: Readonly<Record<string, string>>): Promise<Reached> {
     let url = first;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-      const isOwn = url.origin === first.origin;
+      const authorization = this.authorizations.get(url.origin);
       const response = await this.client.send(url, {
         headers: {
           ...headers,
           // Parts are compressed themselves, and their digests are of what is sent.
           'accept-encoding': 'identity',
-          ...(isOwn && this.authorization !== undefined && { authorization: this.authorization }),
+          ...(authorization !== undefined && { authorization }),
         },
       });
       const location = headerOf(response, 'location');
-      if (response.statusCode < 300 || response.statusCode >= 400 || location === undefined) return response;
+      if (response.statusCode < 300 || response.statusCode >= 400 || location === undefined)
+        return [response, url];
       await response.body.dump();
       const next = new URL(location, url);
       if (next.protocol !== 'https:' && first.protocol === 'https:')
