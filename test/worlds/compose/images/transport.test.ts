@@ -93,6 +93,15 @@ test('a pull goes through the proxy, with the CA and the client certificate of c
   expect(new Set(targets)).toEqual(new Set(['localhost:1']));
 });
 
+test('a local registry is reached directly if the proxy rejects it', async () => {
+  const proxy = createServer().on('connect', (_, client) => {
+    client.on('error', () => {}).end('HTTP/1.1 403 Forbidden\r\n\r\n');
+  });
+  vi.stubEnv('HTTPS_PROXY', `127.0.0.1:${await listen(proxy)}`);
+  const port = await listen(createServer(registry()));
+  expect(await pulledFiles(`127.0.0.1:${port}/app:1`)).toEqual(['file']);
+});
+
 test('a pull survives a rate limit, an overloaded server, a reset and a broken download', async () => {
   const serve = registry();
   const failures = [429, 503, 'reset'];

@@ -7,7 +7,7 @@ import { digestOf } from '../digest.ts';
 import type { Descriptor } from '../manifest.ts';
 import type { ImageReference } from '../reference.ts';
 import { addressesOf } from './addresses.ts';
-import { asRegistryError, RegistryError } from './registry-error.ts';
+import { asRegistryError, ProxyError, RegistryError } from './registry-error.ts';
 import { headerOf, RegistryClient, type Reply } from './request.ts';
 import { authorize } from './tokens.ts';
 
@@ -132,11 +132,13 @@ export class Repository {
         this.addresses = [address];
         return reached;
       } catch (error) {
-        if (error instanceof RegistryError) throw error;
+        // A proxy usually cannot reach a local registry, but plain HTTP to this machine bypasses the proxy.
+        if (error instanceof RegistryError && !(error instanceof ProxyError)) throw error;
         errors.push(error);
       }
     }
-    throw asRegistryError(errors.at(-1), this.reference.registry);
+    const reason = errors.find((error) => error instanceof ProxyError) ?? errors.at(-1);
+    throw asRegistryError(reason, this.reference.registry);
   }
 
   private async follow(first: URL, headers: Readonly<Record<string, string>>): Promise<Reached> {

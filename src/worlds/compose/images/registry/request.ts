@@ -1,7 +1,7 @@
 import { Agent, type Dispatcher, errors, ProxyAgent, RetryAgent, type RetryHandler, request } from 'undici';
 import { certificatesFor } from './certificates.ts';
 import { proxyFor } from './proxy.ts';
-import { RegistryError } from './registry-error.ts';
+import { ProxyError, RegistryError } from './registry-error.ts';
 
 /** Temporary failures are retried with exponential backoff, or after the time in `Retry-After`. A refused connection is not temporary. */
 const RETRIES: RetryHandler.RetryOptions = {
@@ -37,7 +37,7 @@ export class RegistryClient {
         const advice =
           cause.statusCode === 429 ? ': its rate limit is reached; docker login may raise it' : '';
         throw new RegistryError(
-          `${url.host} still answers ${cause.statusCode} after ${RETRIES.maxRetries} retries${advice}`,
+          `${url.host} still returns ${cause.statusCode} after ${RETRIES.maxRetries} retries${advice}`,
           { cause },
         );
       }
@@ -45,12 +45,12 @@ export class RegistryClient {
       const { message, syscall } = cause as NodeJS.ErrnoException;
       const [, status] = /^Proxy response \((\d+)\)/.exec(message) ?? [];
       if (status !== undefined)
-        throw new RegistryError(
+        throw new ProxyError(
           `the proxy ${proxy.host} rejects the connection to ${url.host} with status ${status}`,
           { cause },
         );
       if (syscall === 'connect' || syscall === 'getaddrinfo')
-        throw new RegistryError(`the proxy ${proxy.host} can't be reached: ${message}`, { cause });
+        throw new ProxyError(`the proxy ${proxy.host} can't be reached: ${message}`, { cause });
       throw cause;
     }
   }
@@ -69,7 +69,7 @@ function newDispatcher({ host }: URL, proxy: URL | null): Dispatcher {
   const tls = certificatesFor(host);
   if (proxy === null) return new RetryAgent(new Agent({ connect: tls }), RETRIES);
   if (!/^https?:$/.test(proxy.protocol))
-    throw new RegistryError(
+    throw new ProxyError(
       `the proxy ${proxy.host}: ${proxy.protocol.slice(0, -1)} is not supported; pull the image with Docker`,
     );
   const account = [proxy.username, proxy.password].map(decodeURIComponent).join(':');
