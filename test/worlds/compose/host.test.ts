@@ -174,3 +174,18 @@ test('the stop signal comes from the file, or else from the image', () => {
   expect(containerFor('command: x, stop_signal: RTMIN+3', { StopSignal: 'SIGINT' }).stopSignal).toBe(37);
   expect(() => containerFor('stop_signal: SIGNOPE')).toThrow('unknown signal SIGNOPE');
 });
+
+test('sizes reach mount in a form that it accepts', () => {
+  const project = read(`services:
+  a:
+    image: a
+    command: x
+    shm_size: 128mb
+    tmpfs: /half:size=50%
+    volumes: [{ type: tmpfs, target: /t, tmpfs: { size: 1.5G } }]
+`);
+  const services = planServices(project, new Map([['a', { root: folderWith({}), config: {} }]]));
+  const site: NodeSite = { id: 'a', number: 1, address: '10.0.0.1', data: '/data', home: '/home' };
+  const script = filesOf({ project, services }, 'a', () => site)['inside.sh']!;
+  expect(script.match(/(?<=size=)[\w.%]+/g)?.sort()).toEqual(['134217728', '1610612736', '50%']);
+});

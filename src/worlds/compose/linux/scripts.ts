@@ -99,7 +99,7 @@ mount -t devpts -o newinstance,ptmxmode=0666,mode=0620 devpts "$R/dev/pts"
 ln -s pts/ptmx "$R/dev/ptmx"
 ln -s /proc/self/fd "$R/dev/fd"
 for n in '0 stdin' '1 stdout' '2 stderr'; do ln -s "/proc/self/fd/\${n% *}" "$R/dev/\${n#* }"; done
-mount -t tmpfs -o ${quote(`mode=1777,nosuid,nodev,size=${service.shmSize ?? '64m'}`)} shm "$R/dev/shm"
+mount -t tmpfs -o ${quote(`mode=1777,nosuid,nodev,size=${mountSize(service.shmSize ?? '64m')}`)} shm "$R/dev/shm"
 cat "$H/hosts" >${file('/etc/hosts')}
 echo ${quote(service.hostname)} >${file('/etc/hostname')}
 hostname ${quote(service.hostname)}
@@ -137,7 +137,7 @@ function mounting(mount: Mount, i: number, place: Place, image: string): string 
   const bindFile = (from: string) =>
     `mkdir -p "$(dirname ${target})"\n[ -e ${target} ] || : >${target}\nmount --bind ${from} ${target}${options}`;
   if (mount.type === 'tmpfs') {
-    const size = mount.size === null ? '' : `,size=${mount.size}`;
+    const size = mount.size === null ? '' : `,size=${mountSize(mount.size)}`;
     const owner = `mode=${mount.mode.toString(8)},uid=${mount.uid},gid=${mount.gid}`;
     return `mkdir -p ${target}\nmount -t tmpfs -o ${quote(`${owner},nosuid,nodev${size}`)} tmpfs ${target}${options}`;
   }
@@ -187,6 +187,13 @@ function newVolume(folder: string, target: string, inImage: string): string {
 function filling(folder: string, inImage: string, marker: string): string {
   const copy = `[ -n "$(ls -A ${folder})" ] || cp -a ${inImage}/. ${folder}`;
   return `[ -e ${marker} ] || [ ! -d ${inImage} ] || (flock 9; ${copy}) 9<${folder}\n: >${marker}`;
+}
+
+/** Converts a size such as `128mb` or `1.5G`, which Compose accepts and `mount` does not, to bytes. */
+function mountSize(size: string): string {
+  const [, count, unit = ''] = /^(\d+(?:\.\d+)?) ?([kmgt]?)i?b?$/.exec(size.toLowerCase()) ?? [];
+  if (count === undefined) return size;
+  return String(Math.floor(Number(count) * 1024 ** ['', 'k', 'm', 'g', 't'].indexOf(unit)));
 }
 
 function unlimited(limit: string): string {
