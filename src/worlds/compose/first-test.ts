@@ -19,6 +19,7 @@ const SETTING =
 
 const READ_POSTGRES = [
   SETTING,
+  'export PGPASSWORD="$(setting PGPASSWORD POSTGRES_PASSWORD POSTGRESQL_PASSWORD)"',
   'pg_dumpall --username "$(setting POSTGRES_USER || echo postgres)" >/dev/null',
 ];
 

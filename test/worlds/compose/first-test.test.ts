@@ -56,13 +56,14 @@ test.each([
     'from a file --user=ann shop',
   ],
   ['postgres:15', { POSTGRES_USER_FILE: 'secret' }, '--username from a file'],
+  ['postgres:15', { POSTGRES_PASSWORD_FILE: 'secret' }, 'from a file --username postgres'],
   ['mysql', { MYSQL_RANDOM_ROOT_PASSWORD: '1' }, null],
   ['prometheuscommunity/postgres-exporter', {}, null],
 ])('%s with %j is read with these credentials: %s', (image, environment, expected) => {
   const script = readAllScript(
     read(JSON.stringify({ services: { db: { image, environment } } })).services[0]!,
   );
-  const client = '#!/bin/sh\necho $MYSQL_PWD "$@" >&2';
+  const client = '#!/bin/sh\necho $MYSQL_PWD $PGPASSWORD "$@" >&2';
   const clients = ['mariadb-dump', 'pg_dumpall'];
   const cwd = folderWith({
     secret: 'from a file\n',
