@@ -23,7 +23,7 @@ export function networksOf(
   service: Settings,
   { project, findings }: MountOptions,
 ): Record<string, readonly string[]> {
-  const mode = service.text('network_mode');
+  const mode = service.text('network_mode') || null;
   const networks = service.within('networks');
   const own = entriesOf(networks.map);
   if (mode === 'none') return {};

@@ -75,7 +75,9 @@ export function textOf(value: Data): string {
 
 /** `1m30s` as well as what `parseDuration` reads. */
 function durationOf(text: string, where: string): Nanos {
-  const parts = text.match(/\d+(?:\.\d+)?[a-zµ]+/g);
+  const parts = text.match(/\d*\.?\d+[a-zµ]+/g);
   if (parts?.join('') !== text) return parseDuration(text, where);
-  return parts.reduce((sum, part) => sum + parseDuration(part.replace('µ', 'u'), where), 0);
+  const nanosOf = (part: string): Nanos =>
+    /\dd$/.test(part) ? 24 * parseDuration(`0${part.slice(0, -1)}h`, where) : parseDuration(`0${part.replace('µ', 'u')}`, where);
+  return parts.reduce((sum, part) => sum + nanosOf(part), 0);
 }

@@ -50,7 +50,7 @@ export function podRemote(place: Place): Reached {
       // Deleting the pod would be no crash: even with --force, its processes get SIGTERM and time to shut down.
       kill: [
         `before=$(${states}) || exit`,
-        `case $before in *'"waiting"'* | *'"terminated"'*) exit 0 ;; esac`,
+        exitIfDown('before'),
         // The shell dies with its container, so only the state of the pod shows whether the kill worked.
         `said=$(${exec(KILL_ALL)} 2>&1)`,
         `end=$(($(date +%s) + ${REPORTED_WITHIN}))`,
@@ -73,7 +73,7 @@ export function podRemote(place: Place): Reached {
       `  *) echo "the restartPolicy of ${pod} is not Always, so it may not restart after a kill"; exit 0 ;;`,
       'esac',
       `found=$(${states}) || exit`,
-      `case $found in *'"waiting"'* | *'"terminated"'*) exit 0 ;; esac`,
+      exitIfDown('found'),
       `first=$(${exec(HAS_INIT)})`,
       'case $? in',
       '  0) ;;',
@@ -83,6 +83,11 @@ export function podRemote(place: Place): Reached {
     ].join('\n'),
     isMachine: 'a pod has the clock and the disk of the machine below it',
   };
+}
+
+/** A line that ends the script if the container states in this variable show that nothing runs. A stopped sidecar does not count. */
+function exitIfDown(variable: string): string {
+  return `case $${variable} in *'"running"'*) ;; *'"waiting"'* | *'"terminated"'*) exit 0 ;; esac`;
 }
 
 /** Returns `pod/NAME`. Any other resource is rejected, because it may stand for several pods. */
