@@ -1,5 +1,5 @@
 // `npm run bench -- disk [--seeds N] [ROW ...]`: correct programs must survive the disk model, and programs with known bugs must not.
-// Needs gcc, libsqlite3-dev, liblmdb-dev, PostgreSQL and etcd. MOMUS_ETCD_14370 names the directory of an etcd that has that bug, such as 3.4.3.
+// Needs python3, gcc, libsqlite3-dev, liblmdb-dev, PostgreSQL and etcd. MOMUS_ETCD_14370 names the directory of an etcd that has that bug, such as 3.4.3.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -26,6 +26,9 @@ const ROWS: Readonly<Record<string, Row>> = {
   lmdb: { args: embedded('lmdb') },
   'lmdb-writemap': { args: embedded('lmdb-writemap') },
   'lmdb-nosync': { args: embedded('lmdb-nosync'), hasBug: true },
+  mmap: { args: ['wrong.test.mjs', '--test', 'mmap'], hasBug: true },
+  'retried-fsync': { args: ['wrong.test.mjs', '--test', 'retried'], hasBug: true },
+  'write-order': { args: ['wrong.test.mjs', '--test', 'order'], hasBug: true },
   postgres: { args: postgres('off') },
   fsyncgate: { args: postgres('on'), hasBug: true },
   etcd: { args: [...ETCD, '--nemesis', POWER, '--time-limit', '2s', '--rate', '50', '--few-successes'] },

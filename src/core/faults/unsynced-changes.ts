@@ -72,7 +72,7 @@ export class UnsyncedChanges<File> {
   readonly files = new Map<File, DirtyFile>();
   private readonly options: UnsyncedOptions<File>;
   private readonly sabotage: () => DiskSabotage | undefined;
-  private recent: { readonly file: File; readonly change: DataChange }[] = [];
+  private readonly recent: { file: File | null; readonly change: DataChange }[] = [];
   /** For each file, the latest change that an ignored sync should have made durable. */
   private readonly ignored = new Map<File, number>();
   /** The latest change that was made before any sabotage. */
@@ -102,7 +102,8 @@ export class UnsyncedChanges<File> {
   addName({ number, time }: Stamp, change: NameChange<File>): void {
     this.journal.add({ number, time, change });
     // The real file system may give the identity of a removed file to a new one.
-    if (change.folder !== null) this.recent = this.recent.filter(({ file }) => !change.files.includes(file));
+    if (change.folder !== null)
+      for (const write of this.recent) if (change.files.includes(write.file!)) write.file = null;
   }
 
   addData({ number, time }: Stamp, id: File, change: DataChange): void {
@@ -116,6 +117,13 @@ export class UnsyncedChanges<File> {
   /** From now on the journal advances only once the file's present data is on the disk. */
   flushWithJournal(file: File, now: number): void {
     if (this.files.has(file)) this.journal.add({ flushed: file, number: this.count, time: now });
+  }
+
+  /** Orders a truncation that was just added with the changes of names. Unsynced bytes that it leaves stay unordered, and so does it then. */
+  journalTruncation(id: File, { time }: Stamp): void {
+    const { changes = [], bytes } = this.files.get(id) ?? {};
+    if (this.rules.syncedNames === 'journal' && (changes.length === 1 || bytes?.size === 0))
+      this.flushWithJournal(id, time);
   }
 
   /** Whether the model still needs the file's bytes. */
@@ -217,7 +225,7 @@ export class UnsyncedChanges<File> {
 
   /** The files and bytes that a power loss could take now. */
   unsyncedData(now = 0): FileRanges[] {
-    this.writeBack(now);
+    if (!this.options.isForgiving) this.writeBack(now);
     return mergeFiles(this.describe(planPrefix(this, 0)));
   }
 

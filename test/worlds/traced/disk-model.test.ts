@@ -120,6 +120,31 @@ print(sync(one), sync(one), sync(os.open('f', os.O_RDWR)), sync(other), sync(oth
     expect(statesAfter(kind, script, 'ls . e; cat e/f')).toEqual(['.: e  e: f new']);
   });
 
+  test.each(FILE_SYSTEMS)('on %s keeps a synced file in a directory that was recreated', (kind) => {
+    const script = 'mkdir d; printf old > d/f; sync; rm -r d; mkdir d; printf new > d/f; sync d/f d .';
+    expect(statesAfter(kind, script, 'cat d/f')).toEqual(['new']);
+  });
+
+  test('on ext4 commits a truncation, and the data of a shell redirection, with the journal', () => {
+    expect(statesAfter('ext4', 'truncate -s 1 old; : > a; sync .', 'cat old')).toEqual(['o']);
+    expect(statesAfter('ext4', 'printf new > old; : > a; sync .', 'cat old')).toEqual(['new']);
+  });
+
+  test('undoes an exchange of directories, and syncs a mapping whose name is gone', () => {
+    on('xfs', ({ shell, python, reboot }) => {
+      shell('mkdir a b; : > a/1; : > b/2; printf old > t; sync');
+      const output = python(`
+import ctypes
+pages = mmap.mmap(os.open('t', os.O_RDWR), 3)
+os.link('t', 'f'); os.unlink('t'); os.fsync(os.open('.', 0))
+pages[:] = b'new'; pages.flush()
+print(ctypes.CDLL(None).renameat2(-100, b'a', -100, b'b', 2), os.listdir('a'))`);
+      expect(output).toBe("0 ['2']");
+      reboot();
+      expect(shell('ls a; cat f')).toBe('1\nnew');
+    });
+  });
+
   test('on posix loses a directory whose own name was not synced, with its synced files', () => {
     expect(statesAfter('posix', 'mkdir d; printf new > d/f; sync d/f d', 'ls')).toEqual(['d old', 'old']);
   });

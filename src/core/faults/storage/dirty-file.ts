@@ -91,6 +91,10 @@ export class DirtyFile {
     return this.index;
   }
 
+  get truncations(): DataEntry[] {
+    return this.changes.filter(({ change }) => change.sizeAfter < change.sizeBefore);
+  }
+
   add(entry: DataEntry): void {
     this.changes.push(entry);
     this.held += heldBy(entry.change);
@@ -141,8 +145,9 @@ export class DirtyFile {
    * Returns the bytes that did not reach the disk.
    */
   drop(upTo: number, choose: (blocks: readonly number[]) => readonly number[]): ByteRange[] {
+    const { truncations } = this;
     const dirtyWrites = (block: number): DataEntry[] => {
-      const truncation = this.changes.findLast((entry) => truncates(entry, block))?.number ?? 0;
+      const truncation = truncations.findLast((entry) => truncates(entry, block))?.number ?? 0;
       const durable = Math.max(truncation, this.syncedBlocks.get(block) ?? 0);
       return this.writesByBlock.get(block)!.filter(({ number }) => number > durable);
     };
@@ -156,7 +161,7 @@ export class DirtyFile {
       // An earlier drop still holds, unless the block was truncated or synced since.
       const earlier =
         writes.length === this.writesByBlock.get(block)!.length ? this.dropped.get(block) : undefined;
-      const isTruncated = this.changes.some((entry) => truncates(entry, block));
+      const isTruncated = truncations.some((entry) => truncates(entry, block));
       return { block, onDisk: isTruncated ? onDisk : (earlier ?? onDisk), writes };
     });
     this.settle(({ number }) => number <= upTo);
@@ -166,8 +171,9 @@ export class DirtyFile {
 
   /** Evicts the dropped blocks that are not dirty again, so that reads return what is on the disk. Returns the bytes that changed. */
   evict(): ByteRange[] {
+    const { truncations } = this;
     const isDirty = (block: number) =>
-      this.writesByBlock.has(block) || this.changes.some((entry) => truncates(entry, block));
+      this.writesByBlock.has(block) || truncations.some((entry) => truncates(entry, block));
     return [...this.dropped].flatMap(([block, onDisk]): ByteRange[] => {
       if (isDirty(block)) return [];
       this.dropped.delete(block);

@@ -43,7 +43,7 @@ export interface FileBounds {
 export function planFile(file: DirtyFile, rules: Durability, bounds: FileBounds, chooser: Chooser): FilePlan {
   const sizes = sizeVersions(file, Math.max(bounds.flushed, file.syncedSize), bounds.journalEnd);
   const { number: sized, size } = sizes[chooser.pick(sizes.map(({ number }) => number))]!;
-  const truncations = file.changes.filter(({ change }) => change.sizeAfter < change.sizeBefore);
+  const { truncations } = file;
   const blocks = new Map<number, { kept: number; torn: number }>();
   for (const [block, writes] of file.writesByBlock) {
     if (block * BLOCK >= size) continue;

@@ -10,6 +10,8 @@ export interface NameChange<File> {
   readonly files: readonly File[];
   /** The directory that was created, moved or removed, if it was one. */
   readonly movedFolder?: File | null;
+  /** Whether `movedFolder` was removed. Its earlier changes then become durable with this one. */
+  readonly removesFolder?: boolean;
   /** The path that reports show for the name. */
   path?(): string;
   /** Called in reverse order, after the later changes of the same name are undone. */
@@ -99,9 +101,15 @@ export class Journal<File> {
     const durable = new Set<number>();
     const names = new NameSet<File>();
     const folders = new Set<File>();
+    const removed = new Set<File | null>();
     const isCovered = (change: NameChange<File>): boolean => {
       const { folder, files, movedFolder = null } = change;
-      if (folder === synced || ((folder === null || withName) && files.includes(synced))) return true;
+      if (
+        folder === synced ||
+        removed.has(folder) ||
+        ((folder === null || withName) && files.includes(synced))
+      )
+        return true;
       return (folder !== null && names.has(change)) || (movedFolder !== null && folders.has(movedFolder));
     };
     for (const [number, changes] of [...this.transactions].reverse()) {
@@ -110,6 +118,7 @@ export class Journal<File> {
       for (const change of changes) {
         if (change.name !== undefined) names.add(change);
         if (change.movedFolder != null) folders.add(change.movedFolder);
+        if (change.removesFolder) removed.add(change.movedFolder!);
         if (withName && change.folder !== null) folders.add(change.folder);
       }
     }

@@ -78,6 +78,8 @@ function durationOf(text: string, where: string): Nanos {
   const parts = text.match(/\d*\.?\d+[a-zµ]+/g);
   if (parts?.join('') !== text) return parseDuration(text, where);
   const nanosOf = (part: string): Nanos =>
-    /\dd$/.test(part) ? 24 * parseDuration(`0${part.slice(0, -1)}h`, where) : parseDuration(`0${part.replace('µ', 'u')}`, where);
+    /\dd$/.test(part)
+      ? 24 * parseDuration(`0${part.slice(0, -1)}h`, where)
+      : parseDuration(`0${part.replace('µ', 'u')}`, where);
   return parts.reduce((sum, part) => sum + nanosOf(part), 0);
 }

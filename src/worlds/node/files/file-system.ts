@@ -170,10 +170,9 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     if (this.outer !== null) inode.data!.resize(size);
     else if (size !== inode.data!.size) {
       const stamp = this.stamp();
+      const isJournaled = size === 0 || (size < inode.data!.size && !this.options.isForgiving);
       this.unsynced.addData(stamp, inode, resizeBytes(inode.data!, size));
-      // The journal has that the file was emptied, but not the bytes written after that.
-      if (size === 0 && this.unsynced.rules.syncedNames === 'journal')
-        this.unsynced.flushWithJournal(inode, stamp.time);
+      if (isJournaled) this.unsynced.journalTruncation(inode, stamp);
       notify(this.observers, () => ({ call: 'truncate', file: this.nameOf(inode), size }));
     }
     this.touch(inode);

@@ -145,6 +145,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
   }
 
   maybeEvict(): FileRanges[] {
+    if (!this.options.isForgiving) this.unsynced.writeBack(this.options.now());
     return this.unsynced.maybeEvict(this.options.random);
   }
 
@@ -166,6 +167,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
       .filter(({ file }) => file.startsWith(`${this.dataDirectory}/`))
       .map(({ file, inode }) => ({ id: inode, file: this.shown(file), open: () => inode.data! }))
       .filter(({ file }) => matchesFile(file, pattern));
+    this.unsynced.writeBack(this.options.now());
     this.hasBadBlocks ||= how === 'unreadable';
     return this.unsynced.corrupt(how, files, this.options.random);
   }

@@ -121,7 +121,7 @@ export class Host implements Machine, Kernel {
   private latest = NO_PROGRAM;
   private readonly children = new Children();
   /** Programs that faults have ended, to be started again. */
-  private interrupted: ProgramToRun[] = [];
+  private readonly interrupted: ProgramToRun[] = [];
   paused = false;
   /** Whether other events may happen within system calls of its processes. */
   waits = true;
@@ -352,15 +352,13 @@ export class Host implements Machine, Kernel {
     this.awaited?.strike();
     if (this.gone) return false;
     this.network.regainPower();
-    const programs = this.interrupted;
-    this.interrupted = [];
+    const programs = this.interrupted.splice(0);
     if (this.restart !== undefined) {
       if (this.running.size > 0) return false;
       this.restart();
       return true;
     }
-    for (const program of programs) this.run(program);
-    return programs.length > 0;
+    return programs.map((program) => this.run(program)).length > 0;
   }
 
   kill(resets: boolean): boolean {

@@ -25,9 +25,11 @@ export class TrackedFile extends FileData {
     return this.seen !== null;
   }
 
-  /** The file's path on the real disk, or its last one if it was removed. */
+  /** The file's path on the real disk, or its last one if it was removed. The kernel names an O_TMPFILE after its real inode. */
   get realPath(): string {
-    return readlinkSync(`/proc/self/fd/${this.descriptor()}`).replace(/ \(deleted\)$/, '');
+    return readlinkSync(`/proc/self/fd/${this.descriptor()}`)
+      .replace(/\/#\d+ \(deleted\)$/, '/(O_TMPFILE)')
+      .replace(/ \(deleted\)$/, '');
   }
 
   map(): void {

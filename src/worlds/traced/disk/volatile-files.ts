@@ -1,5 +1,4 @@
-import { lstatSync, mkdirSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { lstatSync, mkdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
 import { DURABILITY, type FileSystemKind, JOURNAL_ON_SYNC } from '../../../core/faults/durability.ts';
@@ -20,9 +19,10 @@ import { removeTree } from '../../../core/runtime/remove.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { MachineDisk } from '../../sim/machine.ts';
+import { filesIn } from './files-in.ts';
 import { lookAt, lookBehind } from './look-at.ts';
 import { TrackedFile } from './tracked-file.ts';
-import { idOf, VolatileNames, type VolatileNamesOptions } from './volatile-names.ts';
+import { idOf, inodeOf, VolatileNames, type VolatileNamesOptions } from './volatile-names.ts';
 
 /** Called once the real kernel has changed a name, or has failed to. */
 export type Made = (succeeded: boolean) => void;
@@ -98,6 +98,8 @@ export class VolatileFiles implements MachineDisk {
     const file = this.track(id, path, about.size);
     this.collect(id, [at, at + bytes.length]);
     this.unsynced.addData(this.stamp(), id, writeBytes(file, bytes, at));
+    // The close that starts the flush often makes no stop, so any write counts as the last.
+    if (this.rewritten.has(id)) this.unsynced.flushWithJournal(id, this.options.now());
     notify(this.observers, () => ({ call: 'write', file: this.shown(path), at, bytes }));
   }
 
@@ -109,19 +111,18 @@ export class VolatileFiles implements MachineDisk {
     this.collect(id, [size, about.size]);
     const stamp = this.stamp();
     this.unsynced.addData(stamp, id, resizeBytes(file, size));
-    if (size === 0 && !this.isForgiving) {
-      // The journal records the truncation, but not the bytes written after it.
-      if (this.unsynced.rules.syncedNames === 'journal') this.unsynced.flushWithJournal(id, stamp.time);
-      if (this.unsynced.rules.flushOnRewrite) this.rewritten.add(id);
-    }
+    if (!this.isForgiving && size < about.size) this.unsynced.journalTruncation(id, stamp);
+    if (size === 0 && this.unsynced.rules.flushOnRewrite) this.rewritten.add(id);
     notify(this.observers, () => ({ call: 'truncate', file: this.shown(path), size }));
   }
 
   /** A program is about to close this file. */
   closing(path: string): void {
     const about = this.rewritten.size === 0 ? null : outside(() => lookBehind(path));
-    if (about !== null && this.rewritten.delete(idOf(about)))
-      this.unsynced.flushWithJournal(idOf(about), this.options.now());
+    // A shell closes the first descriptor of a redirection before anything is written.
+    if (about === null || about.size === 0 || !this.rewritten.delete(idOf(about))) return;
+    outside(() => this.collect(idOf(about)));
+    this.unsynced.flushWithJournal(idOf(about), this.options.now());
   }
 
   /** A program has mapped this file shared and writable. */
@@ -129,7 +130,7 @@ export class VolatileFiles implements MachineDisk {
     const all = [...this.tracked].filter(([, { isMapped }]) => isMapped);
     if (all.length >= this.maxMapped) {
       const inodes = this.options.mappedInodes();
-      const gone = all.filter(([id]) => !inodes.has(Number(id.split(' ')[1])));
+      const gone = all.filter(([id]) => !inodes.has(inodeOf(id)));
       for (const [id] of gone) this.unmap(id);
       this.maxMapped = FEW_MAPPED + 2 * (all.length - gone.length);
       this.closeClean();
@@ -188,6 +189,7 @@ export class VolatileFiles implements MachineDisk {
     if (!this.holds(from) || !this.holds(to)) return NOTHING;
     const replaced = this.keep(to);
     return (succeeded) => {
+      if (succeeded && replaced !== null) this.collect(idOf(lstatSync(to)));
       const stamp = succeeded ? this.stamp() : null;
       replaced?.(stamp);
       if (stamp === null) return;
@@ -197,6 +199,23 @@ export class VolatileFiles implements MachineDisk {
       const { shown } = this.options;
       notify(this.observers, () => ({ call: 'rename', file: shown(from), to: shown(to) }));
     };
+  }
+
+  /** To be called before two names swap their files. */
+  exchanging(one: string, other: string): Made {
+    if (this.isForgiving || !this.holds(one) || !this.holds(other)) return this.renaming(one, other);
+    return (succeeded) => {
+      if (!succeeded) return;
+      this.names.exchanged(this.stamp(), one, other);
+      const { shown } = this.options;
+      notify(this.observers, () => ({ call: 'rename', file: shown(one), to: shown(other) }));
+    };
+  }
+
+  /** A path to the dirty or mapped file with this inode number, whatever its names are. */
+  pathOfInode(inode: number): string | undefined {
+    const file = [...this.tracked].find(([id]) => inodeOf(id) === inode)?.[1];
+    return file && `/proc/self/fd/${file.descriptor()}`;
   }
 
   /** A sync of a file or directory begins. Returns the number of the latest change that it covers. */
@@ -215,7 +234,8 @@ export class VolatileFiles implements MachineDisk {
       this.collect(id);
       this.unsynced.failSync(id, scope, this.options.random);
     } else {
-      const hasOwnEntries = about.isDirectory() && this.unsynced.rules.syncedNames !== 'journal';
+      const hasOwnEntries =
+        about.isDirectory() && about.nlink > 0 && this.unsynced.rules.syncedNames !== 'journal';
       const entries = hasOwnEntries ? this.names.keyOf(realpathSync.native(path)) : undefined;
       if (entries !== undefined) this.unsynced.sync(entries, scope);
       // On a directory, fdatasync does the same as fsync.
@@ -278,6 +298,7 @@ export class VolatileFiles implements MachineDisk {
 
   maybeEvict(): FileRanges[] {
     return outside(() => {
+      if (!this.isForgiving) this.unsynced.writeBack(this.options.now());
       for (const [id, { dropped }] of this.unsynced.files) if (dropped.size > 0) this.collect(id);
       return this.unsynced.maybeEvict(this.options.random);
     });
@@ -287,7 +308,7 @@ export class VolatileFiles implements MachineDisk {
     if (!this.isForgiving) return this.corrupt('bit-flip', pattern);
     const { folder, random } = this.options;
     return outside(() => {
-      const files = filesIn(folder).filter(({ name }) => name.includes(pattern));
+      const files = filesIn(folder, { followsLinks: true }).filter(({ name }) => name.includes(pattern));
       const drawn = drawDurableBit(this.unsynced.files, files, random);
       if (drawn === null) return null;
       const { name, id, path, size } = drawn.in;
@@ -300,6 +321,7 @@ export class VolatileFiles implements MachineDisk {
   corrupt(how: Corruption | 'bit-flip', pattern: string): Damage | null {
     const { folder, data = folder, random, shown } = this.options;
     return outside(() => {
+      this.unsynced.writeBack(this.options.now());
       const files = filesIn(data).map(({ id, path, size }) => {
         const open = () => {
           this.collect(id);
@@ -360,21 +382,4 @@ export class VolatileFiles implements MachineDisk {
       this.rewritten.delete(id);
     }
   }
-}
-
-/** The non-empty regular files below a directory, in the order of their names. */
-function filesIn(folder: string): { name: string; path: string; id: string; size: number }[] {
-  if (lookAt(folder) === null) return [];
-  const entries = readdirSync(folder, { withFileTypes: true });
-  return entries
-    .flatMap((entry) => {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory())
-        return filesIn(path).map((file) => ({ ...file, name: join(entry.name, file.name) }));
-      const about = lstatSync(path);
-      return about.isFile() && about.size > 0
-        ? [{ name: entry.name, path, id: idOf(about), size: about.size }]
-        : [];
-    })
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
 }

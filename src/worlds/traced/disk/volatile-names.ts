@@ -85,6 +85,27 @@ export class VolatileNames {
     this.add(stamp, target, { ...shared, undo });
   }
 
+  /** Two names have swapped their files (`RENAME_EXCHANGE`). */
+  exchanged(stamp: Stamp, one: string, other: string): void {
+    const places = [this.placeOf(one), this.placeOf(other)] as const;
+    const spare = join(this.options.removed, String(++this.count));
+    const swap = (move: (from: string, to: string) => void): void => {
+      const [a, b] = [pathOf(places[0]), pathOf(places[1])];
+      move(a, spare);
+      move(b, a);
+      move(spare, b);
+    };
+    const follow = () => swap((from, to) => this.move(from, to));
+    follow();
+    const files = [idOf(lstatSync(one)), idOf(lstatSync(other))];
+    const undo = () => {
+      swap(renameSync);
+      follow();
+    };
+    this.add(stamp, places[0], { files, undo() {} });
+    this.add(stamp, places[1], { files, undo });
+  }
+
   /** Keeps a file that is about to lose its name. The returned function gets the stamp of the change, or null if the call failed. */
   keep(path: string): ((stamp: Stamp | null) => void) | null {
     const about = lookAt(path);
@@ -130,7 +151,9 @@ export class VolatileNames {
     return (stamp) => {
       if (stamp === null) return;
       this.directories.delete(this.options.seen(directory.real));
-      this.add(stamp, place, { files: [idOf(about)], movedFolder: directory.key, undo });
+      // The real file system may reuse the inode at once.
+      const files = this.isOrdered ? [idOf(about)] : [directory.key];
+      this.add(stamp, place, { files, movedFolder: directory.key, removesFolder: true, undo });
     };
   }
 
@@ -181,4 +204,8 @@ function pathOf({ directory, name }: Place): string {
 /** Identifies a real file. */
 export function idOf({ dev, ino }: { readonly dev: number | bigint; readonly ino: number | bigint }): string {
   return `${dev} ${ino}`;
+}
+
+export function inodeOf(id: string): number {
+  return Number(id.split(' ')[1]);
 }

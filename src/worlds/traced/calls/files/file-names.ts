@@ -43,7 +43,7 @@ const changing =
     const { made, paths } = outside(() => {
       for (const place of places) {
         const isNew = what === create && place === places.at(-1);
-        change(thread, place, what === rename ? 'moved' : isNew ? 'made' : 'changed');
+        change(thread, place, what === rename || what === exchange ? 'moved' : isNew ? 'made' : 'changed');
       }
       const all = places.map((place) => pathOf(thread, place));
       return { made: what(disk, ...all), paths: all };
@@ -66,6 +66,9 @@ const MAKING = numbersOf('mkdir', 'mkdirat', 'symlink', 'symlinkat');
 const create: Change = (disk, ...paths) => disk.creating(paths.at(-1)!);
 const remove: Change = (disk, path = '') => disk.removing(path);
 const rename: Change = (disk, from = '', to = '') => disk.renaming(from, to);
+const exchange: Change = (disk, one = '', other = '') => disk.exchanging(one, other);
+
+const RENAME_EXCHANGE = 2;
 
 /** Notes the times of a file that was made, renamed or removed, and of the folders with its names. */
 export function noteTimes(files: MachineFiles, paths: readonly string[], isNew: boolean): void {
@@ -91,7 +94,7 @@ export const FILE_NAME_CALLS: Answers = {
   unlinkat: changing(remove, 1),
   rename: changing(rename, 0, 1),
   renameat: changing(rename, 1, 3),
-  renameat2: changing(rename, 1, 3),
+  renameat2: (thread) => changing((thread.int(4) & RENAME_EXCHANGE) === 0 ? rename : exchange, 1, 3)(thread),
   truncate(thread) {
     const { disk, files } = thread.process.machine;
     return outside(() => {

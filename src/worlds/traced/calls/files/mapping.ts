@@ -18,7 +18,7 @@ export const MAPPING_CALLS: Answers = {
     if (!disk.isForgiving && (thread.int(2) & PROT_WRITE) !== 0 && (thread.int(3) & MAP_SHARED) !== 0)
       outside(() => {
         const about = statSync(path);
-        if (about.isFile() && about.nlink > 0 && disk.holds(readlinkSync(path))) disk.mapped(path, about);
+        if (about.isFile() && disk.holds(readlinkSync(path))) disk.mapped(path, about);
       });
     if ((thread.int(2) & PROT_EXEC) === 0) return address;
     const code = { address, length: thread.argument(1), offset: thread.argument(5) };

@@ -10,26 +10,28 @@ import type { Thread } from '../../kernel/kernel.ts';
  */
 const unreported = new WeakMap<Thread['process'], Map<number, string>>();
 
-/** Marks all other descriptors of a file whose sync has failed. */
-export function recordSyncError(thread: Thread, failed: number | null, about: Stats): void {
+/** Marks all descriptors of a file whose sync has failed. */
+export function recordSyncError(thread: Thread, about: Stats): void {
   const id = idOf(about);
   for (const process of thread.process.machine.processes.values()) {
     const [first] = process.threads;
     const folder = `/proc/${first?.tracee.tid}/fd`;
     for (const fd of descriptorsIn(folder)) {
       const file = lookBehind(`${folder}/${fd}`);
-      if (file === null || idOf(file) !== id || (process === thread.process && fd === failed)) continue;
+      if (file === null || idOf(file) !== id) continue;
       unreported.set(process, (unreported.get(process) ?? new Map<number, string>()).set(fd, id));
     }
   }
 }
 
-/** Whether a descriptor has an error to report. It reports each error once. */
-export function takeSyncError({ process }: Thread, fd: number, about?: Stats): boolean {
-  const id = unreported.get(process)?.get(fd);
-  if (id === undefined) return false;
-  unreported.get(process)!.delete(fd);
-  return about !== undefined && id === idOf(about);
+/** Whether a descriptor has an error to report; for a mapping (null), any descriptor of its file. Each reports an error once. */
+export function takeSyncError({ process }: Thread, fd: number | null, about?: Stats): boolean {
+  const pending = unreported.get(process);
+  if (pending === undefined) return false;
+  const id = about && idOf(about);
+  const taken = [...pending].filter(([one, file]) => (fd === null ? file === id : one === fd));
+  for (const [one] of taken) pending.delete(one);
+  return taken.some(([, file]) => file === id);
 }
 
 function descriptorsIn(folder: string): number[] {

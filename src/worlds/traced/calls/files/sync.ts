@@ -2,7 +2,7 @@ import type { Stats } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { syncDuration } from '../../../../core/faults/disk.ts';
 import type { ByteRange } from '../../../../core/faults/storage/disk-event.ts';
-import { lookAt, lookBehind } from '../../disk/look-at.ts';
+import { lookBehind } from '../../disk/look-at.ts';
 import { sharedMappings } from '../../disk/mappings.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
@@ -39,8 +39,8 @@ export function finishSync(thread: Thread, targets: readonly SyncTarget[]): numb
   let failedBefore = false;
   for (const { path, about, fd, dataOnly, range } of targets)
     outside(() => {
-      failedBefore = fd !== null && takeSyncError(thread, fd, about);
-      if (fails) recordSyncError(thread, fd, about);
+      if (fails) recordSyncError(thread, about);
+      failedBefore = takeSyncError(thread, fd, about) || failedBefore;
       disk.finishSync(path, about, { upTo: thread.mark, dataOnly, range }, fails);
     });
   return fails || failedBefore ? ERRNO.EIO : 0;
@@ -77,8 +77,10 @@ const msync: Handler = (thread) => {
   const { disk } = thread.process.machine;
   const [from, to] = [thread.argument(0), thread.argument(0) + thread.argument(1)];
   const targets = outside(() =>
-    sharedMappings(thread.tracee.tid).flatMap(({ start, end, offset, path }): SyncTarget[] => {
-      const about = start < to && end > from && disk.holds(path) ? lookAt(path) : null;
+    sharedMappings(thread.tracee.tid).flatMap(({ start, end, offset, inode, path: name }): SyncTarget[] => {
+      if (start >= to || end <= from || !disk.holds(name)) return [];
+      const path = disk.pathOfInode(inode) ?? name;
+      const about = lookBehind(path);
       const range: ByteRange = [offset + Math.max(0, from - start), offset + Math.min(end, to) - start];
       return about === null ? [] : [{ path, about, fd: null, dataOnly: true, range }];
     }),
