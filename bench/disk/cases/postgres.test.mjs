@@ -1,4 +1,4 @@
-// PostgreSQL under the disk nemesis. With `data_sync_retry=on` it retries a failed fsync, as all versions did until 2018 ("fsyncgate").
+// PostgreSQL meets disk errors, and then loses power. With `data_sync_retry=on` it retries a failed fsync, as all versions did until 2018 ("fsyncgate").
 import { setFull } from 'momus/checkers';
 import { test } from 'momus/test';
 import pg from 'pg';
@@ -33,8 +33,8 @@ for (const retry of ['on', 'off'])
     let last = 0;
     const insert = async (n) => void (await sql(`INSERT INTO t VALUES (${n}, repeat('x', 1500))`));
     await Promise.all([
-      faults({ for: '4 s', 'disk:kinds=eio+lose-unsynced,eio=0.05,interval=300ms,duration=2s': ['db'] }),
-      clients(2, { rate: 8, for: '4 s' }, ({ record, random }) =>
+      faults({ for: '3 s', 'disk:kinds=eio,eio=0.05,interval=300ms,duration=1s': ['db'] }),
+      clients(2, { rate: 20, for: '3 s' }, ({ record, random }) =>
         random(2) === 0 ? sql('CHECKPOINT').catch(() => {}) : record('add', ++last, insert),
       ),
     ]);
