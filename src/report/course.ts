@@ -2,6 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
 import { type Aim, FAULT_EVENTS } from '../core/faults/aim.ts';
 import type { Fault, UnsyncedFate } from '../core/faults/fault.ts';
+import { LATE_LOSS } from '../core/faults/storage/disk-event.ts';
 import { counted } from '../core/text/counts.ts';
 import { MILLISECOND, SECOND } from '../core/world/nanos.ts';
 import { describeFault } from './fault-table.ts';
@@ -32,8 +33,8 @@ export function courseOf(history: History, { paint, width }: Style, indent = '')
 function lineOf(history: History, i: number): [where: string, what: string] | null {
   const isNemesis = history.process[i] === NEMESIS;
   if (history.type[i] !== INVOKE) {
-    // The report explains elsewhere why the test failed.
-    if (!isNemesis || history.pair[i]! >= 0 || history.fName(i) === FAILED) return null;
+    // The report explains elsewhere why the test failed, and what a power loss took.
+    if (!isNemesis || history.pair[i]! >= 0 || [FAILED, LATE_LOSS].includes(history.fName(i))) return null;
     return [history.node(i) ?? '', `${history.fName(i)}: ${history.error(i) ?? ''}`];
   }
   if (isNemesis) {

@@ -3,7 +3,7 @@ import { isUntimed } from '../../checkers/history/describe.ts';
 import type { FaultSpan } from '../../checkers/history/fault-spans.ts';
 import type { History } from '../../histories/history.ts';
 import { type Key, NEMESIS } from '../../histories/op.ts';
-import type { FileRanges } from '../core/faults/storage/disk-event.ts';
+import { type FileRanges, LATE_LOSS } from '../core/faults/storage/disk-event.ts';
 import type { Nanos } from '../core/world/nanos.ts';
 import { type ProofRow, rowAround } from './proof-row.ts';
 import { relevantFaults } from './relevant-faults.ts';
@@ -52,7 +52,9 @@ export function proofOf(anomaly: Anomaly, history: History, spans: readonly Faul
 
 function proofFault({ kind, from, begin, end }: FaultSpan, history: History): ProofFault {
   const outcome = history.pair[from]! < 0 ? null : history.value(history.pair[from]!);
-  const damage = damageIn(outcome);
+  const damage = damageIn(
+    outcome === 'soon' && kind === 'disk/lose-unsynced' ? lateLoss(history, from) : outcome,
+  );
   return {
     kind,
     value: history.value(from),
@@ -60,6 +62,14 @@ function proofFault({ kind, from, begin, end }: FaultSpan, history: History): Pr
     end: Number.isFinite(end) ? end : undefined,
     ...(damage.length > 0 && { damage }),
   };
+}
+
+/** The outcome of a power loss that struck some system calls after its invocation. */
+function lateLoss(history: History, invocation: number): unknown {
+  const { node } = history.value(invocation) as { readonly node?: string };
+  for (let i = invocation; i < history.length; i++)
+    if (history.fName(i) === LATE_LOSS && history.node(i) === node) return history.value(i);
+  return null;
 }
 
 /** The files and bytes that the outcome of a fault names. Histories of other tools may have anything there. */

@@ -292,6 +292,8 @@ const DISKS: readonly Case[] = [
     async play(laboratory) {
       const file = laboratory.name();
       await laboratory.ask('n1', { do: 'append', file, text: 'before' });
+      // A failed sync may discard whatever is unsynced.
+      await laboratory.ask('n1', { do: 'sync' });
       await laboratory.inject({ kind: 'disk/eio', node: 'n1', probability: 1 });
       expect(await laboratory.ask('n1', { do: 'append', file, text: 'x' })).toBe('EIO');
       expect(await laboratory.ask('n1', { do: 'sync' })).toBe('EIO');

@@ -16,6 +16,9 @@ export type DiskEvent =
   | { readonly call: 'synced'; readonly file: string; readonly failed: boolean }
   | ({ readonly call: 'lost' } & FileRanges);
 
+/** The history event with the outcome of a power loss that struck after its own events (`afterCalls`). */
+export const LATE_LOSS = 'power/lost';
+
 export type DiskObservers = Set<(event: DiskEvent) => void>;
 
 /** Sends an event to the observers. The event is built only if there are any. */

@@ -1,9 +1,10 @@
 import { resetClock, stepClock, strobeClock } from '../../../core/faults/clock.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
-import type { Fault, NodeId, RepairKind } from '../../../core/faults/fault.ts';
+import type { Fault, FaultOf, NodeId, RepairKind } from '../../../core/faults/fault.ts';
 import { faultCalled } from '../../../core/faults/kinds.ts';
 import { REPAIRS } from '../../../core/faults/repair.ts';
 import { rollsBack } from '../../../core/faults/sabotage/disk-sabotage.ts';
+import { LATE_LOSS } from '../../../core/faults/storage/disk-event.ts';
 import { notCarriedOut } from '../../../core/faults/worlds.ts';
 import type { Machine } from '../machine.ts';
 import { resetConnections } from '../reset.ts';
@@ -115,10 +116,7 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
     case 'process/honest':
       return methodFor(fault.kind, machine)(null);
     case 'disk/lose-unsynced':
-      return strike(machine, fault, () => {
-        machine.kill(false);
-        return machine.disk.losePower(fault.fate, fault.state);
-      });
+      return losePower(sim, machine, fault);
     case 'disk/bit-flip':
       return machine.disk.flipBit(fault.file) ?? 'no such file';
     case 'disk/corrupt':
@@ -137,6 +135,20 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
     default:
       return notCarriedOut(fault);
   }
+}
+
+function losePower(sim: Simulation, machine: Machine, fault: FaultOf<'disk/lose-unsynced'>): unknown {
+  let isLate = false;
+  const outcome = strike(machine, fault, () => {
+    machine.kill(false);
+    const value = machine.disk.losePower(fault.fate, fault.state);
+    // The next fault may force this one, and its events must stay a pair.
+    if (isLate && !sim.semantics.forgivingDisk)
+      sim.at(sim.now, () => sim.observer({ f: LATE_LOSS, node: machine.id, value }));
+    return value;
+  });
+  isLate = true;
+  return outcome;
 }
 
 /** Injects a fault at once, or in the midst of a program's next calls for files (`afterCalls`). */
