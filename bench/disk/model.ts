@@ -16,7 +16,7 @@ interface Row {
 const embedded = (backend: string): string[] => ['embedded.test.mjs', '--test', `${backend} recovers`];
 const postgres = (retry: string): string[] => ['postgres.test.mjs', '--test', `data_sync_retry=${retry}`];
 const ETCD = ['etcd', '--world', 'virtual', '--nodes', '1'];
-const POWER = 'disk:kinds=lose-unsynced+torn-write+slow,interval=300ms,duration=300ms';
+const FREQUENT = 'disk:interval=300ms,duration=300ms';
 
 const ROWS: Readonly<Record<string, Row>> = {
   'sqlite-delete': { args: embedded('sqlite-delete') },
@@ -31,20 +31,13 @@ const ROWS: Readonly<Record<string, Row>> = {
   'write-order': { args: ['wrong.test.mjs', '--test', 'order'], hasBug: true },
   postgres: { args: postgres('off') },
   fsyncgate: { args: postgres('on'), hasBug: true },
-  etcd: { args: [...ETCD, '--nemesis', POWER, '--time-limit', '2s', '--rate', '50', '--few-successes'] },
+  etcd: { args: [...ETCD, '--nemesis', FREQUENT, '--time-limit', '2s', '--rate', '50', '--few-successes'] },
   'etcd-14370': { args: [...ETCD, '--nemesis', 'disk'], hasBug: true, needs: 'MOMUS_ETCD_14370' },
   ...Object.fromEntries(
     ['raft', 'multi-paxos', 'paxos', 'abd', 'two-phase-commit'].map((system) => [
       system,
       {
-        args: [
-          system,
-          '--nemesis',
-          'disk:interval=300ms,duration=300ms',
-          '--time-limit',
-          '3s',
-          '--few-successes',
-        ],
+        args: [system, '--nemesis', FREQUENT, '--time-limit', '3s', '--few-successes'],
       },
     ]),
   ),
@@ -57,9 +50,7 @@ const { values, positionals } = parseArgs({
 const project = newProject('disk', ['pg']);
 cpSync(join(ROOT, 'bench/disk/cases'), project, { recursive: true });
 execFileSync('gcc', ['-O1', '-o', 'store', 'store.c', '-lsqlite3', '-llmdb'], { cwd: project });
-console.log(
-  '| program | expected | seeds | invalid | unknown | first failing seed |\n|---|---|---|---|---|---|',
-);
+console.log('| program | expected | runs | invalid | unknown | failing seed |\n|---|---|---|---|---|---|');
 for (const name of positionals.length > 0 ? positionals : Object.keys(ROWS))
   console.log(`| ${name} | ${measure(name).join(' | ')} |`);
 rmSync(dirname(project), { recursive: true });
