@@ -6,7 +6,7 @@ import { sentences, type Words } from './history/phrase.ts';
 import { inWhole } from './renumbered.ts';
 
 /** Evidence of a proof besides its operations. Operations that are not on a cycle are its witnesses. */
-export type Evidence = Pick<Anomaly, 'keys' | 'witnesses' | 'entries'> & {
+export type Evidence = Pick<Anomaly, 'keys' | 'witnesses' | 'entries' | 'loss'> & {
   readonly edges?: readonly Edge<Words>[] | undefined;
 };
 
@@ -79,8 +79,8 @@ export class Findings {
 
 function withWitnesses(
   ops: readonly number[],
-  { keys = [], edges = [], witnesses, entries }: Evidence = {},
-): Pick<Anomaly, 'keys' | 'edges' | 'witnesses' | 'entries'> {
+  { keys = [], edges = [], witnesses, entries, loss }: Evidence = {},
+): Pick<Anomaly, 'keys' | 'edges' | 'witnesses' | 'entries' | 'loss'> {
   const onCycle = new Set(edges.flatMap(({ from, to }) => [from, to]));
   const others = witnesses ?? (edges.length === 0 ? [] : ops.filter((i) => !onCycle.has(i)));
   return {
@@ -90,5 +90,6 @@ function withWitnesses(
       : { edges: edges.map((edge) => ({ ...edge, text: sentences(edge.text).message })) }),
     ...(others.length === 0 ? {} : { witnesses: [...new Set(others)] }),
     ...(entries && { entries }),
+    ...(loss !== undefined && { loss }),
   };
 }

@@ -5,26 +5,44 @@ import { runSpec } from '../../src/run/perform/run-spec.ts';
 import type { RunPool } from '../../src/run/pool/run-pool.ts';
 import { findCause } from '../../src/run/why/find-cause.ts';
 import { Turns } from '../../src/run/why/turns.ts';
+import { violationOf } from '../../src/run/why/violation.ts';
 import { firstFailing } from '../first-failing.ts';
 import type { Cause } from './causes.ts';
 import type { Measurement } from './measurement.ts';
 
-/** Explains a seeded bug. It runs with the workload and nemeses that expose it, for 20 s, under the first seed that fails. */
+/**
+ * Explains a seeded bug. It runs with the workload and nemeses that expose it, for 20 s, under the first seed that fails.
+ * `verdictOnly` skips `why`, which needs dozens of runs.
+ */
 export async function measureSeeded(
   system: string,
   bug: string,
   cause: Cause,
   pool: RunPool,
+  verdictOnly: boolean,
 ): Promise<Omit<Measurement, 'name'>> {
+  if (verdictOnly && cause === 'always') return { cause };
   const failing = await firstFailing(pool, system, bug, 20 * SECOND);
   if (failing === undefined) return {};
   const turns = new Turns();
   const { outcome, history } = await runSpec(failing, { onHappening: turns.listen });
-  const { answer, event, violation, runs } = await findCause(outcome, history, turns, { pool });
   const faults = turns
     .until(Number.POSITIVE_INFINITY, 0)
     .flatMap(({ happening }) => (happening.what === 'fault' ? [happening] : []));
-  const at = indexOfCause(cause, faults, violation.complete);
+  const at = indexOfCause(cause, faults, violationOf(outcome.verdicts, history).complete);
+  const culprit = faults[at];
+  const [finding] = judgedOf(outcome.verdicts, history).findings;
+  const ofVerdict =
+    culprit === undefined
+      ? { cause: 'always' }
+      : {
+          cause: `${inSeconds(culprit.time)} ${culprit.fault.kind}`,
+          isInVerdict: finding!.faults.some(
+            ({ kind, begin }) => kind === culprit.fault.kind && begin === culprit.time,
+          ),
+        };
+  if (verdictOnly) return ofVerdict;
+  const { answer, event, runs } = await findCause(outcome, history, turns, { pool });
   const text = answer === 'moment' ? `${inSeconds(event!.time)} ${event!.text}` : answer;
   // Where no such fault had struck before, ordinary concurrency was enough.
   if (at < 0 || cause === 'always')
@@ -35,13 +53,10 @@ export async function measureSeeded(
       isNamed: answer === 'always',
       isOfKind: answer !== 'unclear' && (answer === 'always' || event!.what !== 'fault'),
     };
-  const { time, fault } = faults[at]!;
   const named = answer === 'moment' ? faults.filter((one) => one.time <= event!.time).length - 1 : Number.NaN;
   const kinds: readonly string[] = 'last' in cause ? cause.last : cause.next;
-  const [finding] = judgedOf(outcome.verdicts, history).findings;
   return {
-    ...{ cause: `${inSeconds(time)} ${fault.kind}`, answer: text, runs },
-    isInVerdict: finding!.faults.some(({ kind, begin }) => kind === fault.kind && begin === time),
+    ...{ ...ofVerdict, answer: text, runs },
     isNamed: Math.abs(named - at) <= 1,
     isOfKind: answer === 'moment' && kinds.includes(event!.kind ?? ''),
   };

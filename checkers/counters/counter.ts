@@ -3,6 +3,7 @@ import type { Key } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { describeOp } from '../history/describe.ts';
+import { finalReadsOf, healingOf } from '../history/final-reads.ts';
 import { malformed } from '../history/malformed.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { joined, phrase } from '../history/phrase.ts';
@@ -111,6 +112,7 @@ function checkReads(
   const acknowledged = adds.filter((add) => add.outcome === 'ok').sort((a, b) => a.end - b.end);
   const ended = new RunningSums(acknowledged.map((add) => ({ at: add.end, delta: deltaOf(history, add) })));
   const certain = new Map(reads.map((read) => [read, ended.before(read.begin)]));
+  let lost: { readonly text: string | undefined } | undefined;
   for (const read of reads.slice().sort((a, b) => a.end - b.end)) {
     const must = certain.get(read)!;
     const may = begun.before(read.end);
@@ -129,6 +131,26 @@ function checkReads(
         missed.length === 0 ? '' : phrase`, given what was acknowledged before it began (last: ${latest})`;
       return phrase`${describeOp(history, read.event)} should have been ${bounds}${hint}.`;
     };
-    findings.add('out-of-bounds', [...missed.map((add) => add.event), read.event], say, key);
+    if (value < low) lost ??= { text: lostIncrements(history, adds, reads, initial) };
+    const loss = value < low ? lost?.text : undefined;
+    findings.add('out-of-bounds', [...missed.map((add) => add.event), read.event], say, key, () => ({
+      loss,
+    }));
   }
+}
+
+/** Says how much is lost if all final reads are below the sum of the acknowledged adds. With decrements, a low read may also mean a duplicate. */
+function lostIncrements(
+  history: History,
+  adds: readonly Operation[],
+  reads: readonly Operation[],
+  initial: number,
+): string | undefined {
+  if (adds.some((add) => deltaOf(history, add) < 0)) return undefined;
+  const { all } = finalReadsOf(history, [...adds, ...reads], healingOf(history));
+  if (all.length === 0) return undefined;
+  const due = adds.reduce((sum, add) => sum + (add.outcome === 'ok' ? deltaOf(history, add) : 0), initial);
+  const highest = all.reduce((most, read) => Math.max(most, sumOf(history, read, initial)), -Infinity);
+  if (highest >= due) return undefined;
+  return `Acknowledged increments are lost: the counter ends at ${highest} instead of at least ${due}.`;
 }

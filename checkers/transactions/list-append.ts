@@ -10,6 +10,7 @@ import { READ, readTransactions } from './input/micro-operations.ts';
 import { listReadsFrom } from './input/reads-from.ts';
 import { WriteIndex } from './input/write-index.ts';
 import { listDependencies } from './lists/dependencies.ts';
+import { withLostAppends } from './lists/lost-appends.ts';
 import { checkListReads } from './lists/reads.ts';
 import { listReasons } from './lists/reasons.ts';
 import { knownListOrder, listVersions } from './lists/versions.ts';
@@ -55,7 +56,7 @@ export function listAppend(options: ListAppendOptions = {}): Checker {
         findings,
         vacuous: sawSomething || txns.size === 0 ? [] : ['no read saw an element'],
       };
-      return analyse(resolved, model, budget);
+      return withLostAppends(analyse(resolved, model, budget), txns);
     },
     online() {
       return new Rechecking(this, 'history');

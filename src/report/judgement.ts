@@ -75,13 +75,18 @@ function explanation(finding: Finding, output: LastOutput, style: Style): string
       ? detailLines(stack, style)
       : isSaid
         ? []
-        : stack.map((line) => cut(line, style.width - 4));
+        : stack.map((line) => cut(withoutTabs(line), style.width - 4));
   const lines = shown.map((line) => `\n    ${line}`.trimEnd()).join('');
   const text = `${wrap(sentences(message), style.width, '  ')}${lines}`;
   // Of a test that threw, what its programs said may be all there is to see.
   const printed = checker === 'failures' ? lastOutput(output, style, '    ') : [];
   const table = operations.length === 0 ? '' : `${sinceText(finding)}${proofTable(finding, style, '    ')}`;
   return [text, table, faultTable(finding, style, '    '), ...printed];
+}
+
+/** Java and Go indent stack frames with tabs, which would be shown as escapes. */
+function withoutTabs(line: string): string {
+  return line.replace(/^\t+/, (tabs) => '  '.repeat(tabs.length));
 }
 
 /** Says of which time the operations beside a broken promise are. */

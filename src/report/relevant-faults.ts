@@ -2,6 +2,7 @@ import type { Anomaly } from '../../checkers/checker.ts';
 import type { FaultSpan } from '../../checkers/history/fault-spans.ts';
 import type { History } from '../../histories/history.ts';
 import type { Nanos } from '../core/world/nanos.ts';
+import { decisiveEvents } from './decisive-events.ts';
 import { type LostWrite, lostWriteOf } from './lost-write.ts';
 import { rowAround } from './proof-row.ts';
 import { eventOf } from './violation-time.ts';
@@ -42,15 +43,53 @@ export function relevantFaults(
   if (lost?.operation !== undefined) {
     const between = afterWrite(lost, lost.operation.start, history, spans);
     const missedBy = event === undefined ? 'the first read that missed it' : 'the check';
-    if (lost.isCertain || between.spans.some(({ kind }) => destroysData(kind)))
+    // A lost update is a conflict between writes, so the faults before the second write matter too.
+    const isLoss = lost.isCertain && anomaly.kind !== 'lost-update' && between.spans.length > 0;
+    if (isLoss || between.spans.some(({ kind }) => destroysData(kind)))
       return { ...between, title: `faults between the write and ${missedBy}` };
   }
   if (event !== undefined)
     return { spans: beforeEvent(event, anomaly.since ?? 0, history, spans), title: 'faults before it' };
-  const rows = anomaly.ops.map((i) => rowAround(history, i)).filter(({ process }) => process !== 'nemesis');
-  const begin = Math.min(...rows.map(({ start }) => start));
-  const end = Math.max(...rows.map((row) => row.end ?? row.start));
-  return { spans: activeIn(spans, begin, end).reverse() };
+  return aroundOperations(anomaly, history, spans);
+}
+
+/**
+ * The faults that were active during the operations, the latest of each kind first. Damage outlasts its fault, so any other kind adds its latest
+ * earlier fault on the network or on a node involved; if no fault was active, on any node. If only final reads reveal the violation, the next fault
+ * that destroyed data is a suspect too.
+ */
+function aroundOperations(anomaly: Anomaly, history: History, spans: readonly FaultSpan[]): RelevantFaults {
+  const rowsOf = (events: readonly number[]) =>
+    events.map((i) => rowAround(history, i)).filter(({ process }) => process !== 'nemesis');
+  const rows = rowsOf(decisiveEvents(anomaly, history));
+  if (rows.length === 0) return { spans: [] };
+  const endOf = (all: typeof rows) => Math.max(...all.map((row) => row.end ?? row.start));
+  const [begin, end] = [Math.min(...rows.map(({ start }) => start)), endOf(rows)];
+  const revealed = endOf(rowsOf(anomaly.ops));
+  const nodes = new Set(rows.map(({ node }) => node));
+  const isInvolved = ({ node }: FaultSpan) => node === undefined || nodes.has(node);
+
+  const active = activeIn(spans, begin, end).reverse();
+  const effective = spans.filter((span) => hadEffect(span, history));
+  const earlier = effective.filter((span) => span.end < begin).reverse();
+  const later = effective.filter(
+    (span) => span.begin > end && span.begin < revealed && destroysData(span.kind),
+  );
+  const next = later.find(isInvolved) ?? later[0];
+  const suspects = new Set([
+    ...firstOfEachKind([...active, ...earlier.filter(isInvolved)]),
+    ...(active.length === 0 ? firstOfEachKind(earlier) : []),
+    ...(next === undefined ? [] : [next]),
+    ...active,
+  ]);
+  const isPlain = end === revealed && [...suspects].every((span, i) => span === active[i]);
+  return { spans: [...suspects], ...(!isPlain && { title: 'most relevant faults' }) };
+}
+
+function firstOfEachKind(spans: readonly FaultSpan[]): FaultSpan[] {
+  const firsts = new Map<string, FaultSpan>();
+  for (const span of spans) if (!firsts.has(span.kind)) firsts.set(span.kind, span);
+  return [...firsts.values()];
 }
 
 function activeIn(spans: readonly FaultSpan[], from: Nanos, to: Nanos): FaultSpan[] {

@@ -7,6 +7,7 @@ import type { Op } from '../../histories/op.ts';
 import { versionOf, whyTooNew } from '../../histories/stored-version.ts';
 import { writeHistory } from '../../histories/write.ts';
 import { removeTree } from '../core/runtime/remove.ts';
+import { statsAt } from '../core/runtime/stats-at.ts';
 import { formatSpec, isSameSpec } from '../core/spec/file/format.ts';
 import type { Inevitability } from '../core/spec/inevitability.ts';
 import type { Outcome } from '../core/spec/outcome.ts';
@@ -94,6 +95,7 @@ export function beginRun(runs: string, id: string, spec: TestSpec): RunFolder {
       writer.close();
       const earlier = isSimulated(outcome.spec.world) ? earlierCopy(runs, id, unique, outcome) : undefined;
       if (earlier !== undefined) {
+        replaceLogs(path, join(runs, earlier));
         writeOutcome(join(runs, earlier), earlier, outcome);
         removeTree(path);
         return earlier;
@@ -183,6 +185,27 @@ function earlierCopy(runs: string, id: string, own: string, outcome: Outcome): s
   for (let n = 1; numbered(id, n) !== own; n++)
     if (isSameRun(join(runs, numbered(id, n)), outcome)) return numbered(id, n);
   return undefined;
+}
+
+/** Logs and captures are not part of the fingerprint, so a repeated run may have new ones, for example after a log statement was added. */
+function replaceLogs(from: string, to: string): void {
+  for (const name of readdirSync(from)) {
+    if (name === SPEC_FILE || name === HISTORY_FILE) continue;
+    removeTree(join(to, name));
+    renamePatiently(join(from, name), join(to, name));
+  }
+}
+
+/** The id of the newest run that has the same spec as run `id` and was stored after it, as happens after a change to the code under test. */
+export function newerRun(runs: string, id: string): string | undefined {
+  const storedAt = (name: string) => statsAt(join(runs, name, RUN_FILE))?.mtimeMs ?? 0;
+  const specOf = (name: string) => textIn(join(runs, name, SPEC_FILE));
+  let newest = id;
+  for (let n = 2; existsSync(join(runs, numbered(id, n))); n++) {
+    const other = numbered(id, n);
+    if (storedAt(other) > storedAt(newest) && specOf(other) === specOf(id)) newest = other;
+  }
+  return newest === id ? undefined : newest;
 }
 
 function isSameRun(path: string, { fingerprint, spec }: Outcome): boolean {

@@ -2,10 +2,12 @@ import { expect, test } from 'vitest';
 import { crashes } from '../../checkers/any-run/crashes.ts';
 import { failures } from '../../checkers/any-run/failures.ts';
 import { promises } from '../../checkers/any-run/promises.ts';
-import { type Checker, DEFAULT_BUDGET } from '../../checkers/checker.ts';
+import { type Anomaly, type Checker, DEFAULT_BUDGET } from '../../checkers/checker.ts';
+import { faultsOf } from '../../checkers/history/fault-spans.ts';
 import { setFull } from '../../checkers/sets/set-full.ts';
 import { historyOf } from '../../histories/builder.ts';
 import type { OpEvent } from '../../histories/op.ts';
+import { proofOf } from '../../src/report/proof.ts';
 import { findingOf } from '../../src/report/record/judged.ts';
 import { violationOf } from '../../src/run/why/violation.ts';
 
@@ -82,4 +84,37 @@ test('a crash is shown with the fault on its node, however many others followed'
     kill(9),
   ];
   expect(explain(crashes(), ...events)).toMatchObject({ time: 8, faults: [1, 4, 5, 6] });
+});
+
+/** The times of the faults that are shown with a counterexample of the operations that begin at these times. */
+function faultsFor(times: readonly number[], events: OpEvent[][], more: Partial<Anomaly> = {}): number[] {
+  const history = historyOf(events.flat());
+  const ops = times.map((at) => events.flat().findIndex(({ time }) => time === at * S + 1));
+  const entries = more.entries?.map(({ place }) => ({ event: ops[0]!, place }));
+  const anomaly = { kind: 'divergence', message: '', ops, entries };
+  return proofOf(anomaly, history, faultsOf(history).spans).faults.map(({ begin }) => begin / S);
+}
+
+test('a violation after the faults is shown with the latest fault of each kind, and the latest on its node', () => {
+  const events = [kill(1), kill(2), kill(3, 'n3'), pause(4), pause(5), op(6, 'read', null), kill(7)];
+  expect(faultsFor([6], events)).toEqual([2, 3, 5]);
+});
+
+test('final reads do not make later faults relevant, except the next that destroys data', () => {
+  const events = [
+    pause(1),
+    op(1.6, 'add', 7),
+    pause(2),
+    kill(3),
+    kill(4),
+    pause(5),
+    nemesis(6, 'heal', 'n1'),
+  ];
+  expect(faultsFor([1.6, 9], [...events, op(9, 'read', null)])).toEqual([1, 3]);
+});
+
+test('an entry of a log is dated by its operation', () => {
+  const events = [pause(1), op(2, 'broadcast', 7), pause(3), op(4, 'broadcast', 8), nemesis(6, 'heal', 'n1')];
+  const log = op(9, 'log', null, [8, 7]);
+  expect(faultsFor([9], [...events, log], { entries: [{ event: 0, place: 1 }] })).toEqual([1]);
 });

@@ -14,6 +14,7 @@ import { storing } from '../../store/store-error.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { SaveFlags } from '../flags/flags.ts';
 import { confirmationOf } from '../reports/confirmation.ts';
+import { warnOfNewerRun } from '../reports/newer-run.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { type ExtraRuns, extraRunsAsked, performConfirming } from './replay/confirm.ts';
@@ -24,6 +25,7 @@ export async function save(run: string, dir: string, flags: SaveFlags, terminal:
   const recorded = isFile(run) ? undefined : openRun(new Store(flags.store).find(run));
   const { resolved, past: noted } = await openSaved(recorded?.specFile ?? run);
   const past = recorded === undefined ? noted : await pastFailureOf(recorded);
+  if (isSimulated(resolved.spec.world)) warnOfNewerRun(new Store(flags.store), run, terminal);
   const extra = extraRunsAsked(flags, resolved);
   const name = isFile(run) ? basename(run).replace(/\.ya?ml$/, '') : basename(run);
   const { file, isNew } = storing(dir, () => {

@@ -19,6 +19,7 @@ import { EXIT, exitCode } from '../exit-codes.ts';
 import { readBudget } from '../flags/budget.ts';
 import type { WhyFlags } from '../flags/flags.ts';
 import { poolOf } from '../flags/threads.ts';
+import { warnOfNewerRun } from '../reports/newer-run.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { roughly } from '../terminal/time-left.ts';
@@ -34,6 +35,7 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   const time = readBudget(flags.budget);
   const store = new Store(flags.store);
   const { resolved, recorded } = await openSimulated(run, store);
+  warnOfNewerRun(store, run, terminal);
   const turns = new Turns();
   const following = recorded && followLostValue(recorded.verdicts, await recorded.history());
   const onHappening = allOf([turns.listen, following?.onHappening]);

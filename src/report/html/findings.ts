@@ -66,7 +66,10 @@ function findingOf(
     kind: nameText(kind),
     meaning: own<string>(ANOMALIES, kind) ?? '',
     [MESSAGE]: linkedMessage(
-      parts ?? partsIn(message, named, history),
+      [
+        ...(anomaly.loss === undefined ? [] : [`${anomaly.loss} `]),
+        ...(parts ?? partsIn(message, named, history)),
+      ],
       (event) => (ops.includes(ofEvent[event]!) ? ofEvent[event] : undefined),
       atHome,
     ),

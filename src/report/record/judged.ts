@@ -52,6 +52,8 @@ export interface Finding extends Proof {
   readonly property: 'safety' | 'liveness';
   /** The violation in sentences. */
   readonly message: string;
+  /** The first sentence of `message`, if it says that acknowledged data is lost although `kind` does not. */
+  readonly loss?: string | undefined;
   /** When it happened: the time of the failed check or crash, or the end of the last operation. `momus why` and `momus at` use this time. */
   readonly time?: Nanos | undefined;
   /** Whether `operations` are those whose values a failed invariant or assertion names. */
@@ -145,7 +147,7 @@ export function tracesOf(history: History): Traces {
 /** The smallest anomaly of a verdict with its proof. */
 export function findingOf({ checker, anomalies: [first] }: Verdict, history: History): Finding | undefined {
   if (first === undefined) return undefined;
-  const { kind, message, keys, stack, since, values } = first;
+  const { kind, message, loss, keys, stack, since, values } = first;
   const proof = proofOf(first, history, faultsOf(history).spans);
   const event = kind === 'crashed' ? undefined : eventOf(first, history);
   const about = event === undefined ? [] : operationsAbout(history, event);
@@ -154,9 +156,10 @@ export function findingOf({ checker, anomalies: [first] }: Verdict, history: His
     kind,
     meaning: own(ANOMALIES as Readonly<Record<string, string>>, kind),
     property: propertyOf(kind),
-    message,
+    message: loss === undefined ? message : `${loss} ${message}`,
     time: violationTime(first, history),
     ...(about.length > 0 && about.every((i) => first.ops.includes(i)) && { isAboutOperations: true }),
+    ...(loss !== undefined && { loss }),
     ...(stack && { stack }),
     ...(since !== undefined && { since }),
     ...(values && { values }),

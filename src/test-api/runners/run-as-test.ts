@@ -162,7 +162,8 @@ function messageOf(record: RunRecord, thrown: ThrownInside | undefined): string 
   const findings = record.findings.filter(isOther);
   const others = { ...record, valid, checks, findings };
   // `await check(...)` throws what its checker found.
-  const isNews = thrown !== undefined && !findings.some(({ message }) => thrown.message.includes(message));
+  const found = findings.map(({ message, loss = '' }) => message.slice(loss.length).trimStart());
+  const isNews = thrown !== undefined && !found.some((message) => thrown.message.includes(message));
   return [
     ...(isNews ? [thrown.message.trimEnd()] : []),
     ...(valid === true ? [] : [judgement(others, STYLE)]),

@@ -21,6 +21,7 @@ import { openRun, type RecordedRun } from '../../../store/recorded-run.ts';
 import { Store } from '../../../store/store.ts';
 import { exitCode } from '../../exit-codes.ts';
 import type { ReplayFlags } from '../../flags/flags.ts';
+import { warnOfNewerRun } from '../../reports/newer-run.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { runInDetail } from '../test/test.ts';
@@ -40,6 +41,7 @@ export async function replay(run: string, flags: ReplayFlags, terminal: Terminal
     if (flags.report !== undefined) return showRecorded(recorded, flags.report, terminal);
     return runAgain(resolved, run, recorded, flags, terminal);
   }
+  warnOfNewerRun(store, run, terminal);
   const extra = extraRunsAsked(flags, resolved);
   const log = eventLog(resolved, flags, terminal);
   const page = replayPage(resolved, recorded, run, flags, terminal);

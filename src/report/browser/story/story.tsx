@@ -252,7 +252,7 @@ function Meanwhile({ store, finding }: { readonly store: Store; readonly finding
   if (during.length === 0) return null;
   const shown = during.slice(0, MAX_FAULTS).sort((a, b) => a.id - b.id);
   const more = during.length - shown.length;
-  const title = suspects?.title.replace(/^f/, 'F') ?? 'Faults meanwhile';
+  const title = suspects?.title.replace(/^./, (first) => first.toUpperCase()) ?? 'Faults meanwhile';
   return (
     <section>
       <h2>{isMoment ? 'Faults until then' : title}</h2>

@@ -1,0 +1,12 @@
+import { newerRun } from '../../store/run-folder.ts';
+import type { Store } from '../../store/store.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+
+/** Warns if a deterministic run was repeated with a different history, because its name still means the first run. */
+export function warnOfNewerRun(store: Store, run: string, terminal: Terminal): void {
+  const newer = newerRun(store.runs, run);
+  if (newer !== undefined)
+    terminal.err(
+      terminal.paintErr.yellow(`${run} is an older run of this test and seed; the newest is ${newer}`),
+    );
+}
