@@ -12,6 +12,16 @@ interface Window {
   readonly until: Nanos;
 }
 
+/** Steps of a burst that are counted by their own description. Further steps are counted by their kind, since temporary files have unique names. */
+const MAX_DISTINCT = 16;
+
+/** The steps of a host since its disk began to have too many states to list. */
+interface Burst {
+  readonly counts: Map<string, number>;
+  /** Whether the latest step is a crash point. */
+  isListed: boolean;
+}
+
 type Place = Omit<CrashPoint, keyof DiskStates | 'progress' | 'calls'>;
 
 /** Lists the crash points of a run, each with the disk states that it allows. */
@@ -24,8 +34,7 @@ export class Survey {
   /** The points of each host that no `losePower()` has followed yet. */
   private readonly pending = new Map<NodeId, CrashPoint[]>();
   private readonly listed = new Map<NodeId, number>();
-  /** For each host whose disk has too many states to list: its latest step, and how often that was repeated. */
-  private readonly bursts = new Map<NodeId, { readonly what: string; repeats: number; isListed: boolean }>();
+  private readonly bursts = new Map<NodeId, Burst>();
   private acknowledgements = 0;
   private responses = 0;
   private isCut = false;
@@ -91,16 +100,16 @@ export class Survey {
     this.points.push(this.pointAt({ ...place, address: { powerLoss: round }, round, stage: 'complete' }));
   }
 
-  /** Listing states is slow when thousands of writes are unsynced, and only a sample is tried then. Of such a burst, only steps 1, 4, 16 ... count. */
-  private isWanted({ host, what, usesDisk }: Step): boolean {
+  /** Listing states is slow when many writes are unsynced, and only a sample is tried then. In such a burst, a step counts the 1st, 2nd, 4th, 16th, 64th ... time. */
+  private isWanted({ host, what }: Step): boolean {
     const burst = this.bursts.get(host);
     if (burst === undefined) return this.hasRoom(host);
-    if (usesDisk && burst.what === what) {
-      burst.isListed = /^10*$/.test((++burst.repeats).toString(4));
-      return burst.isListed && this.hasRoom(host);
-    }
-    this.bursts.set(host, { what, repeats: 0, isListed: true });
-    return this.hasRoom(host);
+    const { counts } = burst;
+    const key = counts.has(what) || counts.size < MAX_DISTINCT ? what : what.split(' ', 2).join(' ');
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    burst.isListed = count === 2 || /^10*$/.test(count.toString(4));
+    return burst.isListed && this.hasRoom(host);
   }
 
   private hasRoom(host: NodeId): boolean {
@@ -115,7 +124,7 @@ export class Survey {
     const { host } = place;
     const states = this.sites.statesOf(host);
     if (!states.isBounded) this.bursts.delete(host);
-    else if (!this.bursts.has(host)) this.bursts.set(host, { what: '', repeats: 0, isListed: true });
+    else if (!this.bursts.has(host)) this.bursts.set(host, { counts: new Map(), isListed: true });
     return { ...place, ...states, progress, calls: this.calls };
   }
 }

@@ -5,6 +5,12 @@ import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
 /** How long a host stays down after a scripted crash. */
 const DOWNTIME: Nanos = 100 * MILLISECOND;
 
+/** A search of at most this many states keeps the order of time, and so names the earliest state that fails. */
+const SHORT_SEARCH = 100;
+
+/** Points after an acknowledgement that a longer search tries early. */
+const PROMISING_POINTS = 8;
+
 /** A run that has listed its crash points. */
 export interface Surveyed {
   readonly spec: TestSpec;
@@ -58,7 +64,6 @@ export function countStates(points: readonly PlannedPoint[]): number {
 /** Chooses points with at most `limit` distinct states, in their order: the ends of each round, then others that are spread evenly. */
 export function withinLimit(points: readonly PlannedPoint[], limit: number): PlannedPoint[] {
   if (countStates(points) <= limit) return [...points];
-  const isEnd = ({ point }: PlannedPoint) => point.round > 0 && point.stage !== 'partial';
   const chosen = new Map<PlannedPoint, PlannedPoint>();
   const keys = new Set<string>();
   for (const planned of new Set([...points.filter(isEnd).reverse(), ...spread(points)])) {
@@ -72,6 +77,22 @@ export function withinLimit(points: readonly PlannedPoint[], limit: number): Pla
     if (keys.size === limit) break;
   }
   return points.flatMap((planned) => chosen.get(planned) ?? []);
+}
+
+/**
+ * The points that a long search tries ahead of their turn, because lost data shows there most often: the calls of `losePower()`, the latest first,
+ * and then a few points just after an acknowledgement.
+ */
+export function mostPromising(points: readonly PlannedPoint[]): PlannedPoint[] {
+  if (countStates(points) <= SHORT_SEARCH) return [];
+  const isPowerLoss = ({ point }: PlannedPoint) => 'powerLoss' in point.address;
+  const acknowledged = points.filter((planned) => !planned.point.usesDisk && !isPowerLoss(planned));
+  const sample = new Set(spread(acknowledged).slice(0, PROMISING_POINTS));
+  return [...points.filter(isPowerLoss).reverse(), ...acknowledged.filter((planned) => sample.has(planned))];
+}
+
+function isEnd({ point }: PlannedPoint): boolean {
+  return point.round > 0 && point.stage !== 'partial';
 }
 
 /** The items in an order whose every prefix covers the list evenly. Its stride is irrational, so it does not keep hitting the same step of a loop. */

@@ -6,6 +6,7 @@ import {
   type CrashState,
   countStates,
   mergedPoints,
+  mostPromising,
   type PlannedPoint,
   type Surveyed,
   specOf,
@@ -79,8 +80,10 @@ class Search<T extends Trial> {
   private readonly results = new Map<string, StateResult>();
   /** Runs that were begun ahead of their turn. */
   private readonly ahead = new Map<string, Promise<T | undefined>>();
-  /** For each round, the kinds of runs in which a crash point has recovered in all its states. */
-  private readonly recovered = new Map<string, Set<Calls>>();
+  /** For each round and kind of run, the position of the earliest crash point that has recovered in all its states. */
+  private readonly recovered = new Map<`${string}/${Calls}`, number>();
+  /** The position of each chosen point in the order of time. */
+  private readonly positions = new Map<PlannedPoint, number>();
   private readonly callsOf = new Map<string, Calls>();
   /** The calls of `run` and `start` whose error the test does not catch. */
   private readonly uncaught = new Set<string>();
@@ -103,7 +106,8 @@ class Search<T extends Trial> {
     const wanted = this.unsound === undefined ? all : all.filter(({ point }) => 'powerLoss' in point.address);
     const chosen = this.failure === undefined ? withinLimit(wanted, limit) : [];
     onPlan?.(countStates(chosen));
-    await this.tryAll(chosen);
+    for (const [i, planned] of chosen.entries()) this.positions.set(planned, i);
+    await this.tryAll([...mostPromising(chosen), ...chosen]);
     await Promise.allSettled(this.ahead.values());
     const results = { recovered: 0, interrupted: 0, premature: 0, undecided: 0 };
     for (const result of this.results.values()) results[result]++;
@@ -162,8 +166,9 @@ class Search<T extends Trial> {
         this.results.set(state.key, result);
       }
       if (states.every(({ key }) => this.results.get(key) === 'recovered')) {
-        const kinds = this.recovered.get(round) ?? new Set();
-        this.recovered.set(round, kinds.add(this.callsOf.get(states[0]!.key)!));
+        const kind = `${round}/${this.callsOf.get(states[0]!.key)!}` as const;
+        const position = this.positions.get(planned)!;
+        this.recovered.set(kind, Math.min(position, this.recovered.get(kind) ?? position));
       }
     }
   }
@@ -196,7 +201,7 @@ class Search<T extends Trial> {
         for (const [goal, isReached] of Object.entries(reached)) this.reached[goal] ||= isReached;
       return 'recovered';
     }
-    const mustHold = (point.stage === 'complete' && !hitCall) || this.hasRecovered(round, calls);
+    const mustHold = (point.stage === 'complete' && !hitCall) || this.hasRecoveredBefore(task.planned, calls);
     if (valid === 'unknown') {
       if (!mustHold) return 'premature';
       this.undecided ??= { spec, trial, point };
@@ -207,9 +212,10 @@ class Search<T extends Trial> {
     return mustHold || (!isOwnCheck && point.stage !== 'first') ? stop() : 'premature';
   }
 
-  private hasRecovered(round: string, calls: Calls): boolean {
-    const kinds = this.recovered.get(round);
-    return kinds !== undefined && (calls === 'unaffected' || kinds.has(calls) || kinds.has('unaffected'));
+  private hasRecoveredBefore(planned: PlannedPoint, calls: Calls): boolean {
+    const position = this.positions.get(planned)!;
+    const kinds: Calls[] = calls === 'unaffected' ? [calls, 'thrown', 'skipped'] : [calls, 'unaffected'];
+    return kinds.some((kind) => (this.recovered.get(`${planned.round}/${kind}`) ?? position) < position);
   }
 
   private skips({ planned: { point, round } }: Task): boolean {
