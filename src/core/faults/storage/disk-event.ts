@@ -11,7 +11,9 @@ export interface FileRanges {
 export type DiskEvent =
   | { readonly call: 'write'; readonly file: string; readonly at: number; readonly bytes: Uint8Array }
   | { readonly call: 'truncate'; readonly file: string; readonly size: number }
-  | { readonly call: 'create' | 'remove' | 'sync'; readonly file: string }
+  | { readonly call: 'create' | 'remove'; readonly file: string }
+  /** `hasMappedWrites`: the sync found writes through a mapping, which have no events of their own. */
+  | { readonly call: 'sync'; readonly file: string; readonly hasMappedWrites?: true }
   | { readonly call: 'rename'; readonly file: string; readonly to: string }
   | { readonly call: 'synced'; readonly file: string; readonly failed: boolean }
   | ({ readonly call: 'lost' } & FileRanges);

@@ -59,6 +59,8 @@ function inWords(event: MachineEvent): string {
   switch (event.call) {
     case 'write':
       return `a write to ${event.file}`;
+    case 'sync':
+      return `a write to a mapping of ${event.file}`;
     case 'truncate':
       return `the truncation of ${event.file}`;
     case 'create':

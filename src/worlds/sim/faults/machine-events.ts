@@ -27,7 +27,7 @@ export function isAimedAt(on: FaultEvent, event: MachineEvent): boolean {
     case 'response':
       return on === 'response' || on === 'any' || (on === 'before-response' && event.isFirst);
     case 'sync':
-      return on === 'before-sync';
+      return on === 'before-sync' || (on === 'any' && event.hasMappedWrites === true);
     case 'synced':
       return on === 'after-sync' || on === 'any';
     default:

@@ -220,9 +220,11 @@ export class VolatileFiles implements MachineDisk {
 
   /** A sync of a file or directory begins. Returns the number of the latest change that it covers. */
   beginSync(path: string, about: Stats, range?: ByteRange): number {
+    const before = this.unsynced.latest;
     this.collect(idOf(about), range);
     const { latest } = this.unsynced;
-    notify(this.observers, () => ({ call: 'sync', file: this.shown(path) }));
+    const found = latest > before && { hasMappedWrites: true as const };
+    notify(this.observers, () => ({ call: 'sync', file: this.shown(path), ...found }));
     return latest;
   }
 
