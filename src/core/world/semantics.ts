@@ -32,6 +32,8 @@ export interface Semantics {
   readonly legacyCompose: boolean;
   /** The `kill` and `disk` nemeses aim no faults at events unless the test asks for it. */
   readonly timedFaults: boolean;
+  /** A test may resume in the middle of a kill or a power loss, and its functions on the killed host can still use files. */
+  readonly partialKills: boolean;
   /** Go servers in spec tests run one goroutine at a time, since they see one core. */
   readonly serialGo: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
@@ -58,6 +60,7 @@ export const NEWEST: Semantics = {
   ignoresStackTraces: false,
   legacyCompose: false,
   timedFaults: false,
+  partialKills: false,
   serialGo: false,
   wording: [],
 };
@@ -97,6 +100,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   () => ({
     forgivingDisk: true,
     timedFaults: true,
+    partialKills: true,
     serialGo: true,
     ignoresStackTraces: true,
     legacyCompose: true,

@@ -16,6 +16,8 @@ export class Machines extends Map<NodeId, Machine> {
   private readonly watchers = new Map<Watcher, Map<NodeId, () => void>>();
   private readonly kills = new Map<NodeId, number>();
   private readonly deferred = new Set<() => void>();
+  /** Callbacks that wait for the end of the current fault; null outside `atomically`. */
+  private held: (() => void)[] | null = null;
 
   constructor(clock: Clock) {
     super();
@@ -46,6 +48,25 @@ export class Machines extends Map<NodeId, Machine> {
   /** How often faults have ended the programs of a machine. */
   killsOf(id: NodeId): number {
     return this.kills.get(id) ?? 0;
+  }
+
+  /** Injects a fault of several steps, such as a kill and the loss of unsynced data. Callbacks of `afterFault` run after its last step. */
+  atomically<T>(inject: () => T): T {
+    if (this.held !== null) return inject();
+    const held: (() => void)[] = [];
+    this.held = held;
+    try {
+      return inject();
+    } finally {
+      this.held = null;
+      for (const act of held) act();
+    }
+  }
+
+  /** Calls `act` now, or at the end of the fault that is being injected. */
+  afterFault(act: () => void): void {
+    if (this.held === null) act();
+    else this.held.push(act);
   }
 
   /** Calls `act` once the present system call is over, and before the next one. No fault can strike in the middle of a call. */

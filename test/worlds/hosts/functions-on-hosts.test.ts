@@ -11,6 +11,7 @@ createServer((request, response) => response.end(request.socket.remoteAddress)).
   'worker.mjs': 'for (;;) await new Promise((resolve) => setTimeout(resolve, 50));',
   'hosts.test.mjs': `
 import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
 import http from 'node:http';
 import { test } from 'momus/test';
 
@@ -48,6 +49,49 @@ test('one whose host is killed does nothing more', async ({ host, sleep, record 
   await sleep('5 s');
   assert.equal(did.length, 3);
   assert.equal(await host('ann').run(fetched), did[0]);
+});
+
+test('one that a power loss ends resolves after the data is lost', async ({ host, faults, sleep }) => {
+  const db = host('db');
+  const plan = faults({ for: '2 s', 'disk:kinds=lose-unsynced,interval=100ms': 'db' });
+  await db.run(async () => {
+    for (let n = 0; n < 20; n++) fs.appendFileSync('log', 'x'.repeat(4096));
+    await sleep('1 h');
+  });
+  const read = () => fs.existsSync('log') && fs.readFileSync('log', 'utf8');
+  const first = db.run(read);
+  await sleep(1);
+  assert.ok(db.run(read) === first, 'the file changed');
+  await plan;
+});
+
+test('one whose host is killed writes no more files', async ({ host, sleep }) => {
+  const db = host('db');
+  const wait = () => new Promise((resolve) => setTimeout(resolve, 10));
+  for (const append of [fs.promises.appendFile, fs.appendFileSync])
+    db.run(async () => {
+      for (let n = 0; n < 50; n++) await Promise.all([append('log', 'x'), wait()]);
+    });
+  db.run(() => void setTimeout(() => assert.ok(fs.existsSync('log') && !fs.appendFileSync('log', 'x')), 500));
+  await sleep(100);
+  await db.kill();
+  const size = () => fs.statSync('log').size;
+  const first = db.run(size);
+  await sleep('1 s');
+  assert.ok(db.run(size) === first, 'the file changed');
+});
+
+test('a synchronous one that is killed has no result', async ({ host, faults }) => {
+  const db = host('db');
+  const plan = faults({ for: '200 ms', 'kill:interval=10ms,duration=10ms': 'db' });
+  const began = Date.now();
+  const write = () => {
+    while (Date.now() - began < 300) fs.writeFileSync('data', 'x', { flush: true });
+    return 'done';
+  };
+  await new Promise((resolve) => setImmediate(resolve));
+  assert.equal(db.run(write), undefined);
+  await plan;
 });
 
 test('each has a clock of its own', async ({ host, faults, sleep }) => {
@@ -100,4 +144,14 @@ test('functions on hosts have connections of their own, and end with their hosts
     ['invoke', undefined],
     ['info', 'killed'],
   ]);
+});
+
+test.each([
+  ['one that a power loss ends resolves after the data is lost', 'the file changed'],
+  ['one whose host is killed writes no more files', 'the file changed'],
+  ['a synchronous one that is killed has no result', 'done'],
+])('a kill is complete, except under older semantics: %s', async (name, formerFailure) => {
+  const task = { file: join(project(FILES), 'hosts.test.mjs'), test: name, seed: 1 };
+  expect(failureOf(await runInWorker(task))).toBeUndefined();
+  expect(JSON.stringify(failureOf(await runInWorker({ ...task, semantics: 2 })))).toContain(formerFailure);
 });

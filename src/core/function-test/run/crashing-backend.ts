@@ -33,6 +33,7 @@ export function crashingBackend(backend: Backend, { caller, hosts, run }: Crashi
     run.isOut(host) ? done(errorOn(host)) : call(afterFault(host, done));
   return {
     ...backend,
+    killsOf,
     crashes: {
       killsOf,
       outageOf: (host) => (run.isOut(host) ? { error: errorOn(host) } : undefined),

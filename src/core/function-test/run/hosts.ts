@@ -92,7 +92,7 @@ export interface Caller {
   /** From now on `where` says for which host the code of this process acts; undefined: for its own. */
   readonly setWhere: Backend['setWhere'];
   /** How often faults have ended the programs of a host; absent in real time. */
-  killsOf?(host: NodeId): number;
+  readonly killsOf?: Backend['killsOf'];
   /** Begins a function that acts for a program on a host; `killed` is called when that is killed. Returns what ends it. */
   visit(host: NodeId, killed: () => void): () => void;
   /** Makes a callback that enters this process, and keeps it alive until then. */

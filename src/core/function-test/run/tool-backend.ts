@@ -45,6 +45,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
   };
   return {
     random: options.random,
+    killsOf: options.semantics.partialKills ? undefined : caller.killsOf,
     setWhere(asked, cutOff) {
       where = asked;
       caller.setWhere(asked, cutOff);

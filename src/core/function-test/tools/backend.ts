@@ -63,6 +63,8 @@ export interface Backend {
   random(stream?: string): number;
   /** From now on `where` says for which host the code of this process acts; undefined: for its own. `cutOff` returns a test of whether that host has crashed since the code began. */
   setWhere(where: () => string | undefined, cutOff?: () => (() => boolean) | undefined): void;
+  /** How often faults have ended the programs of a host. Absent where a kill cannot cut off the functions on that host from its files. */
+  readonly killsOf?: ((host: string) => number) | undefined;
   /** Present in a search of crash points. */
   readonly crashes?: Crashes;
   /** Begins a function that acts for a program on a host; `killed` is called when that is killed. Returns what ends it. */

@@ -97,13 +97,13 @@ export async function allSettled(most: Time): Promise<void> {
 /** Creates the tools of a test for one process. In virtual time this module is loaded in the simulated process itself. */
 export function createTools(backend: Backend, { keepApart, countSent }: Connections): TestTools {
   const where: CurrentVisit = new AsyncLocalStorage();
+  const { crashes, killsOf } = backend;
   const isKilled = () => {
     const visit = where.getStore();
     return visit !== undefined && (visit.isKilled || visit.isCutOff());
   };
   const here = () => where.getStore()?.name;
-  const { crashes } = backend;
-  backend.setWhere(here, crashes && (() => where.getStore()?.isCutOff));
+  backend.setWhere(here, killsOf && (() => where.getStore()?.isCutOff));
   let areApart = false;
   const visit: Visiting = (name, act, source) => {
     if (!areApart) keepApart(here);
@@ -237,7 +237,7 @@ function aimed(plan: FaultPlan, but: readonly string[]): AimedNemesis[] {
 interface Visit {
   readonly name: string;
   isKilled: boolean;
-  /** In a search of crash points: whether its host has crashed since it began, even if it has returned before. */
+  /** Whether its host has crashed since it began, even if it has returned before. */
   isCutOff(): boolean;
 }
 
@@ -296,8 +296,8 @@ const VERIFIES = /\b(assert(\.\w+)*|expect|check)\(/;
 
 /** Calls a function that acts for a host. If that is killed meanwhile, its promise has no value, and the function no effect any more. */
 function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: () => R, source: string): R {
-  const kills = backend.crashes?.killsOf(name);
-  const visit: Visit = { name, isKilled: false, isCutOff: () => backend.crashes?.killsOf(name) !== kills };
+  const kills = backend.killsOf?.(name);
+  const visit: Visit = { name, isKilled: false, isCutOff: () => backend.killsOf?.(name) !== kills };
   let killed = () => {};
   const end = backend.visit(name, () => {
     visit.isKilled = true;
@@ -310,18 +310,21 @@ function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: (
     result = where.run(visit, act);
   } catch (error) {
     end();
+    if (visit.isCutOff()) return undefined as R;
     throw error;
   }
   if (!(result instanceof Promise)) {
     end();
-    return result;
+    return visit.isCutOff() ? (undefined as R) : result;
   }
   const whole = () =>
     new Promise((resolve, reject) => {
       killed = () => resolve(undefined);
       if (visit.isKilled) killed();
-      result.finally(end).then(resolve, (error) => {
-        if (!visit.isKilled && !visit.isCutOff()) backend.raise(error, 'caught');
+      const returned = (value: unknown) => resolve(visit.isCutOff() ? undefined : value);
+      result.finally(end).then(returned, (error) => {
+        if (visit.isCutOff()) return resolve(undefined);
+        if (!visit.isKilled) backend.raise(error, 'caught');
         reject(error);
       });
     });

@@ -221,7 +221,7 @@ export interface TestHost {
   start(program: string, ...args: readonly (string | number | StartOptions)[]): Promise<void>;
   /**
    * Calls a function as if it ran on this host, with the host's network, files, name and clock. If the host
-   * is killed, the function stops at its next `record` or `sleep` and its promise resolves to undefined.
+   * is killed, the function stops at its next `record`, `sleep` or file call, and its result is undefined.
    */
   run<A extends readonly unknown[], R>(act: (...args: A) => R, ...args: A): R;
   /**

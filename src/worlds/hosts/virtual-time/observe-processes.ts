@@ -15,7 +15,8 @@ export function observeProcesses(
   return {
     onStart: (process) => provide(process, isDescendant(process)),
     onStack(process, error, stack) {
-      if (!process.alive || !isAssertion(error)) return;
+      // The code of a killed process or function fails because its calls do.
+      if (!process.alive || !isAssertion(error) || process.cutOff?.()?.()) return;
       // The stack is not stored in the error yet.
       ledger.raise(
         { name: 'AssertionError', message: messageOf(error), stack },

@@ -35,15 +35,16 @@ export function processCaller(
       hosts.add(name).receive(() => {
         recording.lose(name, name, 'killed');
         process.lose(hosts.add(name));
-        process.enter(killed);
+        sim.machines.afterFault(() => process.enter(killed));
       }),
     entering(done) {
       const waiting = { keepsAlive: host === TESTER, abandon() {} };
       process.handles.add(waiting);
-      return (...answer) => {
-        process.handles.delete(waiting);
-        process.enter(() => done(...answer));
-      };
+      return (...answer) =>
+        sim.machines.afterFault(() => {
+          process.handles.delete(waiting);
+          process.enter(() => done(...answer));
+        });
     },
     inject(fault, begin, done) {
       const strike = () => begin()(perform(sim, fault));

@@ -31,7 +31,7 @@ export interface Owner {
    * behalf of a host. It changes, so it must not be cached; sockets and open files stay where they were made.
    */
   readonly here: Kernel;
-  /** For a function of a test that runs now on behalf of a host: returns a test of whether that host was killed since. Only in a search of crash points. */
+  /** For a function of a test that runs now on behalf of a host: returns a test of whether that host was killed since. */
   readonly cutOff?: (() => (() => boolean) | undefined) | undefined;
   readonly alive: boolean;
   /** Whether its program runs, and not only Node's library starts. */

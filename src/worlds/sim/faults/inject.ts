@@ -87,10 +87,7 @@ function machineOf({ machines }: Simulation, id: NodeId): Machine {
 function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unknown {
   // A pause that was aimed before a response holds that response until the process resumes or dies.
   if (fault.kind === 'process/resume') machine.traffic.release(true);
-  else if (faultCalled(fault.kind)?.process === 'killed') {
-    machine.traffic.release(false);
-    sim.machines.noteKill(machine.id);
-  }
+  else if (faultCalled(fault.kind)?.process === 'killed') machine.traffic.release(false);
   switch (fault.kind) {
     case 'clock/step':
       machine.clock = stepClock(machine.clock, sim.now, fault.by);
@@ -104,7 +101,7 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
       return setTrueClock(sim, machine);
     case 'process/kill':
       machine.gone ||= fault.forever === true;
-      return strike(machine, fault, () => kill(machine)) ? 'killed' : 'was dead';
+      return strike(machine, sim, fault, () => kill(machine)) ? 'killed' : 'was dead';
     case 'process/start':
       return machine.start() ? 'started' : 'was alive';
     case 'process/pause':
@@ -139,7 +136,7 @@ function performOn(machine: Machine, sim: Simulation, fault: MachineFault): unkn
 
 function losePower(sim: Simulation, machine: Machine, fault: FaultOf<'disk/lose-unsynced'>): unknown {
   let isLate = false;
-  const outcome = strike(machine, fault, () => {
+  const outcome = strike(machine, sim, fault, () => {
     machine.kill(false);
     const value = machine.disk.losePower(fault.fate, fault.state);
     // The next fault may force this one, and its events must stay a pair.
@@ -151,13 +148,18 @@ function losePower(sim: Simulation, machine: Machine, fault: FaultOf<'disk/lose-
   return outcome;
 }
 
-/** Injects a fault at once, or in the midst of a program's next calls for files (`afterCalls`). */
+/** Injects a fatal fault at once, or in the midst of a program's next calls for files (`afterCalls`). */
 function strike<T>(
   machine: Machine,
+  { machines, semantics }: Simulation,
   { afterCalls }: { readonly afterCalls?: number },
   inject: () => T,
 ): T | 'soon' {
-  return afterCalls !== undefined && machine.strikeAfter?.(afterCalls, inject) ? 'soon' : inject();
+  const fatal = () => {
+    machines.noteKill(machine.id);
+    return semantics.partialKills ? inject() : machines.atomically(inject);
+  };
+  return afterCalls !== undefined && machine.strikeAfter?.(afterCalls, fatal) ? 'soon' : fatal();
 }
 
 /** Ends the programs of a machine; false if none ran. A sabotaged disk goes back to an earlier state now. */
