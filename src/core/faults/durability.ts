@@ -4,8 +4,8 @@ const SECOND = 1e9;
  * The guarantees of a file system for unsynced changes in a power loss, and its behaviour after a failed fsync. Times are in ns.
  *
  * Sources:
- * - Pillai et al., All File Systems Are Not Created Equal, OSDI 2014, table 1: atomicity and ordering.
- * - Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020, section 3: failed fsync.
+ * - Pillai et al., All File Systems Are Not Created Equal, OSDI 2014: atomicity and ordering.
+ * - Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020: failed fsync.
  * - https://docs.kernel.org/admin-guide/ext4.html (`commit`, `data=ordered`, `auto_da_alloc`)
  * - https://docs.kernel.org/admin-guide/xfs.html (`xfssyncd_centisecs`), and Linux commit ba87ea699ebd
  * - https://btrfs.readthedocs.io/en/latest/Administration.html (`commit`, `treelog`)

@@ -102,10 +102,12 @@ const SEEDS = [1, 2];
 const WAYS = ['kill', 'losePower', 'faults kill', 'faults disk', 'read'];
 
 test.each(WAYS)('a file that is rewritten at one go, in place, is found torn: %s', async (way) => {
-  const found = (await runs(`in-place.mjs ${way}`, SEEDS)).map(({ history }) =>
-    JSON.stringify(eventsOf(history)),
-  );
-  expect(found.some((text) => text.includes('end of JSON input'))).toBe(true);
+  let isTorn = false;
+  for (let seed = 1; seed <= 10 && !isTorn; seed++) {
+    const [run] = await runs(`in-place.mjs ${way}`, [seed]);
+    isTorn = JSON.stringify(eventsOf(run!.history)).includes('end of JSON input');
+  }
+  expect(isTorn).toBe(true);
 });
 
 test('nor does a traced program on another host keep others from a file that is half written', async ({

@@ -15,7 +15,7 @@ export const MAX_CRASH_STATES = 64;
 /**
  * Lists the states of a disk, by digest: every combination of names, sizes and blocks, and two tears of each block in flight. If there
  * are too many, it lists the states that differ from "all lost" or "all kept" in a single choice, and the prefixes, as ALICE does
- * (Pillai et al., OSDI 2014, section 3.3). `latest`: the number of the latest change.
+ * (Pillai et al., OSDI 2014). `latest`: the number of the latest change.
  */
 export function listCrashStates<File>(
   disk: Unsynced<File>,

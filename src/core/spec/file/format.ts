@@ -113,11 +113,11 @@ function bare(text: string): string {
   const from = text.startsWith(VERSION_LINE) ? text.indexOf('\n') + 1 : 0;
   const to = text.indexOf(`\n${RECORDED}`);
   // Earlier releases recorded no version of the semantics, and called the `auto` world `sim`.
-  return text
+  const spec = text
     .slice(from, to < 0 ? undefined : to + 1)
     .replace(`\nsemantics: ${FIRST_SEMANTICS}\n`, '\n')
-    .replace(`\nworld: ${AUTO}\n`, '\nworld: sim\n')
     .replace('\ntraced: []\n', '\n');
+  return spec.includes('\nsemantics: ') ? spec : spec.replace(`\nworld: ${AUTO}\n`, '\nworld: sim\n');
 }
 
 /** The block of recorded facts, with one line for each fault, since there may be hundreds. */
