@@ -47,7 +47,7 @@ async function mismatchesOf(page: string, blocks: readonly Block[], project: Pro
   for (const block of blocks) {
     if (block.file !== undefined) project.write(block.file, contentOf(block));
     for (const command of commandsOf(block)) {
-      const ran = await project.run(command.line);
+      const ran = withoutProgress(await project.run(command.line));
       let { shown } = command;
       if (IS_UPDATING && isOutdated(block, shown, ran)) {
         shown = updated(shown, ran.printed);
@@ -67,6 +67,11 @@ async function mismatchesOf(page: string, blocks: readonly Block[], project: Pro
     writeFileSync(join(ROOT, page), lines.join('\n'));
   }
   return mismatches.join('\n\n');
+}
+
+/** Progress lines appear only on a slow machine. */
+function withoutProgress(ran: Ran): Ran {
+  return { ...ran, printed: ran.printed.filter((line) => !/^[\d,]+ of [\d,]+ [a-z ]+(, about .+ left)?$/.test(line)) };
 }
 
 function isOutdated(block: Block, shown: readonly string[], { printed }: Ran): boolean {

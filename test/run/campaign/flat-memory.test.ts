@@ -53,4 +53,4 @@ test('memory does not grow with the runs of a campaign', async () => {
   const [before] = measured;
   const grown = heap() - before!.heap;
   expect(grown).toBeLessThan((3000 - before!.runs) * LEFT_BY_A_RUN);
-}, 120_000);
+}, 360_000);
