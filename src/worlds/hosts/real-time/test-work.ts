@@ -73,11 +73,11 @@ export class TestWork {
     return current.run(undefined, act);
   }
 
-  /** Wraps the methods of an object so that the work which they start is Momus's own. */
-  static untracked<T extends object>(methods: T): T {
-    const wrapped = Object.entries(methods).map(([name, method]) => [
+  /** Wraps the methods of an object so that the work which they start is Momus's own. Other properties are copied. */
+  static untracked<T extends object>(object: T): T {
+    const wrapped = Object.entries(object).map(([name, value]) => [
       name,
-      (...args: unknown[]) => TestWork.outside(() => method(...args)),
+      typeof value === 'function' ? (...args: unknown[]) => TestWork.outside(() => value(...args)) : value,
     ]);
     return Object.fromEntries(wrapped);
   }
