@@ -28,9 +28,10 @@ export function readPlainParameters<P extends Parameters>(
 /** Parameter values as a user would write them, so that a stored spec reads like one written by hand. */
 export function plainParameters(declared: Parameters, values: AnyParameterValues): PlainParameters {
   return Object.fromEntries(
-    Object.entries(values).map(([name, value]) => [
-      name,
-      own(declared, name)?.type === 'duration' ? formatDuration(value as number) : value,
-    ]),
+    Object.entries(values).flatMap(([name, value]) => {
+      const parameter = own(declared, name);
+      if (parameter?.omitsDefault && value === parameter.default) return [];
+      return [[name, parameter?.type === 'duration' ? formatDuration(value as number) : value]];
+    }),
   );
 }

@@ -1,5 +1,6 @@
 import type { MessageDeployment } from './message-deployment.ts';
 import type { ProcessDeployment } from './process-deployment.ts';
+import { installationOf } from './server-parameters.ts';
 import type { DeployOptions, SimDeployment, System } from './system.ts';
 
 /** Deployments by their kinds. */
@@ -24,5 +25,8 @@ export function deploy(system: System, options: DeployOptions): Deployed {
   const deployment = system.deploy(options);
   if ('program' in deployment) return { kind: 'programs', deployment };
   if ('greetings' in deployment) return { kind: 'messages', deployment };
-  return { kind: 'servers', deployment };
+  const installedIn = installationOf(system, options.parameters);
+  if (installedIn === undefined) return { kind: 'servers', deployment };
+  const requires = (deployment.requires ?? []).map((required) => ({ ...required, installedIn }));
+  return { kind: 'servers', deployment: { ...deployment, requires } };
 }

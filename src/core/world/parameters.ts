@@ -8,7 +8,12 @@ import { own } from './own.ts';
  * Declares a parameter of a nemesis, workload or system: its type, default and description. A number without
  * a `max` is limited to one million, or to its default if that is larger.
  */
-export type Parameter =
+export type Parameter = TypedParameter & {
+  /** Whether a stored spec omits the parameter when it has its default, which therefore must never change. */
+  readonly omitsDefault?: true;
+};
+
+type TypedParameter =
   | { readonly type: 'duration'; readonly default: Nanos; readonly about: string }
   | {
       readonly type: 'integer';

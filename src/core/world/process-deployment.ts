@@ -52,6 +52,10 @@ export interface ProcessDeployment {
   readonly members?: MemberChanges;
   /** A custom implementation of membership changes, used instead of `members`. */
   readonly operator?: MemberOperator;
+  /** Routine operations that the `maintenance` nemesis runs, by name: compaction, snapshots, a step-down. */
+  readonly maintenance?: Readonly<Record<string, MaintenanceOperation>>;
+  /** The server's own consistency checks, by name. They run after the final reads. */
+  readonly integrity?: Readonly<Record<string, IntegrityCheck>>;
   /** Whether the node can serve clients. Polled repeatedly; a rejection counts as false. */
   ready(node: NodeSite, cluster: Pick<Cluster, 'run'>): Promise<boolean>;
   /** Whether the node believes itself leader or primary; absent where there is none. A rejection means no. */
@@ -159,6 +163,30 @@ export interface MemberStep {
   readonly cluster: Pick<Cluster, 'run'>;
 }
 
+/** An operation from the server's manual that must be safe while clients work. */
+export interface MaintenanceOperation {
+  readonly about: string;
+  /** Runs the operation on a node. A rejection is recorded in the history and is not a violation. */
+  run(node: NodeSite, step: MaintenanceStep): Promise<void>;
+}
+
+/** The second argument of `MaintenanceOperation.run`. */
+export interface MaintenanceStep {
+  readonly nodes: readonly NodeSite[];
+  readonly random: RandomStream;
+  /** Runs commands on nodes. */
+  readonly cluster: Pick<Cluster, 'run'>;
+  /** Aborts when the operation takes too long. */
+  readonly signal: AbortSignal;
+}
+
+/** A consistency check that the server provides, such as a comparison of the replicas' hashes. */
+export interface IntegrityCheck {
+  readonly about: string;
+  /** Returns a description of the violation, or null for a pass. A rejection is a blind spot. */
+  check(nodes: readonly NodeSite[], cluster: Pick<Cluster, 'run'>): Promise<string | null>;
+}
+
 /** A program that a server needs, and how to get it. */
 export interface ServerBinary {
   /** The executable's name on the PATH, or the absolute path of a required file. */
@@ -167,6 +195,8 @@ export interface ServerBinary {
   readonly beside?: readonly string[];
   /** The program that needs this file. The file is required only with Debian's build of that program. */
   readonly neededBy?: string;
+  /** The directory of the installation to take it from. Momus sets it from the parameter `version`. */
+  readonly installedIn?: string;
   /** The Debian package that provides it. */
   readonly package: string;
   /** The command that prints its version; absent where there is none, so that the version of its package is shown. */

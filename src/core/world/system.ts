@@ -60,6 +60,13 @@ export interface System {
   /** The supported workloads by name, each with the functions that it may use. */
   readonly serves: Readonly<Record<string, readonly string[]>>;
   readonly parameters: Parameters;
+  /**
+   * The server's own settings, each with values that the general campaign may draw into the parameter `settings`. They
+   * must not weaken a guarantee, and every supported version must accept them.
+   */
+  readonly tunables?: Readonly<Record<string, readonly (string | number)[]>>;
+  /** Sets of parameters that the general campaign cycles through, such as topologies. All keep the checked guarantees. */
+  readonly variants?: readonly Readonly<Record<string, string>>[];
   /** Further experiments: flags of `momus test`, with what they show. */
   readonly tries?: readonly (readonly [flags: string, shows: string])[];
   /** Worlds in which it can be deployed; the first is the default. Absent: the simulator, and the linux world with the same programs as processes. */

@@ -7,7 +7,7 @@ import { versionCommand, versionIn } from '../local/programs/version.ts';
 /** How long a program may take to print its version, ms. */
 const VERSION_WITHIN = 10_000;
 
-const known = new Map<ServerBinary['binary'], string>();
+const known = new Map<string, string>();
 
 /** Everything on which a run of real programs depends besides its spec, each by its name: the kernel, the processor, and the versions of the servers. */
 export function platformOf(programs: readonly ServerBinary[]): Record<string, string> {
@@ -20,8 +20,9 @@ export function platformOf(programs: readonly ServerBinary[]): Record<string, st
 
 /** The version of a program of this machine; empty where it prints none. */
 export function versionOf(program: ServerBinary): string {
-  const version = known.get(program.binary) ?? printedVersion(program);
-  known.set(program.binary, version);
+  const key = `${program.installedIn ?? ''}:${program.binary}`;
+  const version = known.get(key) ?? printedVersion(program);
+  known.set(key, version);
   return version;
 }
 

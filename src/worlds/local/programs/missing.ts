@@ -1,10 +1,17 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { inQuotes } from '../../../core/text/in-quotes.ts';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
-import { placeOf } from './required.ts';
+import { placeInInstallation, placeOf } from './required.ts';
 import { findProgram } from './search-path.ts';
 
 /** Throws a `UsageError` that says how to get them where programs of a system are missing. */
 export function refuseMissingPrograms(requires: readonly ServerBinary[] = []): void {
+  const installation = requires[0]?.installedIn;
+  // Otherwise the machine's own version would be tested in its place.
+  if (installation !== undefined && requires.every((required) => placeInInstallation(required) === null))
+    throw new UsageError(
+      `version: ${inQuotes(installation)} has no ${requires.map(({ binary }) => binary).join(' or ')}; name a conda prefix or the directory of an unpacked Debian package`,
+    );
   const missing = requires.filter((required) => placeOf(required) === null);
   if (missing.length > 0) throw new UsageError(howToGet(missing));
 }

@@ -2,14 +2,16 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { isOfDistribution, pathTo, SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
-import { findProgram, inFolders, isExecutable } from './search-path.ts';
+import { findProgram, inFolders, installedProgram, isExecutable } from './search-path.ts';
 
 /** Where something is that a system requires; null: it is missing, or what must stand beside it is. */
 export function placeOf(required: ServerBinary): string | null {
   const { binary, neededBy } = required;
+  const installed = placeInInstallation(required);
+  if (installed !== null) return installed;
   // A library, or a folder of them.
   if (isAbsolute(binary)) {
-    const user = neededBy === undefined ? null : findProgram(neededBy);
+    const user = neededBy === undefined ? null : programIn(required.installedIn, neededBy);
     if (user !== null && !isOfDistribution(user)) return user;
     return existsSync(binary) ? binary : null;
   }
@@ -18,6 +20,20 @@ export function placeOf(required: ServerBinary): string | null {
   // Only some programs of a package may have links on the PATH.
   const places = [found, join(dirname(realpathSync(found)), basename(found))];
   return places.find((place) => programsAt(place, required).every(isExecutable)) ?? null;
+}
+
+/** Where the selected installation has a required file; null if it lacks the file, or none is selected. */
+export function placeInInstallation({ binary, installedIn }: ServerBinary): string | null {
+  if (installedIn === undefined) return null;
+  if (!isAbsolute(binary)) return installedProgram(binary, installedIn);
+  return existsSync(join(installedIn, binary)) ? join(installedIn, binary) : null;
+}
+
+/** A program of an installation, or else of this machine. */
+export function programIn(installation: string | undefined, name: string): string | null {
+  const installed =
+    installation === undefined || isAbsolute(name) ? null : installedProgram(name, installation);
+  return installed ?? findProgram(name);
 }
 
 /** The file of a program, null where it is not on this machine, and the PATH that it has when it runs. */
@@ -35,7 +51,7 @@ export function commandsWith(requires: readonly ServerBinary[] = []): FindComman
   });
   const known = new Map(files.map((file) => [basename(file), file]));
   return (program) => {
-    const file = known.get(program) ?? findProgram(program);
+    const file = known.get(program) ?? programIn(requires[0]?.installedIn, program);
     const own = file === null || isAbsolute(program) ? [] : [file];
     return { file, PATH: pathTo([...files, ...own], (one) => inFolders(basename(one), SYSTEM_FOLDERS)) };
   };

@@ -45,16 +45,21 @@ function firstOf(name: string): string | null {
   return found !== null && own !== null && realpathSync(found) === realpathSync(own) ? own : found;
 }
 
-function keptApart(): string[] {
-  return [...postgresFolders(), ...KEPT_APART];
+/** A program of the installation in `root`, which is a conda prefix or an unpacked Debian package; null if it has none. */
+export function installedProgram(name: string, root: string): string | null {
+  return inFolders(name, [...keptApart(root), ...SYSTEM_FOLDERS.map((folder) => join(root, folder))]);
+}
+
+function keptApart(root = '/'): string[] {
+  return [...postgresFolders(root), ...KEPT_APART.map((folder) => join(root, folder))];
 }
 
 /** The newest first. */
-function postgresFolders(): string[] {
+function postgresFolders(root: string): string[] {
   try {
-    return readdirSync(POSTGRES_VERSIONS)
+    return readdirSync(join(root, POSTGRES_VERSIONS))
       .sort((a, b) => Number(b) - Number(a))
-      .map((version) => join(POSTGRES_VERSIONS, version, 'bin'));
+      .map((version) => join(root, POSTGRES_VERSIONS, version, 'bin'));
   } catch {
     return [];
   }

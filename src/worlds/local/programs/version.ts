@@ -1,7 +1,6 @@
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { isOfDistribution } from '../../servers/program-folders.ts';
-import { placeOf } from './required.ts';
-import { findProgram } from './search-path.ts';
+import { placeOf, programIn } from './required.ts';
 
 /** The command that prints the version of a program: its own, or that of its package. Null where neither can. */
 export function versionCommand(required: ServerBinary): readonly string[] | null {
@@ -10,7 +9,7 @@ export function versionCommand(required: ServerBinary): readonly string[] | null
   if (place === null) return null;
   if (version !== undefined) {
     const [program, ...args] = version;
-    return [program === binary ? place : (findProgram(program) ?? program), ...args];
+    return [program === binary ? place : (programIn(required.installedIn, program) ?? program), ...args];
   }
   // biome-ignore lint/suspicious/noTemplateCurlyInString: it is dpkg that fills it in
   return isOfDistribution(place) ? ['dpkg-query', '--show', '--showformat=${Version}', name] : null;

@@ -1,0 +1,46 @@
+import { UsageError } from '../errors/usage-error.ts';
+import { inQuotes } from '../text/in-quotes.ts';
+import type { AnyParameterValues, Parameters } from './parameters.ts';
+import type { System } from './system.ts';
+
+/** Parameters of every built-in server. Spread them into a system's `parameters`. */
+export const SERVER_PARAMETERS = {
+  version: {
+    type: 'text',
+    default: '',
+    omitsDefault: true,
+    about: 'directory of the version to run: a conda prefix or an unpacked Debian package',
+  },
+  settings: {
+    type: 'text',
+    default: '',
+    omitsDefault: true,
+    about: "the server's own settings, as name=value;name=value",
+  },
+} as const satisfies Parameters;
+
+/** The parameter `settings` as pairs, in order. Throws a `UsageError` for an entry that is not `name=value`. */
+export function ownSettings({ settings = '' }: AnyParameterValues): [name: string, value: string][] {
+  const entries = String(settings)
+    .split(';')
+    .map((entry) => entry.trim());
+  return entries
+    .filter((entry) => entry !== '')
+    .map((entry) => {
+      const [, name, value] = /^([\w.:/-]+)\s*=\s*([^\n\r]*)$/.exec(entry) ?? [];
+      if (name === undefined || value === undefined)
+        throw new UsageError(`settings: expected name=value, but got ${inQuotes(entry)}`);
+      return [name, value];
+    });
+}
+
+/** The directory that the parameter `version` selects; undefined for the machine's own installation. */
+export function installationOf(system: System, { version }: AnyParameterValues): string | undefined {
+  // A user's system may have a parameter of this name with another meaning.
+  if (system.parameters.version !== SERVER_PARAMETERS.version || !version) return undefined;
+  if (!String(version).startsWith('/'))
+    throw new UsageError(
+      `${system.name}: version: expected the absolute path of an installation, but got ${inQuotes(version)}`,
+    );
+  return String(version);
+}

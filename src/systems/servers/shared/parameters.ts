@@ -1,0 +1,1 @@
+export { ownSettings, SERVER_PARAMETERS } from '../../../core/world/server-parameters.ts';
