@@ -3,9 +3,10 @@ import type { Anomaly } from '../../checker.ts';
 import { NEVER } from '../intervals.ts';
 import { ChainBuilder, type Chains } from './chains.ts';
 import { CAS, type RegisterOperations, WRITE } from './encode.ts';
-import { placeFailedCas } from './failed-cas.ts';
+import { firstStuck, placeFailedCas } from './failed-cas.ts';
 import { lostWrite, type Returned } from './lost.ts';
 import { proveRegister, type RegisterViolation, returnedValue } from './proof.ts';
+import { type Attempt, repairsToValid } from './repair.ts';
 import { Zones } from './zones.ts';
 
 /** Rounds of looking for a violation before the one that was found. Each goes over the register again. */
@@ -60,6 +61,21 @@ export class ChainChecker {
       shorter = before(shorter, found.end, round === 0 ? copyOf(ops) : shorter);
     }
     return (returned === undefined ? undefined : lostWrite(history, ops, values, returned)) ?? result;
+  }
+
+  /** Whether an ambiguous register can be shown to be linearizable without a search. False proves nothing. */
+  repairs(ops: RegisterOperations): boolean {
+    return repairsToValid(ops, (guessed) => this.attempt(guessed));
+  }
+
+  private attempt(ops: RegisterOperations): Attempt {
+    const chains = this.builder.build(ops);
+    if (chains === undefined) return 'invalid';
+    const isOrdered = this.builder.violations.length === 0 && this.zones.check(ops, chains).length === 0;
+    const stuck = isOrdered ? firstStuck(ops, chains, this.zones) : undefined;
+    this.builder.forget(ops);
+    if (!isOrdered) return 'invalid';
+    return stuck === undefined ? 'valid' : { stuck };
   }
 
   private examine<T>(

@@ -41,10 +41,8 @@ export function placeFailedCas(
   chains: Chains,
   zones: Zones,
 ): Covered | 'unsure' | undefined {
-  const failed: number[] = [];
-  for (let op = 0; op < ops.kind.length; op++) if (ops.kind[op] === FAILED_CAS) failed.push(op);
+  const failed = failedByCompletion(ops);
   if (failed.length === 0) return undefined;
-  failed.sort((a, b) => ops.ret[a]! - ops.ret[b]!);
   const order = new WitnessOrder(ops, chains, zones);
   const stuck = placeAll(ops, chains, order, failed);
   if (stuck === undefined) return undefined;
@@ -52,6 +50,17 @@ export function placeFailedCas(
   const sure = placeAll(ops, chains, order, confined);
   if (sure !== undefined) return covered(ops, chains, zones, sure);
   return nothingElse(ops, chains, zones, stuck.op) ?? 'unsure';
+}
+
+/** The first failed compare-and-set that does not fit into the witness order; needs zones without contradictions. */
+export function firstStuck(ops: RegisterOperations, chains: Chains, zones: Zones): number | undefined {
+  return placeAll(ops, chains, new WitnessOrder(ops, chains, zones), failedByCompletion(ops))?.op;
+}
+
+function failedByCompletion({ kind, ret }: RegisterOperations): number[] {
+  const failed: number[] = [];
+  for (let op = 0; op < kind.length; op++) if (kind[op] === FAILED_CAS) failed.push(op);
+  return failed.sort((a, b) => ret[a]! - ret[b]!);
 }
 
 /** Places operations in this order; returns the first that doesn't fit. */

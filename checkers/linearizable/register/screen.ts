@@ -13,6 +13,9 @@ const MAX_STALENESS = 3;
 /** Broken registers that are reported. A system that breaks all of a million keys is found out by fewer. */
 const MAX_REPORTED = 100;
 
+/** Operations of a register from which a search costs more than guessing what its failed compare-and-sets found. */
+const LONG = 2_000;
+
 /** Decides the registers whose values are written once. */
 export function screenRegisters(intervals: Intervals, initial: unknown): Screened {
   const { history } = intervals;
@@ -31,6 +34,7 @@ export function screenRegisters(intervals: Intervals, initial: unknown): Screene
     const result =
       anomalies.length < MAX_REPORTED ? checker.check(history, ops, values) : checker.decide(ops);
     if (result === 'valid') continue;
+    if (result === 'ambiguous' && ops.kind.length >= LONG && checker.repairs(ops)) continue;
     suspects.set(ops.key, n);
     if (result === 'ambiguous') tasks.push(registerTask(history, registers, n));
     else if (result === 'invalid') unreported++;
