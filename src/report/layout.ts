@@ -1,16 +1,13 @@
-import stringWidth from 'string-width';
 import { printable } from '../../histories/text/printable.ts';
 import { harmlessLine } from './harmless.ts';
+import { widthOf } from './text-width.ts';
+
+export { widthOf };
 
 /** Columns that a name takes at most. */
 const LONGEST_NAME = 200;
 /** Columns that are left free beside short names, so that what follows them aligns. */
 const NAME_COLUMN = 60;
-
-/** How many columns a text takes in a terminal: colours and combining characters none, wide characters two. */
-export function widthOf(text: string): number {
-  return stringWidth(text);
-}
 
 /** A name from outside, of a test, a checker, a kind of anomaly: on one line, with nothing in it that is obeyed, and no longer than anybody reads. */
 export function nameText(name: string): string {
@@ -106,7 +103,7 @@ export function cutMiddle(sentence: string, width: number): string {
 }
 
 /** Splits text into characters as readers count them, though one may consist of several code points. */
-const CHARACTERS = new Intl.Segmenter();
+let characters: Intl.Segmenter | undefined;
 /** Code units that a column has room for: a letter may have any number of accents. */
 const UNITS_IN_A_COLUMN = 16;
 
@@ -121,7 +118,8 @@ export function cut(given: string, width: number): string {
   if (isWhole && widthOf(text) <= room) return text;
   let end = 0;
   let columns = 0;
-  for (const { segment } of CHARACTERS.segment(text)) {
+  characters ??= new Intl.Segmenter();
+  for (const { segment } of characters.segment(text)) {
     columns += widthOf(segment);
     if (columns > room - ELLIPSIS.length) break;
     end += segment.length;
