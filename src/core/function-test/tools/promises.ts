@@ -51,11 +51,18 @@ export function createPromises(
   /** How close each `sometimes` has come. */
   const closest = new Map<string, number>();
   const record = (kind: Kind, name: string, held: boolean, place: Error, details?: unknown) => {
+    if (isFirst(kind, name, held)) note(kind, name, held, place, details);
+  };
+  /** Registers a result. Only the first of its kind needs a stack trace, which is expensive to capture. */
+  const isFirst = (kind: Kind, name: string, held: boolean): boolean => {
     const what = `${kind} ${name} ${held}`;
-    const heldAt = lastHeld.get(name);
     if (kind === 'always' && held) lastHeld.set(name, performance.now());
-    if (recorded.has(what)) return;
+    if (recorded.has(what)) return false;
     recorded.add(what);
+    return true;
+  };
+  const note = (kind: Kind, name: string, held: boolean, place: Error, details?: unknown) => {
+    const heldAt = lastHeld.get(name);
     backend.note(
       'promise',
       {
@@ -130,15 +137,15 @@ export function createPromises(
 
   return {
     always(name: string, holds: boolean | Condition, details?: unknown) {
-      const place = new Error();
-      if (typeof holds === 'function') watch(name, holds, place);
-      else record('always', name, truth('always', name, holds), place, holds ? undefined : details);
+      if (typeof holds === 'function') return watch(name, holds, new Error());
+      const held = truth('always', name, holds);
+      if (isFirst('always', name, held)) note('always', name, held, new Error(), holds ? undefined : details);
     },
     sometimes(name, ...given) {
       const held = given.length === 0 || truth('sometimes', name, given[0]);
       const [, closeness] = given;
       if (held || closeness === undefined || !Number.isFinite(closeness))
-        return record('sometimes', name, held, new Error());
+        return isFirst('sometimes', name, held) ? note('sometimes', name, held, new Error()) : undefined;
       const level = levelOf(closeness);
       if (level <= (closest.get(name) ?? Number.NEGATIVE_INFINITY)) return;
       closest.set(name, level);
