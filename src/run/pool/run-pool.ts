@@ -87,10 +87,10 @@ export class RunPool {
 
   /**
    * Shares runs among the threads, unless they are to end at the first violation. Gives their results in the order of the seeds; fewer when
-   * stopped.
+   * stopped. `tasks`: the number of parts into which few runs are divided.
    */
-  async run(runs: SeedRuns): Promise<RunResult[]> {
-    const share = Math.min(MAX_RUNS_A_TASK, Math.ceil(runs.seeds.length / (2 * this.threads)));
+  async run(runs: SeedRuns, tasks = 2 * this.threads): Promise<RunResult[]> {
+    const share = Math.min(MAX_RUNS_A_TASK, Math.ceil(runs.seeds.length / tasks));
     // Seeds after the first violation are not wanted.
     const size = runs.untilInvalid ? runs.seeds.length : share;
     const results = await Promise.all(

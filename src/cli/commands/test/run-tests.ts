@@ -5,6 +5,7 @@ import { isSimulated } from '../../../core/world/world.ts';
 import { explore } from '../../../run/explore/explore.ts';
 import { acrossRuns } from '../../../run/judging/across-runs.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
+import { threadsForShortBatch } from '../../../run/pool/short-batch.ts';
 import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
@@ -74,6 +75,7 @@ export async function runTests(
     keep: total === 1 ? 'all' : 'failures',
     untilInvalid: false,
   } as const;
+  const tasks = flags.threads === undefined ? threadsForShortBatch(tests, pool.threads) : undefined;
   let crashStates = 0;
   const onPlan = (states: number) => void (crashStates += states);
   const perform = async (above: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
@@ -83,7 +85,7 @@ export async function runTests(
         return searchSeeds({ resolved, seeds }, { pool, store: store.folder, limit, onPlan }, flags.bail);
       return flags.explore
         ? explore(resolved, { pool, runs: seeds.length, ...shared })
-        : pool.run({ spec: resolved.spec, seeds, ...shared });
+        : pool.run({ spec: resolved.spec, seeds, ...shared }, tasks);
     });
     const finished: FinishedTest[] = [];
     for (const [i, { resolved, seeds }] of tests.entries()) {
