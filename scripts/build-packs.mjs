@@ -9,8 +9,9 @@ const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 
 /** Modules with which many threads, processes and simulated processes begin. What only others load is packed by who loads it. */
 const MAIN = [
-  'src/cli/main.ts',
+  'src/cli/start.ts',
   'src/cli/commands/test/test.ts',
+  'src/cli/commands/check/check.ts',
   'src/run/pool/run-seeds.ts',
   'src/test-api/index.ts',
   'src/worlds/hosts/worker-process/serve.ts',

@@ -1,10 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
-const require = createRequire(import.meta.url);
-
 /** Momus's own version. The compiled file lies one folder deeper than its source. */
-export const VERSION: string = require('../../package.json').version;
+export const VERSION: string = createRequire(import.meta.url)('../../package.json').version;
 
 const COMMIT_FILE = new URL('./commit.txt', import.meta.url);
 

@@ -1,25 +1,15 @@
 #!/usr/bin/env node
-import { showProgramOutput } from '../run/perform/program-output.ts';
-import { IN_CONTAINER_FLAG } from './flags/flags.ts';
-import { type Delegate, run } from './program.ts';
-import { reportWhatHappensOutsideRuns } from './terminal/outside-runs.ts';
-import { processTerminal } from './terminal/terminal.ts';
+import { fileURLToPath } from 'node:url';
+import { loadWithCodeCache } from './code-cache.ts';
+
+type CheckBundle = typeof import('./commands/check/bundle.ts');
+
+/** Written by `scripts/build-check.mjs`; an unbundled build has none. */
+const CHECK_BUNDLE = fileURLToPath(new URL('./commands/check/bundle.cjs', import.meta.url));
 
 const argv = process.argv.slice(2);
-const { MOMUS_CONTAINER: mode, MOMUS_CALLED_AS: calledAs } = process.env;
-
-/** Loads the code for containers only where one may be needed. */
-const delegate: Delegate = async (command, ...more) => {
-  const mayNeedOne = mode ? mode !== 'never' : process.platform !== 'linux';
-  if (!mayNeedOne && !argv.includes(IN_CONTAINER_FLAG)) return undefined;
-  if (!command.options.some(({ long }) => long === IN_CONTAINER_FLAG)) return undefined;
-  return (await import('./in-container/delegate.ts')).delegate(command, ...more);
-};
-
-const terminal =
-  calledAs === undefined
-    ? processTerminal()
-    : (await import('./in-container/inner-terminal.ts')).innerTerminal(processTerminal(), calledAs);
-reportWhatHappensOutsideRuns(terminal);
-showProgramOutput();
-process.exitCode = await run(argv, terminal, delegate);
+const bundle = argv[0] === 'check' ? loadWithCodeCache<CheckBundle>(CHECK_BUNDLE) : undefined;
+if (bundle?.exports.supports(argv)) {
+  process.exitCode = await bundle.exports.runCheck(argv);
+  if (process.exitCode === 0 || process.exitCode === 1) bundle.saveCache();
+} else await import('./start.ts');

@@ -1,7 +1,5 @@
-import { readFileSync } from 'node:fs';
 import type { Verdict } from '../../../../checkers/checker.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
-import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { type Finding, type Judged, judgedWith } from '../../../report/record/judged.ts';
 import {
   moreMemory,
@@ -10,6 +8,7 @@ import {
   withoutVerdict,
 } from '../../../run/pool/run-in-thread.ts';
 import type { CheckNews, CheckTask } from './check-task.ts';
+import { quickCheck } from './quick-check.ts';
 
 const THREAD = new URL('./check-thread.js', import.meta.url);
 
@@ -62,25 +61,12 @@ export async function judgeFile(task: Omit<CheckTask, 'from'>): Promise<JudgedFi
   }
 }
 
-/** Bytes of a history that no checker can run out of memory over: to start a thread takes longer than to check it. */
-const SMALL = 1_500;
-
 async function checked(task: CheckTask): Promise<ThreadResult<CheckNews>> {
-  if (!isSmall(task.path)) return runInThread<CheckNews>(THREAD, task, isAll);
-  const messages: CheckNews[] = [];
-  const { checkHistory } = await import('./check-history.ts');
-  await checkHistory(task, (news) => messages.push(news));
-  return { messages, end: { how: 'done' } };
+  const messages = await quickCheck(task);
+  return messages === undefined
+    ? runInThread<CheckNews>(THREAD, task, isAll)
+    : { messages, end: { how: 'done' } };
 }
-
-/** Zipped, a small file may hold any number of events. */
-function isSmall(file: string): boolean {
-  const stats = statsAt(file);
-  if (!stats?.isFile() || stats.size > SMALL) return false;
-  return !readFileSync(file).subarray(0, 2).equals(GZIP);
-}
-
-const GZIP = Buffer.from([0x1f, 0x8b]);
 
 /** Whether each checker that was still to judge has a verdict, or there will be none. */
 function isAll(messages: readonly CheckNews[]): boolean {

@@ -1,0 +1,68 @@
+import { createRequire } from 'node:module';
+import { Script } from 'node:vm';
+
+// An import of `node:fs` would also load its streams and promises.
+const fs = process.getBuiltinModule('node:fs');
+
+/** A loaded bundle. */
+export interface CachedBundle<Exports> {
+  readonly exports: Exports;
+  /** Whether V8 took the compiled code from the cache. */
+  readonly isFromCache: boolean;
+  /** Stores the code that V8 has compiled so far, unless it came from the cache. Does nothing in a read-only directory. */
+  saveCache(): void;
+}
+
+/**
+ * Loads a CommonJS bundle with V8's code cache; undefined if the file does not exist. The bundle must not call `import()`, and its
+ * first line must identify its contents, because V8 compares only the length of the source.
+ *
+ * The cache is a file beside the bundle, so only those who can change the bundle's directory can change it.
+ */
+export function loadWithCodeCache<Exports>(file: string): CachedBundle<Exports> | undefined {
+  if (!fs.existsSync(file)) return undefined;
+  const source = fs.readFileSync(file, 'utf8');
+  const header = Buffer.from(source.slice(0, source.indexOf('\n') + 1));
+  const cache = `${file}.${process.version}-${process.platform}-${process.arch}.cache`;
+  const cachedData = readCache(cache, header);
+  const script = new Script(`(function (module, require, __filename) {${source}\n})`, {
+    filename: file,
+    ...(cachedData !== undefined && { cachedData }),
+  });
+  const module = { exports: {} as Exports };
+  script.runInThisContext()(module, createRequire(file), file);
+  const isFromCache = script.cachedDataRejected === false;
+  const saveCache = (): void => {
+    if (!isFromCache) writeCache(cache, () => Buffer.concat([header, script.createCachedData()]));
+  };
+  return { exports: module.exports, isFromCache, saveCache };
+}
+
+function readCache(cache: string, header: Buffer): Buffer | undefined {
+  try {
+    const bytes = fs.readFileSync(cache);
+    return bytes.subarray(0, header.length).equals(header) ? bytes.subarray(header.length) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Replaces the cache atomically, so that concurrent commands and crashes never leave a partial cache. */
+function writeCache(cache: string, contents: () => Buffer): void {
+  const temporary = `${cache}.${process.pid}.cache`;
+  let descriptor: number;
+  try {
+    descriptor = fs.openSync(temporary, 'wx', 0o644);
+  } catch {
+    return;
+  }
+  try {
+    fs.writeFileSync(descriptor, contents());
+    fs.fsyncSync(descriptor);
+    fs.renameSync(temporary, cache);
+  } catch {
+    fs.unlink(temporary, () => {});
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}
