@@ -6,7 +6,7 @@ type StringWidth = typeof import('string-width');
 const COLOURS = /\u001b\[[\d;]*m/g;
 
 /** ASCII and the symbols that Momus prints; each takes one column. */
-const NARROW_TEXT = /^[ -~·µ×→←✓✗─│]*$/;
+const NARROW_TEXT = /^[ -~\u00a0·µ×→←✓✗─│]*$/;
 
 /** Loaded on demand: its Unicode tables take longer to load than a short command takes to run. */
 let stringWidth: StringWidth['default'] | undefined;
