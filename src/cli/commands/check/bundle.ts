@@ -7,10 +7,13 @@ import { reportWhatHappensOutsideRuns } from '../../terminal/outside-runs.ts';
 import { processTerminal } from '../../terminal/terminal.ts';
 import { storedRunOf } from './stored-run.ts';
 
-/** Whether the bundle has all the code for this command line. It lacks containers, HTML reports and the checkers of stored runs. */
+/**
+ * Whether the bundle runs this command line. It lacks containers, HTML reports and the checkers of stored runs. Help is
+ * excluded because it would leave a code cache without the checkers.
+ */
 export function supports(argv: readonly string[]): boolean {
   const needsMore = (arg: string): boolean =>
-    arg === IN_CONTAINER_FLAG ||
+    [IN_CONTAINER_FLAG, '-h', '--help'].includes(arg) ||
     arg.startsWith('--report') ||
     statsAt(arg)?.isDirectory() === true ||
     (statsAt(arg)?.isFile() === true && storedRunOf(arg, {}) !== undefined);
