@@ -46,6 +46,7 @@ export const DECLARED: readonly Declaration[] = [
   { path: 'test/e2e/real-time/', needs: LINUX_WORLD },
   { path: 'test/e2e/virtual-time.test.ts', needs: [TRACING, ETCD, REDIS] },
   { path: 'test/run/campaign/', needs: [REDIS] },
+  { path: 'test/run/snapshots/', needs: [TRACING, X86_64, ETCD] },
   { path: 'test/checkers/', needs: [CORPUS] },
   { path: 'test/cli/', needs: [TRACING] },
   { path: 'test/cli/doctor.test.ts', needs: [SUPERUSER] },

@@ -44,6 +44,8 @@ export interface TestPlan {
   readonly random: RandomStream;
   /** Receives each event. If it returns `stop`, the run heals the world and skips the remaining phases. */
   readonly onEvent?: EventListener | undefined;
+  /** Replaces `generatorOf` for this plan. */
+  readonly generator?: ((wake: () => void) => Generator) | undefined;
 }
 
 interface TestRun {
@@ -86,17 +88,21 @@ async function starts(world: World): Promise<boolean> {
 
 async function playAll(plan: TestPlan, interpreter: Interpreter): Promise<void> {
   try {
-    const clients = pacedClients(plan);
-    // The clients observe the run in the first phase; here they are only asked for more.
-    const more: Generator = { next: (context) => clients.next(context) };
-    const recovery = timeLimit(plan.recovery, plan.afterHealing ? map(plan.afterHealing, more) : more);
-    await interpreter.play(
-      phases(faults(plan, clients, interpreter), heal(), recovery, sleep(plan.settle), finalReads(plan)),
-    );
+    const wake = () => interpreter.wake();
+    await interpreter.play(plan.generator?.(wake) ?? generatorOf(plan, wake));
     if (interpreter.stopped) await interpreter.play(heal());
   } finally {
     interpreter.close();
   }
+}
+
+/** The generator of all phases of a plan. `wake` makes the interpreter ask it again. */
+export function generatorOf(plan: TestPlan, wake: () => void): Generator {
+  const clients = pacedClients(plan);
+  // The clients observe the run in the first phase; here they are only asked for more.
+  const more: Generator = { next: (context) => clients.next(context) };
+  const recovery = timeLimit(plan.recovery, plan.afterHealing ? map(plan.afterHealing, more) : more);
+  return phases(faults(plan, clients, wake), heal(), recovery, sleep(plan.settle), finalReads(plan));
 }
 
 /** Workload and nemesis draw from streams of their own: a fault more or less does not change what clients ask. */
@@ -105,10 +111,10 @@ function pacedClients({ workload, rate, random }: TestPlan): Generator {
   return onClients(withRandom(random.fork('workload'), timed));
 }
 
-function faults(plan: TestPlan, clients: Generator, interpreter: Interpreter): Generator {
+function faults(plan: TestPlan, clients: Generator, wake: () => void): Generator {
   const { nemesis, steerer, timeLimit: duration, random } = plan;
   if (nemesis === null) return timeLimit(duration, clients);
-  const steered = steerer?.steer(nemesis, () => interpreter.wake()) ?? nemesis;
+  const steered = steerer?.steer(nemesis, wake) ?? nemesis;
   const drawn = withRandom(random.fork('nemesis'), branching(random.branch, steered));
   return timeLimit(duration, any(clients, onNemesis(drawn)));
 }

@@ -36,6 +36,8 @@ export interface Semantics {
   readonly partialKills: boolean;
   /** Go servers in spec tests run one goroutine at a time, since they see one core. */
   readonly serialGo: boolean;
+  /** Every seed starts its traced servers with randomness of its own, so that no two seeds can share a snapshot (`bootSeedOf`). */
+  readonly separateBoots: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -62,6 +64,7 @@ export const NEWEST: Semantics = {
   timedFaults: false,
   partialKills: false,
   serialGo: false,
+  separateBoots: false,
   wording: [],
 };
 
@@ -102,6 +105,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     timedFaults: true,
     partialKills: true,
     serialGo: true,
+    separateBoots: true,
     ignoresStackTraces: true,
     legacyCompose: true,
   }),

@@ -80,6 +80,11 @@ export interface System {
   promises?(parameters: AnyParameterValues, workload: string): readonly Guarantee[];
   /** Liveness guarantees for these parameters, in addition to `guarantees.liveness`. */
   promisesInTime?(parameters: AnyParameterValues): readonly LivenessGuarantee[];
+  /**
+   * Whether starting its servers takes most of a run's CPU time, as on a JVM. In virtual time, 16 consecutive seeds then start them in the
+   * same way and share a snapshot of that start.
+   */
+  readonly slowStart?: boolean;
   /** The number of the first node. Default: 1. */
   readonly firstNode?: number;
   /** Names for the nodes, if they have different roles. */

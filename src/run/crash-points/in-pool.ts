@@ -20,13 +20,14 @@ export interface PoolSearchOptions {
 /** Searches the crash points of a test. Returns the run that failed, which is stored, or else one that passed, with the verdict of the search. */
 export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOptions): Promise<RunResult> {
   const { pool, store } = options;
-  const run = async (spec: TestSpec, keep: 'brought' | 'all'): Promise<RunResult> => {
+  const run = async (spec: TestSpec, keep: 'brought' | 'all', isTrial = false): Promise<RunResult> => {
     const [result] = await pool.runInOneThread({
       spec,
       seeds: [spec.seed],
       store,
       keep,
       untilInvalid: false,
+      isTrial,
     });
     return result ?? { state: 'stopped', seed: spec.seed, run: undefined };
   };
@@ -36,7 +37,9 @@ export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOp
       resolved.kind === 'function' ? resolved.declared.fileSystem === undefined : resolved.servers,
     parallel: pool.threads,
     async perform(spec) {
-      const result = await run(spec, 'brought');
+      let result = await run(spec, 'brought', true);
+      if (result.state === 'judged' && result.isFromSnapshot && result.outcome.valid === false)
+        result = await run(spec, 'brought');
       return result.state === 'judged' ? result : undefined;
     },
   });

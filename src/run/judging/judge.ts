@@ -37,6 +37,8 @@ export interface Performed {
   readonly counts: Readonly<Record<string, number>>;
   /** The violation that ended the run early. */
   readonly endedBy?: EarlyEnd | undefined;
+  /** Whether the run continued from a snapshot. */
+  readonly isFromSnapshot?: boolean | undefined;
   /** Coverage of a run that is steered. */
   readonly moments?: Moments | undefined;
   /** Verdicts of the checkers that a function test has called. */

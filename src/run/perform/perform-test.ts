@@ -5,26 +5,29 @@ import { runTest } from '../../core/controller/run-test.ts';
 import { coverageOf } from '../../core/coverage/coverage.ts';
 import { outsider } from '../../core/determinism/thread-state.ts';
 import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
-import { kindsIn } from '../../core/spec/script.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { randomOf } from '../../core/world/random.ts';
 import { NO_STEERING } from '../../core/world/steering.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import type { RunSpecRequest } from '../../worlds/hosts/worker-process/protocol.ts';
+import type { RunSpecRequest, SnapshotUse, SpecResult } from '../../worlds/hosts/worker-process/protocol.ts';
 import { performInWorker, type WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { seesInternals } from '../../worlds/node/realm/internals.ts';
 import { surveyedWorld } from '../crash-points/surveyed-world.ts';
 import { checkersOf, type Performed } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 import { sabotagedWorld } from '../mutate/sabotaged-world.ts';
+import { Boot, bootSeedOf } from '../snapshots/boot.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { makeWorld } from '../worlds/make-world.ts';
 import type { WorldListeners } from '../worlds/world-factory.ts';
+import { mayLosePower } from './fault-kinds.ts';
 import { performFunctionTest } from './perform-function-test.ts';
 import { ProgramLedger } from './program-ledger.ts';
+import type { Resumable } from './resumable.ts';
 import { planFor } from './test-plan.ts';
 
 export interface PerformListeners
-  extends Omit<WorldListeners, 'coverage' | 'lineFileOf'>,
+  extends Omit<WorldListeners, 'coverage' | 'lineFileOf' | 'onTraced'>,
     Pick<WorkerListeners, 'onMessage' | 'nodeFlags'> {
   /** Whether the coverage of programs that are written for the simulator is noted, also in a run that is not steered. */
   readonly coverage?: boolean | undefined;
@@ -32,6 +35,8 @@ export interface PerformListeners
   readonly onEvent?: EventListener | undefined;
   /** Called when a run in a process of its own begins anew: its events so far count no more. */
   readonly onRestart?: (() => void) | undefined;
+  /** Lets a run of traced servers use snapshots (`snapshotUseOf`). It then reports its events at its end, and has no other listeners. */
+  readonly snapshots?: SnapshotUse | undefined;
 }
 
 /**
@@ -45,32 +50,58 @@ export async function performTest(
   if (resolved.kind === 'function') return performFunctionTest(resolved, listeners);
   const { spec } = resolved;
   const needsProcess = resolved.servers || listeners.onMessage !== undefined;
+  const { folder, snapshots } = listeners;
   if (needsProcess && isSimulated(spec.world) && !seesInternals())
-    return performInWorker({ module: import.meta.url, spec, folder: listeners.folder }, listeners);
+    return performInWorker({ module: import.meta.url, spec, folder, snapshots }, listeners);
+  return performWithLedger(resolved, listeners);
+}
+
+function performWithLedger(
+  resolved: SystemTest,
+  listeners: PerformListeners,
+  resumable?: Resumable,
+): Promise<Performed> {
   const ledger = new ProgramLedger();
-  return performHere(resolved, listeners, ledger).finally(() => ledger.close());
+  return performHere(resolved, listeners, ledger, resumable).finally(() => ledger.close());
 }
 
 async function performHere(
   resolved: SystemTest,
   listeners: PerformListeners,
   ledger: ProgramLedger,
+  resumable: Resumable | undefined,
 ): Promise<Performed> {
   const { spec } = resolved;
   const random = randomOf(spec.seed, spec.branch, spec.steering?.branches);
   const coverage = coverageOf(spec.steering ?? (listeners.coverage ? NO_STEERING : undefined));
   const { lineFileOf } = ledger;
   const sabotage = sabotageOf(spec);
-  const { world: sabotaged, saboteur } = sabotagedWorld(
-    ledger.watch(await makeWorld(resolved, random.fork('world'), { ...listeners, coverage, lineFileOf })),
-    sabotage,
-  );
+  const bootSeed = bootSeedOf(resolved);
+  const boot =
+    resumable || bootSeed !== String(spec.seed) ? new Boot(bootSeed, spec.seed, random.branch) : null;
+  const onTraced = resumable?.onTraced;
+  const made = await makeWorld(resolved, boot?.random ?? random.fork('world'), {
+    ...listeners,
+    coverage,
+    lineFileOf,
+    onTraced,
+  });
+  const { world: sabotaged, saboteur } = sabotagedWorld(ledger.watch(boot?.watch(made) ?? made), sabotage);
   const { world, report } = surveyedWorld(sabotaged, spec);
   if (mayLosePower(resolved)) world.watchResponses?.();
-  const failFast = new FailFast(spec.failFast ? checkersOf(resolved) : []);
+  let failFast = failFastOf(resolved);
+  const plan = planFor(resolved, world, random, coverage);
+  const attached = resumable?.attach({
+    ...{ plan, boot: boot!, cues: coverage },
+    isStopped: () => failFast.end !== undefined,
+    restartChecks(other, events) {
+      failFast = failFastOf(other);
+      for (const event of events) failFast.onEvent(event);
+    },
+  });
   const onEvent = listeners.onEvent && outsider(listeners.onEvent);
   const { history, artifacts } = await runTest({
-    ...planFor(resolved, world, random, coverage),
+    ...(attached ?? plan),
     onEvent(op) {
       ledger.onEvent(op);
       return onEvent?.(op) === 'stop' ? 'stop' : failFast.onEvent(op);
@@ -91,22 +122,30 @@ async function performHere(
   };
 }
 
-function mayLosePower({ spec, nemeses }: SystemTest): boolean {
-  const kinds = nemeses.map(({ nemesis, parameters }) => nemesis.uses(parameters, spec.model));
-  return (spec.script === undefined ? kinds : [kindsIn(spec.script)]).some((used) =>
-    used.has('disk/lose-unsynced'),
-  );
+function failFastOf(resolved: SystemTest): FailFast {
+  return new FailFast(resolved.spec.failFast ? checkersOf(resolved) : []);
 }
 
 /** Performs a spec in the process of its own that `performTest` has asked: one that sees Node's internal bindings. */
 export async function perform(
-  { spec, folder }: RunSpecRequest,
+  { spec, folder, snapshots }: RunSpecRequest,
   listeners: Pick<PerformListeners, 'onEvent' | 'onHappening' | 'halt'>,
-): Promise<Pick<Performed, 'counts' | 'endedBy' | 'moments' | 'ledger' | 'sabotaged' | 'hints' | 'crash'>> {
-  const resolved = resolveSpec(spec, await registryWith(spec));
-  const { counts, endedBy, moments, ledger, sabotaged, hints, crash } = await performTest(resolved, {
-    folder,
-    ...listeners,
-  });
+): Promise<SpecResult> {
+  const registry = await registryWith(spec);
+  const resolve = (one: TestSpec) => resolveSpec(one, registry) as SystemTest;
+  if (snapshots !== undefined) {
+    const { performCached } = await import('../snapshots/perform-cached.ts');
+    const cached = await performCached({
+      ...{ spec, use: snapshots, resolve },
+      perform: (resumable, onEvent) =>
+        performWithLedger(resolve(spec), { onEvent }, resumable).then(resultOf),
+    });
+    for (const event of cached?.events ?? []) listeners.onEvent?.(event);
+    if (cached !== null) return cached.result;
+  }
+  return resultOf(await performTest(resolve(spec), { folder, ...listeners }));
+}
+
+function resultOf({ counts, endedBy, moments, ledger, sabotaged, hints, crash }: Performed): SpecResult {
   return { counts, endedBy, moments, ledger, sabotaged, hints, crash };
 }

@@ -11,12 +11,18 @@ import { judgeInThread } from '../judging/judge-in-thread.ts';
 import { observeMutant } from '../mutate/observe-mutant.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
 import { type PerformListeners, performTest } from '../perform/perform-test.ts';
+import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { Recorder } from './recorder.ts';
 import { HEARTBEAT, isStopped, JUDGING, type RunResult, type RunTask } from './run-task.ts';
 
 /** Performs one run, judges it and keeps it as the task asks. A run that throws is a result too. */
-export async function recordRun(seed: Seed, task: RunTask, store: Store): Promise<RunResult> {
+export async function recordRun(
+  seed: Seed,
+  task: RunTask,
+  store: Store,
+  fromZero = false,
+): Promise<RunResult> {
   // No run in the real world can be repeated, so each is kept.
   const repeatable = isSimulated(task.spec.world);
   // A sabotaged run is never stored: its failure is no failure of the system.
@@ -28,16 +34,30 @@ export async function recordRun(seed: Seed, task: RunTask, store: Store): Promis
     const resolved = resolveSpec({ ...task.spec, seed }, await registryWith(task.spec));
     recorder.begin(resolved.spec);
     const watch = watchStop(resolved, task, recorder);
-    const performed = await performTest(resolved, watch.listeners).finally(watch.end);
+    // A run that is kept while it goes on also stores the logs of its servers, which a snapshot lacks.
+    const snapshots = fromZero || keep === 'all' ? undefined : snapshotUseOf(resolved, task.isTrial === true);
+    const performed = await performTest(resolved, { ...watch.listeners, snapshots }).finally(watch.end);
     if (watch.stopped()) return { state: 'stopped', seed, run: recorder.run };
     const { history } = performed;
     const { outcome, ...mutation } = observeMutant(await judgeWatched(resolved, performed, task), performed);
+    const { crash, isFromSnapshot } = performed;
+    if (isFromSnapshot && outcome.valid !== true && !task.isTrial)
+      return await recordRun(seed, task, store, true);
     const took = performance.now() - began;
     // A failing run would fail again in the same way, wherever it is entered.
     const seen = outcome.valid === false ? undefined : seenIn(performed, resolved.spec);
     const printed = seed === task.spec.seed ? performed.printed : undefined;
-    const { crash } = performed;
-    const ended = { state: 'judged', seed, outcome, took, seen, printed, crash, ...mutation } as const;
+    const ended = {
+      state: 'judged',
+      seed,
+      outcome,
+      took,
+      seen,
+      printed,
+      crash,
+      isFromSnapshot,
+      ...mutation,
+    } as const;
     if (task.keep === 'brought') {
       const whole = outcome.valid === true && repeatable ? {} : { history: encodeHistory(history) };
       const judged = judgedWith(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });

@@ -24,6 +24,11 @@ export interface SeedRuns {
   readonly keep: Keep;
   /** Whether to leave out the seeds after the first that isn't valid. */
   readonly untilInvalid: boolean;
+  /**
+   * Whether these are trials of a search, which resemble its other runs and share snapshots with them. A trial that fails is not repeated from
+   * time zero, so the search must do that before it reports the failure.
+   */
+  readonly isTrial?: boolean | undefined;
 }
 
 /** The task of a worker thread. */
@@ -76,6 +81,8 @@ export interface JudgedRun {
   readonly fate?: Fate | undefined;
   /** The result for a search of crash points. */
   readonly crash?: CrashReport | undefined;
+  /** Whether it continued from a snapshot. */
+  readonly isFromSnapshot?: boolean | undefined;
   /** Real time that it took, ms. */
   readonly took: number;
   /** Its id in the store, if it was kept. */

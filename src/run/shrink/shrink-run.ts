@@ -133,7 +133,7 @@ export async function firstFailing<S extends TestSpec>(
   let tried = 0;
   while (tried < specs.length) {
     const some = specs.slice(tried, tried + pool.threads);
-    for (const result of await Promise.all(some.map((spec) => performOne(spec, pool)))) {
+    for (const result of await Promise.all(some.map((spec) => performOne(spec, pool, true)))) {
       // There are no results once the pool was stopped.
       if (result === undefined || spent >= most) return { found: undefined, tried, spent };
       spent += EVENTS_OF_A_START + eventsOf(result);
@@ -146,8 +146,12 @@ export async function firstFailing<S extends TestSpec>(
 }
 
 /** Performs one test in a thread; its history comes back if the run fails. Undefined once the pool was stopped. */
-export async function performOne(spec: TestSpec, pool: RunPool): Promise<RunResult | undefined> {
-  const runs = { seeds: [spec.seed], store: '', keep: 'brought', untilInvalid: false } as const;
+export async function performOne(
+  spec: TestSpec,
+  pool: RunPool,
+  isTrial = false,
+): Promise<RunResult | undefined> {
+  const runs = { seeds: [spec.seed], store: '', keep: 'brought', untilInvalid: false, isTrial } as const;
   return (await pool.runInOneThread({ spec, ...runs }))[0];
 }
 

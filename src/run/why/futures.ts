@@ -48,7 +48,7 @@ export class Futures {
   }
 
   private async shows(spec: TestSpec): Promise<boolean | undefined> {
-    const result = await performOne(spec, this.pool);
+    const result = await performOne(spec, this.pool, true);
     if (result?.state !== 'judged') return undefined;
     const { history } = result;
     // A run that comes back without it is valid.

@@ -12,7 +12,8 @@ export const virtualServers: WorldMaker<'servers'> = async (deployment, setting)
   await refuseWithoutSupport();
   refuseMissingPrograms(deployment.requires);
   const { virtualWorld } = await import('../../worlds/traced/world.ts');
-  return virtualWorld({ ...options, scheduling: schedulingOf(setting.resolved.spec) });
+  const { resolved, onTraced } = setting;
+  return virtualWorld({ ...options, scheduling: schedulingOf(resolved.spec), onTraced });
 };
 
 /** Programs that talk over stdin and stdout, in virtual time. */

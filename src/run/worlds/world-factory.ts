@@ -6,6 +6,7 @@ import type { Halt } from '../../core/world/halt.ts';
 import type { HappeningListener } from '../../core/world/happening.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { World } from '../../core/world/world.ts';
+import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 
 /** Listeners to a world, and the records that it makes on request. */
 export interface WorldListeners {
@@ -23,6 +24,8 @@ export interface WorldListeners {
   readonly lineFileOf?: ((node: NodeId) => string) | undefined;
   /** Receives small abstractions of what happens in virtual time. */
   readonly coverage?: Coverage | undefined;
+  /** Receives the parts of a run of traced servers that snapshots need. */
+  readonly onTraced?: ((run: TracedRun) => void) | undefined;
 }
 
 /** Everything besides its deployment from which a world is made. */

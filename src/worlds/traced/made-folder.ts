@@ -16,6 +16,7 @@ import type { MachineFiles } from './kernel/files/machine-files.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
+import { requireOriginalProcess } from './snapshot/traced-run.ts';
 import type { Command } from './trace/launch.ts';
 
 /**
@@ -28,6 +29,7 @@ export function placeMade(
   files: MachineFiles,
   needs: readonly string[] = [],
 ): void {
+  requireOriginalProcess();
   const versions = [command.path, ...needs].map((file) => {
     const { size, mtimeMs } = statSync(file);
     return [file, size, mtimeMs];

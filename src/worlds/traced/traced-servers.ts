@@ -22,7 +22,7 @@ import type { Command } from './trace/launch.ts';
 /** The servers of one node as traced Linux processes on a `VirtualKernel`. */
 export class TracedServers implements NodeServers {
   private readonly options: NodeServersOptions;
-  private readonly machine: VirtualKernel;
+  readonly machine: VirtualKernel;
   private readonly findCommand: FindCommand;
   private readonly log: ServerLog;
   /** The jobs of its servers that have not ended. */

@@ -2,33 +2,46 @@ import { join } from 'node:path';
 import type { World } from '../../core/world/world.ts';
 import { commandsWith } from '../local/programs/required.ts';
 import { type ServersOptions, serversWorld } from '../node/servers/servers-world.ts';
+import type { Simulation } from '../sim/simulation.ts';
+import type { VirtualKernel } from './kernel/machine.ts';
 import { type RunState, runStateOf } from './kernel/run-state.ts';
 import { refuseOutOfSight } from './out-of-sight.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
+import type { TracedRun } from './snapshot/traced-run.ts';
 import { stayOnCore } from './trace/core.ts';
 import { ignoreStops } from './trace/libc.ts';
 import { TracedServers } from './traced-servers.ts';
 
 export interface VirtualOptions extends Omit<ServersOptions, 'machine'> {
   readonly scheduling?: Scheduling;
+  /** Receives the parts of the run that snapshots need. */
+  readonly onTraced?: ((run: TracedRun) => void) | undefined;
 }
 
 /** Any Linux programs as servers, unmodified, in virtual time: everything in a run follows from its seed. */
-export function virtualWorld({ scheduling, ...options }: VirtualOptions): World {
+export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOptions): World {
   refuseOutOfSight(options.deployment.requires);
   const folder = newRunFolder();
   const findCommand = commandsWith(options.deployment.requires);
   ignoreStops();
   const leaveCore = stayOnCore();
   let state: RunState | undefined;
+  let sim: Simulation | undefined;
+  const kernels: VirtualKernel[] = [];
   const world = serversWorld({
     ...options,
     machine(one) {
       state = runStateOf(one.sim);
-      return new TracedServers(one, { folder: join(folder, one.site.id), ...scheduling }, findCommand);
+      sim = one.sim;
+      const own = { folder: join(folder, one.site.id), ...scheduling };
+      const servers = new TracedServers(one, own, findCommand);
+      kernels.push(servers.machine);
+      return servers;
     },
   });
+  const run: TracedRun = { sim: sim!, kernels, folder, keepsFolder: false, leaveCore };
+  onTraced?.(run);
   return {
     ...world,
     kind: 'virtual',
@@ -37,8 +50,8 @@ export function virtualWorld({ scheduling, ...options }: VirtualOptions): World 
         const { counts } = await world.stop();
         return { counts: { ...counts, ...state?.counts } };
       } finally {
-        leaveCore();
-        removeRunFolder(folder);
+        run.leaveCore();
+        if (!run.keepsFolder) removeRunFolder(folder);
       }
     },
   };

@@ -25,6 +25,7 @@ export const zookeeper: System = {
     liveness: ['operations complete while a majority can communicate, some seconds after a leader is lost'],
   },
   bugs: {},
+  slowStart: true,
   serves: {
     register: ['read', 'write', 'cas'],
     set: ['add', 'read'],

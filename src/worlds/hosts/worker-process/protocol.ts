@@ -46,7 +46,11 @@ export interface RunSpecRequest extends RunOptions {
   readonly spec: TestSpec;
   /** The directory for the logs of the servers. */
   readonly folder: string | undefined;
+  readonly snapshots?: SnapshotUse | undefined;
 }
+
+/** The snapshots that a run may use and take: only the one after the boot of its servers, or also later ones, as the runs of a search need them. */
+export type SnapshotUse = 'boot' | 'search';
 
 /** The result of each type of request. */
 interface Results {
@@ -68,6 +72,8 @@ export interface SpecResult {
   readonly ledger?: readonly Verdict[] | undefined;
   readonly crash?: CrashReport | undefined;
   readonly hints?: readonly string[] | undefined;
+  /** Whether the run continued from a snapshot. */
+  readonly isFromSnapshot?: boolean | undefined;
 }
 
 /** A message of the parent. Only a request gets a response. */

@@ -39,6 +39,9 @@ const LANGUAGE = 'en_US.UTF-8';
 /** The time zone of tests that name none. */
 const UTC = 'UTC';
 
+/** Stands for the time zone of processes that take snapshots. They use UTC, and can fork because V8 has no work in other threads. */
+const FORKING = 'forking';
+
 /** Idle processes of this thread, by their time zones. */
 const idle = new Map<string, TestProcess[]>();
 
@@ -72,10 +75,11 @@ export async function runInWorker(
 
 /** Performs a spec whose servers are Node programs in such a process. */
 export async function performInWorker(
-  request: Pick<RunSpecRequest, 'module' | 'spec' | 'folder'>,
+  request: Pick<RunSpecRequest, 'module' | 'spec' | 'folder' | 'snapshots'>,
   listeners: WorkerListeners,
 ): Promise<SpecResult & { readonly history: History }> {
-  const { history, result } = await follow({ type: 'runSpec', ...request }, listeners);
+  const timeZone = request.snapshots === undefined ? UTC : FORKING;
+  const { history, result } = await follow({ type: 'runSpec', ...request }, listeners, timeZone);
   return { ...(result ?? { counts: {}, endedBy: undefined }), history };
 }
 
@@ -157,7 +161,8 @@ async function inOwnProcess<T>(
 
 function newProcess(timeZone: string, flags: readonly string[] = []): TestProcess {
   const language = { LANG: LANGUAGE, LC_ALL: LANGUAGE, LANGUAGE };
-  return new TestProcess(PROGRAM, [...FLAGS, ...flags], { TZ: timeZone, ...language });
+  const [TZ, ...own] = timeZone === FORKING ? [UTC, '--single-threaded'] : [timeZone];
+  return new TestProcess(PROGRAM, [...FLAGS, ...own, ...flags], { TZ: TZ!, ...language });
 }
 
 /** Finds an idle process that has read the user's files as they are now. */

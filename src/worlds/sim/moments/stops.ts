@@ -15,6 +15,10 @@ export class Stops {
     this.set([...this.stops, { at, act }].sort((one, other) => one.at - other.at));
   }
 
+  clear(): void {
+    this.set([]);
+  }
+
   /** Makes the next call. Returns true, as `Simulation.step` does. */
   reach(sim: { now: Nanos }): true {
     const [stop, ...others] = this.stops;

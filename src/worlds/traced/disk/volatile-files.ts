@@ -1,4 +1,4 @@
-import { lstatSync, mkdirSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
 import { DURABILITY, type FileSystemKind, JOURNAL_ON_SYNC } from '../../../core/faults/durability.ts';
@@ -58,6 +58,8 @@ export class VolatileFiles implements MachineDisk {
   syncs = 0;
   /** Whether a block has been made unreadable, so that reads must be checked. */
   hasBadBlocks = false;
+  /** The files to which snapshots hold a hard link. */
+  pinned: ReadonlySet<string> = new Set();
   readonly observers: DiskObservers;
   readonly isForgiving: boolean;
   private readonly options: VolatileFilesOptions;
@@ -154,9 +156,10 @@ export class VolatileFiles implements MachineDisk {
     return this.unsynced.firstUnreadable(idOf(about), at, Math.max(0, Math.min(length, about.size - at)));
   }
 
-  /** How many removed names of this file a power loss may bring back. */
+  /** The links of this file that programs must not see: removed names that a power loss may bring back, and that of snapshots. */
   removedNames(dev: bigint, ino: bigint): number {
-    return this.names.removedNames(idOf({ dev, ino }));
+    const id = idOf({ dev, ino });
+    return this.names.removedNames(id) + Number(this.pinned.has(id));
   }
 
   /** The owner or permissions of a file have changed, which are kept elsewhere. */
@@ -288,8 +291,9 @@ export class VolatileFiles implements MachineDisk {
   losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem?: FileSystemKind } {
     const { memory, random, fileSystem, now, onPowerLoss } = this.options;
     return outside(() => {
-      removeTree(memory);
-      mkdirSync(memory);
+      // The directory keeps its inode, which snapshots need.
+      mkdirSync(memory, { recursive: true });
+      for (const name of readdirSync(memory)) removeTree(`${memory}/${name}`);
       for (const id of this.tracked.keys()) this.unmap(id);
       const loss = this.unsynced.losePower(fate, random, { now: now(), state });
       this.closeClean();

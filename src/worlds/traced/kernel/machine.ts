@@ -169,6 +169,13 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return id;
   }
 
+  /** Learns the real IDs of all threads again, after a snapshot has replaced them by copies. */
+  renumber(): void {
+    this.ids.clear();
+    for (const { threadIds } of this.processes.values())
+      for (const [id, real] of threadIds) this.ids.set(real, id);
+  }
+
   idOf(real: number): number {
     return this.ids.get(real) ?? this.outerId;
   }

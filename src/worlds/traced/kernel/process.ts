@@ -69,7 +69,7 @@ export interface ProcessKernel extends Kernel {
 export class LinuxProcess implements Process {
   readonly machine: ProcessKernel;
   readonly id: number;
-  readonly realId: number;
+  realId: number;
   readonly job: Job;
   parent: Process | null;
   group: number;

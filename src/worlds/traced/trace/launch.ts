@@ -156,7 +156,7 @@ function least(a: bigint, b: bigint): bigint {
 }
 
 /** Where the instruction for a system call stands in a process: each vDSO has some. */
-function gadgetIn(pid: number): number {
+export function gadgetIn(pid: number): number {
   const mapping = findVdso(pid);
   if (mapping === null) throw new Error('this kernel gives processes no vDSO');
   const { call, alignment } = PROCESSOR.instructions;

@@ -63,7 +63,8 @@ const message = Buffer.allocUnsafeSlow(128);
 
 /** One thread of a traced program. Unless it runs within a call of `resume`, it is stopped. */
 export class Tracee {
-  readonly tid: number;
+  /** Changes when a snapshot replaces the thread by a copy. */
+  tid: number;
   readonly registers = new Registers();
   /** The parts of `registers` that the kernel gives and takes. */
   private readonly sets = PLACES.sets.map(({ kind, at, bytes }) => ({

@@ -22,6 +22,7 @@ import {
 } from '../../descriptors/watcher.ts';
 import { lookAt, lookBehind } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
+import { idOf } from '../../disk/volatile-names.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { O_ACCMODE, O_CREAT, O_PATH, O_TRUNC } from '../../kernel/files/open-flags.ts';
 import { type Kernel, type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
@@ -111,7 +112,8 @@ const remove =
       // One name less, or no folder any more.
       reportItself(isFolder ? IN_DELETE_SELF : IN_ATTRIB);
       report(path, IN_DELETE | (isFolder ? IN_ISDIR : 0));
-      if (!isFolder && file?.nlink === 1 && !isOpenSomewhere(machine, file)) reportItself(IN_DELETE_SELF);
+      const isLast = file?.nlink === (file && machine.disk.pinned.has(idOf(file)) ? 2 : 1);
+      if (!isFolder && isLast && !isOpenSomewhere(machine, file!)) reportItself(IN_DELETE_SELF);
     };
   };
 

@@ -352,6 +352,15 @@ export class MachineFiles {
     this.times.created(about);
   }
 
+  /** Notes that a snapshot has created these directories again, with other real inodes. They keep their numbers. */
+  recreated(pairs: readonly (readonly [before: Stats, after: Stats])[]): void {
+    const numbers = pairs.map(([{ dev, ino }]) => this.inodes.get(`${dev}/${ino}`));
+    for (const [i, [before, after]] of pairs.entries()) {
+      this.copied(before, after);
+      if (numbers[i] !== undefined) this.inodes.set(`${after.dev}/${after.ino}`, numbers[i]);
+    }
+  }
+
   /** As `created`, for the copy of a file, which keeps the times of that. */
   private copied(original: Stats, copy: Stats): void {
     this.inodes.delete(`${copy.dev}/${copy.ino}`);

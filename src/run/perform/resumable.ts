@@ -1,0 +1,24 @@
+import type { Op } from '../../../histories/op.ts';
+import type { TestPlan } from '../../core/controller/run-test.ts';
+import type { Cues } from '../../core/coverage/coverage.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
+import type { Boot } from '../snapshots/boot.ts';
+
+/** The parts of a run that depend on more than its world. The copy of a snapshot exchanges them. */
+export interface RunParts {
+  readonly plan: TestPlan;
+  readonly boot: Boot;
+  readonly cues: Cues | undefined;
+  /** Whether a fail-fast checker has stopped the run. */
+  isStopped(): boolean;
+  /** Replaces the fail-fast checkers by those of another test, and gives them the events so far. */
+  restartChecks(resolved: SystemTest, events: readonly Op[]): void;
+}
+
+/** Takes snapshots of a run. */
+export interface Resumable {
+  readonly onTraced: (run: TracedRun) => void;
+  /** Called before the world starts. Returns the plan to run. */
+  attach(parts: RunParts): TestPlan;
+}

@@ -1,0 +1,97 @@
+import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
+import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
+import { checkedCall, systemCall } from '../../worlds/traced/snapshot/system-calls.ts';
+import { Channel, type Report } from './channel.ts';
+import type { Job } from './resumable-run.ts';
+import { canResume, type Snapshot } from './snapshot.ts';
+
+const PR_SET_CHILD_SUBREAPER = 36;
+const WNOHANG = 1;
+
+/** The most snapshots that a worker process keeps. */
+const SLOTS = 10;
+
+/** Time between two looks at a copy, ms, and the number of looks without a heartbeat after which it has hung. */
+const LOOK_EVERY = 500;
+const MAX_SILENT_LOOKS = 60;
+
+/** The snapshots of a worker process. All their processes are its children, and die with it. */
+export class SnapshotCache {
+  readonly channel = new Channel(SLOTS);
+  /** The least recently used snapshot comes first. */
+  private snapshots: Snapshot[] = [];
+  /** The processes of these snapshots that have not been reaped, so that their IDs are still theirs. */
+  private readonly children = new Set<number>();
+
+  constructor() {
+    checkedCall('prctl', PR_SET_CHILD_SUBREAPER, 1);
+  }
+
+  /** The latest snapshot from which a test can continue. */
+  find(resolved: SystemTest): Snapshot | undefined {
+    const found = this.snapshots.toSorted((a, b) => b.time - a.time).find((one) => canResume(resolved, one));
+    if (found !== undefined) this.snapshots = [...this.snapshots.filter((one) => one !== found), found];
+    return found;
+  }
+
+  /** Returns this many unused slots, and evicts snapshots to get them. */
+  freeSlots(count: number): number[] {
+    while (this.snapshots.length > SLOTS - count) {
+      // A snapshot of a boot serves every run of its world, so it goes last.
+      const { key } = this.snapshots.at(-1)!;
+      this.remove(this.snapshots.find((one) => one.seed !== null || one.key !== key)!);
+    }
+    const used = new Set(this.snapshots.map(({ slot }) => slot));
+    return [...Array(SLOTS).keys()].filter((slot) => !used.has(slot)).slice(0, count);
+  }
+
+  add(snapshots: readonly Snapshot[]): void {
+    this.snapshots.push(...snapshots);
+    for (const pid of snapshots.flatMap(processesOf)) this.children.add(pid);
+    this.reap();
+  }
+
+  /** Performs a job in a copy of a snapshot, and blocks until that has ended. After `done`, the channel has the result. */
+  perform(snapshot: Snapshot, job: Job): Exclude<Report, 'alive'> {
+    this.channel.put(job);
+    this.channel.wake(snapshot.slot);
+    for (let silent = 0; silent < MAX_SILENT_LOOKS && this.children.has(snapshot.holder); ) {
+      const began = performance.now();
+      const report = this.channel.nextReport(LOOK_EVERY);
+      if (report !== null && report !== 'alive') return report;
+      // The signal for a child's end cuts a wait short.
+      silent = report === 'alive' ? 0 : silent + Math.min(1, (performance.now() - began) / LOOK_EVERY);
+      THREAD.signs[EVENTS]!++;
+      this.reap();
+    }
+    return 'failed';
+  }
+
+  remove(snapshot: Snapshot): void {
+    this.snapshots = this.snapshots.filter((one) => one !== snapshot);
+    const alive = processesOf(snapshot).filter((pid) => this.children.delete(pid));
+    for (const pid of alive) systemCall('kill', pid, SIGKILL);
+    for (const pid of alive) systemCall('wait4', pid);
+    if (!this.snapshots.some(({ folder }) => folder === snapshot.folder)) removeRunFolder(snapshot.folder);
+  }
+
+  close(): void {
+    for (const snapshot of this.snapshots) this.remove(snapshot);
+    this.channel.close();
+  }
+
+  /** Removes the zombies of traced processes, and notices processes of snapshots that have died. */
+  private reap(): void {
+    for (;;) {
+      const pid = systemCall('wait4', -1, 0, WNOHANG);
+      if (pid <= 0) return;
+      this.children.delete(pid);
+    }
+  }
+}
+
+function processesOf({ holder, templates }: Snapshot): number[] {
+  return [holder, ...templates];
+}

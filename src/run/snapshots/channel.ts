@@ -1,0 +1,98 @@
+import { closeSync, readFileSync, readSync, writeFileSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { PARENT_PIPE } from '../../worlds/hosts/worker-process/protocol.ts';
+import { newRunFolder, removeRunFolder } from '../../worlds/traced/run-folder.ts';
+import { checkedCall, systemCall } from '../../worlds/traced/snapshot/system-calls.ts';
+import { forkNode } from './fork.ts';
+
+const O_CLOEXEC = 0o2000000;
+const POLLIN = 1;
+
+/** The descriptors through which a worker process talks to its parent: standard error, the IPC channel and the parent pipe. */
+const TO_PARENT = [2, 3, PARENT_PIPE];
+
+/** The reports that the worker process receives. `unusable`: the snapshot's files cannot be restored. */
+const REPORTS = ['alive', 'done', 'failed', 'unusable'] as const;
+export type Report = (typeof REPORTS)[number];
+
+interface Pipe {
+  readonly read: number;
+  readonly write: number;
+}
+
+/**
+ * Connects a worker process with its forks. Each snapshot waits on the pipe of its slot, and all forks report through one more pipe. Pipes
+ * carry single bytes and the data goes through a file, so a fork that dies cannot leave half a message. Only one fork runs at a time.
+ */
+export class Channel {
+  /** The ID of the worker process. */
+  readonly owner = checkedCall('getpid');
+  isInFork = false;
+  private readonly directory = newRunFolder();
+  private readonly slots: readonly Pipe[];
+  private readonly reports = newPipe();
+
+  constructor(slots: number) {
+    this.slots = Array.from({ length: slots }, newPipe);
+  }
+
+  /** As `forkNode`. Only the worker process keeps its ends of the pipes, so forks notice when it is gone. */
+  fork(): number {
+    const pid = forkNode(this.isInFork ? [] : TO_PARENT);
+    if (pid !== 0 || this.isInFork) return pid;
+    this.isInFork = true;
+    for (const fd of [this.reports.read, ...this.slots.map(({ write }) => write)]) closeSync(fd);
+    return 0;
+  }
+
+  put(data: unknown): void {
+    writeFileSync(join(this.directory, 'message'), serialize(data));
+  }
+
+  take<Data>(): Data {
+    return deserialize(readFileSync(join(this.directory, 'message')));
+  }
+
+  wake(slot: number): void {
+    writeSync(this.slots[slot]!.write, Buffer.of(1));
+  }
+
+  /** Blocks until `wake` is called. Returns false if the worker process has closed the channel or is gone. */
+  sleep(slot: number): boolean {
+    while (!isReadable(this.slots[slot]!.read, -1));
+    return readSync(this.slots[slot]!.read, Buffer.alloc(1)) === 1;
+  }
+
+  report(report: Report): void {
+    writeSync(this.reports.write, Buffer.of(REPORTS.indexOf(report)));
+  }
+
+  /** Blocks until the next report. Returns null after `timeout` ms, or when a signal arrives. */
+  nextReport(timeout: number): Report | null {
+    if (!isReadable(this.reports.read, timeout)) return null;
+    const byte = Buffer.alloc(1);
+    readSync(this.reports.read, byte);
+    return REPORTS[byte[0]!]!;
+  }
+
+  close(): void {
+    for (const { read, write } of [this.reports, ...this.slots])
+      for (const fd of [read, write]) closeSync(fd);
+    removeRunFolder(this.directory);
+  }
+}
+
+function newPipe(): Pipe {
+  const ends = Buffer.allocUnsafeSlow(128);
+  checkedCall('pipe2', ends, O_CLOEXEC);
+  return { read: ends.readInt32LE(0), write: ends.readInt32LE(4) };
+}
+
+const pollEntry = Buffer.allocUnsafeSlow(128);
+
+function isReadable(fd: number, timeout: number): boolean {
+  pollEntry.writeInt32LE(fd, 0);
+  pollEntry.writeInt32LE(POLLIN, 4);
+  return systemCall('poll', pollEntry, 1, timeout) > 0;
+}

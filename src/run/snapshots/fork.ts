@@ -1,0 +1,96 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { openKoffi } from '../../core/runtime/koffi.ts';
+import { checkedCall, systemCall } from '../../worlds/traced/snapshot/system-calls.ts';
+import { CALL } from '../../worlds/traced/trace/calls.ts';
+import { readMemory, writeMemory } from '../../worlds/traced/trace/libc.ts';
+
+const koffi = openKoffi();
+const libc = koffi.load('libc.so.6');
+const fork: () => number = libc.func('int fork()');
+const madvise: (start: number, length: number, advice: number) => number = libc.func(
+  'int madvise(uint64_t start, uint64_t length, int advice)',
+);
+const node = koffi.load(null as never);
+const defaultLoop: () => unknown = node.func('void *uv_default_loop()');
+const renewLoop: (loop: unknown) => number = node.func('int uv_loop_fork(void *loop)');
+
+const MADV_DOFORK = 11;
+const O_CLOEXEC = 0o2000000;
+const END_OF_MEMORY = 0x7fff_ffff_f000;
+
+/** How often to wait a millisecond for the other threads to block. */
+const MAX_WAITS = 5_000;
+
+/** The layout of glibc's `pthread_cond_t` up to version 2.40, on x86-64. Later versions do not wait for their waiters. */
+const CONDITION = { bytes: 48, waiters: 36, futexes: 40 } as const;
+
+/** Ends this process at once. Node's own exit would wait for threads that a fork does not have. */
+export function exitNow(code: number): never {
+  for (;;) systemCall('exit_group', code);
+}
+
+/**
+ * Forks this process, which must run with `--single-threaded`. Returns the child's ID, or 0 in the child. `silenced`: descriptors that the
+ * child's event loop must not read; they never become readable there.
+ */
+export function forkNode(silenced: readonly number[] = []): number {
+  const ranges = rangesAroundVdso();
+  const futexes = waitForOtherThreads();
+  // V8 marks each of its pages MADV_DONTFORK, so nothing may allocate between this loop and the fork.
+  for (let i = 0; i < ranges.length; i += 2) madvise(ranges[i]!, ranges[i + 1]! - ranges[i]!, MADV_DOFORK);
+  const pid = fork();
+  if (pid < 0) throw new Error(`fork failed: errno ${koffi.errno()}`);
+  if (pid > 0) return pid;
+  try {
+    resetConditions(futexes);
+    const silent = checkedCall('eventfd2', 0, O_CLOEXEC);
+    for (const fd of silenced) checkedCall('dup3', silent, fd, O_CLOEXEC);
+    checkedCall('close', silent);
+    if (renewLoop(defaultLoop()) === 0) return 0;
+  } catch {
+    // The caller's error handling belongs to the parent.
+  }
+  return exitNow(1);
+}
+
+/** The start and end of each address range between the kernel's own pages, at which `madvise` would stop. */
+function rangesAroundVdso(): number[] {
+  const special = readFileSync('/proc/self/maps', 'latin1').matchAll(
+    /^(\w+)-(\w+) .*\[(?:vvar\w*|vdso)\]$/gm,
+  );
+  const bounds = [...special].flatMap(([, start, end]) => [start!, end!]);
+  return [0, ...bounds.map((digits) => Number.parseInt(digits, 16)), END_OF_MEMORY];
+}
+
+/** Waits until every other thread blocks in a system call, so that none holds a lock. Returns the futexes on which they wait. */
+function waitForOtherThreads(): number[] {
+  const own = String(checkedCall('gettid'));
+  for (let waits = 0; waits < MAX_WAITS; waits++) {
+    const calls = readdirSync('/proc/self/task')
+      .filter((tid) => tid !== own)
+      .map((tid) => readFileSync(`/proc/self/task/${tid}/syscall`, 'latin1').split(' ').map(Number));
+    if (calls.every(([call]) => call! >= 0))
+      return calls.filter(([call]) => call === CALL.futex).map(([, address]) => address!);
+    systemCall('poll', 0, 0, 1);
+  }
+  throw new Error('a thread of Node.js stays busy');
+}
+
+/**
+ * Node.js 20 signals V8's idle threads at each major garbage collection, even with `--single-threaded`. The child lacks these threads, and
+ * glibc would eventually wait for them forever. So each condition variable that counts exactly these waiters is reset.
+ */
+function resetConditions(futexes: readonly number[]): void {
+  const pid = checkedCall('getpid');
+  const conditions = futexes.map((address) => address - (address % 8) - CONDITION.futexes);
+  for (const address of new Set(conditions)) {
+    const waiters = conditions.filter((other) => other === address).length;
+    if (waiters < 2) continue;
+    // The lowest three bits are flags.
+    const counter = readMemory(pid, address + CONDITION.waiters, 4).readUInt32LE(0);
+    if (counter >>> 3 !== waiters) continue;
+    const unused = Buffer.alloc(CONDITION.bytes);
+    unused.writeUInt32LE(counter & 3, CONDITION.waiters);
+    writeMemory(pid, address, unused);
+  }
+}

@@ -1,0 +1,62 @@
+import type { NodeId } from '../../core/faults/fault.ts';
+import type { SystemTest } from '../../core/spec/resolve.ts';
+import type { TestSpec } from '../../core/spec/test-spec.ts';
+import type { Nanos } from '../../core/world/nanos.ts';
+import { randomOf } from '../../core/world/random.ts';
+import type { World } from '../../core/world/world.ts';
+import { faultKindsOf, mayLosePower } from '../perform/fault-kinds.ts';
+import { bootSeedOf } from './boot.ts';
+import { type PlanCall, replayPlan } from './plan-log.ts';
+
+/** The beginning of a run. Plain data. */
+export interface Prefix {
+  /** The run's `worldKeyOf`. */
+  readonly key: string;
+  /** The run's seed; null if the prefix ends with the boot, before that seed has any effect. */
+  readonly seed: string | null;
+  readonly nodes: readonly NodeId[];
+  readonly calls: readonly PlanCall[];
+}
+
+/** A snapshot, as the worker process knows it. Plain data. */
+export interface Snapshot extends Prefix {
+  /** The earliest virtual time at which a run from this snapshot can branch. */
+  readonly time: Nanos;
+  readonly slot: number;
+  /** The IDs of the process that holds it, and of the templates of its traced processes. */
+  readonly holder: number;
+  readonly templates: readonly number[];
+  /** The directory with its files, which it shares with all snapshots that descend from the same boot. */
+  readonly folder: string;
+}
+
+/** Identifies everything in a test that affects its world directly. The settings left out here affect it only through the plan. */
+export function worldKeyOf(resolved: SystemTest): string {
+  const { seed, script, branch, steering, timeLimit, recovery, settle, rate, ...rest } = resolved.spec;
+  const changesMembers = faultKindsOf(resolved).has('members/leave');
+  // Coverage is collected from the last branch point on, and a script switches the steerer off.
+  const steered = steering && [steering.branches.at(-1)?.at, script === undefined];
+  const derived = [bootSeedOf(resolved), script?.steady === true, steered];
+  return JSON.stringify([rest, ...derived, changesMembers, mayLosePower(resolved)]);
+}
+
+/** The time of a run's first branch point; infinite if it has none. */
+export function firstBranchOf({ branch, steering }: TestSpec): Nanos {
+  return Math.min(branch?.at ?? Number.POSITIVE_INFINITY, ...(steering?.branches ?? []).map(({ at }) => at));
+}
+
+/** Whether a test has the same run as the snapshot up to its moment. */
+export function canResume(resolved: SystemTest, snapshot: Snapshot): boolean {
+  return (
+    firstBranchOf(resolved.spec) >= snapshot.time && agreedCalls(resolved, snapshot) === snapshot.calls.length
+  );
+}
+
+/** The number of calls for which the plan of a test agrees with a prefix; -1 if the runs differ before that. Branch points are ignored. */
+export function agreedCalls(resolved: SystemTest, { key, seed, nodes, calls }: Prefix): number {
+  const { spec } = resolved;
+  if (key !== worldKeyOf(resolved) || (seed !== null && seed !== String(spec.seed))) return -1;
+  if (calls.length === 0) return 0;
+  // During a replay, a plan reads nothing else of its world.
+  return replayPlan(resolved, randomOf(spec.seed), calls, { nodes } as World).agreed;
+}

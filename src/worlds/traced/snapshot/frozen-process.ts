@@ -1,0 +1,132 @@
+import { readlinkSync } from 'node:fs';
+import type { LinuxProcess } from '../kernel/process.ts';
+import { RLIMIT_CPU } from '../kernel/resource-limits.ts';
+import { SIGKILL } from '../kernel/signals.ts';
+import { gadgetIn } from '../trace/launch.ts';
+import { kill, limitOf, ptrace } from '../trace/libc.ts';
+import { Tracee } from '../trace/tracee.ts';
+import { Injector } from './injector.ts';
+import { type OpenFile, openFilesOf, releaseLocks, reopen, rewind, takeLocks } from './open-files.ts';
+import { disarm, SavedThread } from './saved-thread.ts';
+import { type Mapping, type Pages, restorePages, savePages, specialMappingsOf } from './shared-memory.ts';
+import { checkedCall } from './system-calls.ts';
+
+const PTRACE_DETACH = 17;
+const SIGCHLD = 17;
+const SIGSTOP = 19;
+const PR_SET_PDEATHSIG = 1;
+const PR_SET_PTRACER = 0x59616d61;
+const CLONE_PARENT = 0x8000;
+const CLONE_CHILD_CLEARTID = 0x200000;
+/** CLONE_VM, CLONE_FS, CLONE_FILES, CLONE_SIGHAND, CLONE_THREAD and CLONE_SYSVSEM. */
+const NEW_THREAD = 0x50f00;
+
+/** For each flag of a mapping that keeps it from being forked, the `madvise` that clears it and the one that sets it. */
+const FORK_ADVICE = [
+  { flag: 'dc', clear: 11, set: 10 },
+  { flag: 'wf', clear: 19, set: 18 },
+] as const;
+
+/** A traced process in a snapshot. Its memory lives on in the template, a stopped fork with one thread. */
+export class FrozenProcess {
+  readonly files: readonly OpenFile[];
+  /** The process ID of the template; 0 before `createTemplate`. */
+  template = 0;
+  private readonly process: LinuxProcess;
+  private readonly threads: readonly SavedThread[];
+  private readonly mappings: readonly Mapping[];
+  private readonly pages = new Map<Mapping, Pages>();
+  private readonly directory: string;
+  private readonly gadget: number;
+
+  /** Does not change the process. Throws if it cannot be copied at this moment. */
+  constructor(process: LinuxProcess) {
+    const { realId, threads, firstThread, released, isNew } = process;
+    if (released !== null || isNew || [...threads][0] !== firstThread)
+      throw new Error(`${process.name} is starting or exiting`);
+    this.process = process;
+    this.files = openFilesOf(realId);
+    this.directory = readlinkSync(`/proc/${realId}/cwd`);
+    if (this.directory.endsWith(' (deleted)') || this.files.some(({ path }) => /^\/proc\/\d/.test(path)))
+      throw new Error(`${process.name} uses a path that its copy would not have`);
+    this.threads = [...threads].map((thread) => new SavedThread(thread));
+    this.mappings = specialMappingsOf(realId);
+    this.gadget = gadgetIn(realId);
+  }
+
+  /** Forks the template. The original cannot continue afterwards. `saved`: the shared memory that other processes have saved. */
+  createTemplate(saved: Set<string>): void {
+    const injectors = this.threads.map(({ thread }) => this.injector(thread.tracee.tid));
+    for (const [i, thread] of this.threads.entries()) thread.finish(injectors[i]!);
+    const leader = injectors[0]!;
+    this.advise(leader, 'clear');
+    for (const mapping of this.mappings) {
+      if (mapping.anonymous === null || saved.has(mapping.anonymous)) continue;
+      saved.add(mapping.anonymous);
+      this.pages.set(mapping, savePages(leader, mapping));
+    }
+    for (const file of this.files) releaseLocks(leader, file);
+    this.template = leader.clone(SIGCHLD).tid;
+  }
+
+  killOriginal(): void {
+    kill(this.process.realId, SIGKILL);
+    // The kernel reports the end of the first thread last.
+    for (const { thread } of this.threads.toReversed()) new Tracee(thread.tracee.tid).waitForEnd();
+  }
+
+  /** Detaches from the template, once the worker process `owner` has adopted it. It dies with that process. */
+  releaseTemplate(owner: number): void {
+    const template = this.injector(this.template);
+    // Job control in the user's terminal must not continue it.
+    template.call('setsid');
+    template.call('prctl', PR_SET_PDEATHSIG, SIGKILL);
+    // With Yama, this lets the owner's descendants attach. It fails without Yama.
+    template.attempt('prctl', PR_SET_PTRACER, owner);
+    detach(template);
+  }
+
+  /**
+   * Creates a copy of the process and puts it in the place of the original. `isShared`: whether a descriptor keeps the template's open file
+   * description. `cores`: the CPU affinity of the tracer.
+   */
+  thaw(isShared: (file: OpenFile) => boolean, cores: Buffer): void {
+    const template = this.injector(this.template);
+    template.tracee.seize();
+    checkedCall('sched_setaffinity', template.tid, cores.length, cores);
+    const leader = template.clone(CLONE_PARENT | SIGCHLD);
+    detach(template);
+    // The copy's CPU time starts at zero, while the kernel has raised the soft limit with each SIGXCPU.
+    limitOf(leader.tid, RLIMIT_CPU, { soft: 1n, hard: limitOf(leader.tid, RLIMIT_CPU).hard });
+    this.advise(leader, 'set');
+    for (const [mapping, pages] of this.pages) restorePages(leader, mapping, pages);
+    leader.call('chdir', leader.page.put(Buffer.from(`${this.directory}\0`)));
+    for (const file of this.files) (isShared(file) ? rewind : reopen)(leader, file);
+    for (const file of this.files) takeLocks(leader, file);
+    const copies = this.threads.map(({ thread: { clearAddress } }, i) =>
+      i === 0 ? leader : leader.clone(NEW_THREAD | (clearAddress ? CLONE_CHILD_CLEARTID : 0), clearAddress),
+    );
+    for (const [i, saved] of this.threads.entries()) {
+      saved.restore(copies[i]!, this.threads[0]!);
+      saved.thread.tracee.tid = copies[i]!.tid;
+    }
+    this.process.realId = leader.tid;
+  }
+
+  private advise(process: Injector, change: 'clear' | 'set'): void {
+    for (const { start, length, flags } of this.mappings)
+      for (const advice of FORK_ADVICE)
+        if (flags.includes(advice.flag)) process.call('madvise', start, length, advice[change]);
+  }
+
+  private injector(tid: number): Injector {
+    return new Injector(tid, this.gadget, this.process.page);
+  }
+}
+
+/** Leaves a template stopped and untraced, so that another copy of Momus can attach to it. */
+function detach({ tid }: Injector): void {
+  disarm(tid);
+  kill(tid, SIGSTOP);
+  ptrace(PTRACE_DETACH, tid, 0, 0);
+}

@@ -1,0 +1,118 @@
+import { closeSync, openSync } from 'node:fs';
+import { join } from 'node:path';
+import { forgetOpenStates } from '../disk/open-state.ts';
+import { stayOnCore } from '../trace/core.ts';
+import { FrozenProcess } from './frozen-process.ts';
+import { SCRATCH_BYTES } from './injector.ts';
+import { type OpenFile, openFilesOf, reopenHere, sharedAmong } from './open-files.ts';
+import { SavedContent } from './saved-content.ts';
+import { SavedFiles } from './saved-files.ts';
+import { checkedCall } from './system-calls.ts';
+import type { TracedRun } from './traced-run.ts';
+
+/** The size of a CPU affinity mask. */
+const CORES_BYTES = 128;
+
+/** The state of a run that lies outside the Node.js process: its traced processes and its files. */
+export class FrozenRun {
+  private readonly run: TracedRun;
+  private readonly processes: readonly FrozenProcess[];
+  private readonly shared: ReadonlySet<OpenFile>;
+  /** The files of the run that Momus itself has open. */
+  private readonly own: readonly OpenFile[];
+  private readonly files: SavedFiles;
+  /** Files without a name that are still open, each with a descriptor of this process. */
+  private readonly removed: { readonly fd: number; readonly content: SavedContent }[] = [];
+
+  /** Reads the state of a run. Throws if it cannot be restored; the run then continues unchanged. */
+  constructor(run: TracedRun) {
+    const { kernels, folder } = run;
+    this.run = run;
+    const originals = kernels.flatMap(({ processes }) => [...processes.values()]);
+    if (new Set(originals.map(({ table }) => table)).size < originals.length)
+      throw new Error('processes share their descriptors');
+    this.processes = originals.map((process) => new FrozenProcess(process));
+    const open = this.processes.flatMap(({ files }) => files);
+    this.shared = sharedAmong(open);
+    forgetOpenStates();
+    this.own = openFilesOf(checkedCall('getpid')).filter(({ path }) => this.contains(path));
+    const pinned = new Set(kernels.flatMap(({ disk }) => [...disk.pinned]));
+    for (const { disk } of kernels) disk.pinned = pinned;
+    const roots = kernels.map(({ files }) => files.folder);
+    this.files = new SavedFiles(roots, join(folder, '.attic'), pinned);
+    try {
+      for (const file of [...open, ...this.own]) if (file.isRemoved) this.saveRemoved(file);
+    } catch (error) {
+      this.closeRemoved();
+      throw error;
+    }
+  }
+
+  /** The process IDs of the templates. */
+  get templates(): number[] {
+    return this.processes.map(({ template }) => template).filter((pid) => pid !== 0);
+  }
+
+  /** Replaces the traced processes by templates, which the worker process `owner` adopts. The run can continue only after `thaw`. */
+  freeze(owner: number): void {
+    const { run, processes } = this;
+    run.keepsFolder = true;
+    // Lent directories stay where they are.
+    for (const { files } of run.kernels) files.atEnd.length = 0;
+    this.preservingPages(() => {
+      const saved = new Set<string>();
+      for (const process of processes) process.createTemplate(saved);
+      for (const process of processes) process.killOriginal();
+      for (const process of processes) process.releaseTemplate(owner);
+    });
+    run.leaveCore();
+  }
+
+  /** Undoes the changes that other runs have made to the files. Throws if that is impossible. */
+  restoreFiles(): void {
+    // The journal of a disk identifies directories by their inodes.
+    this.files.restore((path) => !this.run.kernels.some(({ disk }) => disk.holds(path)));
+    for (const { fd, content } of this.removed) content.restore(`/proc/self/fd/${fd}`);
+  }
+
+  /** Creates new traced processes from the templates. */
+  thaw(): void {
+    const { run } = this;
+    this.closeRemoved();
+    for (const file of this.own) reopenHere(file);
+    run.leaveCore = stayOnCore();
+    const cores = Buffer.allocUnsafeSlow(CORES_BYTES).fill(0);
+    checkedCall('sched_getaffinity', 0, cores.length, cores);
+    // Files of the real machine, such as libraries, are never renamed or written.
+    const isShared = (file: OpenFile) =>
+      this.shared.has(file) || (!this.contains(file.path) && file.locks.length === 0);
+    this.preservingPages(() => {
+      for (const process of this.processes) process.thaw(isShared, cores);
+    });
+    for (const kernel of run.kernels) {
+      kernel.renumber();
+      kernel.files.recreated(this.files.recreatedIn(kernel.files.folder));
+    }
+  }
+
+  private contains(path: string): boolean {
+    return path.startsWith(`${this.run.folder}/`);
+  }
+
+  private saveRemoved({ pid, fd }: OpenFile): void {
+    const path = `/proc/${pid}/fd/${fd}`;
+    const content = new SavedContent(path);
+    this.removed.push({ fd: openSync(path, 'r'), content });
+  }
+
+  private closeRemoved(): void {
+    for (const { fd } of this.removed.splice(0)) closeSync(fd);
+  }
+
+  /** Injected calls pass their arguments through the shared pages, which programs can see. */
+  private preservingPages(inject: () => void): void {
+    const before = this.run.kernels.map(({ page }) => [page, Buffer.from(page.get(SCRATCH_BYTES))] as const);
+    inject();
+    for (const [page, bytes] of before) page.put(bytes);
+  }
+}

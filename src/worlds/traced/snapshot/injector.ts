@@ -1,0 +1,70 @@
+import { CALL, type CallName } from '../trace/calls.ts';
+import type { SharedPage } from '../trace/clock-page.ts';
+import { Tracee } from '../trace/tracee.ts';
+
+/** Bytes of the shared page that injected calls use for their arguments. */
+export const SCRATCH_BYTES = 8192;
+
+/** Makes system calls in a stopped thread. It has a `Tracee` of its own, so the register changes that the kernel's `Tracee` has buffered stay intact. */
+export class Injector {
+  readonly tracee: Tracee;
+  /** The address of a system call instruction in the process. */
+  readonly gadget: number;
+  readonly page: SharedPage;
+
+  constructor(tid: number, gadget: number, page: SharedPage) {
+    this.tracee = new Tracee(tid);
+    this.gadget = gadget;
+    this.page = page;
+  }
+
+  get tid(): number {
+    return this.tracee.tid;
+  }
+
+  /** Returns the result of the call, or a negative error number. */
+  attempt(name: CallName, ...args: readonly number[]): number {
+    return this.tracee.inject(this.gadget, CALL[name], ...args);
+  }
+
+  /** Throws if the call fails. */
+  call(name: CallName, ...args: readonly number[]): number {
+    const result = this.attempt(name, ...args);
+    if (result < 0) throw new Error(`${name} failed in thread ${this.tid}: errno ${-result}`);
+    return result;
+  }
+
+  /** Returns the injector of another thread that runs the same program. */
+  sibling(tid: number): Injector {
+    return new Injector(tid, this.gadget, this.page);
+  }
+
+  /** Creates a thread or process (clone(2)), which is traced and stopped. */
+  clone(flags: number, clearAddress = 0): Injector {
+    const child = this.sibling(this.call('clone', flags, 0, 0, clearAddress, 0));
+    if (child.tracee.wait() === 'ended') throw new Error('a cloned thread ended at once');
+    return child;
+  }
+
+  /** Moves a thread from its seccomp stop to the end of the call, without making the call. */
+  skipCall(): void {
+    this.tracee.look();
+    this.tracee.answer(0);
+    this.resumeUntil('syscall');
+  }
+
+  /** Moves the thread to a seccomp stop. Its registers decide later which call is made there. */
+  enterCall(): void {
+    this.tracee.look();
+    this.tracee.aim(this.gadget, CALL.getpid);
+    this.resumeUntil('call');
+  }
+
+  private resumeUntil(wanted: 'call' | 'syscall'): void {
+    for (;;) {
+      const stop = this.tracee.resume(wanted);
+      if (stop === wanted) return;
+      if (stop === 'ended') throw new Error(`thread ${this.tid} ended during a snapshot`);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { AT_FDCWD } from '../trace/calls.ts';
+import type { Injector } from './injector.ts';
+import { checkedCall, systemCall } from './system-calls.ts';
+
+const O_ACCMODE = 3;
+const O_NOFOLLOW = 0o400000;
+const O_CLOEXEC = 0o2000000;
+const O_PATH = 0o10000000;
+/** The bit that distinguishes O_TMPFILE, with O_DIRECTORY. */
+const O_TMPFILE = 0o20200000;
+const F_SETFL = 4;
+const F_SETLK = 6;
+const F_OFD_SETLK = 37;
+const LOCK_NB = 4;
+const KCMP_FILE = 0;
+const DELETED = ' (deleted)';
+
+interface Lock {
+  readonly kind: string;
+  readonly mode: 'READ' | 'WRITE' | 'UNLOCK';
+  readonly start: bigint;
+  /** 0: to the end of the file. */
+  readonly length: bigint;
+}
+
+/** A descriptor of a real file or directory. Descriptors of sockets and pipes only hold the place of emulated ones, and need no restoring. */
+export interface OpenFile {
+  readonly pid: number;
+  readonly fd: number;
+  readonly path: string;
+  readonly inode: number;
+  readonly isRemoved: boolean;
+  readonly position: number;
+  readonly flags: number;
+  readonly locks: readonly Lock[];
+}
+
+/** The open files of a process. */
+export function openFilesOf(pid: number): OpenFile[] {
+  return readdirSync(`/proc/${pid}/fd`).flatMap((name) => {
+    const link = `/proc/${pid}/fd/${name}`;
+    // The descriptor with which this process has listed its own directory is closed by now.
+    const about = statSync(link, { throwIfNoEntry: false });
+    if (about === undefined || !(about.isFile() || about.isDirectory())) return [];
+    const path = readlinkSync(link);
+    if (!path.startsWith('/')) return [];
+    const info = readFileSync(`/proc/${pid}/fdinfo/${name}`, 'latin1');
+    const [, position, flags] = /^pos:\s*(\d+)\nflags:\s*(\d+)/.exec(info)!;
+    const locks = [...info.matchAll(/^lock:.*/gm)].map(([line]) => lockOf(line));
+    const isRemoved = path.endsWith(DELETED);
+    const state = { position: Number(position), flags: Number.parseInt(flags!, 8), locks };
+    return [{ pid, fd: Number(name), path, inode: about.ino, isRemoved, ...state }];
+  });
+}
+
+/** Parses a line such as `lock: 1: POSIX ADVISORY WRITE 359 00:13:11691 0 EOF` (proc(5)). */
+function lockOf(line: string): Lock {
+  const [, , kind = '', , mode, , , first = '', last = ''] = line.trim().split(/\s+/);
+  if (!['POSIX', 'FLOCK', 'OFDLCK'].includes(kind) || (mode !== 'READ' && mode !== 'WRITE'))
+    throw new Error(`unsupported ${line}`);
+  const start = BigInt(first);
+  return { kind, mode, start, length: last === 'EOF' ? 0n : BigInt(last) - start + 1n };
+}
+
+/** The descriptors that share their open file description with another one. Throws if such a description owns a lock. */
+export function sharedAmong(files: readonly OpenFile[]): Set<OpenFile> {
+  const isSame = (a: OpenFile, b: OpenFile) =>
+    a !== b && a.inode === b.inode && checkedCall('kcmp', a.pid, b.pid, KCMP_FILE, a.fd, b.fd) === 0;
+  const shared = files.filter((file) => files.some((other) => isSame(file, other)));
+  if (shared.some(({ locks }) => locks.some(isOfDescription))) throw new Error('a shared file is locked');
+  return new Set(shared);
+}
+
+function isOfDescription({ kind }: Lock): boolean {
+  return kind !== 'POSIX';
+}
+
+/** Releases the locks that a forked process would keep alive. */
+export function releaseLocks(process: Injector, { fd, locks }: OpenFile): void {
+  for (const lock of locks.filter(isOfDescription)) setLock(process, fd, { ...lock, mode: 'UNLOCK' });
+}
+
+/** Takes the locks of a file. Closing any descriptor of a file drops its POSIX locks, so this comes after all of `reopen`. */
+export function takeLocks(process: Injector, { fd, locks }: OpenFile): void {
+  for (const lock of locks) setLock(process, fd, lock);
+}
+
+function setLock(process: Injector, fd: number, { kind, mode, start, length }: Lock): void {
+  if (kind === 'FLOCK') {
+    process.call('flock', fd, { READ: 1, WRITE: 2, UNLOCK: 8 }[mode] | LOCK_NB);
+    return;
+  }
+  const flock = Buffer.alloc(32);
+  flock.writeInt16LE({ READ: 0, WRITE: 1, UNLOCK: 2 }[mode], 0);
+  flock.writeBigInt64LE(start, 8);
+  flock.writeBigInt64LE(length, 16);
+  process.call('fcntl', fd, kind === 'POSIX' ? F_SETLK : F_OFD_SETLK, process.page.put(flock));
+}
+
+/** Gives a copy an open file description of its own, so that its locks and offsets end with it. */
+export function reopen(process: Injector, file: OpenFile): void {
+  const { fd, position, flags } = file;
+  const { path, how } = howToOpen(file);
+  const opened = process.call('openat', AT_FDCWD, process.page.put(Buffer.from(`${path}\0`)), how, 0);
+  process.call('dup3', opened, fd, flags & O_CLOEXEC);
+  process.call('close', opened);
+  if (position !== 0) process.call('lseek', fd, position, 0);
+}
+
+/** Resets the open file description that a copy shares with its template. */
+export function rewind(process: Injector, { fd, position, flags }: OpenFile): void {
+  if ((flags & O_PATH) !== 0) return;
+  if ((flags & O_ACCMODE) !== 0) process.call('fcntl', fd, F_SETFL, flags);
+  process.call('lseek', fd, position, 0);
+}
+
+/** As `reopen`, for a file that Momus itself has open. An earlier copy may have renamed it, which its descriptor would still show. */
+export function reopenHere(file: OpenFile): void {
+  const { path, how } = howToOpen(file);
+  const opened = openSync(path, how);
+  checkedCall('dup3', opened, file.fd, O_CLOEXEC);
+  closeSync(opened);
+  systemCall('lseek', file.fd, file.position, 0);
+}
+
+function howToOpen({ fd, path, flags, isRemoved }: OpenFile): { path: string; how: number } {
+  return isRemoved
+    ? { path: `/proc/self/fd/${fd}`, how: flags & ~(O_NOFOLLOW | O_TMPFILE) }
+    : { path, how: flags };
+}

@@ -1,0 +1,111 @@
+import {
+  chmodSync,
+  linkSync,
+  lstatSync,
+  lutimesSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  type Stats,
+} from 'node:fs';
+import { join } from 'node:path';
+import { removeFile } from '../../../core/runtime/remove.ts';
+import { lookAt } from '../disk/look-at.ts';
+import { idOf } from '../disk/volatile-names.ts';
+import { SavedContent } from './saved-content.ts';
+
+/** A snapshot keeps its files in memory, so larger directories are not saved. */
+const MAX_BYTES = 256 * 2 ** 20;
+const BLOCK_BYTES = 512;
+
+interface Entry {
+  about: Stats;
+  readonly content: SavedContent | null;
+}
+
+/**
+ * The files of a run, which are restored in place: the kernel and the disk model identify files by their real paths and inodes, and
+ * programs have them mapped. A hard link in the attic keeps the inode of each file alive when a later run removes it.
+ */
+export class SavedFiles {
+  /** By path, each directory before its entries. */
+  private readonly entries = new Map<string, Entry>();
+  /** The original attributes of the directories that had to be created again, by path. */
+  private readonly originals = new Map<string, Stats>();
+  private readonly roots: readonly string[];
+  private readonly attic: string;
+  private bytes = 0;
+
+  /** `pinned`: the files that already have a link in the attic. The others are added. */
+  constructor(roots: readonly string[], attic: string, pinned: Set<string>) {
+    this.roots = roots;
+    this.attic = attic;
+    mkdirSync(attic, { recursive: true });
+    for (const root of roots) this.save(root, pinned);
+  }
+
+  /** The directories below a root that have another inode than when they were saved. */
+  recreatedIn(root: string): [before: Stats, after: Stats][] {
+    const below = [...this.originals].filter(([path]) => path.startsWith(`${root}/`));
+    return below.map(([path, before]) => [before, this.entries.get(path)!.about]);
+  }
+
+  /** The inode of a removed directory cannot be brought back, so this throws unless `mayRecreate` accepts a new one. */
+  restore(mayRecreate: (path: string) => boolean): void {
+    for (const root of this.roots) this.removeStrangers(root);
+    for (const [path, { about, content }] of this.entries) {
+      if (lookAt(path) === null) {
+        const kept = this.inAttic(about);
+        if (!about.isDirectory()) linkSync(kept, path);
+        else if (lookAt(kept) === null && mayRecreate(path)) this.recreate(path);
+        else renameSync(kept, path);
+      }
+      content?.restore(path);
+    }
+    for (const [path, { about }] of this.entries) {
+      const now = lstatSync(path);
+      if (now.mode !== about.mode) chmodSync(path, about.mode);
+      // Programs see at most the seconds of a real timestamp.
+      const seconds = Math.floor(about.mtimeMs / 1e3);
+      if (Math.floor(now.mtimeMs / 1e3) !== seconds) lutimesSync(path, seconds, seconds);
+    }
+  }
+
+  private recreate(path: string): void {
+    const entry = this.entries.get(path)!;
+    if (!this.originals.has(path)) this.originals.set(path, entry.about);
+    mkdirSync(path);
+    chmodSync(path, entry.about.mode);
+    entry.about = lstatSync(path);
+  }
+
+  private save(path: string, pinned: Set<string>): void {
+    const about = lstatSync(path);
+    this.bytes += about.blocks * BLOCK_BYTES;
+    if (this.bytes > MAX_BYTES) throw new Error('the files are too large');
+    this.entries.set(path, { about, content: about.isFile() ? new SavedContent(path) : null });
+    if (about.isDirectory()) for (const name of readdirSync(path)) this.save(join(path, name), pinned);
+    else if (!pinned.has(idOf(about))) {
+      linkSync(path, this.inAttic(about));
+      pinned.add(idOf(about));
+    }
+  }
+
+  /** Removes every entry that is not the saved one. Directories go to the attic, since this snapshot or another may need them. */
+  private removeStrangers(path: string, isInStranger = false): void {
+    const about = lstatSync(path);
+    const saved = this.entries.get(path)?.about;
+    const isStranger =
+      isInStranger || saved?.ino !== about.ino || saved.isDirectory() !== about.isDirectory();
+    if (!about.isDirectory()) {
+      if (isStranger) removeFile(path);
+      return;
+    }
+    for (const name of readdirSync(path)) this.removeStrangers(join(path, name), isStranger);
+    if (isStranger) renameSync(path, this.inAttic(about));
+  }
+
+  private inAttic(about: Stats): string {
+    return join(this.attic, `${about.isDirectory() ? 'directory' : 'file'}-${about.ino}`);
+  }
+}

@@ -1,0 +1,70 @@
+import { readFileSync } from 'node:fs';
+import { readMemory, writeMemory } from '../trace/libc.ts';
+import { type Injector, SCRATCH_BYTES } from './injector.ts';
+
+const PAGE = 4096;
+const MADV_REMOVE = 9;
+/** `readMemory` returns at most this many pages. */
+const PAGES_AT_ONCE = 256;
+
+/** A memory mapping that `fork` does not copy as a snapshot needs it. */
+export interface Mapping {
+  readonly start: number;
+  readonly length: number;
+  /** The `VmFlags` of proc(5). */
+  readonly flags: readonly string[];
+  /** Identifies shared anonymous memory across processes; null for any other mapping. */
+  readonly anonymous: string | null;
+}
+
+/** Resident pages of shared anonymous memory. */
+export type Pages = readonly { readonly offset: number; readonly bytes: Buffer }[];
+
+/** The mappings of a process that need care. Throws for shared memory that cannot be restored. */
+export function specialMappingsOf(pid: number): Mapping[] {
+  const entries = readFileSync(`/proc/${pid}/smaps`, 'latin1').split(/^(?=[0-9a-f]+-[0-9a-f]+ )/m);
+  return entries.flatMap((entry) => {
+    const [, from, to, place, path] = /^(\w+)-(\w+) \S+ (\w+ \S+ \d+) *(.*)/.exec(entry)!;
+    const flags = /^VmFlags:(.*)/m.exec(entry)![1]!.trim().split(' ');
+    // Named files are restored with their directory.
+    const isNameless = flags.includes('sh') && flags.includes('mw') && path!.endsWith(' (deleted)');
+    if (
+      isNameless &&
+      (path !== '/dev/zero (deleted)' || !flags.includes('wr') || /^Swap: +[1-9]/m.test(entry))
+    )
+      throw new Error(`the shared mapping of ${path} cannot be restored`);
+    if (!isNameless && !flags.includes('dc') && !flags.includes('wf')) return [];
+    const start = Number.parseInt(from!, 16);
+    const length = Number.parseInt(to!, 16) - start;
+    return [{ start, length, flags, anonymous: isNameless ? `${place} ${length}` : null }];
+  });
+}
+
+/** Reads the pages that any process has touched, such as PostgreSQL's buffers. Reading the others would allocate them. */
+export function savePages(process: Injector, { start, length }: Mapping): Pages {
+  const pages: Pages[number][] = [];
+  for (let base = 0; base < length; base += SCRATCH_BYTES * PAGE) {
+    const count = Math.min(SCRATCH_BYTES, (length - base) / PAGE);
+    process.call('mincore', start + base, count * PAGE, process.page.put(Buffer.alloc(count)));
+    const resident = Buffer.from(process.page.get(count));
+    for (let first = 0; first < count; first++) {
+      if ((resident[first]! & 1) === 0) continue;
+      let end = first + 1;
+      while (end < count && end - first < PAGES_AT_ONCE && (resident[end]! & 1) !== 0) end++;
+      const offset = base + first * PAGE;
+      pages.push({
+        offset,
+        bytes: Buffer.from(readMemory(process.tid, start + offset, (end - first) * PAGE)),
+      });
+      first = end - 1;
+    }
+  }
+  return pages;
+}
+
+/** Resets shared memory, which all copies of a snapshot use in turn. */
+export function restorePages(process: Injector, { start, length }: Mapping, pages: Pages): void {
+  process.call('madvise', start, length, MADV_REMOVE);
+  for (const { offset, bytes } of pages)
+    if (!writeMemory(process.tid, start + offset, bytes)) throw new Error('shared memory is not writable');
+}

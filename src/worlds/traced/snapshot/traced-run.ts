@@ -1,0 +1,26 @@
+import type { Simulation } from '../../sim/simulation.ts';
+import type { VirtualKernel } from '../kernel/machine.ts';
+
+/** The parts of a run of traced servers that a snapshot needs. */
+export interface TracedRun {
+  readonly sim: Simulation;
+  readonly kernels: readonly VirtualKernel[];
+  /** The directory with the files of all hosts. */
+  readonly folder: string;
+  /** Whether a snapshot needs that directory after the run. */
+  keepsFolder: boolean;
+  /** Ends the pinning of this thread to one CPU core. */
+  leaveCore: () => void;
+}
+
+let abandon: (() => never) | null = null;
+
+/** Marks this process as a fork of a worker process. `exit` ends it, after which the worker repeats the run from time zero. */
+export function markAsCopy(exit: () => never): void {
+  abandon = exit;
+}
+
+/** Call this before changing a cache on disk whose state the worker process keeps in memory. A copy cannot do that, and exits. */
+export function requireOriginalProcess(): void {
+  abandon?.();
+}

@@ -1,0 +1,155 @@
+import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
+import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
+import { RunPool } from '../../../src/run/pool/run-pool.ts';
+import type { JudgedRun, SeedRuns } from '../../../src/run/pool/run-task.ts';
+import { registryWith } from '../../../src/run/user-files/registry-with.ts';
+import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+import { ETCD } from '../../skips/requirements.ts';
+
+const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
+const STORE = join(import.meta.dirname, 'slow-store.mjs');
+const LONG = { timeout: 600_000 };
+const PATIENT = { timeout: 300_000, interval: 200 };
+
+const hasSnapshots = (await virtualSupport()) === true && process.arch === 'x64';
+const temporary = temporaryFolder();
+
+async function specOf(settings: Partial<TestSpec> & { readonly system: string }): Promise<TestSpec> {
+  const usual = { world: 'virtual', seed: 1, nemeses: [], rate: 40, settle: 0 } as const;
+  const input = { ...usual, timeLimit: 500 * MILLISECOND, ...settings };
+  return resolveSpec(input, await registryWith(input)).spec;
+}
+
+/** Performs runs in one worker process. A run that is kept as a whole never uses a snapshot. */
+function runner() {
+  const pool = new RunPool({ threads: 1 });
+  onTestFinished(() => pool.close());
+  const run = async (spec: TestSpec, how: Pick<SeedRuns, 'keep' | 'isTrial'>) => {
+    const runs = { spec, seeds: [spec.seed], store: temporary('store'), untilInvalid: false, ...how };
+    const [result] = await pool.runInOneThread(runs);
+    expect(result).toMatchObject({ state: 'judged' });
+    const { outcome, isFromSnapshot = false } = result as JudgedRun;
+    return {
+      fingerprint: outcome.fingerprint,
+      events: outcome.counts.events,
+      valid: outcome.valid,
+      isFromSnapshot,
+    };
+  };
+  return {
+    fromZero: (spec: TestSpec) => run(spec, { keep: 'all' }),
+    seed: (spec: TestSpec) => run(spec, { keep: 'failures' }),
+    trial: (spec: TestSpec) => run(spec, { keep: 'brought', isTrial: true }),
+  };
+}
+
+/** The live processes that descend from one, with their states (proc(5)). */
+function descendantsOf(ancestor: number): { readonly pid: number; readonly state: string }[] {
+  const all = readdirSync('/proc').flatMap((name) =>
+    /^\d+$/.test(name) ? (statusOf(Number(name)) ?? []) : [],
+  );
+  const below = (pid: number): typeof all =>
+    all.filter(({ parent }) => parent === pid).flatMap((child) => [child, ...below(child.pid)]);
+  return below(ancestor);
+}
+
+function statusOf(pid: number) {
+  try {
+    const [state, parent] = readFileSync(`/proc/${pid}/stat`, 'latin1')
+      .replace(/^.*\) /s, '')
+      .split(' ');
+    return state === 'Z' ? null : { pid, state: state!, parent: Number(parent) };
+  } catch {
+    return null;
+  }
+}
+
+/** Templates are stopped, and not traced. */
+function templatesOf(ancestor: number): number[] {
+  return descendantsOf(ancestor).flatMap(({ pid, state }) => (state === 'T' ? [pid] : []));
+}
+
+describe.runIf(hasSnapshots)('snapshots', () => {
+  test(
+    'seeds share a boot and give the same runs as from time zero, also after the snapshot is destroyed',
+    LONG,
+    async () => {
+      const { fromZero, seed } = runner();
+      const spec = await specOf({ system: STORE });
+      const runs = [await seed(spec), await seed({ ...spec, seed: 2 }), await seed({ ...spec, seed: 3 })];
+      expect(runs).toMatchObject(Array(3).fill({ valid: true, isFromSnapshot: true }));
+      expect(new Set(runs.map(({ fingerprint }) => fingerprint)).size).toBe(3);
+      const third = { ...runs[2], isFromSnapshot: false };
+      expect(await fromZero({ ...spec, seed: 3 })).toEqual(third);
+
+      // One template means that the three seeds have used one snapshot.
+      await expect.poll(() => templatesOf(process.pid), PATIENT).toHaveLength(1);
+      process.kill(templatesOf(process.pid)[0]!, 'SIGKILL');
+      expect(await seed({ ...spec, seed: 3 })).toEqual(third);
+    },
+  );
+
+  test('a failure is reported from a run without snapshots', LONG, async () => {
+    const { seed, trial } = runner();
+    const spec = await specOf({ system: STORE, nodes: 2, seed: 2 });
+    const tried = await trial(spec);
+    expect(tried).toMatchObject({ valid: false, isFromSnapshot: true });
+    expect(await seed(spec)).toEqual({ ...tried, isFromSnapshot: false });
+  });
+
+  test.runIf(ETCD.isMet())(
+    'branches and scripts of etcd give the same runs as from time zero',
+    LONG,
+    async () => {
+      const { fromZero, trial } = runner();
+      const spec = await specOf({ system: 'etcd', nodes: 3, timeLimit: 1_200 * MILLISECOND, rate: 50 });
+      const losingPower = (node: string, at: number): TestSpec => ({
+        ...spec,
+        script: { faults: [{ at, kind: 'disk/lose-unsynced', node, fate: 'torn' }] },
+      });
+      const last = losingPower('n2', 3.3 * SECOND);
+      await trial({ ...losingPower('n1', 3.3 * SECOND), branch: { at: 3.2 * SECOND, seed: 1 } });
+      const branch = { ...last, branch: { at: 3.2 * SECOND, seed: 2 } };
+      const earlier = losingPower('n3', 2.9 * SECOND);
+      const tried = [await trial(branch), await trial(earlier)];
+      expect(tried).toMatchObject(Array(2).fill({ isFromSnapshot: true }));
+      const expected = [await fromZero(branch), await fromZero(earlier)];
+      expect(tried).toEqual(expected.map((run) => ({ ...run, isFromSnapshot: true })));
+    },
+  );
+
+  test('SIGKILL leaves no process and no file', LONG, async () => {
+    const [cwd, TMPDIR] = [temporary('project'), temporary('tmp')];
+    for (const directory of [cwd, TMPDIR]) mkdirSync(directory);
+    const flags = [
+      '--world',
+      'virtual',
+      '--nemesis',
+      'none',
+      '--seed',
+      '1',
+      '--runs',
+      '1000',
+      '--threads',
+      '1',
+    ];
+    const env = { ...process.env, TMPDIR };
+    const command = spawn(process.execPath, [MOMUS, 'test', STORE, ...flags], { cwd, env, stdio: 'ignore' });
+    onTestFinished(() => void command.kill('SIGKILL'));
+    await expect.poll(() => templatesOf(command.pid!).length, PATIENT).toBeGreaterThan(0);
+    const started = descendantsOf(command.pid!).map(({ pid }) => pid);
+    const attics = () =>
+      readdirSync(TMPDIR).filter((name) => existsSync(join(TMPDIR, name, '000002/.attic')));
+    const kept = attics();
+    expect(kept).toHaveLength(1);
+    command.kill('SIGKILL');
+    await expect.poll(() => started.filter((pid) => statusOf(pid) !== null), PATIENT).toEqual([]);
+    await expect.poll(() => readdirSync(TMPDIR), PATIENT).not.toContain(kept[0]);
+  });
+});
