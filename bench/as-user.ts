@@ -58,21 +58,21 @@ export async function runMomus(folder: string, args: readonly string[]): Promise
 }
 
 /** Makes this process the parent of all that its children leave behind (PR_SET_CHILD_SUBREAPER in prctl(2)). */
-function adoptOrphans(): void {
+export function adoptOrphans(): void {
   const ADOPTS = 36;
   const prctl = openKoffi().load('libc.so.6').func('int prctl(int option, long a, long b, long c, long d)');
   prctl(ADOPTS, 1, 0, 0, 0);
 }
 
 /** Fields of /proc/PID/stat behind the name, from the state on. */
-function statOf(pid: string): string[] {
+export function statOf(pid: string): string[] {
   return readFileSync(`/proc/${pid}/stat`, 'latin1')
     .replace(/^.*\) /s, '')
     .split(' ');
 }
 
 /** CPU time of all processes that have ended and were waited for, s. */
-function ofChildren(): number {
+export function ofChildren(): number {
   const TICKS = 100;
   const [user, system] = statOf('self').slice(13, 15);
   return (Number(user) + Number(system)) / TICKS;

@@ -24,6 +24,7 @@ import { byzantineAgreement } from './generals/byzantine-agreement.ts';
 import { coordinatedAttack } from './generals/coordinated-attack.ts';
 import { kafka } from './kafka/kafka.ts';
 import { linearizable } from './linearizable/linearizable.ts';
+import { lease } from './locks/lease.ts';
 import { lock } from './locks/lock.ts';
 import { queue } from './queues/queue.ts';
 import { totalQueue } from './queues/total-queue.ts';
@@ -55,6 +56,8 @@ import { versions } from './tables/versions.ts';
 import { listAppend } from './transactions/list-append.ts';
 import { rwRegister } from './transactions/rw-register.ts';
 import { uniqueIds } from './unique-ids.ts';
+import { revisions } from './watches/revisions.ts';
+import { watch } from './watches/watch.ts';
 
 /** A checker that can be selected by name. */
 export interface CatalogueEntry {
@@ -116,6 +119,9 @@ const CREATORS: Readonly<Record<string, () => Checker>> = {
   records,
   versions,
   kafka: () => kafka(),
+  watch,
+  revisions,
+  lease,
   sequential,
   ...Object.fromEntries(CAUSAL_LEVELS.map((level) => [level, () => causal({ level })])),
   pram,

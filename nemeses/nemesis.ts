@@ -20,6 +20,8 @@ export interface NemesisOptions {
   readonly aim?: readonly NodeId[] | undefined;
   /** Whether there are separate clients, whose connections a fault can target under the name `clients`. */
   readonly clients?: boolean | undefined;
+  /** The names of the maintenance operations that the system declares. */
+  readonly operations?: readonly string[] | undefined;
   /** Returns the current leaders. */
   readonly primaries: () => readonly NodeId[];
   /** This nemesis's own random stream. */

@@ -12,6 +12,7 @@ const TASKS = {
     checkers: ['dist/bench/checkers.js'],
     shrink: ['dist/bench/shrink.js'],
     finding: ['dist/bench/finding/index.js'],
+    'known-bugs': ['dist/bench/known-bugs/index.js'],
     'crash-points': ['dist/bench/disk/crash-points.js'],
     disk: ['dist/bench/disk/model.js'],
     why: ['dist/bench/why/index.js'],

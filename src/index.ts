@@ -27,6 +27,9 @@ export type { Disk, NodeContext, NodeProgram, RequestId } from './core/world/nod
 export type { Parameter, Parameters, ParameterValues } from './core/world/parameters.ts';
 export type {
   Cluster,
+  IntegrityCheck,
+  MaintenanceOperation,
+  MaintenanceStep,
   NodeSite,
   PermittedEnd,
   ProcessDeployment,

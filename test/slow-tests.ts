@@ -8,6 +8,7 @@ const HERE = import.meta.dirname;
  * processes or browsers, run hundreds of simulations, or compare checkers with brute force.
  */
 const SLOW = [
+  'test/bench/',
   'test/cli/',
   'test/worlds/compose/',
   'test/worlds/conformance/',

@@ -5,6 +5,7 @@ import { operations } from '../src/core/generator/operations.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import { ActiveKeys, readTouchedKeys } from './shared/active-keys.ts';
 import { promisedModel } from './shared/promises.ts';
+import { drawSkewed, SKEW } from './shared/skew.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -29,6 +30,7 @@ const PARAMETERS = {
     about: 'maximum micro-operations per transaction',
   },
   reads: { type: 'probability', default: 0.5, about: 'share of reads among the micro-operations' },
+  skew: SKEW,
 } as const satisfies Parameters;
 
 /** A part of a transaction: reads a whole list (null → the array), or appends a value that the list never got before. */
@@ -39,13 +41,14 @@ export const append: Workload = {
   name: 'append',
   about: 'transactions that read lists and append unique values to them',
   parameters: PARAMETERS,
+  shapes: { keys: [2, 4, 10], skew: [0, 1, 2], 'max-writes': [2, 4, 8, 32], 'max-length': [2, 4, 8] },
   generator({ parameters }) {
     const values = parameters as ParameterValues<typeof PARAMETERS>;
     const lists = new ActiveKeys(values.keys, values['max-writes']);
     return operations(({ random }) => {
       const length = random.between(1, values['max-length']);
       const value = Array.from({ length }, (): MicroOperation => {
-        const slot = random.int(values.keys);
+        const slot = drawSkewed(random, values.keys, values.skew);
         return random.chance(values.reads) ? ['r', lists.key(slot), null] : ['append', ...lists.write(slot)];
       });
       return { f: 'txn', value };

@@ -9,6 +9,7 @@ import { echo } from './echo.ts';
 import { events } from './events.ts';
 import { generals } from './generals.ts';
 import { kafka } from './kafka.ts';
+import { lease } from './lease.ts';
 import { likes } from './likes.ts';
 import { lock } from './lock.ts';
 import { longFork } from './long-fork.ts';
@@ -25,6 +26,7 @@ import { text } from './text.ts';
 import { transfer } from './transfer.ts';
 import { twoGenerals } from './two-generals.ts';
 import { uniqueIds } from './unique-ids.ts';
+import { watch } from './watch.ts';
 
 export type { Workload, WorkloadOptions } from './shared/workload.ts';
 
@@ -56,4 +58,6 @@ export const workloads: Readonly<Record<string, Workload>> = {
   'replicated-register': replicatedRegister,
   'replicated-map': replicatedMap,
   text,
+  watch,
+  lease,
 };

@@ -24,6 +24,7 @@ export const queue: Workload = {
   name: 'queue',
   about: 'enqueues unique elements and dequeues them, at the end all that are left',
   parameters: PARAMETERS,
+  shapes: { enqueues: [0.4, 0.5, 0.6] },
   generator({ parameters }) {
     const { enqueues } = parameters as ParameterValues<typeof PARAMETERS>;
     let enqueued = 0;

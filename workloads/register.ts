@@ -14,6 +14,7 @@ import type { Guarantee } from '../src/core/world/system.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { judgedInTime, promisesLinearizability } from './shared/promises.ts';
 import { RecentValues } from './shared/recent-values.ts';
+import { drawSkewed, SKEW } from './shared/skew.ts';
 import type { Workload } from './shared/workload.ts';
 
 const PARAMETERS = {
@@ -22,6 +23,7 @@ const PARAMETERS = {
   writes: { type: 'number', default: 1, min: 0, about: 'share of writes' },
   cas: { type: 'number', default: 1, min: 0, about: 'share of compare-and-set' },
   deletes: { type: 'number', default: 0.25, min: 0, about: 'share of deletions' },
+  skew: SKEW,
 } as const satisfies Parameters;
 
 /**
@@ -33,14 +35,15 @@ export const register: Workload = {
   name: 'register',
   about: 'reads, writes, compare-and-sets and deletions of a few registers; every written value is unique',
   parameters: PARAMETERS,
+  shapes: { keys: [2, 4, 8, 16], skew: [0, 1, 2], reads: [0.5, 2, 8], writes: [0.25, 1], cas: [1, 4] },
   generator({ functions, parameters }) {
-    const { keys } = typed(parameters);
+    const { keys, skew } = typed(parameters);
     const draw = functionDrawer(functions, parameters);
     const recent = new RecentValues();
     let written = 0;
     const ops = operations(({ random }) => {
       const f = draw(random);
-      const key = keyOf(random.int(keys));
+      const key = keyOf(drawSkewed(random, keys, skew));
       if (f === 'read' || f === 'delete') return { f, key, value: null };
       if (f === 'write') return { f, key, value: ++written };
       return { f, key, value: [recent.draw(key, random), ++written] };

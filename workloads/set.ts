@@ -22,6 +22,7 @@ export const set: Workload = {
   name: 'set',
   about: 'adds unique elements to a set and reads it, at the end on every node',
   parameters: PARAMETERS,
+  shapes: { reads: [0.02, 0.1] },
   generator({ functions, parameters }) {
     const { reads } = parameters as ParameterValues<typeof PARAMETERS>;
     const readable = functions.includes('read');

@@ -137,7 +137,18 @@ const OTHERS = {
   // Logical clocks.
   'clock-condition': 'an event happened before another but does not have a smaller timestamp',
   'false-causality': 'an event has a smaller timestamp than another but did not happen before it',
+  // Watches, revisions and leases.
+  'watch-order': 'a watch delivered an event twice, out of order, or from before its start revision',
+  'watch-gap': 'a watch skipped a change',
+  'early-progress': 'a progress notification overtook an event that it covers',
+  'revision-order': 'an operation reported an older revision than one that had completed before it began',
+  'revision-conflict': 'two different changes have the same revision',
+  'wrong-version': 'a read returned another value than the key had at the revision of the read',
+  'lease-revived': 'a lease was renewed or still existed after it had been revoked or had expired',
+  'early-expiry': 'a lease expired before its time to live had passed',
+  'lock-without-lease': 'a lock was granted to a lease that did not own it at that revision',
   // Replicas.
+  'corrupt-state': "an integrity check of the server failed, such as a comparison of its replicas' data",
   divergence: 'replicas that received the same updates have different states',
   unconverged: 'replicas did not converge in time after updates and faults had ended',
   'lost-update': 'an acknowledged update is in no replica, though nothing replaced it',

@@ -7,6 +7,7 @@ import { CHANGES } from '../counters/counter.ts';
 import { echo } from '../echo.ts';
 import { kafka } from '../kafka/kafka.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
+import { lease } from '../locks/lease.ts';
 import { lock } from '../locks/lock.ts';
 import { totalQueue } from '../queues/total-queue.ts';
 import { causalRegister } from '../registers/causal-register.ts';
@@ -27,6 +28,8 @@ import { versions } from '../tables/versions.ts';
 import { listAppend } from '../transactions/list-append.ts';
 import { rwRegister } from '../transactions/rw-register.ts';
 import { uniqueIds } from '../unique-ids.ts';
+import { revisions } from '../watches/revisions.ts';
+import { watch } from '../watches/watch.ts';
 import { ALGORITHM_RULES } from './algorithm-rules.ts';
 import { eitherWay, type Reading } from './either-way.ts';
 import { linearizableFrom, WITH_INITIAL } from './initial.ts';
@@ -157,6 +160,15 @@ const SCHEMA_CHANGES = ['create-table', 'drop-table', 'add-column', 'drop-column
 /** Kinds of histories, each with its checkers; the first that fits decides. */
 export const RULES: readonly Rule[] = [
   ...ALGORITHM_RULES,
+  {
+    when: (all) => only('put', 'delete', 'get', 'watch', 'poll')(all) && all.functions.has('watch'),
+    judges: suited('watches of a store with revisions', watch, revisions),
+  },
+  {
+    when: (all) =>
+      only('grant', 'renew', 'revoke', 'exists', 'lock')(all) && hasFields(all.arguments.get('grant'), 'ttl'),
+    judges: suited('leases', lease),
+  },
   {
     when: (all) => only('transfer')(all) && entryOf(all.arguments.get('transfer')) !== undefined,
     judges: suited('accounts that are paid into and out of', ledger),

@@ -80,6 +80,12 @@ function inWords(f: string, value: unknown): [where: string, what: string] {
       ];
     case 'disk/slow':
       return [fault.node, `has a slow disk: ${fault.fsync / MILLISECOND} ms extra per sync`];
+    case 'maintenance/run':
+      return [fault.node, `begins maintenance: ${fault.operation}`];
+    case 'maintenance/restart':
+      return [fault.node, 'is restarted gracefully'];
+    case 'maintenance/upgrade':
+      return [fault.node, `is upgraded to ${fault.version || "this machine's version"}`];
     case 'network/cut':
       return ['', `the network is cut: ${describeFault({ kind: f, value })}`];
     case 'network/reset':

@@ -12,6 +12,7 @@ import type { Style } from './style.ts';
 const QUIET: ReadonlySet<string> = new Set([
   'attempts',
   'crashes',
+  'integrity',
   'evidence',
   'failures',
   'final-state',

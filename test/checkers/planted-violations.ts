@@ -534,6 +534,42 @@ export const PLANTED: Readonly<Record<string, Planted>> = {
   },
   'strong-list': TEXT,
   'weak-list': TEXT,
+  watch: {
+    round: (i, wrong) => [
+      op(10 * i, 'put', { value: i }, { key: `k${i}`, result: { revision: 2 + i } }),
+      op(
+        10 * i + 1,
+        'watch',
+        { stream: i, watches: [{ from: 1, key: `k${i}` }] },
+        { result: { created: [2 + i] } },
+      ),
+      op(
+        10 * i + 1,
+        'poll',
+        { stream: i },
+        { result: { messages: [wrong ? { progress: 2 + i } : { watch: 0, events: [[2 + i, `k${i}`, i]] }] } },
+      ),
+    ],
+    blamed: (i) => [`early-progress: ${10 * i + 1} watch, ${10 * i} put, ${10 * i + 1} poll`],
+  },
+  revisions: {
+    round: (i, wrong) => [
+      op(10 * i, 'put', { value: i }, { key: 'k', result: { revision: 2 + i } }),
+      op(10 * i + 1, 'get', null, {
+        key: 'k',
+        result: wrong ? { revision: 1 + i, value: i - 1 } : { revision: 2 + i, value: i },
+      }),
+    ],
+    blamed: (i) => [`revision-order: ${10 * i} put, ${10 * i + 1} get`],
+  },
+  lease: {
+    round: (i, wrong) => [
+      op(10 * i, 'grant', { ttl: 1e9 }, { key: i }),
+      op(10 * i, 'revoke', null, { key: i }),
+      op(10 * i + 1, 'exists', null, { key: i, result: wrong }),
+    ],
+    blamed: (i) => [`lease-revived: ${10 * i} revoke, ${10 * i + 1} exists`],
+  },
   'list-append': {
     round: (i, wrong) => [
       txn(10 * i, [['append', 'x', i]]),

@@ -24,8 +24,14 @@ test('a repair is no fault itself', () => {
   }
 });
 
-/** Faults that nodes without a cluster can't suffer: `test/systems/membership.test.ts` shows their harm. */
-const SHOWN_ELSEWHERE: readonly FaultKind[] = ['members/leave', 'members/join'];
+/** Faults that need a cluster: `test/systems/membership.test.ts` and `test/systems/servers/maintenance.test.ts` show their effects. */
+const SHOWN_ELSEWHERE: readonly FaultKind[] = [
+  'members/leave',
+  'members/join',
+  'maintenance/run',
+  'maintenance/restart',
+  'maintenance/upgrade',
+];
 
 test('a conformance test shows the harm of every other kind, the same one in every world', () => {
   const cases = readFileSync(new URL('../worlds/conformance/cases.ts', import.meta.url), 'utf8');

@@ -48,6 +48,7 @@ export function generatorOf(name: string, setting: Setting = {}): Generator {
     mayLie: model.nodes === 'byzantine' ? nodeIds(Math.floor((nodes - 1) / 3)) : [],
     aim,
     clients,
+    operations: ['compact', 'snapshot'],
     primaries: () => primaries,
     random: new RandomStream(`${seed}/${name}`),
     model,

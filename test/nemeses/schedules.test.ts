@@ -38,6 +38,7 @@ const anySetting = fc.constantFrom(...EPISODIC).chain((name) => {
   const fit = (values: Record<string, unknown>) => ({
     ...values,
     ...(values.restart === false ? { targets: ['one', 'leader', 'minority'] } : {}),
+    ...('operations' in values ? { operations: '' } : {}),
     ...(typeof values.liars === 'number' ? { liars: values.liars % 6 } : {}),
   });
   const interval = fc.integer({ min: SECOND / 2, max: 3 * SECOND });

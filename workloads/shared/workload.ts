@@ -22,6 +22,8 @@ export interface Workload {
   readonly name: string;
   readonly about: string;
   readonly parameters: Parameters;
+  /** Values of its parameters from which the general campaign draws. */
+  readonly shapes?: Readonly<Record<string, readonly (string | number)[]>>;
   /** An endless, unpaced generator of operations. The caller sets the rate and the time limit. */
   generator(options: WorkloadOptions): Generator;
   /** Transforms operations invoked after healing, if they could otherwise hide damage from the faults. */

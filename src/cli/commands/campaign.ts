@@ -18,6 +18,7 @@ import { registryWithAll } from '../../run/user-files/registry-with.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CampaignFlags } from '../flags/flags.ts';
+import { namesServer, readGeneralCampaign, refuseServerFlags } from '../flags/general-campaign.ts';
 import { readCount } from '../flags/read-count.ts';
 import { poolFor } from '../flags/threads.ts';
 import { liveView, progressLine, spokenTime } from '../reports/campaign-progress.ts';
@@ -72,6 +73,8 @@ async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Ca
 }
 
 async function readCampaign(file: string | undefined, flags: CampaignFlags): Promise<Campaign> {
+  if (file !== undefined && namesServer(file)) return readGeneralCampaign(file, flags);
+  refuseServerFlags(flags);
   if (file !== undefined) {
     if (flags.seeds !== undefined) throw new UsageError('--seeds: a campaign file sets its own seeds');
     return readCampaignFile(file, registryWithAll);
@@ -181,7 +184,8 @@ function replayOfFailure(
   terminal: Terminal,
 ): string {
   const { seed, run: id, cell } = fastest;
-  return replayOf({ seed, run: id }, run.cells.get(cell)!.resolved, store, terminal);
+  const { resolved, draw } = run.cells.get(cell)!;
+  return replayOf({ seed, run: id }, draw?.(seed) ?? resolved, store, terminal);
 }
 
 /** Stored violations of correct systems; those of seeded bugs are expected. */

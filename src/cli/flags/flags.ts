@@ -27,7 +27,11 @@ export type AtFlags = Typed<typeof AT>;
 const STRICT = { '--strict': 'treat a pass with a blind spot as unknown (exit code 2)' } as const;
 
 export const CAMPAIGN = {
-  '--seeds <n>': 'without a file: runs per correct system and workload (default: 5)',
+  '--seeds <n>': 'without a file: runs per system and workload (default: 5; for a server, no limit)',
+  '--seed <n>': 'for a server: the first seed (default: 1)',
+  '--budget <time>': 'for a server: how long to start new runs (default: 10m, or no limit with --seeds)',
+  '--workload <name>': { help: 'for a server: run only this workload; may be repeated', repeated: true },
+  '--param <name=value>': { help: 'for a server: a parameter of every run; may be repeated', repeated: true },
   '--threads <n>': THREADS,
   '--queue <url>': 'distribute the runs to workers through this Redis or Valkey server: redis://host:6379',
   '--fresh': 'start over instead of resuming an interrupted campaign',

@@ -14,6 +14,7 @@ import { Store } from '../../store/store.ts';
 import { openSaved } from '../commands/replay/open-spec.ts';
 import { chosenTests } from '../commands/test/chosen-tests.ts';
 import { readTest } from '../commands/test/test-input.ts';
+import { namesServer, readGeneralCampaign } from '../flags/general-campaign.ts';
 import type { TestFlags } from '../flags/test-flags.ts';
 
 /** A test as a command line or a file names it, before any code of the user's is loaded. */
@@ -24,8 +25,12 @@ export interface NamedTest extends Pick<SpecInput, 'system' | 'traced'> {
 /** The tests that a command would run. Rejects with a `UsageError`, as the command would. */
 export async function resolvedTests(command: Command): Promise<ResolvedSpec[]> {
   const campaign = campaignOf(command);
-  if (campaign !== undefined)
-    return (await readCampaignFile(campaign, registryWithAll)).cells.map(({ resolved }) => resolved);
+  if (campaign !== undefined) {
+    const { cells } = namesServer(campaign)
+      ? await readGeneralCampaign(campaign, command.opts())
+      : await readCampaignFile(campaign, registryWithAll);
+    return cells.map(({ resolved }) => resolved);
+  }
   if (isTest(command)) {
     const flags = command.opts<TestFlags>();
     const resolved = await readTest(command.args[0], flags);
@@ -38,7 +43,8 @@ export async function resolvedTests(command: Command): Promise<ResolvedSpec[]> {
 /** The tests that a command names. Rejects with a `UsageError`. */
 export async function namedTests(command: Command): Promise<NamedTest[]> {
   const campaign = campaignOf(command);
-  if (campaign !== undefined) return namedInCampaign(campaign);
+  if (campaign !== undefined)
+    return namesServer(campaign) ? [{ system: campaign, world: 'virtual' }] : namedInCampaign(campaign);
   if (!isTest(command)) return readable(specFilesOf(command), async (file) => readSpecFile(file).data);
   const { spec, world } = command.opts<TestFlags>();
   const data: NamedTest = spec === undefined ? {} : readSpecFile(spec).data;

@@ -60,7 +60,8 @@ function cellTable(
   const rows = [...cells].map(([id, cell]) => {
     const counts = tally.cells.get(id)!;
     const good = asExpected(cell.resolved.spec, counts, campaign);
-    return { resolved: cell.resolved, counts, good, open: isOpen(cell, counts, interrupted) };
+    const isDrawn = cell.draw !== undefined;
+    return { resolved: cell.resolved, counts, good, isDrawn, open: isOpen(cell, counts, interrupted) };
   });
   // A test that was interrupted has failed only if a run of it has.
   const bad = rows.filter(({ good, counts }) => !good && (!interrupted || counts.valid < counts.runs));
@@ -71,12 +72,12 @@ function cellTable(
     ({ resolved }) =>
       resolved.kind === 'system' && formatModel(resolved.spec.model) !== formatModel(resolved.system.assumes),
   );
-  const lines = shown.map(({ resolved, counts, good, open }) => [
+  const lines = shown.map(({ resolved, counts, good, isDrawn, open }) => [
     open ? paint.dim('-') : good ? paint.green('✓') : paint.red.bold('✗'),
     nameText(resolved.spec.system),
     nameText(resolved.spec.bugs.join(', ')) || paint.dim('none'),
-    cut(shortWorkload(resolved), width / 3),
-    cut(shortNemeses(resolved), width / 3),
+    cut(isDrawn ? variantName(resolved) : shortWorkload(resolved), width / 3),
+    isDrawn ? 'drawn by seed' : cut(shortNemeses(resolved), width / 3),
     ...(byModel ? [formatModel(resolved.spec.model)] : []),
     grouped(counts.runs),
     found(counts, good || open, { paint, width }),
@@ -86,6 +87,16 @@ function cellTable(
   const left = rows.length - shown.length;
   const rest = left > 0 && !interrupted ? `\n${paint.dim(`and ${counted(left, 'test')} more`)}` : '';
   return `${lines.length === 0 ? '' : table([head, ...lines])}${rest}`;
+}
+
+/** `register`, or `register, reads=confirmed` for a variant of the system. */
+function variantName(resolved: ResolvedSpec): string {
+  const { workload, systemParameters } = resolved.spec;
+  const variants = resolved.kind === 'system' ? (resolved.system.variants ?? []) : [];
+  const varied = [...new Set(variants.flatMap((variant) => Object.keys(variant)))].filter(
+    (name) => name !== 'settings' && name in systemParameters,
+  );
+  return nameText([workload, ...varied.map((name) => `${name}=${systemParameters[name]}`)].join(', '));
 }
 
 /** Whether nothing can be said of a test yet: it never ran, or was stopped before any of its runs failed. */

@@ -7,6 +7,9 @@ const HELP = `
 Without a file, tests every built-in system with and without each of its seeded bugs. Exits with 0 if every bug was found
 and no correct system failed, otherwise with 1. An interrupted campaign resumes when you start it again.
 
+With a server, such as etcd, runs its general campaign in virtual time: every workload and variant in turn, with the load,
+the number of nodes, the server's settings and the faults drawn from each seed.
+
 A campaign file:
   systems: [raft, { system: abd, bugs: [no-write-back] }]
   nemeses: [swarm, "partition:kinds=leader,kill", none]
@@ -16,8 +19,8 @@ A campaign file:
 /** Adds `momus campaign`. */
 export function campaignCommand(program: Command, terminal: Terminal, finish: Finish): void {
   withFlags(program.command('campaign'), CAMPAIGN)
-    .description('Run many tests, from a campaign file or for every built-in system')
-    .argument('[file]', 'a campaign file (YAML); see docs/ci-and-campaigns.md')
+    .description('Run many tests, from a campaign file, for one server, or for every built-in system')
+    .argument('[file]', 'a campaign file (YAML), or a server; see docs/ci-and-campaigns.md')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: CampaignFlags) => {
       const { campaign } = await import('../commands/campaign.ts');

@@ -62,6 +62,14 @@ export type FaultOf<Kind extends FaultKind> = {
 /** A fault or a repair as plain data: a `kind` and its parameters. Times are in nanoseconds. */
 export type Fault = FaultOf<FaultKind>;
 
+/** A fault of the `maintenance` nemesis. */
+export type MaintenanceFault = Extract<Fault, { readonly kind: `maintenance/${string}` }>;
+
+/** Whether a fault is a maintenance operation, a graceful restart or an upgrade. */
+export function isMaintenance(fault: Fault): fault is MaintenanceFault {
+  return fault.kind.startsWith('maintenance/');
+}
+
 /** Kinds that end other faults. */
 export type RepairKind = {
   [K in FaultKind]: (typeof KINDS)[K] extends { readonly repair: infer Repair extends FaultKind }

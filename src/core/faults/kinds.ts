@@ -59,6 +59,7 @@ const ON_CONNECTIONS = { ...EVERYWHERE, stdio: 'its nodes send messages and have
 const ON_CLOCKS = { ...EVERYWHERE, stdio: "all its processes have this machine's clock" } as const;
 const ON_DISKS = { ...UNLESS_RUNNING, stdio: "all its processes have this machine's disk" } as const;
 const ON_MEMBERS = { ...EVERYWHERE, stdio: 'its programs have no command to join or leave' } as const;
+const ON_SERVERS = { ...EVERYWHERE, stdio: 'its programs have no maintenance operations' } as const;
 const ON_MESSAGES = { ...UNLESS_RUNNING, stdio: 'programs of others do not lie at a command' } as const;
 
 export const KINDS = declare({
@@ -182,6 +183,34 @@ export const KINDS = declare({
     about: 'has an operator make the node a member again',
     fields: { node: 'node' },
     worlds: ON_MEMBERS,
+  },
+  'maintenance/run': {
+    about: 'starts a maintenance operation that the system declares, such as a compaction',
+    fields: { node: 'node', operation: 'text' },
+    label: 'maintenance',
+    repair: null,
+    process: null,
+    isFaulty: false,
+    worlds: ON_SERVERS,
+  },
+  'maintenance/restart': {
+    about: 'asks the servers to shut down (SIGTERM), and starts them again',
+    fields: { node: 'node' },
+    label: 'graceful restart',
+    repair: null,
+    process: null,
+    isFaulty: true,
+    worlds: ON_SERVERS,
+  },
+  'maintenance/upgrade': {
+    about:
+      "restarts the servers gracefully in the version that is installed in this directory; empty: the machine's",
+    fields: { node: 'node', version: 'text' },
+    label: 'upgrade',
+    repair: null,
+    process: null,
+    isFaulty: true,
+    worlds: { ...ON_SERVERS, running: 'Momus does not choose the version on remote hosts' },
   },
   'disk/lose-unsynced': {
     about:

@@ -5,6 +5,9 @@ import { type Carrier, type FaultKind, KINDS } from './kinds.ts';
 export const FIXED_MEMBERS =
   'the nodes of this system neither join nor leave; those of raft, etcd and zookeeper do';
 
+/** Reason where the nodes are not servers that Momus has started from a deployment. */
+export const NO_MAINTENANCE = 'maintenance needs a system of real servers, such as etcd';
+
 /** Reason where nobody can cut the power of the machines. */
 export const POWERED = 'Momus does not cut the power of machines that it does not own';
 

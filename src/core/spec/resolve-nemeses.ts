@@ -33,6 +33,7 @@ interface FaultBounds {
   readonly nodes: readonly NodeId[];
   readonly model: SystemModel;
   readonly beyondModel: boolean;
+  readonly operations: readonly string[] | undefined;
 }
 
 /** Finds the nemeses that a spec names, and reports those that go beyond its model. */
@@ -58,6 +59,7 @@ export function resolveNemeses(
         parameters,
         random,
         clients: true,
+        operations: bounds.operations,
         primaries: () => [],
       });
       return { nemesis, parameters };

@@ -9,6 +9,7 @@ import { own } from '../world/own.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
 import type { Seed } from '../world/random.ts';
 import { NEWEST_SEMANTICS } from '../world/semantics.ts';
+import { installationOf } from '../world/server-parameters.ts';
 import { type Guarantee, type System, worldsOf } from '../world/system.ts';
 import { BENIGN, beyond, type SystemModel, wilder } from '../world/system-model.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
@@ -64,6 +65,8 @@ export interface SystemTest {
   readonly assumes: SystemModel;
   /** Whether its nodes are real servers, and not programs that were written for the simulator. */
   readonly servers: boolean;
+  /** The names of the servers' maintenance operations. */
+  readonly operations?: readonly string[] | undefined;
   /** Number of faulty nodes that the system tolerates, where its model has Byzantine nodes. */
   readonly bears: number | undefined;
 }
@@ -120,6 +123,8 @@ export function resolveSpec(
     ...defined(sizesOf(input)),
   };
   refuseHosts(input, world, settings.nodes, mistakes);
+  if (world === 'running' && deployed && installationOf(system, deployed.parameters) !== undefined)
+    mistakes.add(['systemParameters'], 'version: remote hosts run the version that is on their PATH');
   refuseTooLong(settings, mistakes);
   refuseNodes(system, deployed?.deployment, settings.nodes, mistakes);
   const nodes = nodesIn(system, settings.nodes);
@@ -132,9 +137,10 @@ export function resolveSpec(
   const bears = bearable(deployed, settings.nodes);
   const promises = deployed && system.promises?.(deployed.parameters, workloadName(system, bugs, input));
   const workload = resolveWorkload({ system, bugs, promises, inTime, settings }, input, registry, mistakes);
+  const operations = deployed?.kind === 'servers' ? Object.keys(deployed.deployment.maintenance ?? {}) : [];
   const nemeses = resolveNemeses(
     input.nemeses ?? defaultNemeses(system, bugs, world),
-    { system, nodes, bears, model, beyondModel: input.beyondModel ?? false },
+    { system, nodes, bears, model, operations, beyondModel: input.beyondModel ?? false },
     registry,
     mistakes,
   );
@@ -180,7 +186,7 @@ export function resolveSpec(
   const servers = deployed.kind !== 'programs';
   return {
     ...{ kind: 'system', spec, system, systemParameters, defaults, ...workload, nemeses },
-    ...{ checkers, assumes, servers, bears },
+    ...{ checkers, assumes, servers, bears, operations },
   };
 }
 

@@ -119,6 +119,8 @@ export interface ServerProcess {
   readonly env?: Readonly<Record<string, string>>;
   /** Working directory. Default: the node's home. */
   readonly folder?: string;
+  /** The installation to take the program from, as in `StartOptions.upgradedTo`. Momus sets it. */
+  readonly installedIn?: string;
 }
 
 /** An exit that is expected by design, such as a server quitting when it cannot reach any peer at startup. */
@@ -133,6 +135,8 @@ export interface PermittedEnd {
 export interface StartOptions {
   /** Whether this start creates a new cluster, as passed to `Cluster.start`. */
   readonly bootstrap: boolean;
+  /** After an upgrade of the node: the directory of its new version, or empty for the machine's own. */
+  readonly upgradedTo?: string;
 }
 
 /** Operator of a cluster, who decides which nodes are its members. */

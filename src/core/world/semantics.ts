@@ -38,6 +38,8 @@ export interface Semantics {
   readonly serialGo: boolean;
   /** Every seed starts its traced servers with randomness of its own, so that no two seeds can share a snapshot (`bootSeedOf`). */
   readonly separateBoots: boolean;
+  /** A run ends with its final reads, without the server's integrity checks. */
+  readonly skipsIntegrity: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -65,6 +67,7 @@ export const NEWEST: Semantics = {
   partialKills: false,
   serialGo: false,
   separateBoots: false,
+  skipsIntegrity: false,
   wording: [],
 };
 
@@ -106,6 +109,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     partialKills: true,
     serialGo: true,
     separateBoots: true,
+    skipsIntegrity: true,
     ignoresStackTraces: true,
     legacyCompose: true,
   }),

@@ -54,6 +54,15 @@ export interface WorldFindings {
   readonly blindSpots: readonly string[];
 }
 
+/** The outcome of one `IntegrityCheck`. */
+export interface IntegrityResult {
+  readonly name: string;
+  /** A description of the violation; absent after a pass. */
+  readonly violation?: string;
+  /** Why the check could not be completed. */
+  readonly error?: string;
+}
+
 /** The environment in which nodes run. Nemeses choose faults; the world injects them. */
 export interface World {
   readonly kind: WorldKind;
@@ -81,6 +90,8 @@ export interface World {
   findings?(): WorldFindings;
   /** Calls `onStep` at each crash point from now on; absent in real time. */
   crashSites?(onStep: (step: Step) => void): CrashSites;
+  /** Runs the integrity checks of the deployment; absent if it has none. */
+  checkIntegrity?(): Promise<readonly IntegrityResult[]>;
   /** Undoes every fault: heals the network, clocks and disks, resumes and restarts every process. */
   healAll(): Promise<unknown>;
   start(): Promise<void>;

@@ -94,6 +94,10 @@ export class Planner {
     }
     if (state === undefined) return undefined;
     if (state.trials !== undefined) return nextTrial(state, state.trials);
+    if (state.cell.draw !== undefined) {
+      const seeds = this.take(state, 1);
+      return { cell: state.id, spec: state.cell.draw(seeds[0]!).spec, seeds, untilInvalid: false };
+    }
     const share = Math.ceil(this.left / (2 * threads));
     const seeds = this.take(state, Math.max(1, Math.min(most, share, runsAtOnce(state))));
     const { cell, id } = state;

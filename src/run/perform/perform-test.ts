@@ -21,6 +21,7 @@ import { registryWith } from '../user-files/registry-with.ts';
 import { makeWorld } from '../worlds/make-world.ts';
 import type { WorldListeners } from '../worlds/world-factory.ts';
 import { mayLosePower } from './fault-kinds.ts';
+import { integrityOf } from './integrity.ts';
 import { performFunctionTest } from './perform-function-test.ts';
 import { ProgramLedger } from './program-ledger.ts';
 import type { Resumable } from './resumable.ts';
@@ -100,8 +101,10 @@ async function performHere(
     },
   });
   const onEvent = listeners.onEvent && outsider(listeners.onEvent);
+  const integrity = integrityOf(world, spec);
   const { history, artifacts } = await runTest({
     ...(attached ?? plan),
+    afterFinale: integrity.check,
     onEvent(op) {
       ledger.onEvent(op);
       return onEvent?.(op) === 'stop' ? 'stop' : failFast.onEvent(op);
@@ -115,7 +118,7 @@ async function performHere(
     endedBy: failFast.end,
     moments: coverage?.moments,
     images: artifacts.images,
-    ledger: ledger.verdicts(history),
+    ledger: [...ledger.verdicts(history), ...integrity.verdicts],
     sabotaged: saboteur?.log,
     hints: findings?.hints,
     crash: report(),

@@ -51,7 +51,7 @@ function scriptedFaults({ faults }: Script): Generator | null {
 
 /** All nemeses at work together, each with its own random stream. */
 function drawnFaults(
-  { spec, nemeses, bears }: SystemTest,
+  { spec, nemeses, bears, operations }: SystemTest,
   world: World,
   random: RandomStream,
   steerer: Steerer | undefined,
@@ -66,6 +66,7 @@ function drawnFaults(
       nodes: world.nodes,
       ...faulty,
       clients: true,
+      operations,
       semantics: semanticsOf(spec),
       primaries: () => world.primaries(),
       random: dice.fork(`${i}/${nemesis.name}`),

@@ -39,6 +39,10 @@ export async function makeWorld(
       images: spec.images,
     });
   const deployed = spec.world === 'sim' ? guardedCall(random.fork('deploy'), deployIt) : deployIt();
+  if (deployed.kind === 'servers' && faults.has('maintenance/upgrade') && spec.world !== 'running') {
+    const { refuseUpgrades } = await import('./upgrades.ts');
+    refuseUpgrades(resolved, deployed.deployment);
+  }
   const { coverage } = listeners;
   // The simulator knows the events of its own programs without a trace, which would take longer than they do.
   const covered = coverage && deployed.kind !== 'programs' ? coverHappenings(coverage) : undefined;

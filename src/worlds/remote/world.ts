@@ -95,5 +95,6 @@ function whyNot(fault: FaultKind, hosts: RemoteHosts, deployment: ProcessDeploym
   if (fault.startsWith('members/'))
     return (deployment.members ?? deployment.operator) !== undefined || FIXED_MEMBERS;
   const can = isCarriedOut('running', fault);
+  if (fault.startsWith('maintenance/')) return can;
   return can === true ? hosts.can(fault) : can;
 }

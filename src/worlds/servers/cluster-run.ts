@@ -3,9 +3,12 @@ import { DiskFaultLog } from '../../core/ledger/disk-fault-log.ts';
 import { Deadline } from '../../core/watchdog/deadline.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { MemberOperator, NodeSite, ProcessDeployment } from '../../core/world/process-deployment.ts';
+import { randomOf } from '../../core/world/random.ts';
 import type { Artifacts, Observation, World } from '../../core/world/world.ts';
+import { checkIntegrity } from './integrity.ts';
 import { watchLag } from './lag.ts';
 import { watchLeaders } from './leaders.ts';
+import { Maintainer } from './maintainer.ts';
 import { Operator } from './operator.ts';
 import { aborted, RealTimers } from './real-time.ts';
 import { type ClusterDeployment, ServerCluster, type ServerNode } from './server-cluster.ts';
@@ -15,7 +18,7 @@ import type { UnexpectedExit } from './unexpected-exit.ts';
 
 export interface ClusterRunOptions<Processes> {
   readonly deployment: ClusterDeployment &
-    Pick<ProcessDeployment, 'members' | 'operator' | 'lastEnd' | 'mayEnd'>;
+    Pick<ProcessDeployment, 'members' | 'operator' | 'lastEnd' | 'mayEnd' | 'maintenance' | 'integrity'>;
   readonly sites: readonly NodeSite[];
   /** Creates the process group of a node. Called by the constructor, so it must not use the run yet. */
   processesOf(site: NodeSite, onExit: (exit: UnexpectedExit) => void): Processes;
@@ -37,6 +40,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
   readonly diskFaults = new DiskFaultLog();
   /** Undefined if membership is fixed. */
   readonly operator: MemberOperator | undefined;
+  readonly maintainer: Maintainer;
   protected readonly timers = new RealTimers();
   /** Functions that cancel periodic tasks when the run stops. */
   protected readonly monitors: (() => void)[] = [];
@@ -47,6 +51,7 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
     this.fail = reject;
   });
   private readonly supervisor: Supervisor;
+  private readonly integrity: ProcessDeployment['integrity'];
   private readonly listeners: ((observation: Observation) => void)[] = [];
   private began = process.hrtime.bigint();
 
@@ -67,6 +72,9 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
     const { members: changes } = deployment;
     this.cluster = cluster;
     this.operator = deployment.operator ?? (changes && new Operator({ cluster, changes, report }));
+    this.integrity = deployment.integrity;
+    // Real time does not replay, so the seed of these choices does not matter.
+    this.maintainer = new Maintainer({ cluster, deployment, report, random: randomOf('maintenance') });
     this.supervisor = new Supervisor({
       cluster,
       deployment,
@@ -106,14 +114,17 @@ export abstract class ClusterRun<Processes extends ServerProcesses & { resume():
 
   /** Restarts all dead nodes. A node that does not become ready is reported, and does not fail the run. */
   async restartAll(): Promise<void> {
+    await this.maintainer.finish();
     for (const [node, why] of await this.cluster.recover())
       this.report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
   }
 
   /** This run as the controller sees it. `signal` aborts the run. */
   asWorld(parts: WorldParts, signal: AbortSignal | undefined): World {
+    const { integrity } = this;
     return {
       ...parts,
+      ...(integrity && { checkIntegrity: () => checkIntegrity(integrity, this.cluster) }),
       nodes: this.cluster.nodes.map(({ id }) => id),
       now: () => this.now(),
       after: (delay, wake) => this.timers.after(delay, wake),

@@ -8,6 +8,7 @@ import type {
   Cluster,
   NodeSite,
   ProcessDeployment,
+  ServerProcess,
   StartOptions,
 } from '../../core/world/process-deployment.ts';
 import { CommandError, type ServerProcesses } from './server-processes.ts';
@@ -56,6 +57,9 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   readonly nodes: readonly NodeSite[];
   /** Nodes that are about to leave the cluster, or have left it and so are not started. */
   readonly departures = new Map<NodeId, 'leaving' | 'left'>();
+  /** The directory of the version to which each node was upgraded. */
+  readonly upgrades = new Map<NodeId, string>();
+  private readonly kills = new Map<NodeId, number>();
   private readonly servers: ReadonlyMap<NodeId, ServerNode<Processes>>;
   private readonly deployment: ClusterDeployment;
   private readonly onStart: (node: ServerNode<Processes>) => void;
@@ -111,15 +115,32 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
     await server.processes.kill();
     if (this.ended) throw new Error('the run has ended');
     server.exit = null;
-    server.processes.start(this.deployment.processes(server.site, this.members, options));
+    server.processes.start(this.processesOf(server.site, options));
     this.onStart(server);
+  }
+
+  private processesOf(site: NodeSite, options: StartOptions): readonly ServerProcess[] {
+    const upgradedTo = this.upgrades.get(site.id);
+    if (upgradedTo === undefined) return this.deployment.processes(site, this.members, options);
+    const processes = this.deployment.processes(site, this.members, { ...options, upgradedTo });
+    return processes.map((process) => ({ ...process, installedIn: upgradedTo }));
+  }
+
+  /** Records that a fault kills the node, so that neither the supervisor nor a graceful restart starts it again. */
+  noteKill(id: NodeId): void {
+    this.node(id).exit = null;
+    this.kills.set(id, this.killsOf(id) + 1);
+  }
+
+  /** How often the node was killed. */
+  killsOf(id: NodeId): number {
+    return this.kills.get(id) ?? 0;
   }
 
   /** Ends the node's processes at once, and no supervisor starts them again; says whether there were any. */
   kill(id: NodeId): Promise<boolean> {
-    const server = this.node(id);
-    server.exit = null;
-    return server.processes.kill();
+    this.noteKill(id);
+    return this.node(id).processes.kill();
   }
 
   async ready(id: NodeId): Promise<void> {

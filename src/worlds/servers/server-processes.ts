@@ -10,6 +10,8 @@ export interface ServerProcesses {
   kill(): Promise<boolean>;
   /** Ends everything, gently if it heeds SIGTERM. */
   stop(): Promise<void>;
+  /** Sends SIGTERM and waits for the servers to exit, if `stop` does not. Kills them after `within` ms. */
+  shutDown?(within: number): Promise<void>;
   /** Runs a command to its end and gives what it printed. Rejects with a `CommandError` if it fails. */
   run(command: readonly string[], options?: CommandOptions): Promise<string>;
   /** The last lines that a process has printed since its start. */

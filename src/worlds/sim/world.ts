@@ -2,7 +2,7 @@ import { Coverage } from '../../core/coverage/coverage.ts';
 import { outsider } from '../../core/determinism/thread-state.ts';
 import type { Aim } from '../../core/faults/aim.ts';
 import type { Fault, FaultKind, NodeId } from '../../core/faults/fault.ts';
-import { FIXED_MEMBERS, isCarriedOut } from '../../core/faults/worlds.ts';
+import { FIXED_MEMBERS, isCarriedOut, NO_MAINTENANCE } from '../../core/faults/worlds.ts';
 import { type EarlierListeners, forEarlier, type TraceEvent } from '../../core/runtime/earlier-listeners.ts';
 import type { Halt } from '../../core/world/halt.ts';
 import { allOf } from '../../core/world/happening.ts';
@@ -82,6 +82,7 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
   const machines = () => nodes.map((id) => sim.machines.get(id)!);
   const can = (fault: FaultKind) => {
     if (fault.startsWith('members/')) return changesMembers || FIXED_MEMBERS;
+    if (fault.startsWith('maintenance/')) return NO_MAINTENANCE;
     const can = isCarriedOut('simulator', fault);
     return can === true ? isTaken(fault, machines()) : can;
   };

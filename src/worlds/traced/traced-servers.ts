@@ -14,10 +14,13 @@ import { serverEnvironmentOf } from './environment.ts';
 import type { Job } from './kernel/job.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import type { MachineOptions } from './kernel/machine-options.ts';
+import { signalFrom } from './kernel/signals.ts';
 import { placeMade } from './made-folder.ts';
 import { reportOddities } from './report-oddities.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import type { Command } from './trace/launch.ts';
+
+const SIGTERM = 15;
 
 /** The servers of one node as traced Linux processes on a `VirtualKernel`. */
 export class TracedServers implements NodeServers {
@@ -27,6 +30,8 @@ export class TracedServers implements NodeServers {
   private readonly log: ServerLog;
   /** The jobs of its servers that have not ended. */
   private readonly servers = new Set<Job>();
+  /** The servers that were asked to shut down, and have not ended. */
+  private readonly stopping = new Set<Job>();
   /** Functions to call when a command under way ends. */
   private readonly commands = new Map<Job, (ended: EndedCommand) => void>();
   /** How many servers should run. */
@@ -55,6 +60,7 @@ export class TracedServers implements NodeServers {
       ...reportOddities(sim, site.id),
       onKill: () => {
         this.servers.clear();
+        this.stopping.clear();
         const commands = [...this.commands.values()];
         this.commands.clear();
         for (const done of commands) done({ code: 137, stdout: '', stderr: 'killed' });
@@ -90,7 +96,7 @@ export class TracedServers implements NodeServers {
     const { listener, site, network } = this.options;
     network.regainPower();
     this.expected = processes.length;
-    for (const { name, command, env, folder } of processes) {
+    for (const { name, command, env, folder, installedIn } of processes) {
       this.log.begin(name);
       const job: Job = {
         name,
@@ -100,11 +106,11 @@ export class TracedServers implements NodeServers {
         },
         onEnd: (code) => {
           this.servers.delete(job);
-          listener.onExit(site.id, { process: name, code });
+          if (!this.stopping.delete(job)) listener.onExit(site.id, { process: name, code });
         },
       };
       this.servers.add(job);
-      this.run(job, command, env, folder);
+      this.run(job, command, env, folder, installedIn);
       listener.onStart(site.id);
     }
   }
@@ -135,6 +141,19 @@ export class TracedServers implements NodeServers {
     this.run(job, command, env);
   }
 
+  terminate(): void {
+    for (const job of this.servers) {
+      this.stopping.add(job);
+      this.machine.at(this.machine.now, () => {
+        if (!job.isOver) outside(() => job.process?.signals.receive(signalFrom(null, SIGTERM)));
+      });
+    }
+  }
+
+  get isStopping(): boolean {
+    return this.stopping.size > 0;
+  }
+
   kill(): boolean {
     const was = this.alive;
     this.expected = 0;
@@ -155,18 +174,20 @@ export class TracedServers implements NodeServers {
     command: readonly string[],
     env?: Readonly<Record<string, string>>,
     folder = this.options.site.home,
+    version?: string,
   ): void {
     const { machine } = this;
     const { sim, site } = this.options;
     job.onLine = (line) => sim.observer(lineFrom(site.id, line));
-    machine.run({ ...this.commandOf(command, env), folder: machine.files.real(folder) }, job);
+    machine.run({ ...this.commandOf(command, env, version), folder: machine.files.real(folder) }, job);
   }
 
   private commandOf(
     args: readonly string[],
     env: Readonly<Record<string, string>> = {},
+    version?: string,
   ): Omit<Command, 'folder'> {
-    const { file: path, PATH } = outside(() => this.findCommand(args[0]!));
+    const { file: path, PATH } = outside(() => this.findCommand(args[0]!, version));
     if (path === null) throw new StartError(`${args[0]} is not on this machine`);
     const {
       site: { home },

@@ -9,6 +9,7 @@ import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { historyWith } from '../story.ts';
+import { optionsOf, referenceHistory } from '../watches/reference-store.ts';
 import { callsOf, edited } from './plant.ts';
 import { PLANTS, type Plants } from './workloads.ts';
 
@@ -69,6 +70,14 @@ function echoes(seed: number): Sample {
 
 async function samplesOf(workload: string, plants: Plants): Promise<Sample[]> {
   if (workload === 'echo') return SEEDS.map(echoes);
+  // Only etcd serves these, so a reference model stands for it.
+  if (workload === 'watch' || workload === 'lease')
+    return SEEDS.map((seed) => ({
+      name: `seed ${seed}`,
+      history: referenceHistory(workload, seed),
+      checkers: () => workloads[workload]!.checkers(optionsOf(workload)),
+      hasFaults: false,
+    }));
   const samples: Sample[] = [];
   for (const system of plants.systems)
     for (const seed of SEEDS) samples.push(await sampleOf(system, workload, plants, seed));

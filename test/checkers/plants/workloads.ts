@@ -140,6 +140,34 @@ const secondHolder: Plant = (calls) =>
 
 /** Plants for every workload, by its name. */
 export const PLANTS: Readonly<Record<string, Plants>> = {
+  watch: {
+    systems: [],
+    always: {
+      'a repeated event': results(every('poll'), ({ messages }) =>
+        messages[0]?.events ? [() => ({ messages: [...messages, messages[0]] })] : [],
+      ),
+      'a skipped event': results(every('poll'), ({ messages: [first, ...rest] }) =>
+        first?.events?.length > 1
+          ? [() => ({ messages: [{ ...first, events: first.events.slice(1) }, ...rest] })]
+          : [],
+      ),
+      'a read of garbage': results(every('get'), (result) => [() => ({ ...result, value: GARBAGE })]),
+    },
+    faultless: {},
+  },
+  lease: {
+    systems: [],
+    always: {
+      'a lock without an owner': results(every('lock'), (result) => [() => ({ ...result, owner: null })]),
+      'a revoked lease that exists': (calls) =>
+        every('exists')(calls)
+          .filter(({ invoke }) =>
+            every('revoke')(calls).some(({ end }) => end.key === invoke.key && end.index < invoke.index),
+          )
+          .map((call) => () => returning(call, true)),
+    },
+    faultless: {},
+  },
   register: registers('raft', 'abd'),
   cap: registers('cap-cp'),
   set: {

@@ -1,4 +1,5 @@
 import type { Nanos } from '../../world/nanos.ts';
+import type { Seed } from '../../world/random.ts';
 import type { ResolvedSpec } from '../resolve.ts';
 import type { SeedPlan } from './seed-plan.ts';
 
@@ -16,6 +17,8 @@ export interface Cell {
   /** The test; its seed is replaced by those of the plan. */
   readonly resolved: ResolvedSpec;
   readonly seeds: SeedPlan;
+  /** Draws the test for one seed, in a general campaign; `resolved` then only names the cell. */
+  readonly draw?: ((seed: Seed) => ResolvedSpec) | undefined;
   /** Whether runs that showed something new are repeated with changed faults; there are as many runs as seeds, some of which come again. */
   readonly explored?: boolean | undefined;
   /** Ends after so many violations; absent: only with its seeds. */

@@ -38,6 +38,11 @@ export interface RangeAnswer {
   readonly kvs?: readonly KeyValue[];
 }
 
+export interface Status {
+  readonly header: { readonly member_id: string; readonly revision: string };
+  readonly leader: string;
+}
+
 export interface TxnAnswer {
   readonly header: { readonly revision: string };
   /** Absent where it is false. */

@@ -2,20 +2,28 @@ import { SECOND } from '../../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import type { DeployOptions } from '../../../core/world/system.ts';
 import { ask as askHttp, httpDate } from '../shared/http.ts';
-import { ask, urlOf } from './api.ts';
+import { ownSettings } from '../shared/parameters.ts';
+import { ask, type Status, urlOf } from './api.ts';
 import { EtcdClient } from './client.ts';
+import { INTEGRITY } from './integrity.ts';
+import { LeaseClient } from './lease-client.ts';
+import { MAINTENANCE } from './maintenance.ts';
 import { etcdMembers } from './members.ts';
 import type { Settings } from './parameters.ts';
 import { ETCD, etcdProcess } from './process.ts';
+import { WatchClient } from './watch-client.ts';
 
-export function etcdDeployment({ parameters }: DeployOptions): ProcessDeployment {
+export function etcdDeployment({ parameters, workload }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
+  const own = ownSettings(parameters);
   return {
     requires: [ETCD],
     nodes: { default: 5, min: 1, max: 9 },
     startsWithin: 30 * SECOND,
-    processes: (node, members, start) => [etcdProcess(node, members, start)],
+    processes: (node, members, start) => [etcdProcess(node, members, start, own)],
     members: etcdMembers,
+    maintenance: MAINTENANCE,
+    integrity: INTEGRITY,
     mayEnd: [
       {
         says: /cannot fetch cluster info from peer urls|error validating peerURLs/,
@@ -31,11 +39,9 @@ export function etcdDeployment({ parameters }: DeployOptions): ProcessDeployment
       return header.member_id === leader;
     },
     wallClock: httpDate((node) => `${urlOf(node)}/version`),
-    newClient: (context) => new EtcdClient(context, settings),
+    newClient(context) {
+      if (workload === 'watch') return new WatchClient(context);
+      return workload === 'lease' ? new LeaseClient(context) : new EtcdClient(context, settings);
+    },
   };
-}
-
-interface Status {
-  readonly header: { readonly member_id: string };
-  readonly leader: string;
 }

@@ -28,6 +28,7 @@ export function etcdProcess(
   node: NodeSite,
   members: readonly NodeSite[],
   { bootstrap }: StartOptions,
+  own: readonly (readonly [name: string, value: string])[] = [],
 ): ServerProcess {
   const clientUrl = `http://${node.address}:${CLIENT_PORT}`;
   const flags = {
@@ -42,6 +43,10 @@ export function etcdProcess(
   };
   return {
     name: 'etcd',
-    command: ['etcd', ...Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value])],
+    command: [
+      'etcd',
+      ...Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]),
+      ...own.map(([name, value]) => `--${name}=${value}`),
+    ],
   };
 }

@@ -5,6 +5,7 @@ import type { ServerClientContext } from '../../../core/world/process-deployment
 import { ConnectedClient } from '../shared/connected-client.ts';
 import type { Attempt } from '../shared/server-client.ts';
 import { ask, connect, JetStreamError } from './connection.ts';
+import type { Settings } from './parameters.ts';
 import { dequeue, QUEUE } from './queue.ts';
 import { STREAM } from './stream.ts';
 
@@ -31,15 +32,18 @@ interface StoredMessage {
 }
 
 interface StreamInfo {
-  readonly state: { readonly subjects?: Readonly<Record<string, number>> };
+  readonly state: { readonly last_seq: number; readonly subjects?: Readonly<Record<string, number>> };
 }
 
 /** Registers and a set in one replicated stream: of each subject the last message, as in a key-value bucket. And a queue in another. */
 export class NatsClient extends ConnectedClient<NatsConnection> {
   private readonly timeout: number;
 
-  constructor(context: ServerClientContext) {
+  private readonly confirms: boolean;
+
+  constructor(context: ServerClientContext, { reads }: Pick<Settings, 'reads'>) {
     super(context, ERRORS);
+    this.confirms = reads === 'confirmed';
     this.timeout = context.timeout / 1e6;
   }
 
@@ -63,6 +67,7 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
     const register = `${STREAM}.register.${key}`;
     switch (f) {
       case 'read':
+        if (this.confirms && key !== undefined) return this.confirmedRead(connection, register);
         return {
           type: 'ok',
           value:
@@ -120,11 +125,24 @@ export class NatsClient extends ConnectedClient<NatsConnection> {
     }
   }
 
+  /** Writes back what it has read, on condition that the register is unchanged. This leaves its value as it is. */
+  private async confirmedRead(connection: NatsConnection, subject: string): Promise<Completion> {
+    const { value, sequence } = await this.read(connection, subject);
+    await this.publish(connection, subject, value, {
+      'Nats-Expected-Last-Subject-Sequence': String(sequence),
+    });
+    return { type: 'ok', value };
+  }
+
   /** Each element has a subject of its own, and the leader of the stream knows all subjects. */
   private async readSet(connection: NatsConnection): Promise<number[]> {
+    const barrier = this.confirms
+      ? ((await this.publish(connection, `${STREAM}.barrier`, null)) as { readonly seq: number })
+      : undefined;
     const { state } = await this.ask<StreamInfo>(connection, `$JS.API.STREAM.INFO.${STREAM}`, {
       subjects_filter: `${STREAM}.set.*`,
     });
+    if (barrier !== undefined && state.last_seq < barrier.seq) throw new Error('a former leader responded');
     return Object.keys(state.subjects ?? {}).map((subject) => Number(subject.split('.').at(-1)));
   }
 

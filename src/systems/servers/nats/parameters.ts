@@ -1,4 +1,5 @@
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+import { SERVER_PARAMETERS } from '../shared/parameters.ts';
 
 const JUDGED = ['linearizable', 'eventual'] as const;
 
@@ -10,6 +11,14 @@ export const PARAMETERS = {
     about:
       'the consistency model to check for registers and the set: eventual permits stale reads, but no lost writes',
   },
+  reads: {
+    type: 'choice',
+    of: ['leader', 'confirmed'],
+    default: 'leader',
+    omitsDefault: true,
+    about: 'whether a read trusts the leader, or is confirmed by a write that a majority must accept',
+  },
+  ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
 export type Settings = ParameterValues<typeof PARAMETERS> & { readonly 'judged-as': (typeof JUDGED)[number] };

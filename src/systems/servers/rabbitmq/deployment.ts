@@ -3,6 +3,7 @@ import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
 import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import type { DeployOptions } from '../../../core/world/system.ts';
+import { ownSettings, SERVER_PARAMETERS } from '../shared/parameters.ts';
 import { RabbitClient } from './client.ts';
 import {
   AMQPLIB,
@@ -22,6 +23,7 @@ export const PARAMETERS = {
     about:
       'quorum: replicated by Raft; classic: on the first server alone; mirrored: classic, with a copy on each server',
   },
+  ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
 type Settings = ParameterValues<typeof PARAMETERS> & { readonly queue: QueueKind };
@@ -34,6 +36,7 @@ const TICK_TIME = 8;
 
 export function rabbitmqDeployment({ parameters }: DeployOptions): ProcessDeployment {
   const { queue } = parameters as Settings;
+  const own = ownSettings(parameters);
   return {
     requires: [{ binary: 'rabbitmq-server', beside: ['rabbitmqctl'], package: 'rabbitmq-server' }],
     npm: [AMQPLIB],
@@ -44,7 +47,7 @@ export function rabbitmqDeployment({ parameters }: DeployOptions): ProcessDeploy
     startsWithin: 180 * SECOND,
     files: (node, nodes) => ({
       '.erlang.cookie': 'momus',
-      'rabbitmq.conf': configuration(node, nodes),
+      'rabbitmq.conf': configuration(node, nodes, own),
       enabled_plugins: '[].\n',
     }),
     processes: (node) => [
@@ -88,7 +91,7 @@ function environment(node: NodeSite): Record<string, string> {
   };
 }
 
-function configuration(node: NodeSite, nodes: readonly NodeSite[]): string {
+function configuration(node: NodeSite, nodes: readonly NodeSite[], own: readonly [string, string][]): string {
   const settings = [
     `listeners.tcp.1 = ${node.address}:${CLIENT_PORT}`,
     'loopback_users = none',
@@ -96,7 +99,8 @@ function configuration(node: NodeSite, nodes: readonly NodeSite[]): string {
     'cluster_formation.peer_discovery_backend = classic_config',
     ...nodes.map((one, i) => `cluster_formation.classic_config.nodes.${i + 1} = ${nameOf(one)}`),
   ];
-  return `${settings.join('\n')}\n`;
+  const kept = settings.filter((line) => !own.some(([name]) => line.startsWith(`${name} =`)));
+  return `${[...kept, ...own.map(([name, value]) => `${name} = ${value}`)].join('\n')}\n`;
 }
 
 /** The machine's clock as the server sees it. Erlang's own time follows a step of it by one percent at most. */

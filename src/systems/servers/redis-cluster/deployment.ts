@@ -1,8 +1,10 @@
 import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
 import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import type { DeployOptions } from '../../../core/world/system.ts';
+import { ownSettings } from '../shared/parameters.ts';
 import { RedisClient } from '../shared/redis/client.ts';
 import { IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
+import { MAINTENANCE, MANUAL_FAILOVER } from '../shared/redis/maintenance.ts';
 import type { Settings } from '../shared/redis/parameters.ts';
 import { answers, isPrimary, REDIS_SERVER, serverTime } from '../shared/redis/server.ts';
 import { ClusterLocator } from './locator.ts';
@@ -18,15 +20,17 @@ const SET_PARTS = 12;
 
 export function redisClusterDeployment({ parameters }: DeployOptions): ProcessDeployment {
   const { wait } = parameters as Settings;
+  const own = ownSettings(parameters).flatMap(([name, value]) => [`--${name}`, value]);
   return {
     requires: [REDIS_SERVER],
     npm: [IOREDIS],
     nodes: { default: FEWEST_NODES, min: FEWEST_NODES, max: 12 },
     defaults: { settle: 20 * SECOND },
     startsWithin: 30 * SECOND,
-    processes: (node) => [{ name: 'redis', command: ['redis-server', ...flags(node)] }],
+    processes: (node) => [{ name: 'redis', command: ['redis-server', ...flags(node), ...own] }],
     bootstrap,
     ready: answers,
+    maintenance: { ...MAINTENANCE, 'fail-over': MANUAL_FAILOVER },
     leads: isPrimary,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     newClient: (context) =>

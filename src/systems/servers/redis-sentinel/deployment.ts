@@ -2,8 +2,10 @@ import { join } from 'node:path';
 import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
 import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import type { DeployOptions } from '../../../core/world/system.ts';
+import { ownSettings } from '../shared/parameters.ts';
 import { RedisClient } from '../shared/redis/client.ts';
 import { IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
+import { MAINTENANCE } from '../shared/redis/maintenance.ts';
 import type { Settings } from '../shared/redis/parameters.ts';
 import { answers, isPrimary, REDIS_SERVER, serverTime } from '../shared/redis/server.ts';
 import { watchTogether } from './bootstrap.ts';
@@ -11,6 +13,7 @@ import { SENTINEL_PORT, SentinelLocator } from './locator.ts';
 
 export function redisSentinelDeployment({ parameters }: DeployOptions): ProcessDeployment {
   const { wait } = parameters as Settings;
+  const own = ownSettings(parameters).map(([name, value]) => `${name} ${value}\n`);
   return {
     requires: [REDIS_SERVER],
     npm: [IOREDIS],
@@ -20,7 +23,7 @@ export function redisSentinelDeployment({ parameters }: DeployOptions): ProcessD
     startsWithin: 20 * SECOND,
     // Both programs rewrite their own file when the roles change.
     files: (node, nodes) => ({
-      'redis.conf': redisConfiguration(node, nodes[0]!),
+      'redis.conf': redisConfiguration(node, nodes[0]!) + own.join(''),
       'sentinel.conf': sentinelConfiguration(node),
     }),
     processes: ({ home }) => [
@@ -29,6 +32,7 @@ export function redisSentinelDeployment({ parameters }: DeployOptions): ProcessD
     ],
     bootstrap: watchTogether,
     ready: answers,
+    maintenance: MAINTENANCE,
     leads: isPrimary,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     newClient: (context) => new RedisClient(context, new SentinelLocator(), { wait, parts: 1 }),

@@ -1,5 +1,5 @@
 import type { System } from '../../../core/world/system.ts';
-import { PARAMETERS } from '../shared/redis/parameters.ts';
+import { PARAMETERS, TUNABLES } from '../shared/redis/parameters.ts';
 import { redisSentinelDeployment } from './deployment.ts';
 
 export const redisSentinel: System = {
@@ -25,6 +25,7 @@ export const redisSentinel: System = {
   bugs: {},
   serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'] },
   parameters: PARAMETERS,
+  tunables: TUNABLES,
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,
   deploy: redisSentinelDeployment,

@@ -47,7 +47,7 @@ export abstract class ConnectedClient<Connection> extends ServerClient {
     return connection;
   }
 
-  private drop(): void {
+  protected drop(): void {
     if (this.connection !== null) this.disconnect(this.connection);
     this.connection = null;
   }

@@ -4,6 +4,9 @@ import { CLIENT_PORT, SESSION_TIMEOUT } from './connection.ts';
 
 export const ADMIN_PORT = 8080;
 
+/** Entries of zoo.cfg that the user has given. */
+export type OwnSettings = Readonly<Record<string, string>>;
+
 export function dataOf({ data }: NodeSite): string {
   return join(data, 'zookeeper');
 }
@@ -18,16 +21,25 @@ export function memberLine({ number, address }: NodeSite): string {
 }
 
 /** For an ensemble whose members are fixed. */
-export function fixedConfiguration(node: NodeSite, nodes: readonly NodeSite[]): string {
+export function fixedConfiguration(
+  node: NodeSite,
+  nodes: readonly NodeSite[],
+  own: OwnSettings = {},
+): string {
   return textOf({
     ...settingsOf(node),
+    ...own,
     ...Object.fromEntries(nodes.map(({ number, address }) => [`server.${number}`, `${address}:2888:3888`])),
   });
 }
 
 /** For one whose members change: the server itself keeps these lines up to date. */
-export function changingConfiguration(node: NodeSite, members: readonly string[]): string {
-  const settings = { ...settingsOf(node), reconfigEnabled: true, standaloneEnabled: false };
+export function changingConfiguration(
+  node: NodeSite,
+  members: readonly string[],
+  own: OwnSettings = {},
+): string {
+  const settings = { ...settingsOf(node), ...own, reconfigEnabled: true, standaloneEnabled: false };
   return `${textOf(settings)}${members.join('\n')}\n`;
 }
 

@@ -1,9 +1,8 @@
-import { connect } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import type { DeployOptions } from '../../../core/world/system.ts';
 import { httpDate } from '../shared/http.ts';
+import { ownSettings } from '../shared/parameters.ts';
 import { ZooKeeperClient } from './client.ts';
 import {
   ADMIN_PORT,
@@ -13,9 +12,10 @@ import {
   fixedConfiguration,
   memberLine,
 } from './configuration.ts';
-import { CLIENT_PORT } from './connection.ts';
-import { zookeeperMembers } from './members.ts';
+import { INTEGRITY } from './integrity.ts';
+import { zookeeperMembersWith } from './members.ts';
 import type { Settings } from './parameters.ts';
+import { statusOf } from './status.ts';
 
 /**
  * Sets `$jars`. Debian puts ZooKeeper and all that it needs among other things; of the loggers there the first counts, and others are mute. Elsewhere all
@@ -26,6 +26,13 @@ const FIND_JARS = `case $PATH in
 *) jars="\${PATH%%:*}/../conf:\${PATH%%:*}/../lib/*" ;;
 esac`;
 
+/** Sets `$jars` for a selected version. An unpacked Debian package takes the libraries that it lacks from the machine. */
+const FIND_INSTALLED_JARS = `first=\${PATH%%:*}
+case $first in
+*/usr/share/zookeeper/bin) jars="/usr/share/java/slf4j-simple.jar:$first/../../java/*:/usr/share/java/*" ;;
+*) jars="$first/../conf:$first/../lib/*" ;;
+esac`;
+
 const LOG = {
   showDateTime: 'true',
   dateTimeFormat: 'yyyy-MM-dd HH:mm:ss.SSS',
@@ -34,6 +41,7 @@ const LOG = {
 
 export function zookeeperDeployment({ parameters, changesMembers }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
+  const own = Object.fromEntries(ownSettings(parameters));
   return {
     requires: [
       { binary: 'zkServer.sh', beside: ['zkCli.sh'], package: 'zookeeper' },
@@ -45,20 +53,21 @@ export function zookeeperDeployment({ parameters, changesMembers }: DeployOption
     startsWithin: 60 * SECOND,
     files: (node, nodes) => ({
       'zoo.cfg': changesMembers
-        ? changingConfiguration(node, nodes.map(memberLine))
-        : fixedConfiguration(node, nodes),
+        ? changingConfiguration(node, nodes.map(memberLine), own)
+        : fixedConfiguration(node, nodes, own),
     }),
-    processes: (node) => [
+    processes: (node, _, { upgradedTo = settings.version }) => [
       {
         name: 'zookeeper',
         command: [
           'sh',
           '-c',
-          `${FIND_JARS}\n${writeNumber(node)} && exec ${server(node, settings, changesMembers)}`,
+          `${upgradedTo ? FIND_INSTALLED_JARS : FIND_JARS}\n${writeNumber(node)} && exec ${server(node, settings, changesMembers)}`,
         ],
       },
     ],
-    members: zookeeperMembers,
+    members: zookeeperMembersWith(own),
+    integrity: INTEGRITY,
     ready: async (node) => (await modeOf(node)) !== null,
     leads: async (node) => (await modeOf(node)) === 'leader',
     wallClock: httpDate(({ address }) => `http://${address}:${ADMIN_PORT}/commands/ruok`),
@@ -79,8 +88,6 @@ function server(node: NodeSite, settings: Settings, changesMembers = false): str
 }
 
 /** The role of the server in its ensemble; null while it serves nobody. */
-async function modeOf({ address }: NodeSite): Promise<string | null> {
-  const socket = connect({ host: address, port: CLIENT_PORT });
-  socket.end('srvr');
-  return /^Mode: (\w+)/m.exec(await text(socket))?.[1] ?? null;
+async function modeOf(node: NodeSite): Promise<string | null> {
+  return /^Mode: (\w+)/m.exec(await statusOf(node))?.[1] ?? null;
 }

@@ -1,5 +1,5 @@
 import type { MemberChanges, MemberStep, NodeSite } from '../../../core/world/process-deployment.ts';
-import { changingConfiguration, dataOf, fileOf, memberLine } from './configuration.ts';
+import { changingConfiguration, dataOf, fileOf, memberLine, type OwnSettings } from './configuration.ts';
 import { ZooKeeperConnection, ZooKeeperError } from './connection.ts';
 
 /** Where ZooKeeper keeps who its members are, a line for each, and the version of that. */
@@ -9,7 +9,7 @@ const CONFIGURATION = '/zookeeper/config';
 const REFUSALS: readonly string[] = ['NewConfigNoQuorum', 'ReconfigInProgress'];
 
 /** Changes as with the `reconfig` of ZooKeeper's command line. */
-export const zookeeperMembers: MemberChanges = {
+export const zookeeperMembersWith = (own: OwnSettings): MemberChanges => ({
   leave: (node, step) =>
     changed(step, async (connection) => {
       const { members, version } = await configurationAt(connection);
@@ -20,11 +20,11 @@ export const zookeeperMembers: MemberChanges = {
     changed(step, async (connection) => {
       const { members, version } = await configurationAt(connection);
       const others = members.filter((line) => !isOf(node, line));
-      await beginAnew(node, changingConfiguration(node, [...others, memberLine(node)]), step);
+      await beginAnew(node, changingConfiguration(node, [...others, memberLine(node)], own), step);
       if (others.length === members.length)
         await connection.reconfigure({ joining: memberLine(node) }, version);
     }),
-};
+});
 
 function isOf({ number }: NodeSite, line: string): boolean {
   return line.startsWith(`server.${number}=`);

@@ -1,5 +1,6 @@
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+import { SERVER_PARAMETERS } from '../shared/parameters.ts';
 
 export const PARAMETERS = {
   sync: {
@@ -13,6 +14,7 @@ export const PARAMETERS = {
     about: 'whether a server syncs its log before it acknowledges a write',
   },
   lease: { type: 'duration', default: 3 * SECOND, about: 'for how long a lock is granted' },
+  ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
 export type Settings = ParameterValues<typeof PARAMETERS>;

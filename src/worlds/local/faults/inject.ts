@@ -1,9 +1,15 @@
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import { healBy } from '../../../core/faults/healing.ts';
 import type { LiePolicy } from '../../../core/faults/lie.ts';
-import { HONEST_PROGRAMS, notCarriedOut, refuseForeign } from '../../../core/faults/worlds.ts';
+import {
+  HONEST_PROGRAMS,
+  NO_MAINTENANCE,
+  notCarriedOut,
+  refuseForeign,
+} from '../../../core/faults/worlds.ts';
 import type { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import type { MemberOperator } from '../../../core/world/process-deployment.ts';
+import type { Maintainer } from '../../servers/maintainer.ts';
 import { changeMembers, type FaultyProcesses, performOnProcesses } from '../../servers/process-faults.ts';
 import type { NodeClock } from '../clock/clock.ts';
 import type { NodeDisk } from '../disk/disk.ts';
@@ -16,6 +22,8 @@ export interface FaultTarget {
   readonly diskFaults: DiskFaultLog;
   /** Absent if membership is fixed. */
   readonly operator?: MemberOperator | undefined;
+  /** Absent for the hosts of a function test. */
+  readonly maintainer?: Maintainer | undefined;
   clock(node: NodeId): NodeClock;
   disk(node: NodeId): NodeDisk;
   /** Absent if no node can lie. */
@@ -59,6 +67,11 @@ export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
     case 'members/leave':
     case 'members/join':
       return changeMembers(run.operator, fault);
+    case 'maintenance/run':
+    case 'maintenance/restart':
+    case 'maintenance/upgrade':
+      if (run.maintainer === undefined) throw new Error(NO_MAINTENANCE);
+      return run.maintainer.begin(fault);
     case 'disk/lose-unsynced': {
       // Processes that wait for the disk end only once its power is gone.
       const killed = run.cluster.kill(fault.node);

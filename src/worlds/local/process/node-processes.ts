@@ -45,25 +45,31 @@ export class NodeProcesses extends CommandProcesses {
 
 function commandsOn(options: NodeProcessesOptions): NodeCommands {
   const { site, group, findCommand } = options;
-  const environment = ([program]: Command, more: Readonly<Record<string, string>> = {}) => {
+  const environment = ([program]: Command, more: Readonly<Record<string, string>> = {}, version?: string) => {
     const { home } = site;
-    const { PATH } = findCommand(program!);
+    const { PATH } = findCommand(program!, version);
     return { PATH, LANG: 'C.UTF-8', HOME: home, TMPDIR: home, ...options.environment, ...more };
   };
   /** A command line that runs in the node's network as its user; each step becomes the next, so the pid is the server's. */
-  const inNode = ([program, ...args]: Command, user: string | undefined): Command => {
-    const command = [findCommand(program!).file ?? program!, ...args];
+  const inNode = ([program, ...args]: Command, user: string | undefined, version?: string): Command => {
+    const command = [findCommand(program!, version).file ?? program!, ...args];
     const enter = ['nsenter', `--net=/run/netns/${options.namespace}`, '--'];
     if (user === undefined || user === 'root') return [...enter, ...command];
     return [...enter, ...asUser(userOf(user), command)];
   };
   return {
-    start({ command, env, folder = site.home }, log) {
+    start({ command, env, folder = site.home, installedIn }, log) {
       // Output goes straight to the file: a controller that dies or stalls breaks no pipe of a server.
-      const logging = ['sh', '-c', 'exec "$@" >> "$0" 2>&1', log, ...inNode(command, options.user)];
+      const logging = [
+        'sh',
+        '-c',
+        'exec "$@" >> "$0" 2>&1',
+        log,
+        ...inNode(command, options.user, installedIn),
+      ];
       const [program, ...args] = group.joining(logging);
       return execa(program!, args, {
-        env: environment(command, env),
+        env: environment(command, env, installedIn),
         extendEnv: false,
         cwd: folder,
         stdio: 'ignore',

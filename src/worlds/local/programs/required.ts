@@ -37,7 +37,10 @@ export function programIn(installation: string | undefined, name: string): strin
 }
 
 /** The file of a program, null where it is not on this machine, and the PATH that it has when it runs. */
-export type FindCommand = (program: string) => { readonly file: string | null; readonly PATH: string };
+export type FindCommand = (
+  program: string,
+  upgradedTo?: string,
+) => { readonly file: string | null; readonly PATH: string };
 
 /**
  * Finds the commands of a system, and the PATH for them. A required program is the first on the user's PATH, and those
@@ -50,11 +53,19 @@ export function commandsWith(requires: readonly ServerBinary[] = []): FindComman
     return place === null ? [] : programsAt(place, required);
   });
   const known = new Map(files.map((file) => [basename(file), file]));
-  return (program) => {
+  return (program, upgradedTo) => {
+    if (upgradedTo !== undefined) return commandsWith(installedIn(upgradedTo, requires))(program);
     const file = known.get(program) ?? programIn(requires[0]?.installedIn, program);
     const own = file === null || isAbsolute(program) ? [] : [file];
     return { file, PATH: pathTo([...files, ...own], (one) => inFolders(basename(one), SYSTEM_FOLDERS)) };
   };
+}
+
+/** Copies of the requirements, taken from the installation in this directory; empty: from the machine's own. */
+export function installedIn(directory: string, requires: readonly ServerBinary[] = []): ServerBinary[] {
+  return requires.map(({ installedIn: _, ...required }) =>
+    directory === '' ? required : { ...required, installedIn: directory },
+  );
 }
 
 /** A required program, and those that must stand beside it. */

@@ -19,6 +19,10 @@ export interface NodeServers {
   start(processes: readonly ServerProcess[]): void;
   /** Runs a command to its end, beside the servers. */
   perform(command: readonly string[], options: CommandOptions, done: (ended: EndedCommand) => void): void;
+  /** Sends SIGTERM to the servers, whose exits are then not reported. Absent where there are no signals. */
+  terminate?(): void;
+  /** Whether a server that got SIGTERM still runs. */
+  readonly isStopping?: boolean;
   /** Ends all processes at once. False if the servers didn't run. */
   kill(): boolean;
   /** Output of a server since its last start. */

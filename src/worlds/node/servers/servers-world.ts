@@ -2,7 +2,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { Coverage } from '../../../core/coverage/coverage.ts';
 import { StartError, UnsupportedStartError } from '../../../core/errors/start-error.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
-import { CLIENTS, type NodeId } from '../../../core/faults/fault.ts';
+import { CLIENTS, isMaintenance, type MaintenanceFault, type NodeId } from '../../../core/faults/fault.ts';
 import { alsoBeside } from '../../../core/faults/other-links.ts';
 import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import type { Halt } from '../../../core/world/halt.ts';
@@ -13,7 +13,7 @@ import type { NodeSite, ProcessDeployment } from '../../../core/world/process-de
 import { lineFrom, PROGRAM_OUTPUT } from '../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Semantics } from '../../../core/world/semantics.ts';
-import type { World } from '../../../core/world/world.ts';
+import type { IntegrityResult, World } from '../../../core/world/world.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
 import { healAll } from '../../sim/faults/inject.ts';
@@ -125,9 +125,15 @@ class ServersRun {
     });
     return {
       ...world,
+      can: (fault) => fault.startsWith('maintenance/') || world.can(fault),
+      ...(options.deployment.integrity && {
+        checkIntegrity: () =>
+          control.ask((remote, done) => remote.checkIntegrity(done)) as Promise<IntegrityResult[]>,
+      }),
       primaries: () => this.leaders,
       inject: async (fault) => {
         trouble.inject(fault);
+        if (isMaintenance(fault)) return this.maintain(fault);
         if (fault.kind === 'members/leave' || fault.kind === 'members/join') {
           await world.inject(fault);
           return control.ask((remote, done) => remote.want(fault.node, fault.kind === 'members/join', done));
@@ -155,6 +161,14 @@ class ServersRun {
       },
       run: (body) => world.run(() => Promise.race([body(), control.failure])),
     };
+  }
+
+  private async maintain(fault: MaintenanceFault): Promise<unknown> {
+    const { sim, control } = this;
+    if (sim.isSpared) return 'left out';
+    const outcome = await control.ask((remote, done) => remote.maintain(JSON.stringify(fault), done));
+    sim.tracer?.injected(fault, outcome);
+    return outcome;
   }
 
   private hostsAtHalt(): HostsOfRun {
@@ -253,6 +267,8 @@ class ServersRun {
         machine(node).start(JSON.parse(processes));
       },
       kill: (node) => machine(node).kill(),
+      terminate: (node) => (machine(node).terminate ?? machine(node).kill).call(machine(node)),
+      isStopping: (node) => machine(node).isStopping ?? false,
       isAlive: (node) => machine(node).alive,
       isPaused: (node) => machine(node).paused,
       isGone: (node) => machine(node).gone,

@@ -29,6 +29,9 @@ export async function inject(run: ServersRun, fault: Fault): Promise<unknown> {
     case 'members/leave':
     case 'members/join':
       return changeMembers(run.operator, fault);
+    case 'maintenance/run':
+    case 'maintenance/restart':
+      return run.maintainer.begin(fault);
     case 'disk/lose-unsynced':
       throw new Error(POWERED);
     default:

@@ -5,7 +5,7 @@ import { faultCalled } from '../../../core/faults/kinds.ts';
 import { REPAIRS } from '../../../core/faults/repair.ts';
 import { rollsBack } from '../../../core/faults/sabotage/disk-sabotage.ts';
 import { LATE_LOSS } from '../../../core/faults/storage/disk-event.ts';
-import { notCarriedOut } from '../../../core/faults/worlds.ts';
+import { NO_MAINTENANCE, notCarriedOut } from '../../../core/faults/worlds.ts';
 import type { Machine } from '../machine.ts';
 import { resetConnections } from '../reset.ts';
 import type { Simulation } from '../simulation.ts';
@@ -37,6 +37,10 @@ function effectOf(sim: Simulation, fault: Fault): unknown {
     case 'members/leave':
     case 'members/join':
       return wantMember(sim, fault.node, fault.kind === 'members/join');
+    case 'maintenance/run':
+    case 'maintenance/restart':
+    case 'maintenance/upgrade':
+      throw new Error(NO_MAINTENANCE);
     default:
       return performOn(machineOf(sim, fault.node), sim, fault);
   }
@@ -44,7 +48,7 @@ function effectOf(sim: Simulation, fault: Fault): unknown {
 
 type MachineFault = Exclude<
   Extract<Fault, { readonly node: NodeId }>,
-  { readonly kind: `members/${string}` }
+  { readonly kind: `members/${string}` | `maintenance/${string}` }
 >;
 
 /** Every repair of machines, in the order in which healing makes them. */

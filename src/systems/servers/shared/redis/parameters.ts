@@ -1,4 +1,5 @@
 import type { Parameters, ParameterValues } from '../../../../core/world/parameters.ts';
+import { SERVER_PARAMETERS } from '../parameters.ts';
 
 /** Parameters that both ways to run Redis share. */
 export const PARAMETERS = {
@@ -8,6 +9,15 @@ export const PARAMETERS = {
     min: 0,
     about: 'replicas that must have a write before it counts (WAIT)',
   },
+  ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
 export type Settings = ParameterValues<typeof PARAMETERS>;
+
+/** Settings that make rewrites and full resynchronizations frequent, or select their other format. */
+export const TUNABLES = {
+  'auto-aof-rewrite-min-size': ['1kb', '16kb'],
+  'aof-use-rdb-preamble': ['no'],
+  'repl-backlog-size': ['16kb'],
+  'repl-diskless-sync': ['no', 'yes'],
+} as const;

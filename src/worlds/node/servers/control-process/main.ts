@@ -3,8 +3,11 @@ import { thrownBy } from '../../../../core/errors/thrown.ts';
 import { FIXED_MEMBERS } from '../../../../core/faults/worlds.ts';
 import type { NodeSite, ProcessDeployment } from '../../../../core/world/process-deployment.ts';
 import { CLIENT_ERROR } from '../../../../core/world/program-lines.ts';
+import { randomOf } from '../../../../core/world/random.ts';
 import type { Observation } from '../../../../core/world/world.ts';
 import { every } from '../../../servers/every.ts';
+import { checkIntegrity } from '../../../servers/integrity.ts';
+import { Maintainer } from '../../../servers/maintainer.ts';
 import { Operator } from '../../../servers/operator.ts';
 import { ServerCluster, type ServerNode } from '../../../servers/server-cluster.ts';
 import { Supervisor } from '../../../servers/supervisor.ts';
@@ -47,6 +50,8 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
   });
   const { members: changes } = deployment;
   const operator = changes && new Operator({ cluster, changes, report });
+  const random = randomOf(`${task.seed}/maintenance`);
+  const maintainer = new Maintainer({ cluster, deployment, report, random });
   const clients = new Clients(deployment, task);
   let endWatch = () => {};
   return {
@@ -63,6 +68,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
         // After the last fault nothing aims at leaders.
         endWatch();
         operator?.wantAll();
+        if (maintainer.isBusy) await maintainer.finish();
         for (const [node, why] of await cluster.recover())
           report({ f: 'process/not-ready', node: node === '' ? undefined : node, value: why });
       }),
@@ -76,9 +82,9 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
         return operator.want(node, isMember);
       }),
     hasLeft: (node, done) => answer(done, async () => cluster.departures.get(node) === 'left'),
-    killed(node) {
-      cluster.node(node).exit = null;
-    },
+    maintain: (fault, done) => answer(done, async () => maintainer.begin(JSON.parse(fault))),
+    checkIntegrity: (done) => answer(done, () => checkIntegrity(deployment.integrity ?? {}, cluster)),
+    killed: (node) => cluster.noteKill(node),
     exited(node, end) {
       const { process, code, error }: EndedServer = JSON.parse(end);
       const exit = unexpectedExit({ process, code, signal: null }, simulation.printed(node, process), task);

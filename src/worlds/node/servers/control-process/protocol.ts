@@ -47,6 +47,10 @@ export interface SimulationCalls {
   /** Starts processes, given as the JSON of a list of `ServerProcess`. */
   start(node: NodeId, processes: string): void;
   kill(node: NodeId): boolean;
+  /** Sends SIGTERM to the node's servers. */
+  terminate(node: NodeId): void;
+  /** Whether a server that got SIGTERM still runs. */
+  isStopping(node: NodeId): boolean;
   isAlive(node: NodeId): boolean;
   isPaused(node: NodeId): boolean;
   /** Crash-stop: nothing is started on it again. */
@@ -85,6 +89,10 @@ export interface ControlCalls {
   start(node: NodeId): void;
   /** Makes a node join or leave the cluster. Answers with the outcome for the history. */
   want(node: NodeId, isMember: boolean, done: Done): void;
+  /** Begins a `MaintenanceFault`, given as JSON. Answers with the outcome for the history. */
+  maintain(fault: string, done: Done): void;
+  /** Answers with a list of `IntegrityResult`. */
+  checkIntegrity(done: Done): void;
   /** Answers whether the node has left the cluster, so that it must not be started. */
   hasLeft(node: NodeId, done: Done): void;
   /** Keeps the supervisor from restarting the node's processes, which a fault has ended. */

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { ServerProcess } from '../../../../core/world/process-deployment.ts';
 import { lastLines } from '../../../servers/last-words.ts';
@@ -9,6 +10,9 @@ import {
 import type { EndedCommand, SimulationCalls } from './protocol.ts';
 
 const LAST_LINES = 5;
+
+/** Time between two checks of a server that shuts down, ms. */
+const POLL = 20;
 
 /** Processes of a simulated node, as the control process starts and ends them. */
 export class RemoteProcesses implements ServerProcesses {
@@ -36,9 +40,16 @@ export class RemoteProcesses implements ServerProcesses {
     return this.simulation.kill(this.node);
   }
 
-  /** Ends them at once, since `NodeServers` has no signals. */
+  /** Ends them at once; `shutDown` is graceful. */
   async stop(): Promise<void> {
     this.simulation.kill(this.node);
+  }
+
+  async shutDown(within: number): Promise<void> {
+    const { simulation, node } = this;
+    simulation.terminate(node);
+    for (let waited = 0; waited < within && simulation.isStopping(node); waited += POLL) await sleep(POLL);
+    if (simulation.isStopping(node)) simulation.kill(node);
   }
 
   async run(command: readonly string[], how: CommandOptions = {}): Promise<string> {

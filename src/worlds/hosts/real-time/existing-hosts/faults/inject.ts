@@ -74,6 +74,8 @@ export class FaultInjector {
         );
       case 'members/leave':
       case 'members/join':
+      case 'maintenance/run':
+      case 'maintenance/restart':
       case 'network/shape':
       case 'network/unshape':
       case 'clock/step':

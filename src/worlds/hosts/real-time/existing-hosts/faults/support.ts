@@ -1,5 +1,5 @@
 import type { FaultKind } from '../../../../../core/faults/fault.ts';
-import { isCarriedOut, POWERED } from '../../../../../core/faults/worlds.ts';
+import { isCarriedOut, NO_MAINTENANCE, POWERED } from '../../../../../core/faults/worlds.ts';
 import type {
   CommandName,
   RunningOptions,
@@ -62,6 +62,7 @@ export function hasCommand(fault: FaultKind, options: RunningOptions): boolean {
 function canInjectOn(remotes: RemoteHosts, fault: FaultKind): true | string {
   if (fault.startsWith('members/'))
     return 'Momus did not start these servers, so it does not know how they join';
+  if (fault.startsWith('maintenance/')) return NO_MAINTENANCE;
   if (fault === 'disk/lose-unsynced') return POWERED;
   for (const { id, remote } of remotes.all())
     if (fault.startsWith('disk/') && remote.isMachine === true && remote.data === undefined)

@@ -1,0 +1,276 @@
+import type { Version } from './versions.ts';
+
+/** A version of a server with its documented settings: all that differs between the campaigns of two rows. */
+export interface Subject {
+  readonly version: Version;
+  readonly parameters?: Readonly<Record<string, string>>;
+}
+
+/** Distinguishes a row's bug from the other bugs of the same version. It is applied to finished runs, and never guides the campaign. */
+export interface Signature {
+  /** Matches `kind: message` of an anomaly. */
+  readonly anomaly: RegExp;
+  readonly workload?: string;
+  readonly nodes?: number;
+  /** Each must match a fault of the run: its kind, or the name of a maintenance operation. */
+  readonly faults?: readonly RegExp[];
+  /** Matches none of the run's faults. */
+  readonly without?: RegExp;
+}
+
+/** A published bug. */
+export interface Row {
+  readonly number: number;
+  readonly bug: string;
+  readonly system: string;
+  readonly affected: Subject;
+  /** Null if no fixed version or safe setting is available. */
+  readonly control: Subject | null;
+  readonly signature: Signature;
+}
+
+const conda = (name: string, number: string, packages = [`${name}=${number}`]): Version => ({
+  name,
+  number,
+  packages,
+});
+const debian = (name: string, number: string, suite: string, packages: readonly string[]): Version => ({
+  name,
+  number,
+  suite,
+  packages,
+});
+const etcd = (number: string, suite: string): Subject => ({
+  version: debian('etcd', number, suite, ['etcd-server']),
+});
+const postgres = (number: string): Subject => ({ version: conda('postgresql', number) });
+const mongodb = (number: string): Subject => ({ version: conda('mongodb', number) });
+const sqlite = (number: string): Subject => ({
+  version: conda('sqlite', number, [`sqlite=${number}`, 'python']),
+});
+const zookeeper = (number: string, suite: string): Subject => ({
+  version: debian('zookeeper', number, suite, ['zookeeper', 'libzookeeper-java']),
+});
+const using = ({ version }: Subject, parameters: Readonly<Record<string, string>>): Subject => ({
+  version,
+  parameters,
+});
+
+const [ETCD_3_4, ETCD_3_5, ETCD_FIXED] = [
+  etcd('3.4.23', 'bookworm'),
+  etcd('3.5.16', 'trixie'),
+  etcd('3.5.30', 'sid'),
+];
+const NATS_2_9: Subject = { version: debian('nats', '2.9.10', 'bookworm', ['nats-server']) };
+const NATS_2_10: Subject = { version: debian('nats', '2.10.27', 'trixie', ['nats-server']) };
+const MYSQL: Subject = { version: conda('mysql', '8.0.33', ['mysql-server=8.0.33', 'mysql-client=8.0.33']) };
+const GALERA: Subject = {
+  version: debian('mariadb', '10.11', 'bookworm', ['mariadb-server', 'mariadb-server-core']),
+};
+const redis = (number: string): Subject => ({ version: conda('redis', number, [`redis-server=${number}`]) });
+
+const CRASH = /process\/kill|disk\/lose-unsynced/;
+const POWER_LOSS = /disk\/lose-unsynced/;
+const LOSS =
+  /^(lost|stale-read|nonlinearizable|incompatible-order|revision-|corrupt-state|G-single-item-|G0|unconverged|missing)/;
+const CYCLE =
+  /^(G[-012]|lost-update|incompatible-order|internal|fractured-read|duplicate-elements|wrong-total)/;
+
+type Data = readonly [
+  bug: string,
+  system: string,
+  affected: Subject,
+  control: Subject | null,
+  signature: Signature,
+];
+
+const DATA: readonly Data[] = [
+  [
+    'etcd#14370: a single node loses an acknowledged write',
+    'etcd',
+    { version: conda('etcd', '3.4.3') },
+    ETCD_3_4,
+    { anomaly: LOSS, nodes: 1, faults: [CRASH] },
+  ],
+  [
+    'etcd#20418: stale linearizable read',
+    'etcd',
+    ETCD_3_4,
+    ETCD_FIXED,
+    {
+      anomaly: /^(stale|G-single-item-realtime|revision-order: \S+ \S+ get)/,
+      faults: [/process\/pause/],
+      without: CRASH,
+    },
+  ],
+  [
+    'etcd#15271: a watch goes back in time',
+    'etcd',
+    ETCD_3_4,
+    ETCD_3_5,
+    { anomaly: /^watch-order: .* it had reached/, workload: 'watch' },
+  ],
+  [
+    'etcd#15220: a progress notification overtakes events',
+    'etcd',
+    ETCD_3_4,
+    ETCD_3_5,
+    { anomaly: /^early-progress/, workload: 'watch' },
+  ],
+  [
+    'etcd#17529: watch events are lost',
+    'etcd',
+    ETCD_3_4,
+    ETCD_3_5,
+    { anomaly: /^watch-gap: .* skipped the write/, workload: 'watch', faults: [/compact/] },
+  ],
+  [
+    'etcd#18089: a deletion is not reported',
+    'etcd',
+    ETCD_3_4,
+    ETCD_3_5,
+    { anomaly: /^watch-gap: .* skipped the deletion/, workload: 'watch', faults: [/compact/] },
+  ],
+  [
+    'etcd#17780: the revision decreases',
+    'etcd',
+    ETCD_3_4,
+    ETCD_3_5,
+    { anomaly: /^(revision-|corrupt-state)/, faults: [/compact/, CRASH] },
+  ],
+  [
+    'etcd#20271: defragmentation while a snapshot is applied',
+    'etcd',
+    ETCD_3_5,
+    ETCD_FIXED,
+    { anomaly: /^(crashed|corrupt-state)/, faults: [/defragment/], without: /disk\// },
+  ],
+  [
+    'etcd PR 20616: a revoked lease is renewed',
+    'etcd',
+    ETCD_3_5,
+    ETCD_FIXED,
+    { anomaly: /^lease-revived: .* later: \S+ \S+ renew/, workload: 'lease' },
+  ],
+  [
+    'Jepsen, etcd 3.4.3: a lock is granted after its lease ended',
+    'etcd',
+    ETCD_3_4,
+    ETCD_3_5,
+    { anomaly: /^lock-without-lease/, workload: 'lease' },
+  ],
+  [
+    'Jepsen, PostgreSQL 12.3: G2-item at serializable',
+    'postgres',
+    postgres('12.3'),
+    postgres('13.2'),
+    { anomaly: /^G2-item/ },
+  ],
+  [
+    'PostgreSQL #17485: a concurrent index build misses rows',
+    'postgres',
+    postgres('14.3'),
+    postgres('14.5'),
+    { anomaly: /^corrupt-state/, faults: [/index/] },
+  ],
+  [
+    'PostgreSQL: fsyncgate',
+    'postgres',
+    postgres('10.6'),
+    postgres('11.3'),
+    { anomaly: LOSS, faults: [/disk\/eio/] },
+  ],
+  [
+    'Jepsen 2025: long fork across PostgreSQL replicas',
+    'postgres',
+    using(postgres('14.5'), { 'standby-reads': 'true' }),
+    postgres('14.5'),
+    { anomaly: /^(G-nonadjacent|prefix-violation|long-fork)/ },
+  ],
+  [
+    "SQLite's WAL reset bug",
+    'sqlite',
+    sqlite('3.51.2'),
+    sqlite('3.53.4'),
+    { anomaly: new RegExp(`${LOSS.source}|${CYCLE.source}`) },
+  ],
+  [
+    'Jepsen, MongoDB 4.2.6: lost writes with w: 1',
+    'mongodb',
+    using(mongodb('4.2.6'), { 'write-concern': '1' }),
+    mongodb('4.2.6'),
+    { anomaly: LOSS },
+  ],
+  [
+    'Jepsen, MongoDB 4.2.6: retried transactions',
+    'mongodb',
+    mongodb('4.2.6'),
+    mongodb('4.2.8'),
+    { anomaly: CYCLE },
+  ],
+  [
+    'MongoDB 2024-04: sharded transactions miss writes',
+    'mongodb',
+    mongodb('6.0.12'),
+    mongodb('6.0.16'),
+    { anomaly: CYCLE, faults: [/chunk/] },
+  ],
+  [
+    'Jepsen, MySQL 8.0.34: repeatable read loses updates',
+    'mysql',
+    using(MYSQL, { isolation: 'repeatable-read' }),
+    MYSQL,
+    { anomaly: CYCLE },
+  ],
+  [
+    'Jepsen, MariaDB Galera: crashes lose commits',
+    'mariadb-galera',
+    using(GALERA, { 'judged-as': 'read-committed', settings: 'innodb_flush_log_at_trx_commit=0' }),
+    using(GALERA, { 'judged-as': 'read-committed', settings: 'innodb_flush_log_at_trx_commit=1' }),
+    { anomaly: LOSS, faults: [CRASH] },
+  ],
+  [
+    'NATS #4320: compare-and-set loses updates',
+    'nats',
+    NATS_2_9,
+    NATS_2_10,
+    { anomaly: /^(nonlinearizable|stale-read|cas-cycle)/, workload: 'register', without: /disk\// },
+  ],
+  [
+    'Jepsen, NATS 2.12.1: acknowledges before fsync',
+    'nats',
+    NATS_2_10,
+    using(NATS_2_10, { settings: 'jetstream.sync_interval=always' }),
+    { anomaly: LOSS, faults: [POWER_LOSS] },
+  ],
+  [
+    'Jepsen, NATS 2.12.1: a corrupt minority loses data',
+    'nats',
+    NATS_2_10,
+    null,
+    { anomaly: LOSS, faults: [/disk\/(bit-flip|corrupt)/] },
+  ],
+  [
+    'ZooKeeper: commits are lost when a follower syncs',
+    'zookeeper',
+    zookeeper('3.8.0', 'bookworm'),
+    zookeeper('3.9.6', 'sid'),
+    { anomaly: LOSS, faults: [CRASH] },
+  ],
+  [
+    'Redis: ACL SAVE is not synced',
+    'redis-sentinel',
+    redis('7.0.4'),
+    redis('7.2.0'),
+    { anomaly: /^(crashed|corrupt-state): .*ACL/, faults: [POWER_LOSS] },
+  ],
+];
+
+export const ROWS: readonly Row[] = DATA.map(([bug, system, affected, control, signature], i) => ({
+  number: i + 1,
+  bug,
+  system,
+  affected,
+  control,
+  signature,
+}));

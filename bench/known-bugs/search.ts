@@ -1,0 +1,124 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Verdict } from '../../checkers/checker.ts';
+import type { Op } from '../../histories/op.ts';
+import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
+import type { RunLine } from '../../src/run/campaign/chunk.ts';
+import { adoptOrphans, ofChildren, ROOT, statOf } from '../as-user.ts';
+import type { Failure, Find, Search } from './outcome.ts';
+
+const MOMUS = join(ROOT, 'bin/momus.mjs');
+
+/** Time between two looks at the campaign, ms. */
+const POLL = 500;
+
+export interface SearchOptions {
+  /** The arguments of `momus campaign`. */
+  readonly args: readonly string[];
+  readonly store: string;
+  /** CPU time, s. */
+  readonly budget: number;
+  /** Whether the campaign may end before its budget is spent. */
+  isEnough(search: Search): boolean;
+}
+
+/** Runs a general campaign on one thread until it has used its CPU time. Throws if the campaign ends by itself. */
+export async function search({ args, store, budget, isEnough }: SearchOptions): Promise<Search> {
+  rmSync(store, { recursive: true, force: true });
+  adoptOrphans();
+  const before = usedSeconds();
+  const flags = ['--store', store, '--threads', '1', '--budget', '1000h', '--no-report'];
+  const momus = spawn(process.execPath, [MOMUS, 'campaign', ...args, ...flags], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  const [errors, exited] = [text(momus.stderr), once(momus, 'exit')];
+  let found: Search = { store, seconds: 0, runs: 0, decided: 0, failures: [] };
+  try {
+    while (found.seconds < budget && !isEnough(found)) {
+      await sleep(POLL);
+      if (momus.exitCode !== null || momus.signalCode !== null)
+        throw new Error((await errors).trim() || 'the campaign ended early');
+      const seconds = usedSeconds() - before;
+      const lines = linesIn(store).slice(found.runs);
+      const mistake = lines.find((line) => line.mistake);
+      if (mistake !== undefined) throw new Error(mistake.kinds?.[0]);
+      found = {
+        store,
+        seconds,
+        runs: found.runs + lines.length,
+        decided: found.decided + lines.filter(({ valid }) => typeof valid === 'boolean').length,
+        failures: [
+          ...found.failures,
+          ...lines.flatMap(({ valid, run }) =>
+            valid === false && run ? [failureOf(store, run, seconds)] : [],
+          ),
+        ],
+      };
+    }
+  } finally {
+    momus.kill('SIGINT');
+    await exited;
+  }
+  return found;
+}
+
+/** Whether a find replays with its fingerprint. */
+export function replays({ store, run }: Find): boolean {
+  const { stdout } = spawnSync(process.execPath, [MOMUS, 'replay', run, '--store', store, '--json'], {
+    encoding: 'utf8',
+    maxBuffer: 2 ** 28,
+  });
+  const stored = JSON.parse(readFileSync(join(store, 'runs', run, 'run.json'), 'utf8')) as {
+    readonly fingerprint: string;
+  };
+  const replayed = JSON.parse(stdout || '{}') as { readonly fingerprint?: string; readonly valid?: unknown };
+  return replayed.fingerprint === stored.fingerprint && replayed.valid === false;
+}
+
+function linesIn(store: string): RunLine[] {
+  const campaigns = join(store, 'campaigns');
+  const [name] = existsSync(campaigns) ? readdirSync(campaigns) : [];
+  return name === undefined ? [] : jsonLines(join(campaigns, name, 'runs.jsonl'));
+}
+
+/** The complete lines of a file that may still be written. */
+function jsonLines<T>(file: string): T[] {
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+  return lines.map((line) => JSON.parse(line) as T);
+}
+
+function failureOf(store: string, run: string, seconds: number): Failure {
+  const folder = join(store, 'runs', run);
+  const { workload, nodes } = readSpecFile(join(folder, 'spec.yaml')).data;
+  const { verdicts } = JSON.parse(readFileSync(join(folder, 'verdict.json'), 'utf8')) as {
+    readonly verdicts: readonly Verdict[];
+  };
+  const faults = jsonLines<Op>(join(folder, 'history.jsonl'))
+    .filter(({ process, type }) => process === 'nemesis' && type === 'invoke')
+    .map(({ f, value }) => (value as { readonly operation?: string } | null)?.operation ?? f);
+  const anomalies = verdicts.flatMap((verdict) =>
+    verdict.anomalies.map(({ kind, message }) => `${kind}: ${message}`),
+  );
+  return { run, seconds, workload: workload!, nodes: nodes!, faults: [...new Set(faults)], anomalies };
+}
+
+/** CPU time of all descendants of this process, whether they have ended or not, s. */
+function usedSeconds(): number {
+  const TICKS = 100;
+  const stats = new Map<string, string[]>();
+  for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
+    try {
+      stats.set(pid, statOf(pid));
+    } catch {
+      // It has just ended.
+    }
+  }
+  const isBelow = (parent: string | undefined): boolean =>
+    parent !== undefined && (parent === String(process.pid) || isBelow(stats.get(parent)?.[1]));
+  const ticks = [...stats.values()].filter((stat) => isBelow(stat[1])).flatMap((stat) => stat.slice(11, 15));
+  return ofChildren() + ticks.reduce((sum, field) => sum + Number(field), 0) / TICKS;
+}

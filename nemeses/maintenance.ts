@@ -1,0 +1,88 @@
+import { UsageError } from '../src/core/errors/usage-error.ts';
+import type { FaultKind } from '../src/core/faults/fault.ts';
+import { didYouMean } from '../src/core/text/did-you-mean.ts';
+import { inQuotes } from '../src/core/text/in-quotes.ts';
+import { MILLISECOND } from '../src/core/world/nanos.ts';
+import type { Parameters } from '../src/core/world/parameters.ts';
+import { BENIGN } from '../src/core/world/system-model.ts';
+import { episodic } from './shared/episodes.ts';
+import { lasting, PACE } from './shared/pace.ts';
+import { trackProcesses } from './shared/processes.ts';
+import { drawTargets } from './shared/targets.ts';
+
+const FAULTS: Readonly<Record<string, FaultKind>> = {
+  operation: 'maintenance/run',
+  restart: 'maintenance/restart',
+  upgrade: 'maintenance/upgrade',
+};
+
+const parameters = {
+  kinds: {
+    type: 'choices',
+    of: Object.keys(FAULTS),
+    default: ['operation', 'restart'],
+    about: "the system's own operations, graceful restarts, a rolling upgrade",
+  },
+  operations: { type: 'text', default: '', about: 'the operations to run, joined by +; empty: all' },
+  version: {
+    type: 'text',
+    default: '',
+    about: "directory of the version to upgrade to; empty: the machine's own",
+  },
+  ...PACE,
+} as const satisfies Parameters;
+
+/**
+ * Does what operators do to a healthy cluster. The work goes on in the background, so it overlaps with the faults of other nemeses. An upgrade
+ * takes the nodes in order; once all have the new version, it only restarts them.
+ */
+export const maintenance = episodic({
+  name: 'maintenance',
+  about: 'runs maintenance operations of servers, restarts them gracefully, or upgrades them',
+  parameters,
+  permits: ({ kinds }) =>
+    kinds.every((kind) => kind === 'operation') ? BENIGN : { ...BENIGN, nodes: 'crash-recovery' },
+  uses: ({ kinds }) => kinds.map((kind) => FAULTS[kind]!),
+  episodes(options, { kinds, operations: named, version, interval, duration, spread }) {
+    const { mayFail: nodes, primaries, random } = options;
+    const operations = kinds.includes('operation') ? chosen(named, options.operations ?? []) : [];
+    // Each operation is as likely as a restart.
+    const choices = [
+      ...operations.map((operation) => ({ operation })),
+      ...kinds.filter((kind) => kind !== 'operation'),
+    ];
+    if (choices.length === 0)
+      throw new UsageError('nemesis maintenance: this system declares no maintenance operations');
+    const processes = trackProcesses();
+    let upgraded = 0;
+    return {
+      observe: processes.observe,
+      *episode() {
+        const choice = random.pick(choices);
+        const up = nodes.filter(processes.isUp);
+        const [node] = drawTargets(random.pick(['one', 'leader']), nodes.length, up, primaries(), random);
+        if (node === undefined) {
+          yield { wait: duration };
+          return;
+        }
+        if (typeof choice !== 'string') yield { kind: 'maintenance/run', node, ...choice };
+        else if (choice === 'restart') yield { kind: 'maintenance/restart', node };
+        else yield { kind: 'maintenance/upgrade', node: nodes[upgraded++ % nodes.length]!, version };
+        // Operations would follow each other without any time passing if the interval is nearly zero.
+        if (typeof choice === 'string' || interval < MILLISECOND)
+          yield { wait: lasting(random, { duration, spread }) };
+      },
+    };
+  },
+});
+
+function chosen(named: string, declared: readonly string[]): readonly string[] {
+  if (named === '') return declared;
+  const names = named.split('+');
+  const unknown = names.find((name) => !declared.includes(name));
+  if (unknown === undefined) return names;
+  const has = declared.length === 0 ? 'this system declares none' : `choose from ${declared.join(', ')}`;
+  throw new UsageError(
+    `nemesis maintenance: unknown operation ${inQuotes(unknown)}${didYouMean(unknown, declared)}; ${has}`,
+  );
+}

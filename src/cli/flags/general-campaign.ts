@@ -1,0 +1,40 @@
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Campaign } from '../../core/spec/campaign/campaign.ts';
+import { endless, seedRange } from '../../core/spec/campaign/seed-plan.ts';
+import { parametersIn } from '../../core/spec/settings/typed-text.ts';
+import { MINUTE, parseDuration } from '../../core/world/nanos.ts';
+import { generalCampaign } from '../../run/campaign/general/general-campaign.ts';
+import { registry } from '../../run/registry.ts';
+import { registryWith } from '../../run/user-files/registry-with.ts';
+import { isFile } from '../../store/plain-file.ts';
+import type { CampaignFlags } from './flags.ts';
+import { readCount } from './read-count.ts';
+
+const USUAL_BUDGET = 10 * MINUTE;
+const MAX_FIRST_SEED = 1e12;
+
+/** Whether the argument of `momus campaign` names a system, built in or in a module, and not a campaign file. */
+export function namesServer(argument: string): boolean {
+  return /\.[cm]?[jt]s$/.test(argument) || (Object.hasOwn(registry.systems, argument) && !isFile(argument));
+}
+
+/** The general campaign that the flags ask for. Rejects with a `UsageError`. */
+export async function readGeneralCampaign(system: string, flags: CampaignFlags): Promise<Campaign> {
+  const first = readCount(flags.seed ?? '1', '--seed', MAX_FIRST_SEED);
+  const count = flags.seeds === undefined ? undefined : readCount(flags.seeds, '--seeds');
+  const usual = count === undefined ? USUAL_BUDGET : undefined;
+  return generalCampaign(await registryWith({ system }), {
+    system,
+    parameters: parametersIn(flags.param ?? []),
+    workloads: flags.workload,
+    seeds: count === undefined ? endless(first) : seedRange(first, first + count - 1),
+    time: flags.budget === undefined ? usual : parseDuration(flags.budget, '--budget'),
+  });
+}
+
+/** Throws a `UsageError` for a flag that only the general campaign reads. */
+export function refuseServerFlags(flags: CampaignFlags): void {
+  const given = (['seed', 'budget', 'workload', 'param'] as const).find((name) => flags[name] !== undefined);
+  if (given !== undefined)
+    throw new UsageError(`--${given}: only the campaign of a server takes it, as in momus campaign etcd`);
+}

@@ -1,0 +1,34 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { IntegrityCheck, NodeSite } from '../../../core/world/process-deployment.ts';
+import { ask, base64, type RangeAnswer, type Status, unbase64 } from './api.ts';
+
+export const INTEGRITY: Readonly<Record<string, IntegrityCheck>> = {
+  'equal-replicas': {
+    about: 'all members have the same keys, values and revisions',
+    async check(nodes) {
+      const [first, ...others] = nodes as readonly [NodeSite, ...NodeSite[]];
+      // A linearizable read is served from the member's own store, once the member has caught up.
+      const read = (node: NodeSite, revision?: string) =>
+        ask<RangeAnswer & Pick<Status, 'header'>>(node, 'kv/range', {
+          key: base64('\0'),
+          range_end: base64('\0'),
+          revision,
+        });
+      const { header, kvs: expected = [] } = await read(first);
+      for (const node of others) {
+        const { revision } = (await read(node)).header;
+        if (Number(revision) < Number(header.revision))
+          return `${node.id} has caught up but is at revision ${revision}, and ${first.id} was at ${header.revision} before`;
+        const { kvs = [] } = await read(node, header.revision);
+        const differs = (_: unknown, i: number) => !isDeepStrictEqual(kvs[i], expected[i]);
+        const pair = expected.find(differs) ?? kvs.find(differs);
+        if (pair !== undefined)
+          return `${first.id} and ${node.id} differ at revision ${header.revision}, from key ${unbase64(pair.key)} on`;
+        const { revision: again } = (await read(first)).header;
+        if (Number(again) < Number(revision))
+          return `${first.id} has caught up but is at revision ${again}, and ${node.id} was at ${revision} before`;
+      }
+      return null;
+    },
+  },
+};

@@ -1,0 +1,65 @@
+import type {
+  IntegrityCheck,
+  MaintenanceOperation,
+  NodeSite,
+} from '../../../core/world/process-deployment.ts';
+import { ask, connect, JetStreamError } from './connection.ts';
+
+/** How long a server may take to respond, ms. */
+const PATIENCE = 2_000;
+
+const STREAM_NOT_FOUND = '10059';
+
+/** Operations of JetStream's administration API. */
+export function maintenanceOf(stream: string): Readonly<Record<string, MaintenanceOperation>> {
+  return {
+    'step-down': {
+      about: 'makes the leader of the stream step down',
+      async run(node) {
+        await request(node, `STREAM.LEADER.STEPDOWN.${stream}`);
+      },
+    },
+    'update-stream': {
+      about: 'changes the description of the stream',
+      async run(node, { random }) {
+        const { config } = await request<{ readonly config: object }>(node, `STREAM.INFO.${stream}`);
+        await request(node, `STREAM.UPDATE.${stream}`, {
+          ...config,
+          description: `update ${random.int(1e6)}`,
+        });
+      },
+    },
+  };
+}
+
+export function integrityOf(stream: string): Readonly<Record<string, IntegrityCheck>> {
+  return {
+    'stream-exists': {
+      about: 'the stream that was created at the start still exists',
+      async check(nodes) {
+        const errors: unknown[] = [];
+        for (const node of nodes) {
+          try {
+            await request(node, `STREAM.INFO.${stream}`);
+            return null;
+          } catch (error) {
+            errors.push(error);
+          }
+        }
+        const isMissing = (error: unknown) =>
+          error instanceof JetStreamError && error.code === STREAM_NOT_FOUND;
+        if (errors.every(isMissing)) return `every server reports that the stream ${stream} does not exist`;
+        throw errors.find((error) => !isMissing(error));
+      },
+    },
+  };
+}
+
+async function request<T>(node: NodeSite, subject: string, body: object = {}): Promise<T> {
+  const connection = await connect(node);
+  try {
+    return await ask<T>(connection, `$JS.API.${subject}`, body, { timeout: PATIENCE });
+  } finally {
+    await connection.close();
+  }
+}

@@ -1,0 +1,11 @@
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { CLIENT_PORT } from './connection.ts';
+
+/** The server's response to the command `srvr`. */
+export function statusOf({ address }: NodeSite): Promise<string> {
+  const socket = connect({ host: address, port: CLIENT_PORT });
+  socket.end('srvr');
+  return text(socket);
+}

@@ -1,0 +1,88 @@
+import { thrownBy } from '../../core/errors/thrown.ts';
+import type { MaintenanceFault, NodeId } from '../../core/faults/fault.ts';
+import { own } from '../../core/world/own.ts';
+import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
+import type { RandomStream } from '../../core/world/random.ts';
+import type { Observation } from '../../core/world/world.ts';
+import type { ServerCluster } from './server-cluster.ts';
+import { within } from './within.ts';
+
+/** How long an operation or a shutdown may take, ms. */
+const PATIENCE = 10_000;
+
+export interface MaintainerOptions {
+  readonly cluster: Pick<
+    ServerCluster,
+    'node' | 'members' | 'upgrades' | 'killsOf' | 'hasEnded' | 'start' | 'run'
+  >;
+  readonly deployment: Pick<ProcessDeployment, 'maintenance'>;
+  readonly random: RandomStream;
+  report(observation: Observation): void;
+}
+
+/**
+ * Performs maintenance operations, graceful restarts and upgrades in the background, so that other faults can strike meanwhile. Each
+ * ends with `maintenance/done` or `maintenance/failed` in the history.
+ */
+export class Maintainer {
+  private readonly options: MaintainerOptions;
+  /** The work under way, by node and name. */
+  private readonly tasks = new Map<string, Promise<void>>();
+  private begun = 0;
+
+  constructor(options: MaintainerOptions) {
+    this.options = options;
+  }
+
+  get isBusy(): boolean {
+    return this.tasks.size > 0;
+  }
+
+  /** Waits for the work under way. */
+  async finish(): Promise<void> {
+    await Promise.all(this.tasks.values());
+  }
+
+  /** Begins the work and returns at once, with the outcome for the history. */
+  begin(fault: MaintenanceFault): string {
+    const { cluster, deployment } = this.options;
+    const { node } = fault;
+    const { site, processes } = cluster.node(node);
+    // A node that is down gets the new version at its next start.
+    if (fault.kind === 'maintenance/upgrade') cluster.upgrades.set(node, fault.version);
+    if (!processes.alive) return 'was dead';
+    if (fault.kind !== 'maintenance/run') return this.track(node, 'restart', () => this.restart(node));
+    const operation = own(deployment.maintenance ?? {}, fault.operation);
+    if (operation === undefined) throw new Error(`unknown maintenance operation "${fault.operation}"`);
+    const random = this.options.random.fork(String(this.begun++));
+    return this.track(node, fault.operation, () =>
+      within(PATIENCE, (signal) => operation.run(site, { nodes: cluster.members, cluster, random, signal })),
+    );
+  }
+
+  private track(node: NodeId, operation: string, work: () => Promise<void>): string {
+    const { cluster, report } = this.options;
+    const name = `${node} ${operation}`;
+    if (this.tasks.has(name)) return 'was under way';
+    const end = (f: string, value: object): void => {
+      this.tasks.delete(name);
+      if (!cluster.hasEnded) report({ f, node, value });
+    };
+    const task = work().then(
+      () => end('maintenance/done', { operation }),
+      (error) => end('maintenance/failed', { operation, reason: thrownBy(error).error.split('\n')[0] }),
+    );
+    this.tasks.set(name, task);
+    return 'begun';
+  }
+
+  private async restart(node: NodeId): Promise<void> {
+    const { cluster } = this.options;
+    const server = cluster.node(node);
+    const kills = cluster.killsOf(node);
+    await (server.processes.shutDown?.(PATIENCE) ?? server.processes.stop());
+    // The nemesis that killed the node decides when it starts again.
+    if (cluster.killsOf(node) !== kills || server.gone) throw new Error('the node was killed meanwhile');
+    await cluster.start(node);
+  }
+}

@@ -1,0 +1,61 @@
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { controlOutcome, outcomeOf, type Search } from '../../bench/known-bugs/outcome.ts';
+import { ROWS } from '../../bench/known-bugs/rows.ts';
+import { ETCD, program, TRACING } from '../skips/requirements.ts';
+
+const SIGNATURE = { anomaly: /^lost/, faults: [/kill/] };
+
+function searchWith(seconds?: number, anomaly = 'lost: 7 is gone', faults = ['process/kill']): Search {
+  const failures =
+    seconds === undefined
+      ? []
+      : [{ run: 'r', seconds, workload: 'set', nodes: 3, faults, anomalies: [anomaly] }];
+  return { store: '', seconds: 60, runs: 5, decided: 5, failures };
+}
+
+test('a row is found if its median start finds the bug within the budget', () => {
+  const of = (...searches: Search[]) => outcomeOf(searches, SIGNATURE, 60);
+  expect(of(searchWith(30), searchWith(), searchWith(10))).toMatchObject({
+    result: 'found',
+    finds: 2,
+    find: { seconds: 30 },
+  });
+  expect(of(searchWith(30), searchWith(), searchWith(61))).toMatchObject({ result: 'missed', finds: 1 });
+  expect(of(searchWith(1, 'crashed: panic')).result).toBe('missed');
+  expect(of(searchWith(1, undefined, ['network/cut'])).result).toBe('missed');
+  expect(of({ ...searchWith(), decided: 0 }).result).toBe('inconclusive');
+});
+
+test('a control fails with the same bug in any start, and other anomalies are listed', () => {
+  const of = (...searches: Search[]) => controlOutcome(searches, SIGNATURE, 60);
+  expect(of(searchWith())).toBe('holds');
+  expect(of(searchWith(), searchWith(5))).toBe('fails');
+  expect(of(searchWith(5, 'crashed: panic'))).toBe('holds, but reports crashed');
+  expect(of({ ...searchWith(), decided: 0 })).toBe('inconclusive');
+});
+
+test('no control is the affected version with the same settings', () => {
+  expect(ROWS).toHaveLength(25);
+  for (const { affected, control } of ROWS) expect(control).not.toEqual(affected);
+});
+
+const canRun = [TRACING, ETCD, program('nats-server')].every((needed) => needed.isMet());
+
+test.runIf(canRun)(
+  'two quick rows are found and replay, and a second call resumes',
+  { timeout: 1_200_000 },
+  async () => {
+    const results = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
+    onTestFinished(() => rmSync(results, { recursive: true, force: true }));
+    const script = join(import.meta.dirname, '../../dist/bench/known-bugs/index.js');
+    const args = [script, '--rows', '4,21', '--starts', '1', '--focus', '--no-control', '--results', results];
+    const { stdout } = await promisify(execFile)(process.execPath, args);
+    expect(stdout).toContain('2 of 2 found and replayed');
+    expect((await promisify(execFile)(process.execPath, args)).stdout).toBe(stdout);
+  },
+);

@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
+import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
+import { ownSettings } from '../../../src/core/world/server-parameters.ts';
+import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
+import { registry } from '../../../src/run/registry.ts';
+import { linuxSystems } from '../../../src/systems/servers/registry.ts';
+
+function campaignOf(system: string, parameters: Readonly<Record<string, string>> = {}, workloads?: string[]) {
+  return generalCampaign(registry, { system, parameters, workloads, seeds: seedRange(1, 1) });
+}
+
+function drawn(system: string, parameters: Readonly<Record<string, string>>, seeds: number): SystemTest[] {
+  return campaignOf(system, parameters).cells.flatMap(({ draw }) =>
+    Array.from({ length: seeds }, (_, i) => draw!(i + 1) as SystemTest),
+  );
+}
+
+test.each(Object.keys(linuxSystems))(
+  '%s: every workload is drawn, within the model, as a spec that stands alone',
+  (name) => {
+    const tests = drawn(name, {}, 5);
+    expect(new Set(tests.map(({ spec }) => spec.workload))).toEqual(
+      new Set(Object.keys(linuxSystems[name]!.serves)),
+    );
+    for (const one of tests) {
+      expect(one.spec.world).toBe('virtual');
+      expect(beyondAssumptions(one)).toEqual([]);
+      expect(resolveSpec(one.spec, registry).spec).toEqual(one.spec);
+    }
+  },
+);
+
+test('seeds vary the nodes, the load, the tunables and the faults', () => {
+  const specs = drawn('etcd', {}, 15).map(({ spec }) => spec);
+  expect(new Set(specs.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 5]));
+  expect(new Set(specs.map(({ rate }) => rate)).size).toBeGreaterThan(10);
+  expect(new Set(specs.map(({ systemParameters }) => systemParameters.settings)).size).toBeGreaterThan(10);
+  expect(specs.flatMap(({ nemeses }) => nemeses.map(({ name }) => name))).toEqual(
+    expect.arrayContaining(['partition', 'kill', 'pause', 'disk', 'maintenance']),
+  );
+});
+
+test("the user's settings replace tunables, and another version meets the same tests", () => {
+  const own = drawn('etcd', { settings: 'snapshot-count=7', version: '/opt/etcd' }, 3);
+  const usual = drawn('etcd', {}, 3);
+  for (const [i, { spec, systemParameters }] of own.entries()) {
+    expect(ownSettings(systemParameters).filter(([name]) => name === 'snapshot-count')).toEqual([
+      ['snapshot-count', '7'],
+    ]);
+    expect({ ...spec, systemParameters: {} }).toEqual({ ...usual[i]!.spec, systemParameters: {} });
+  }
+});
+
+test('mistakes are rejected before any run', () => {
+  expect(() => campaignOf('raft')).toThrow('has no general campaign');
+  expect(() => campaignOf('etcd', { settings: 'oops' })).toThrow('settings: expected name=value');
+  expect(() => campaignOf('etcd', { version: 'etcd-3.5' })).toThrow('expected the absolute path');
+  expect(() => campaignOf('etcd', {}, ['watch', 'bank'])).toThrow('does not serve workload bank');
+});

@@ -1,0 +1,73 @@
+import { expect, test } from 'vitest';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import type { SpecInput } from '../../../src/core/spec/schema.ts';
+import { integrityVerdict } from '../../../src/run/perform/integrity.ts';
+import { runSpec } from '../../../src/run/perform/run-spec.ts';
+import { registry } from '../../../src/run/registry.ts';
+import { checkIntegrity } from '../../../src/worlds/servers/integrity.ts';
+import { ETCD, TRACING } from '../../skips/requirements.ts';
+
+const canRun = TRACING.isMet() && ETCD.isMet();
+
+function etcd(input: SpecInput) {
+  return resolveSpec(
+    { system: 'etcd', world: 'virtual', nodes: 1, seed: 1, rate: 15, settle: 0, ...input },
+    registry,
+  );
+}
+
+test.runIf(canRun)(
+  'etcd is compacted, restarted and upgraded, and then passes its integrity check',
+  { timeout: 300_000 },
+  async () => {
+    const faults = [
+      { at: 1e9, kind: 'maintenance/run', node: 'n1', operation: 'compact' },
+      { at: 1.5e9, kind: 'maintenance/restart', node: 'n1' },
+      { at: 4e9, kind: 'maintenance/upgrade', node: 'n1', version: '/usr' },
+    ] as const;
+    const { history, outcome } = await runSpec(
+      etcd({ workload: 'lease', timeLimit: 5e9, script: { faults } }),
+    );
+    const events = Array.from({ length: history.length }, (_, i) => history.op(i));
+    expect(events.filter(({ f }) => f === 'maintenance/done').map(({ value }) => value)).toEqual(
+      ['compact', 'restart', 'restart'].map((operation) => ({ operation })),
+    );
+    expect(events.map(({ f }) => f)).not.toContain('process/exit');
+    expect(outcome.verdicts.find(({ checker }) => checker === 'integrity')).toMatchObject({
+      valid: true,
+      counts: { passed: 1 },
+    });
+    expect(outcome.valid).toBe(true);
+  },
+);
+
+test.runIf(canRun)('a directory without the server is rejected, as a version and as an upgrade', async () => {
+  const version = import.meta.dirname;
+  await expect(runSpec(etcd({ systemParameters: { version } }))).rejects.toThrow('has no etcd');
+  const nemeses = [{ name: 'maintenance', parameters: { kinds: 'upgrade', version } }];
+  await expect(runSpec(etcd({ nemeses }))).rejects.toThrow('has no etcd');
+});
+
+test('an unknown operation, or a system without servers, is rejected', async () => {
+  const nemeses = [{ name: 'maintenance', parameters: { operations: 'compakt' } }];
+  expect(() => etcd({ nemeses })).toThrow('unknown operation "compakt"');
+  const raft = resolveSpec(
+    { system: 'raft', seed: 1, nemeses: [{ name: 'maintenance', parameters: {} }] },
+    registry,
+  );
+  await expect(runSpec(raft)).rejects.toThrow('maintenance needs a system of real servers');
+});
+
+test('a finding of an integrity check is a violation, and a rejection is a blind spot', async () => {
+  const checks = {
+    good: { about: '', check: async () => null },
+    bad: { about: '', check: async () => 'two replicas differ' },
+    broken: { about: '', check: () => Promise.reject(new Error('no response')) },
+  };
+  expect(integrityVerdict(await checkIntegrity(checks, { nodes: [], run: async () => '' }))).toMatchObject({
+    valid: false,
+    anomalies: [{ kind: 'corrupt-state', message: 'The integrity check "bad" failed: two replicas differ' }],
+    vacuous: ['the integrity check "broken" could not be completed: Error: no response'],
+    counts: { passed: 1 },
+  });
+});

@@ -1,0 +1,145 @@
+import { stats } from '../checkers/any-run/stats.ts';
+import { revisions } from '../checkers/watches/revisions.ts';
+import { watch as watchChecker } from '../checkers/watches/watch.ts';
+import type { Op } from '../histories/op.ts';
+import type { PollRequest, PollResult, WatchRequest } from '../histories/watch-operations.ts';
+import type { Generator, GeneratorContext } from '../src/core/generator/generator.ts';
+import { type Draft, once, operations } from '../src/core/generator/operations.ts';
+import { phases, sequence } from '../src/core/generator/sequence.ts';
+import { eachThread } from '../src/core/generator/threads.ts';
+import { MILLISECOND } from '../src/core/world/nanos.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+import { readEverywhere } from './shared/final-reads.ts';
+import { drawSkewed, SKEW } from './shared/skew.ts';
+import type { Workload } from './shared/workload.ts';
+
+const PARAMETERS = {
+  keys: { type: 'integer', default: 4, min: 1, max: 1_000, about: 'keys that are changed and watched' },
+  skew: SKEW,
+  deletes: { type: 'probability', default: 0.3, about: 'share of deletions among the changes' },
+  reads: { type: 'probability', default: 0.2, about: 'share of reads among the operations of writers' },
+  watches: { type: 'integer', default: 4, min: 1, max: 200, about: 'maximum watches on one stream' },
+  progress: {
+    type: 'probability',
+    default: 0.2,
+    about: 'share of polls that request a progress notification',
+  },
+  slow: { type: 'probability', default: 0.2, about: 'share of streams whose client reads slowly' },
+  padding: { type: 'integer', default: 0, min: 0, max: 100_000, about: 'bytes that are added to each value' },
+} as const satisfies Parameters;
+
+type Values = ParameterValues<typeof PARAMETERS>;
+
+/**
+ * A key-value store with revisions, and its change feed. A third of the threads watch, and the others write and read. The values of
+ * `put`, `delete`, `get`, `watch` and `poll` are described in `watch-operations.ts`.
+ */
+export const watch: Workload = {
+  name: 'watch',
+  about: 'changes keys while watchers follow, resume and replay the change feed, some of them slowly',
+  parameters: PARAMETERS,
+  shapes: {
+    keys: [1, 3, 8],
+    skew: [0, 1],
+    deletes: [0.1, 0.4],
+    reads: [0.05, 0.2, 0.6],
+    watches: [2, 6, 16],
+    progress: [0.05, 0.3],
+    slow: [0, 0.5],
+    padding: [0, 0, 4_000],
+  },
+  generator: ({ parameters }) => watchOperations(parameters as Values),
+  finale(options) {
+    const keys = Array.from({ length: (options.parameters as Values).keys }, (_, i) => keyOf(i));
+    const reads = keys.map((key) => ({ f: 'get', key, value: null }));
+    // One client also replays whatever history is left.
+    const replay = sequence(
+      once({ f: 'watch', value: { stream: 0, watches: [{ from: 1, key: null }] } }),
+      once({ f: 'poll', value: { stream: 0, wait: 300 * MILLISECOND, progress: false } }),
+    );
+    return phases(
+      readEverywhere(options, reads),
+      eachThread((thread) => (thread === 0 ? replay : sequence())),
+    );
+  },
+  checkers: () => [watchChecker(), revisions(), stats()],
+};
+
+/** The state of one watching thread. */
+interface Watcher {
+  /** Whether it reconnects all the time, or keeps its streams through faults. */
+  readonly isBrief: boolean;
+  /** Its open stream, with the number of polls before it opens another. */
+  stream?: { readonly id: number; readonly node: string | undefined; pollsLeft: number } | undefined;
+  /** The revision from which it would resume. */
+  resume?: number;
+}
+
+function watchOperations(values: Values): Generator {
+  const watchers = new Map<number, Watcher>();
+  let [written, streams, newest] = [0, 0, 1];
+  /** The oldest revision that is not known to be compacted. */
+  let oldest = 1;
+  const drawKey = (random: RandomStream): string => keyOf(drawSkewed(random, values.keys, values.skew));
+  /** A revision shortly or long before the newest. */
+  const past = (random: RandomStream): number => Math.max(1, newest - random.int(2 ** random.int(8)));
+
+  function write(random: RandomStream): Draft {
+    const key = drawKey(random);
+    if (random.chance(values.reads))
+      return { f: 'get', key, value: random.chance(0.25) ? past(random) : null };
+    if (random.chance(values.deletes)) return { f: 'delete', key, value: null };
+    const { padding } = values;
+    return { f: 'put', key, value: { value: ++written, ...(padding > 0 && { padding }) } };
+  }
+
+  function follow(watcher: Watcher, { random, nodes, concurrency }: GeneratorContext): Draft {
+    const { stream, resume = null } = watcher;
+    if (stream !== undefined && stream.pollsLeft-- > 0) {
+      const wait = random.between(10, 200) * MILLISECOND;
+      const value: PollRequest = { stream: stream.id, wait, progress: random.chance(values.progress) };
+      return { f: 'poll', node: stream.node, value };
+    }
+    const watches = Array.from({ length: random.between(1, values.watches) }, () => ({
+      from: random.pick([null, resume, oldest, past(random), newest + random.between(1, 20)]),
+      key: random.chance(0.25) ? drawKey(random) : null,
+    }));
+    const node = concurrency === 1 ? undefined : random.pick(nodes);
+    watcher.stream = { id: ++streams, node, pollsLeft: 2 ** random.between(1, watcher.isBrief ? 2 : 7) };
+    const value: WatchRequest = { stream: streams, watches, slow: random.chance(values.slow) };
+    return { f: 'watch', node, value };
+  }
+
+  function observe({ process, type, f, value }: Op, { concurrency }: GeneratorContext): void {
+    if (process === 'nemesis' || type === 'invoke') return;
+    if (f !== 'watch' && f !== 'poll') {
+      if (type === 'ok') newest = Math.max(newest, (value as { readonly revision: number }).revision);
+      return;
+    }
+    const watcher = watchers.get(process % concurrency);
+    if (watcher === undefined) return;
+    if (type !== 'ok') watcher.stream = undefined;
+    if (type !== 'ok' || f !== 'poll') return;
+    const { messages, closed } = value as PollResult;
+    for (const message of messages) {
+      if ('events' in message) watcher.resume = (message.events.at(-1)?.[0] ?? 0) + 1;
+      else if ('compacted' in message) oldest = Math.max(oldest, message.compacted);
+    }
+    if (closed) watcher.stream = undefined;
+  }
+
+  const { next } = operations((context, thread) => {
+    const { concurrency, random } = context;
+    const writers = Math.max(1, Math.floor((2 * concurrency) / 3));
+    const isWatcher = concurrency === 1 ? random.chance(1 / 3) : (thread as number) >= writers;
+    if (!isWatcher) return write(random);
+    if (!watchers.has(thread as number)) watchers.set(thread as number, { isBrief: watchers.size % 2 === 0 });
+    return follow(watchers.get(thread as number)!, context);
+  });
+  return { next, observe };
+}
+
+function keyOf(i: number): string {
+  return `k${i}`;
+}
