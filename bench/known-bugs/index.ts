@@ -1,5 +1,6 @@
 // Runs the general campaign on the versions of servers that have published bugs, and on their controls.
-//   npm run bench -- known-bugs [--rows 1,4] [--budget 5m] [--starts 3] [--no-control] [--focus] [--fresh] [--results DIR] [--versions DIR]
+//   npm run bench -- known-bugs [--rows 1,4] [--budget 5m] [--starts 3] [--seed 1] [--no-control] [--focus] [--fresh]
+//                               [--results DIR] [--versions DIR]
 // --budget is the CPU time of each campaign. --focus runs only the workload in which a row's bug shows: a smoke test, not a measurement.
 // Finished campaigns are kept in --results, so an interrupted benchmark resumes with the campaign that it was running.
 import { createHash } from 'node:crypto';
@@ -23,6 +24,7 @@ const { values: flags } = parseArgs({
     rows: { type: 'string' },
     budget: { type: 'string', default: '5m' },
     starts: { type: 'string', default: '3' },
+    seed: { type: 'string', default: '1' },
     'no-control': { type: 'boolean', default: false },
     focus: { type: 'boolean', default: false },
     fresh: { type: 'boolean', default: false },
@@ -89,8 +91,8 @@ async function searchesOf(row: Row, subject: Subject): Promise<Search[]> {
     !isControl && sought.every(({ signature }) => findIn(one, signature, budget));
   const searches: Search[] = [];
   for (let start = 0; start < starts; start++) {
-    const store = join(results, `${key}-${start + 1}`);
-    const seed = String(1 + start * SEEDS_PER_START);
+    const seed = String(Number(flags.seed) + start * SEEDS_PER_START);
+    const store = join(results, `${key}-${seed}`);
     const args = [
       row.system,
       '--seed',

@@ -234,7 +234,7 @@ const DATA: readonly Data[] = [
     'nats',
     NATS_2_9,
     NATS_2_10,
-    { anomaly: /^(nonlinearizable|stale-read|cas-cycle)/, workload: 'register', without: /disk\// },
+    { anomaly: /^lost-update: .* both found/, workload: 'register', without: /disk\// },
   ],
   [
     'Jepsen, NATS 2.12.1: acknowledges before fsync',
