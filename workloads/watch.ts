@@ -39,6 +39,8 @@ export const watch: Workload = {
   name: 'watch',
   about: 'changes keys while watchers follow, resume and replay the change feed, some of them slowly',
   parameters: PARAMETERS,
+  // It checks reads, writes and revisions as well as the feed.
+  weight: 3,
   shapes: {
     keys: [1, 3, 8],
     skew: [0, 1],

@@ -24,6 +24,8 @@ export interface Workload {
   readonly parameters: Parameters;
   /** Values of its parameters from which the general campaign draws. */
   readonly shapes?: Readonly<Record<string, readonly (string | number)[]>>;
+  /** Its number of runs in the general campaign, relative to other workloads. Default: 1. */
+  readonly weight?: number;
   /** An endless, unpaced generator of operations. The caller sets the rate and the time limit. */
   generator(options: WorkloadOptions): Generator;
   /** Transforms operations invoked after healing, if they could otherwise hide damage from the faults. */

@@ -86,7 +86,7 @@ export class Planner {
     let state: CellState | undefined;
     let least = Number.POSITIVE_INFINITY;
     for (const other of this.cells) {
-      const begun = other.runs + other.underWay.size;
+      const begun = (other.runs + other.underWay.size) / (other.cell.weight ?? 1);
       if (begun < least && mayBegin(other)) {
         state = other;
         least = begun;

@@ -19,6 +19,8 @@ export interface Cell {
   readonly seeds: SeedPlan;
   /** Draws the test for one seed, in a general campaign; `resolved` then only names the cell. */
   readonly draw?: ((seed: Seed) => ResolvedSpec) | undefined;
+  /** Its share of the runs while the cells advance together. Default: 1. */
+  readonly weight?: number | undefined;
   /** Whether runs that showed something new are repeated with changed faults; there are as many runs as seeds, some of which come again. */
   readonly explored?: boolean | undefined;
   /** Ends after so many violations; absent: only with its seeds. */

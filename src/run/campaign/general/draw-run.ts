@@ -68,7 +68,7 @@ function drawInput(cell: SystemTest, random: RandomStream) {
 /** Small clusters cost least, and have the fewest copies to hide a loss. */
 function drawNodes({ nodes: { min, max, default: usual } }: ProcessDeployment, random: RandomStream): number {
   const three = Math.min(max, Math.max(min, 3));
-  return random.chance(1 / 16) ? usual : random.pick([min, three, three]);
+  return random.chance(1 / 16) ? usual : random.pick([min, three]);
 }
 
 /** The parameter `settings`, with about half of the tunables that it does not set yet. */

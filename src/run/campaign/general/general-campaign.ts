@@ -55,6 +55,7 @@ export function generalCampaign(registry: Registry, options: GeneralOptions): Ca
         cells.set(cellId({ resolved }), {
           resolved,
           seeds,
+          weight: resolved.workload.weight,
           draw: (seed) => drawRun(resolved, seed, registry),
         });
       } catch (error) {
