@@ -253,4 +253,6 @@ export interface ServerClientContext {
   readonly random: RandomStream;
   /** The controller's operation timeout, in ns. The client needs no timeout of its own. */
   readonly timeout: Nanos;
+  /** As in `DeployOptions`. */
+  readonly legacyClients?: boolean | undefined;
 }

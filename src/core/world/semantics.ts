@@ -34,12 +34,18 @@ export interface Semantics {
   readonly timedFaults: boolean;
   /** A test may resume in the middle of a kill or a power loss, and its functions on the killed host can still use files. */
   readonly partialKills: boolean;
-  /** Go servers in spec tests run one goroutine at a time, since they see one core. */
+  /** Go programs always run one goroutine at a time, and no other goroutine runs during a short fsync. */
   readonly serialGo: boolean;
   /** Every seed starts its traced servers with randomness of its own, so that no two seeds can share a snapshot (`bootSeedOf`). */
   readonly separateBoots: boolean;
   /** A run ends with its final reads, without the server's integrity checks. */
   readonly skipsIntegrity: boolean;
+  /** Built-in clients use `node:http`, and connect to PostgreSQL again after each conflict, for each poll for the leader, and without a pause. */
+  readonly legacyClients: boolean;
+  /** A server that keeps crashing is restarted every second until the time limit, and traced programs have no budget of system calls. */
+  readonly unlimitedWork: boolean;
+  /** The traced servers of a spec test stop at each read, dup and close of a real file. */
+  readonly stopsForFiles: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -68,6 +74,9 @@ export const NEWEST: Semantics = {
   serialGo: false,
   separateBoots: false,
   skipsIntegrity: false,
+  legacyClients: false,
+  unlimitedWork: false,
+  stopsForFiles: false,
   wording: [],
 };
 
@@ -110,6 +119,9 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     serialGo: true,
     separateBoots: true,
     skipsIntegrity: true,
+    legacyClients: true,
+    unlimitedWork: true,
+    stopsForFiles: true,
     ignoresStackTraces: true,
     legacyCompose: true,
   }),

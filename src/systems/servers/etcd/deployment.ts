@@ -2,6 +2,7 @@ import { SECOND } from '../../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import type { DeployOptions } from '../../../core/world/system.ts';
 import { ask as askHttp, httpDate } from '../shared/http.ts';
+import { HttpPool } from '../shared/http-pool.ts';
 import { ownSettings } from '../shared/parameters.ts';
 import { ask, type Status, urlOf } from './api.ts';
 import { EtcdClient } from './client.ts';
@@ -13,7 +14,8 @@ import type { Settings } from './parameters.ts';
 import { ETCD, etcdProcess } from './process.ts';
 import { WatchClient } from './watch-client.ts';
 
-export function etcdDeployment({ parameters, workload }: DeployOptions): ProcessDeployment {
+export function etcdDeployment({ parameters, workload, legacyClients }: DeployOptions): ProcessDeployment {
+  const polling = legacyClients ? {} : { agent: new HttpPool() };
   const settings = parameters as Settings;
   const own = ownSettings(parameters);
   return {
@@ -31,11 +33,11 @@ export function etcdDeployment({ parameters, workload }: DeployOptions): Process
       },
     ],
     async ready(node) {
-      const { text } = await askHttp(`${urlOf(node)}/health`);
+      const { text } = await askHttp(`${urlOf(node)}/health`, polling);
       return (JSON.parse(text) as { health?: string }).health === 'true';
     },
     async leads(node) {
-      const { header, leader } = await ask<Status>(node, 'maintenance/status', {});
+      const { header, leader } = await ask<Status>(node, 'maintenance/status', {}, polling);
       return header.member_id === leader;
     },
     wallClock: httpDate((node) => `${urlOf(node)}/version`),

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client as Connection } from 'pg';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 import type { NodeSite, ServerClientContext } from '../../../core/world/process-deployment.ts';
@@ -8,6 +9,9 @@ import { ERRORS } from './errors.ts';
 import { perform } from './operations.ts';
 import type { Settings } from './parameters.ts';
 
+/** The pause after a failed connection (ms). A server that is starting up forks a process for each attempt. */
+const RECONNECT_DELAY = 250;
+
 /** Where a client that came to this node finds the server that takes writes. */
 export type FindPrimary = (node: NodeSite) => Promise<string>;
 
@@ -17,7 +21,7 @@ export interface ClientOptions {
   readonly workload: string;
 }
 
-/** One transaction for each operation, on one connection, which an error ends. */
+/** One transaction for each operation, on one connection. */
 export class PostgresClient extends ConnectedClient<Connection> {
   private readonly workload: string;
   private readonly begin: string;
@@ -32,11 +36,22 @@ export class PostgresClient extends ConnectedClient<Connection> {
   }
 
   protected async connect(): Promise<Connection> {
-    return connect(await this.primary(this.node));
+    try {
+      return await connect(await this.primary(this.node));
+    } catch (error) {
+      if (!this.context.legacyClients) await sleep(RECONNECT_DELAY);
+      throw error;
+    }
   }
 
   protected disconnect(connection: Connection): void {
     connection.end().catch(() => {});
+  }
+
+  /** A conflict ends only the transaction. Each new connection makes the server start a process. */
+  protected override survives(error: unknown): boolean {
+    const { code } = error as { code?: string };
+    return !this.context.legacyClients && (code === '40001' || code === '40P01');
   }
 
   protected async performOn(
@@ -45,7 +60,10 @@ export class PostgresClient extends ConnectedClient<Connection> {
     attempt: Attempt,
   ): Promise<Completion> {
     await connection.query(this.begin);
-    const done = await perform(connection, this.workload, operation);
+    const done = await perform(connection, this.workload, operation).catch(async (error) => {
+      if (this.survives(error)) await connection.query('ROLLBACK');
+      throw error;
+    });
     if (done.type === 'fail') {
       await connection.query('ROLLBACK');
       return done;

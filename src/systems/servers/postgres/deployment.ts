@@ -4,10 +4,14 @@ import type { Settings } from './parameters.ts';
 import { patroniDeployment } from './patroni.ts';
 import { singleDeployment } from './single.ts';
 
-export function postgresDeployment({ workload, parameters }: DeployOptions): ProcessDeployment {
+export function postgresDeployment({
+  workload,
+  parameters,
+  legacyClients,
+}: DeployOptions): ProcessDeployment {
   const { isolation, replication } = parameters as Settings;
   const options = { isolation, workload };
   return replication === 'none'
-    ? singleDeployment(options)
+    ? singleDeployment(options, legacyClients)
     : patroniDeployment(options, replication === 'sync');
 }

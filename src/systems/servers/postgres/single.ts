@@ -7,7 +7,7 @@ import { PG } from './connection.ts';
 import { answers, serverTime, TABLES } from './server.ts';
 
 /** One PostgreSQL server. */
-export function singleDeployment(options: ClientOptions): ProcessDeployment {
+export function singleDeployment(options: ClientOptions, legacyClients = false): ProcessDeployment {
   return {
     requires: [POSTGRES],
     npm: [PG],
@@ -18,7 +18,7 @@ export function singleDeployment(options: ClientOptions): ProcessDeployment {
     processes: (node) => [{ name: 'postgres', command: ['postgres', ...flags(node)] }],
     bootstrap,
     ready: answers,
-    leads: answers,
+    leads: legacyClients ? answers : async () => true,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     newClient: (context) => new PostgresClient(context, options, async ({ address }) => address),
   };

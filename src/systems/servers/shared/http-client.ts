@@ -1,13 +1,13 @@
 import { Agent } from 'node:http';
+import { HttpPool, MAX_IDLE } from './http-pool.ts';
 import { ServerClient } from './server-client.ts';
-
-/** Servers close connections that nobody has used for five seconds or more; a request must not meet that, ms. */
-const IDLE = 4_000;
 
 /** A client over HTTP, where each request stands for itself. */
 export abstract class HttpClient extends ServerClient {
   /** Its connections. */
-  protected readonly agent = new Agent({ keepAlive: true, timeout: IDLE });
+  protected readonly agent = this.context.legacyClients
+    ? new Agent({ keepAlive: true, timeout: MAX_IDLE })
+    : new HttpPool();
 
   /** Ends every request that is under way. */
   async close(): Promise<void> {

@@ -1,9 +1,13 @@
-import { type IncomingHttpHeaders, type RequestOptions, request } from 'node:http';
+import { type Agent, type IncomingHttpHeaders, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
+import { HttpPool } from './http-pool.ts';
 
-export interface Question extends Pick<RequestOptions, 'agent' | 'signal'> {
+export interface Question {
+  /** Its connections. A pool ignores `signal`: destroy it instead. */
+  readonly agent?: Agent | HttpPool | undefined;
+  readonly signal?: AbortSignal | undefined;
   /** Sent by POST, as JSON. Absent: it is a GET. */
   readonly body?: object;
 }
@@ -17,10 +21,12 @@ export interface Answer {
 }
 
 /** Asks a server. `fetch` would cost Node several times the work, which in virtual time is most of what a client does. */
-export function ask(url: string, { body, ...how }: Question = {}): Promise<Answer> {
+export function ask(url: string, { body, agent, signal }: Question = {}): Promise<Answer> {
+  if (agent instanceof HttpPool)
+    return agent.request(url, body).then((response) => ({ ...response, ok: response.status < 300 }));
   const posted = { method: 'POST', headers: { 'content-type': 'application/json' } };
   return new Promise((resolve, reject) => {
-    const asked = request(url, { ...how, ...(body !== undefined && posted) }, (response) => {
+    const asked = request(url, { agent, signal, ...(body !== undefined && posted) }, (response) => {
       const { statusCode: status = 0, headers } = response;
       const ok = status >= 200 && status < 300;
       text(response).then((text) => resolve({ ok, status, headers, text }), reject);

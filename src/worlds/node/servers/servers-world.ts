@@ -220,6 +220,8 @@ class ServersRun {
       seed,
       nodes: this.sites,
       ignoresStackTraces: this.sim.semantics.ignoresStackTraces,
+      legacyClients: this.sim.semantics.legacyClients,
+      unlimitedWork: this.sim.semantics.unlimitedWork,
     };
   }
 

@@ -17,9 +17,9 @@ export class Clients {
   }
 
   async open(number: number, process: number, node: NodeId): Promise<void> {
-    const { nodes, timeout, seed } = this.task;
+    const { nodes, timeout, seed, legacyClients } = this.task;
     const random = randomOf(`${seed}/${process}`);
-    const client = this.deployment.newClient({ process, nodes, timeout, random });
+    const client = this.deployment.newClient({ process, nodes, timeout, random, legacyClients });
     this.clients.set(number, client);
     await client.open(node);
   }

@@ -10,12 +10,13 @@ export async function deployedFor(task: ControlTask): Promise<ProcessDeployment>
   const exports: Exports = await import(pathToFileURL(task.module).href);
   const system = systemIn(exports, task.system) ?? systemIn((exports.default ?? {}) as Exports, task.system);
   if (system === undefined) throw new Error(`${task.module} exports no system "${task.system}"`);
-  const { workload, bugs, parameters, changesMembers } = task;
+  const { workload, bugs, parameters, changesMembers, legacyClients } = task;
   return system.deploy({
     workload,
     bugs: new Set(bugs),
     parameters,
     changesMembers,
+    legacyClients,
   } as never) as ProcessDeployment;
 }
 

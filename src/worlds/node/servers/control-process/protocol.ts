@@ -20,6 +20,8 @@ export interface ControlTask {
   readonly timeout: number;
   /** As in the semantics of the run. */
   readonly ignoresStackTraces: boolean;
+  readonly legacyClients: boolean;
+  readonly unlimitedWork: boolean;
 }
 
 /** An error as plain data, to cross from one realm to another. */
