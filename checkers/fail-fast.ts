@@ -16,7 +16,7 @@ export class FailFast {
   end: EarlyEnd | undefined;
   private readonly online;
 
-  constructor(checkers: readonly Checker[]) {
+  constructor(checkers: readonly Pick<Checker, 'name' | 'online'>[]) {
     this.online = checkers.flatMap((checker) => {
       const observer = checker.online?.();
       return observer === undefined ? [] : [{ checker: checker.name, observer }];

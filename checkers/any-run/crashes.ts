@@ -98,6 +98,31 @@ function watchCrashes(): OnlineChecker {
   };
 }
 
+/** A server is in a crash loop after so many crashes with one cause, each within `LOOP_GAP` ns of the one before. */
+const LOOP_CRASHES = 3;
+const LOOP_GAP = 15e9;
+
+/** Finds a server that crashes in the same way at each restart. The run is invalid already, and more restarts would only cost time. */
+export function watchCrashLoops(): OnlineChecker {
+  const streaks = new Map<
+    string,
+    { readonly cause: string; readonly time: number; readonly count: number }
+  >();
+  return {
+    observe({ f, value, error, process, node, index, time }) {
+      const end = process === 'nemesis' ? endOf(f, value, error) : undefined;
+      if (end?.why !== 'mistake' || node === undefined) return null;
+      const cause = causeOf(end);
+      const last = streaks.get(node);
+      const count = last?.cause === cause && time - last.time <= LOOP_GAP ? last.count + 1 : 1;
+      streaks.set(node, { cause, time, count });
+      return count < LOOP_CRASHES
+        ? null
+        : anomalyOf({ ...end, first: index, nodes: new Map([[node, count]]) });
+    },
+  };
+}
+
 type End = Pick<Ends, 'why' | 'error' | 'stack'>;
 
 /** How a process ended, if that is what the event says. */
@@ -136,8 +161,13 @@ interface EndValue extends Explanation {
   readonly log?: readonly string[];
 }
 
+/** A text that is equal for ends whose messages differ only in numbers. */
+function causeOf({ why, error }: End): string {
+  return `${why} ${error.replace(/0x[\da-f]+|\d+/gi, '#')}`;
+}
+
 function count(groups: Map<string, Group>, end: End, node: string, index: number): void {
-  const kind = `${end.why} ${end.error.replace(/0x[\da-f]+|\d+/gi, '#')}`;
+  const kind = causeOf(end);
   let group = groups.get(kind);
   if (group === undefined) {
     group = { ...end, first: index, nodes: new Map(), count: 0 };

@@ -1,3 +1,4 @@
+import { watchCrashLoops } from '../../../checkers/any-run/crashes.ts';
 import { FailFast } from '../../../checkers/fail-fast.ts';
 import { activity } from '../../core/controller/activity.ts';
 import type { EventListener } from '../../core/controller/interpreter.ts';
@@ -7,6 +8,7 @@ import { outsider } from '../../core/determinism/thread-state.ts';
 import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { randomOf } from '../../core/world/random.ts';
+import { semanticsOf } from '../../core/world/semantics.ts';
 import { NO_STEERING } from '../../core/world/steering.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { RunSpecRequest, SnapshotUse, SpecResult } from '../../worlds/hosts/worker-process/protocol.ts';
@@ -125,8 +127,11 @@ async function performHere(
   };
 }
 
+/** Ends a run at its first violation if the spec asks for that, and always at a crash loop of a server. */
 function failFastOf(resolved: SystemTest): FailFast {
-  return new FailFast(resolved.spec.failFast ? checkersOf(resolved) : []);
+  if (resolved.spec.failFast) return new FailFast(checkersOf(resolved));
+  const endsLoops = resolved.servers && !semanticsOf(resolved.spec).unlimitedWork;
+  return new FailFast(endsLoops ? [{ name: 'crashes', online: watchCrashLoops }] : []);
 }
 
 /** Performs a spec in the process of its own that `performTest` has asked: one that sees Node's internal bindings. */

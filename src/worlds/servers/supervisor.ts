@@ -7,12 +7,19 @@ import type { UnexpectedExit } from './unexpected-exit.ts';
 /** A server that ended by itself is started again after this long (ms). */
 const DELAY = 1_000;
 
+/** After so many exits in a row, each within `STABLE` ms of its restart, the delay doubles with each exit, up to `MAX_DELAY`. */
+const QUICK_RESTARTS = 3;
+const STABLE = 10_000;
+const MAX_DELAY = 16_000;
+
 export interface SupervisorOptions {
   readonly cluster: Pick<ServerCluster, 'start' | 'departures'>;
   readonly deployment: Pick<ProcessDeployment, 'lastEnd' | 'mayEnd'>;
   /** Which injected fault explains that servers of this node end, if there is one. */
   explains(node: NodeId): string | undefined;
   report(observation: Observation): void;
+  /** Whether the delay never grows (`Semantics.unlimitedWork`). */
+  readonly hasFixedDelay?: boolean;
 }
 
 /** Reports servers that end by themselves, and starts them again. */
@@ -21,6 +28,8 @@ export class Supervisor {
   private readonly options: SupervisorOptions;
   private readonly timers = new Set<NodeJS.Timeout>();
   private ended = false;
+  /** For each node, the exits in a row and the time of its last restart (ms). */
+  private readonly streaks = new Map<NodeId, { readonly exits: number; readonly restart: number }>();
 
   constructor(options: SupervisorOptions) {
     this.options = options;
@@ -41,12 +50,24 @@ export class Supervisor {
     this.exits++;
     const { deployment, report } = this.options;
     report(deployment.lastEnd?.(server.site) ?? this.observed(server.site.id, exit, before));
+    const delay = this.delayFor(server.site.id, before === null);
     const timer = setTimeout(() => {
       this.timers.delete(timer);
       // If it was killed or started meanwhile, that decides now.
       if (server.exit === exit) void this.restart(server.site.id);
-    }, DELAY);
+    }, delay);
     this.timers.add(timer);
+  }
+
+  /** `isFirst`: no other process of the node has exited since its start. */
+  private delayFor(node: NodeId, isFirst: boolean): number {
+    if (this.options.hasFixedDelay) return DELAY;
+    const now = Date.now();
+    const last = this.streaks.get(node);
+    const exits = last === undefined || now - last.restart > STABLE ? 1 : last.exits + Number(isFirst);
+    const delay = Math.min(MAX_DELAY, DELAY * 2 ** Math.max(0, exits - QUICK_RESTARTS));
+    this.streaks.set(node, { exits, restart: now + delay });
+    return delay;
   }
 
   private async restart(node: NodeId): Promise<void> {

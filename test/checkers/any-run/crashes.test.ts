@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { crashes } from '../../../checkers/any-run/crashes.ts';
+import { crashes, watchCrashLoops } from '../../../checkers/any-run/crashes.ts';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
 import { historyOf } from '../../../histories/builder.ts';
-import type { OpEvent } from '../../../histories/op.ts';
+import type { Op, OpEvent } from '../../../histories/op.ts';
 
 const noticed = (f: string, node: string, value: unknown, error?: string): OpEvent => ({
   time: 0,
@@ -79,4 +79,17 @@ test('whoever throws on purpose learns of the call that is no crash; a mistake i
     }).notes;
   expect(notes('Error: the log is damaged')).toEqual([expect.stringContaining('context.stop(reason)')]);
   expect(notes('TypeError: x is not a function')).toEqual([]);
+});
+
+test('three quick crashes of one node with one cause are a crash loop', () => {
+  const loopAt = (...events: OpEvent[]) => {
+    const watch = watchCrashLoops();
+    return events.findIndex((event, index) => watch.observe({ ...event, index } as Op) !== null);
+  };
+  const same = (node: string, seat: number) => crash(node, `TypeError: no seat ${seat}`);
+  expect(loopAt(same('n1', 1), same('n2', 1), same('n1', 2), same('n1', 3))).toBe(3);
+  expect(loopAt(same('n1', 1), same('n1', 2), crash('n1', 'RangeError'), same('n1', 3))).toBe(-1);
+  expect(loopAt(same('n1', 1), same('n1', 2), { ...same('n1', 3), time: 60e9 })).toBe(-1);
+  const expected = crash('n1', 'EIO', 'shop.ts:3:7', { expected: 'a disk fault' });
+  expect(loopAt(expected, expected, expected)).toBe(-1);
 });

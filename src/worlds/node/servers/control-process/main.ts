@@ -46,6 +46,7 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
     cluster,
     deployment,
     explains: (node) => simulation.explains(node) || undefined,
+    hasFixedDelay: task.unlimitedWork,
     report,
   });
   const { members: changes } = deployment;
