@@ -1,6 +1,7 @@
 import { showProgramOutput } from '../run/perform/program-output.ts';
 import { IN_CONTAINER_FLAG } from './flags/flags.ts';
 import { type Delegate, run } from './program.ts';
+import { reapWorkers } from './reap-workers.ts';
 import { reportWhatHappensOutsideRuns } from './terminal/outside-runs.ts';
 import { processTerminal } from './terminal/terminal.ts';
 
@@ -21,4 +22,5 @@ const terminal =
     : (await import('./in-container/inner-terminal.ts')).innerTerminal(processTerminal(), calledAs);
 reportWhatHappensOutsideRuns(terminal);
 showProgramOutput();
+process.on('exit', reapWorkers);
 process.exitCode = await run(argv, terminal, delegate);

@@ -1,0 +1,48 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { openKoffi } from '../core/runtime/koffi.ts';
+
+/** The end of the command line of a worker for virtual time. Workers for real time must undo their faults, so they are left alone. */
+const WORKER = '/worker-process/serve.js\0';
+
+/** A flag of /proc/PID/stat. */
+const PF_EXITING = 4;
+
+/**
+ * Ends the idle worker processes and waits for them. The kernel adds the CPU time of a child to that of its parent only then, and
+ * `time` reports that sum. Node cannot wait for the children of a thread that has ended, so this calls waitpid(2) itself.
+ */
+export function reapWorkers(): void {
+  try {
+    const workers = children().filter(isWorker);
+    if (workers.length === 0) return;
+    const waitpid = openKoffi().load('libc.so.6').func('int waitpid(int pid, void *status, int options)');
+    for (const pid of workers) process.kill(pid, 'SIGKILL');
+    for (const pid of workers) waitpid(pid, null, 0);
+  } catch {
+    // Without /proc or glibc the workers end by themselves, and only the accounting is incomplete.
+  }
+}
+
+function children(): number[] {
+  return readdirSync('/proc/self/task').flatMap((thread) =>
+    (read(`/proc/self/task/${thread}/children`).match(/\d+/g) ?? []).map(Number),
+  );
+}
+
+/** A child that is exiting has no command line any more, but waiting for it takes no time either. */
+function isWorker(pid: number): boolean {
+  const flags = Number(
+    read(`/proc/${pid}/stat`)
+      .replace(/^.*\) /s, '')
+      .split(' ')[6],
+  );
+  return (flags & PF_EXITING) !== 0 || read(`/proc/${pid}/cmdline`).endsWith(WORKER);
+}
+
+function read(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '';
+  }
+}
