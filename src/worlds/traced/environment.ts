@@ -1,4 +1,5 @@
 import { LINE_VARIABLES } from '../../core/world/program-lines.ts';
+import type { RandomStream } from '../../core/world/random.ts';
 import type { Semantics } from '../../core/world/semantics.ts';
 
 /** Variables in the environment of every traced program. Python must not leave files beside its programs: the next run would find them. */
@@ -9,10 +10,15 @@ export function environmentOf({ omitsLineVariables }: Semantics): Readonly<Recor
   return omitsLineVariables ? ENVIRONMENT : { ...ENVIRONMENT, ...LINE_VARIABLES };
 }
 
-/**
- * The variables of a traced server. On one core, Go runs no other goroutine for a while after one enters fsync, which hides every bug
- * where a response overtakes its sync.
- */
-export function serverEnvironmentOf(semantics: Semantics): Readonly<Record<string, string>> {
-  return semantics.serialGo ? environmentOf(semantics) : { ...environmentOf(semantics), GOMAXPROCS: '2' };
+/** One run in so many lets Go run two goroutines at once. That allows more interleavings, but takes twice as many stops. */
+const PARALLEL_GO = 4;
+
+/** The variables of a traced server. `run`: the random stream of the whole simulation, so that all nodes agree. */
+export function serverEnvironmentOf(
+  semantics: Semantics,
+  run: RandomStream,
+): Readonly<Record<string, string>> {
+  if (semantics.serialGo) return environmentOf(semantics);
+  const cores = run.fork('cores').int(PARALLEL_GO) === 0 ? 2 : 1;
+  return { ...environmentOf(semantics), GOMAXPROCS: String(cores) };
 }

@@ -28,6 +28,7 @@ export class TracedServers implements NodeServers {
   readonly machine: VirtualKernel;
   private readonly findCommand: FindCommand;
   private readonly log: ServerLog;
+  private readonly environment: Readonly<Record<string, string>>;
   /** The jobs of its servers that have not ended. */
   private readonly servers = new Set<Job>();
   /** The servers that were asked to shut down, and have not ended. */
@@ -48,6 +49,7 @@ export class TracedServers implements NodeServers {
     const { sim, site, network, random, date, logs, restart, listener } = options;
     this.options = options;
     this.findCommand = findCommand;
+    this.environment = serverEnvironmentOf(sim.semantics, sim.random);
     this.log = new ServerLog(logs);
     this.machine = new VirtualKernel(sim, {
       name: site.id,
@@ -56,6 +58,7 @@ export class TracedServers implements NodeServers {
       date,
       restart,
       dataDirectory: site.data,
+      coversFiles: !sim.semantics.stopsForFiles,
       ...own,
       ...reportOddities(sim, site.id),
       onKill: () => {
@@ -189,14 +192,11 @@ export class TracedServers implements NodeServers {
   ): Omit<Command, 'folder'> {
     const { file: path, PATH } = outside(() => this.findCommand(args[0]!, version));
     if (path === null) throw new StartError(`${args[0]} is not on this machine`);
-    const {
-      site: { home },
-      sim,
-    } = this.options;
+    const { home } = this.options.site;
     return {
       path,
       args,
-      env: { ...serverEnvironmentOf(sim.semantics), PATH, HOME: home, TMPDIR: home, ...env },
+      env: { ...this.environment, PATH, HOME: home, TMPDIR: home, ...env },
     };
   }
 }

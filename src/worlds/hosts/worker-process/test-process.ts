@@ -1,6 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
+import { NOTICE, printNotice } from '../../../core/runtime/notice.ts';
 import type { Hang } from '../../../core/watchdog/hang.ts';
 import {
   isResponse,
@@ -62,6 +63,8 @@ export class TestProcess implements WorkerHandle {
     });
     const { child } = this;
     child.stderr!.setEncoding('utf8').on('data', (text: string) => {
+      for (const line of text.split('\n'))
+        if (line.startsWith(NOTICE)) printNotice(line.slice(NOTICE.length));
       this.lastLines = `${this.lastLines}${text}`.split('\n').slice(-LAST_LINES).join('\n');
     });
     child.on('message', (message: WorkerMessage) => this.receive(message));

@@ -1,5 +1,6 @@
 import { closeSync, ftruncateSync, readSync, writeSync } from 'node:fs';
 import type { FileBytes } from '../../../core/faults/file-bytes.ts';
+import type { ByteRange } from '../../../core/faults/storage/disk-event.ts';
 import { removeFile } from '../../../core/runtime/remove.ts';
 import { openAnyway } from './open-anyway.ts';
 
@@ -56,12 +57,19 @@ export class FileData implements FileBytes {
 
   resize(size: number): () => void {
     const { size: sizeBefore } = this;
-    const cut = this.copy(size, sizeBefore - size);
+    const cut = this.dataRanges(size, sizeBefore).map(
+      ([from, to]) => [from, this.copy(from, to - from)] as const,
+    );
     this.setSize(size);
     return () => {
       this.setSize(sizeBefore);
-      this.write(cut, size);
+      for (const [at, bytes] of cut) this.write(bytes, at);
     };
+  }
+
+  /** The parts of a range that may hold anything but zeros. */
+  protected dataRanges(from: number, to: number): ByteRange[] {
+    return [[from, to]];
   }
 
   /** Holds the file open for reading alone until it is used again: the kernel runs no program that somebody may write (ETXTBSY). */

@@ -93,7 +93,7 @@ export abstract class Description {
   }
 
   protected readonly changed = (): void => {
-    for (const listener of [...this.watchers]) listener();
+    if (this.watchers.size > 0) for (const listener of [...this.watchers]) listener();
     if (this.exclusive.size > 0) [...this.exclusive].some((listener) => listener());
   };
 }

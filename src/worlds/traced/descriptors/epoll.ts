@@ -12,6 +12,8 @@ const DEEPEST = 5;
 export const EVENT_BYTES = PROCESSOR.layout.epollEvent;
 export const EVENT_DATA = EVENT_BYTES - 8;
 
+const NO_EVENTS = new Uint8Array(0);
+
 interface Interest {
   readonly fd: number;
   readonly description: Description;
@@ -88,23 +90,25 @@ export class Epoll extends Description {
   }
 
   /** Ready descriptors, as an array of `struct epoll_event`; empty where nothing is. */
-  take(most: number): Buffer {
-    const events: Buffer[] = [];
-    for (const interest of [...this.active]) {
-      if (events.length === most) break;
+  take(most: number): Uint8Array {
+    if (this.active.size === 0) return NO_EVENTS;
+    const interests = [...this.active];
+    const events = Buffer.allocUnsafe(EVENT_BYTES * Math.min(most, interests.length)).fill(0);
+    let end = 0;
+    for (const interest of interests) {
+      if (end === events.length) break;
       if (!interest.description.isOpen) this.drop(interest);
       const ready = eventsOf(interest);
       this.active.delete(interest);
       if (ready === 0) continue;
-      const event = Buffer.alloc(EVENT_BYTES);
-      event.writeUInt32LE(ready, 0);
-      interest.data.copy(event, EVENT_DATA);
-      events.push(event);
+      events.writeUInt32LE(ready, end);
+      events.set(interest.data, end + EVENT_DATA);
+      end += EVENT_BYTES;
       if ((interest.events & EPOLLONESHOT) !== 0) interest.wakes = false;
       // What is still ready the next time comes behind all others.
       else if ((interest.events & EPOLLET) === 0) this.active.add(interest);
     }
-    return Buffer.concat(events);
+    return end === events.length ? events : events.subarray(0, end);
   }
 
   read(): number {

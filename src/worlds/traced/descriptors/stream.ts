@@ -59,6 +59,8 @@ export class StreamDescription extends Description implements Socket {
   reusesAddress = false;
   /** The process that has made it (SO_PEERCRED). */
   owner: Identity | null = null;
+  /** A lower bound of `room` while it has nothing to read, and otherwise 0. Whatever may change either resets it. */
+  private idleRoom = 0;
 
   constructor(network: NetworkStack, family: number, socket: StreamSocket | null = null) {
     super();
@@ -192,6 +194,12 @@ export class StreamDescription extends Description implements Socket {
     return this.isConnecting ? 0 : (this.socket?.room ?? 0);
   }
 
+  /** Whether it has nothing to read, and `write` would take so many bytes. The fast path asks this at each stop. */
+  isIdleWith(room: number): boolean {
+    if (this.idleRoom < room && this.readable === 0) this.idleRoom = this.room;
+    return this.idleRoom >= room;
+  }
+
   /** All that `read` would give and behind which nothing is known to come; 0 where that is not so. */
   get waiting(): number {
     const { socket } = this;
@@ -212,6 +220,7 @@ export class StreamDescription extends Description implements Socket {
     const { socket } = this;
     if (socket === null) return this.family === AF_UNIX ? ERRNO.ENOTCONN : ERRNO.EPIPE;
     if (this.isConnecting) return ERRNO.EAGAIN;
+    this.idleRoom = 0;
     const written = socket.write(bytes);
     if (typeof written === 'string') return errnoOf(written);
     const { passages } = this;
@@ -225,6 +234,7 @@ export class StreamDescription extends Description implements Socket {
 
   shutdown(how: number): number {
     const { socket, listener, claim } = this;
+    this.idleRoom = 0;
     if (listener !== null && how === SHUT_WR) return 0;
     if (this.isConnecting) {
       // The attempt ends.
@@ -307,6 +317,7 @@ export class StreamDescription extends Description implements Socket {
     socket.notifiesAlways = true;
     socket.patience = this.patience;
     socket.onReady = (what: Readiness) => {
+      this.idleRoom = 0;
       if (what === 'connected') {
         this.isConnecting = false;
         this.wasConnected = true;

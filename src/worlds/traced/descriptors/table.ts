@@ -12,6 +12,9 @@ export class DescriptorTable {
   /** A bit for each of the first descriptors that is simulated. */
   readonly first = new Int32Array(FIRST_DESCRIPTORS / 32);
 
+  /** Generation counter; invalidates cached descriptions. */
+  generation = 0;
+
   *[Symbol.iterator](): IterableIterator<readonly [fd: number, description: Description]> {
     for (const [fd, { description }] of this.entries) yield [fd, description];
   }
@@ -25,12 +28,14 @@ export class DescriptorTable {
     description.hold();
     this.close(fd);
     this.entries.set(fd, { description, closesOnExec });
+    this.generation++;
     if (fd < FIRST_DESCRIPTORS) this.first[fd >> 5]! |= 1 << (fd & 31);
   }
 
   close(fd: number): void {
     const entry = this.entries.get(fd);
     this.entries.delete(fd);
+    this.generation++;
     if (fd >= 0 && fd < FIRST_DESCRIPTORS) this.first[fd >> 5]! &= ~(1 << (fd & 31));
     entry?.description.release();
   }

@@ -23,8 +23,17 @@ export function lookBehind(path: string): Stats | null {
 
 /** Whether the permissions of a file let its programs write it. */
 export function isWritable(path: string): boolean {
+  return isAllowed(path, constants.W_OK);
+}
+
+/** Whether a file may be executed. False on a file system that is mounted with `noexec`. */
+export function isExecutable(path: string): boolean {
+  return isAllowed(path, constants.X_OK);
+}
+
+function isAllowed(path: string, mode: number): boolean {
   try {
-    accessSync(path, constants.W_OK);
+    accessSync(path, mode);
     return true;
   } catch {
     return false;

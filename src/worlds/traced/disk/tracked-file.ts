@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readlinkSync } from 'node:fs';
 import type { DataChange } from '../../../core/faults/file-bytes.ts';
 import { BLOCK } from '../../../core/faults/storage/dirty-file.ts';
+import type { ByteRange } from '../../../core/faults/storage/disk-event.ts';
 import { FileData } from '../../local/disk/file-data.ts';
 import { nextData } from '../trace/libc.ts';
 
@@ -87,6 +88,14 @@ export class TrackedFile extends FileData {
       if (index * CHUNK >= size) this.seen!.delete(index);
       else chunk.fill(0, Math.min(CHUNK, size - index * CHUNK));
     return super.resize(size);
+  }
+
+  protected override dataRanges(from: number, to: number): ByteRange[] {
+    if (from >= to) return [];
+    return Array.from(this.chunksWithData(from, to), (index) => [
+      Math.max(from, index * CHUNK),
+      Math.min(to, (index + 1) * CHUNK),
+    ]);
   }
 
   private overwrite(at: number, before: Buffer): DataChange {

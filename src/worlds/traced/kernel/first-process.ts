@@ -24,7 +24,7 @@ export function firstProcess(
   const env = account === null ? command.env : { HOME: account.home, ...command.env };
   const limits = enforcedBy('kernel', machine.limits);
   const stops = { mappedWrites: !machine.disk.isForgiving, reads: machine.disk.hasBadBlocks };
-  const how = { env, reads: job.input !== undefined, isInRoot: files.hasRoot, limits, stops };
+  const how = { env, reads: job.input !== undefined, coversFiles: machine.coversFiles, limits, stops };
   const process = new LinuxProcess(machine, launch({ ...command, ...begun, ...how }, open), job);
   const { table, firstThread } = process;
   if (job.input !== undefined) table.set(0, job.input, false);

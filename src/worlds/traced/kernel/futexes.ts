@@ -12,19 +12,21 @@ interface Waiter {
 /** Threads that wait for a word of memory to change (futex(2)), the longest waiting first. */
 export class Futexes implements FutexCalls {
   private waiters: Waiter[] = [];
+  private readonly waiting = new Set<Pick<Thread, 'id'>>();
   /** Objects that stand for memory which several processes share, by device and inode of its file. */
   private readonly shared = new Map<string, object>();
 
   add(waiter: Waiter): void {
     this.waiters.push(waiter);
+    this.waiting.add(waiter.thread);
   }
 
   isWaiting(thread: Thread): boolean {
-    return this.waiters.some((waiter) => waiter.thread === thread);
+    return this.waiting.has(thread);
   }
 
   remove(thread: Pick<Thread, 'id'>): void {
-    this.waiters = this.waiters.filter((waiter) => waiter.thread !== thread);
+    if (this.waiting.delete(thread)) this.waiters = this.waiters.filter((waiter) => waiter.thread !== thread);
   }
 
   placeOf(thread: Thread, address: number): FutexPlace {
@@ -58,6 +60,7 @@ export class Futexes implements FutexCalls {
 
   /** Removes the threads of a process that has ended. */
   forget(process: Process): void {
+    for (const { thread } of this.waiters) if (thread.process === process) this.waiting.delete(thread);
     this.waiters = this.waiters.filter(({ thread }) => thread.process !== process);
   }
 

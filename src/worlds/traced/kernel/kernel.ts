@@ -82,6 +82,8 @@ export interface Thread {
   copy(address: number, length: number): Buffer;
   /** The `int` that stands there, or EFAULT. */
   readInt(address: number): number;
+  /** Reads a `struct timespec` as a time span. Fails the call with EINVAL if it is not valid. */
+  readDuration(address: number): Nanos;
   /** A text that ends with a zero. Fails the call with EILSEQ where it is not UTF-8, as some file systems do with names. */
   text(address: number): string;
   write(address: number, bytes: Uint8Array): boolean;
@@ -117,6 +119,10 @@ export interface Thread {
   attend(signal: number): void;
   /** A stop signal has stopped its process, which interrupts the call in which it waits. */
   halt(): void;
+  /** The deadline that its short sleep asked for, if it oversleeps (`short-sleeps.ts`). */
+  requested: Deadline | null;
+  /** Ends an overslept sleep at the requested deadline. */
+  hasten(): void;
   /** Lets it go on until its next call, and makes that once its time has come. */
   go(): void;
   /** The call is made anew once something may have changed about one of these, or when its time is up. */
@@ -198,6 +204,8 @@ export interface Process {
   /** Adds a child process, which begins a little later. `isSibling`: it gets the parent of this process. */
   fork(tracee: Tracee, isSibling?: boolean): Thread;
   readonly stretch: TimeSlice;
+  /** How many of its next short sleeps end on time (`short-sleeps.ts`). */
+  punctualSleeps: number;
   /** To be called before a thread goes on: shows the program which system calls it may answer itself until it stops (`TimeSlice`). */
   begin(thread: Thread): void;
   /** Changes code that the process has mapped, so that Momus answers its instructions for time and chance. `map` makes room for code of ours. */
@@ -279,6 +287,8 @@ export interface ProcessTimer {
 export interface Kernel {
   readonly id: string;
   readonly semantics: Semantics;
+  /** Whether the fast path also covers calls about real files, and writes to pipes. */
+  readonly coversFiles: boolean;
   /** The name that it gives its programs. */
   readonly hostname: string;
   readonly network: NetworkStack;

@@ -60,6 +60,8 @@ export interface MachineOptions extends Scheduling {
   /** Called with the real path of each file that a process tries to execute, unless the machine has a root of its own. */
   readonly onExecute?: (path: string) => void;
   readonly pace?: Pace;
+  /** Asks for the fast path for files, which a machine with a root of its own always has. */
+  readonly coversFiles?: boolean;
   /** Whether simulated programs have the same files. */
   readonly sharesFiles?: boolean;
   /** Gives processes and threads their numbers; default: the machine counts them alone. */

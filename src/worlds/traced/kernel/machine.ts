@@ -20,6 +20,7 @@ import type { NamedPipe } from '../descriptors/named-pipe.ts';
 import { randomBytes } from '../descriptors/small.ts';
 import type { UnixDatagrams } from '../descriptors/unix-datagrams.ts';
 import type { FileWatcher } from '../descriptors/watcher.ts';
+import { isExecutable } from '../disk/look-at.ts';
 import { forgetOpenStates } from '../disk/open-state.ts';
 import type { VolatileFiles } from '../disk/volatile-files.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
@@ -64,6 +65,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
   readonly groups: readonly number[];
   readonly network: NetworkStack;
   readonly page: SharedPage;
+  readonly coversFiles: boolean;
   readonly processes = new Map<number, LinuxProcess>();
   readonly futexes = new Futexes();
   readonly runState: RunState;
@@ -136,7 +138,10 @@ export class VirtualKernel implements Machine, ProcessKernel {
     this.scheduler = new Scheduler(sim, this.schedule, options);
     this.random = random.fork('chance');
     const page = join(folder, '.shared');
-    outside(() => writeFileSync(page, new Uint8Array(SHARED_BYTES)));
+    outside(() => writeFileSync(page, new Uint8Array(SHARED_BYTES), { mode: 0o700 }));
+    // That fast path runs code in the shared page, which a `noexec` mount forbids.
+    this.coversFiles =
+      this.files.hasRoot || (options.coversFiles === true && outside(() => isExecutable(page)));
     this.page = new SharedPage(page);
     this.clocks = new MachineClock(trueClock(sim.epoch), (date - sim.epoch / 1e6) / 1e3, this.page);
   }
@@ -196,6 +201,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
       random: this.chance(16),
       seen: (path) => files.seen(path),
       credentials: files.owners === null ? null : credentials,
+      coversFiles: this.coversFiles,
       open,
       waits: this.runState.waits,
     };

@@ -86,6 +86,7 @@ export class LinuxProcess implements Process {
   /** Instructions by which it asks the processor for time or chance, by their addresses. */
   instructions: Map<number, Instruction>;
   readonly stretch: TimeSlice;
+  punctualSleeps = 0;
   private answersCalls: boolean;
   readonly processor = new ProcessorTime();
   readonly limits: ResourceLimits;
@@ -130,7 +131,7 @@ export class LinuxProcess implements Process {
     this.hasNoNewPrivileges = parent?.hasNoNewPrivileges ?? false;
     this.instructions = new Map(parent?.instructions);
     this.answersCalls = parent?.answersCalls ?? false;
-    this.stretch = new TimeSlice(machine.page, table, machine.files.hasRoot);
+    this.stretch = new TimeSlice(machine.page, table, machine.coversFiles);
     this.leader = new LinuxThread(this, this.id, tracee);
     this.threads.add(this.leader);
     machine.processes.set(this.id, this);
@@ -184,8 +185,8 @@ export class LinuxProcess implements Process {
     const write = (address: number, bytes: Uint8Array) => void memory.write(address, bytes);
     for (const [at, instruction] of replaceInstructions(mapping, write, this.machine.runState.waits))
       this.instructions.set(at, instruction);
-    const { hasRoot } = this.machine.files;
-    if (map !== undefined && answerOwnCalls(mapping, map, write, hasRoot)) this.answersCalls = true;
+    if (map !== undefined && answerOwnCalls(mapping, map, write, this.machine.coversFiles))
+      this.answersCalls = true;
     memory.close();
   }
 

@@ -1,4 +1,6 @@
+import type { Semantics } from '../../../core/world/semantics.ts';
 import type { KnownWaits } from '../trace/instructions.ts';
+import { CallBudget } from './time/call-budget.ts';
 
 /** A process, as far as blind spots name it. */
 interface Named {
@@ -8,11 +10,16 @@ interface Named {
 /** State that the machines of one run share. Anything that can influence a run belongs here and not in a module, where the next run in the same process would see it. */
 export class RunState {
   readonly waits: KnownWaits = new Map();
+  readonly budget: CallBudget;
   /**
    * Limits of the simulation that the run has met, which `checkers/any-run/repetition.ts` turns into blind spots. They are counts of the run and not
    * events, so that they leave its fingerprint alone.
    */
   readonly counts: Record<string, number> = {};
+
+  constructor(semantics: Semantics) {
+    this.budget = new CallBudget(semantics.unlimitedWork);
+  }
 
   /** A process has started a second thread. */
   noteThreads({ program }: Named): void {
@@ -32,8 +39,8 @@ export class RunState {
 const STATES = new WeakMap<object, RunState>();
 
 /** The state of the run that this simulation performs. */
-export function runStateOf(sim: object): RunState {
-  const state = STATES.get(sim) ?? new RunState();
+export function runStateOf(sim: { readonly semantics: Semantics }): RunState {
+  const state = STATES.get(sim) ?? new RunState(sim.semantics);
   STATES.set(sim, state);
   return state;
 }

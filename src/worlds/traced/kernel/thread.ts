@@ -164,6 +164,7 @@ export class LinuxThread extends WaitingThread implements Thread {
 
   /** Makes the call at which it stands if that changes nothing: then it goes on as if it had made none. */
   private look(): boolean {
+    this.process.machine.runState.budget.count(this.process);
     this.isMade = false;
     this.call = this.askedCall;
     const outcome = this.looks < FREE_LOOKS ? this.process.machine.answerLook(this) : null;

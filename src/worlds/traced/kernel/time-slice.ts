@@ -1,5 +1,5 @@
 import { ChannelEnd } from '../descriptors/byte-channel.ts';
-import { POLLOUT } from '../descriptors/description.ts';
+import { type Description, POLLOUT } from '../descriptors/description.ts';
 import { StreamDescription } from '../descriptors/stream.ts';
 import type { DescriptorTable } from '../descriptors/table.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
@@ -19,9 +19,12 @@ export class TimeSlice {
   poll = -1;
   private readonly page: SharedPage;
   private readonly table: DescriptorTable;
-  private readonly isInRoot: boolean;
+  private readonly coversFiles: boolean;
   /** Connections that were used lately. */
   private readonly used = new Int32Array(MOST).fill(-1);
+  /** Their descriptions, as of this generation of the table. */
+  private readonly connections: (Description | undefined)[] = Array(MOST).fill(undefined);
+  private generation = -1;
   private next = 0;
   /** The descriptor whose bytes the program may read by itself; -1: none. */
   private brought = -1;
@@ -30,11 +33,11 @@ export class TimeSlice {
   /** Question about a file that it has asked just now. */
   private asked: PathQuestion | null = null;
 
-  /** `isInRoot`: the machine has an image as its root. Other programs stop when they write to a pipe, or ask the same again, as in the runs of the first releases. */
-  constructor(page: SharedPage, table: DescriptorTable, isInRoot: boolean) {
+  /** Without `coversFiles`, programs also stop when they use a real file, write to a pipe, or repeat a question about a path. */
+  constructor(page: SharedPage, table: DescriptorTable, coversFiles: boolean) {
     this.page = page;
     this.table = table;
-    this.isInRoot = isInRoot;
+    this.coversFiles = coversFiles;
   }
 
   /** There was something to read. */
@@ -47,15 +50,16 @@ export class TimeSlice {
   use(fd: number): void {
     if (this.used.includes(fd)) return;
     const description = this.table.get(fd);
-    const isPipe = this.isInRoot && description instanceof ChannelEnd;
+    const isPipe = this.coversFiles && description instanceof ChannelEnd;
     if (!isPipe && !(description instanceof StreamDescription)) return;
     this.used[this.next] = fd;
+    this.connections[this.next] = description;
     this.next = (this.next + 1) % MOST;
   }
 
   /** It has asked something of a path, and goes on with the answer. */
   ask(question: PathQuestion): void {
-    if (this.isInRoot) this.asked = question;
+    if (this.coversFiles) this.asked = question;
   }
 
   /** Others run before it goes on: the answer may be another one then. */
@@ -70,26 +74,37 @@ export class TimeSlice {
 
   /** `thread`: the number of the one that goes on. `plain`: it gets to know only which descriptors are idle. `isWatched`: others watch what happens to files. */
   begin(thread: number, plain: boolean, isWatched: boolean): void {
-    const { page, table, used } = this;
+    const { page, table, used, connections } = this;
     const calls = page.ownCalls;
     const reads = !(table.get(this.read)?.blocks ?? true) && this.isIdle(this.read);
     calls.begin(thread, reads ? this.read : NONE, this.isIdle(this.poll) ? this.poll : NONE);
     this.brought = -1;
-    if (this.isInRoot) {
+    if (this.coversFiles) {
       page.lastQuestion.show(plain ? null : this.asked);
       this.passes = !plain && !isWatched;
       page.plainCalls.begin(this.passes ? table.first : null);
     }
     this.asked = null;
     if (plain) return;
+    if (this.generation !== table.generation)
+      for (let i = 0; i < MOST; i++) connections[i] = table.get(used[i]!);
+    this.generation = table.generation;
     for (let i = 0; i < MOST; i++) {
-      const connection = table.get(used[i]!);
-      if (connection instanceof ChannelEnd && connection.room >= OUTGOING_BYTES) calls.allow(i, used[i]!);
-      if (!(connection instanceof StreamDescription)) continue;
-      if (connection.room >= OUTGOING_BYTES) calls.allow(i, used[i]!);
-      if (this.brought < 0 && connection.waiting > 0 && calls.bring(used[i]!, connection))
-        this.brought = used[i]!;
+      const connection = connections[i];
+      if (connection === undefined) continue;
+      if (connection instanceof StreamDescription) this.offer(i, connection);
+      else if (connection instanceof ChannelEnd && connection.room >= OUTGOING_BYTES)
+        calls.allow(i, used[i]!);
     }
+  }
+
+  private offer(i: number, connection: StreamDescription): void {
+    const calls = this.page.ownCalls;
+    const fd = this.used[i]!;
+    const isIdle = connection.isIdleWith(OUTGOING_BYTES);
+    if (isIdle || connection.room >= OUTGOING_BYTES) calls.allow(i, fd);
+    if (!isIdle && this.brought < 0 && connection.waiting > 0 && calls.bring(fd, connection))
+      this.brought = fd;
   }
 
   end(): void {
@@ -102,8 +117,10 @@ export class TimeSlice {
       table.get(this.brought)!.read(taken);
       this.read = this.brought;
     }
-    calls.written((fd, bytes) => table.get(fd)!.write(bytes));
+    calls.written(this.write);
   }
+
+  private readonly write = (fd: number, bytes: Buffer): void => void this.table.get(fd)!.write(bytes);
 
   private isIdle(fd: number): boolean {
     const description = this.table.get(fd);

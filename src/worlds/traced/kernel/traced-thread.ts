@@ -1,8 +1,9 @@
 import { isUtf8 } from 'node:buffer';
+import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { Registers } from '../processors/registers.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { BEHIND_PLAIN } from '../trace/filter.ts';
-import { readMemory, writeMemory } from '../trace/libc.ts';
+import { readMemory, readWords, writeMemory } from '../trace/libc.ts';
 import type { Tracee } from '../trace/tracee.ts';
 import { badAddress, CallError } from './call-error.ts';
 import { ERRNO } from './errno.ts';
@@ -13,9 +14,13 @@ const FIRST_RESTART = -516;
 const LAST_RESTART = -512;
 
 const PAGE_SIZE = 4096;
+const NOTHING = Buffer.alloc(0);
 
 const PLACES = PROCESSOR.registers;
 const ARGUMENTS = PLACES.arguments;
+
+/** The registers of the thread for which the real kernel makes a call. Nothing else runs meanwhile. */
+const saved = new Registers();
 
 /** A thread that stands at a system call: what it asks for, its memory, and the real kernel's answer. */
 export class TracedThread {
@@ -55,9 +60,17 @@ export class TracedThread {
   }
 
   readInt(address: number): number {
-    const bytes = this.read(address, 4);
-    if (bytes.length < 4) throw badAddress();
-    return bytes.readInt32LE(0);
+    const words = readWords(this.tracee.tid, address, 1);
+    if (words === null) throw badAddress();
+    return words[0]!;
+  }
+
+  readDuration(address: number): Nanos {
+    const words = readWords(this.tracee.tid, address, 4);
+    if (words === null) throw badAddress();
+    const nanos = words[2]!;
+    if (words[1]! < 0 || words[3] !== 0 || nanos < 0 || nanos >= SECOND) throw new CallError(ERRNO.EINVAL);
+    return ((words[0]! >>> 0) + words[1]! * 2 ** 32) * SECOND + nanos;
   }
 
   write(address: number, bytes: Uint8Array): boolean {
@@ -75,7 +88,7 @@ export class TracedThread {
   }
 
   text(address: number): string {
-    let text = Buffer.alloc(0);
+    let text = NOTHING;
     for (let at = address; text.length < PAGE_SIZE; ) {
       const bytes = this.read(at, PAGE_SIZE - (at % PAGE_SIZE));
       const end = bytes.indexOf(0);
@@ -96,7 +109,7 @@ export class TracedThread {
   /** Has the real kernel make a call, up to its end. The registers are then what they were. */
   protected ask(changed: Readonly<Record<number, number>>, call: number): number {
     const { tracee } = this;
-    const before = new Registers().copy(tracee.registers);
+    const before = saved.copy(tracee.registers);
     if (this.isMade) return this.askAgain(before, changed, call);
     this.prepare(changed, call);
     let stop = tracee.resume('syscall');

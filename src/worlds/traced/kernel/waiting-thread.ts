@@ -37,6 +37,7 @@ export abstract class WaitingThread extends TracedThread {
   wanted = 0n;
   isLate = false;
   isWaiting = false;
+  requested: Deadline | null = null;
   /** It is stopped at a system call that has no result yet. */
   protected isInCall = true;
   protected deadline: Deadline | null = null;
@@ -156,6 +157,13 @@ export abstract class WaitingThread extends TracedThread {
     if (this.isWaiting && this.deadline !== null) this.until(this.deadline);
   }
 
+  hasten(): void {
+    if (this.requested === null) return;
+    this.deadline = this.requested;
+    this.requested = null;
+    this.retime();
+  }
+
   /** Something has changed that it may wait for. */
   readonly wake = (): void => {
     if (!this.isWaiting || this.waking !== null) return;
@@ -183,6 +191,7 @@ export abstract class WaitingThread extends TracedThread {
     this.alarm = null;
     this.stopWaking();
     this.deadline = null;
+    this.requested = null;
     this.meanwhile = null;
     this.isLate = false;
     this.isWaiting = false;
@@ -246,6 +255,7 @@ export abstract class WaitingThread extends TracedThread {
   }
 
   private unwatch(): void {
+    if (this.watched.length === 0) return;
     for (const description of this.watched) description.unwatch(this.wake);
     this.watched = [];
   }

@@ -27,8 +27,8 @@ export interface Processor {
   clockCode(look: Nanos): MachineCode;
   /** Bytes that make a function which begins with `head` go on so far from its beginning. */
   jump(head: Uint8Array, distance: number): Uint8Array;
-  /** Finds the system calls in code that a program could answer itself; null: there are none. `isInImage`: also those about real files. */
-  ownCalls(code: Buffer, isInImage: boolean): OwnCallPatcher | null;
+  /** Finds the system calls in code that a program could answer itself; null: there are none. `coversFiles`: also those about real files. */
+  ownCalls(code: Buffer, coversFiles: boolean): OwnCallPatcher | null;
 }
 
 /** The structures, flags and arguments of system calls that differ. */

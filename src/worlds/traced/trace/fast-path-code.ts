@@ -31,16 +31,16 @@ function patchOf(patcher: OwnCallPatcher, distance: number): OwnCallPatch | null
 
 /**
  * Changes mapped code of a program so that it answers system calls itself where Momus has left the answer in shared memory, and saves the stop of its thread. False where
- * it makes no such calls. `write` may write to code. `isInImage`: also calls about real files.
+ * it makes no such calls. `write` may write to code. `coversFiles`: also calls about real files.
  */
 export function answerOwnCalls(
   mapping: CodeMapping,
   map: MapCode,
   write: (address: number, bytes: Uint8Array) => void,
-  isInImage: boolean,
+  coversFiles: boolean,
 ): boolean {
-  const what = isInImage ? 'own calls and questions' : 'own calls';
-  const patcher = codeIn(mapping, what, (code) => PROCESSOR.ownCalls(code, isInImage));
+  const what = coversFiles ? 'own calls and questions' : 'own calls';
+  const patcher = codeIn(mapping, what, (code) => PROCESSOR.ownCalls(code, coversFiles));
   if (patcher === null) return false;
   const { address } = mapping;
   let room = map(address > BELOW ? address - BELOW : address + ABOVE, OWN_CODE_ROOM, THERE_IF_FREE);

@@ -54,7 +54,7 @@ const TERMINALS: readonly Line[] = [
 /** The address behind the system call in the shared memory, as the kernel reports it. */
 export const BEHIND_PLAIN = PLAIN_CODE_AT + PROCESSOR.instructions.call.length;
 
-/** Calls about real files, which programs in images make there without a stop (`plain-calls.ts`). */
+/** Calls about real files, which the fast path makes there without a stop (`plain-calls.ts`). */
 const plain = (stopsForReads: boolean): readonly Line[] => [
   [BPF_LD_W_ABS, 0, 0, PLACE],
   [BPF_JMP_JEQ_K, 0, 7, BEHIND_PLAIN % 2 ** 32],

@@ -25,8 +25,8 @@ export interface Command {
   readonly reads?: boolean;
   /** As whom it begins on a machine with users, as for `docker run --user`: a name or a number, and a group behind a colon; absent: root. */
   readonly user?: string | undefined;
-  /** Whether it belongs to a machine with an image as its root. */
-  readonly isInRoot?: boolean;
+  /** Whether its fast path also covers real files (`Kernel.coversFiles`). */
+  readonly coversFiles?: boolean;
   /** Limits that it has in place of the usual ones. */
   readonly limits?: Limits;
   /** The calls at which it stops for the sake of the disk model. */
@@ -78,7 +78,7 @@ export function launch(command: Command, open = ALL_CLOSED): Tracee {
 
 function prepare(
   tracee: Tracee,
-  { path, args, env, folder, reads = false, isInRoot = false, limits: others = new Map(), stops }: Command,
+  { path, args, env, folder, reads = false, coversFiles = false, limits: others = new Map(), stops }: Command,
   open: ReadonlySet<SourceOfChance>,
 ): void {
   const pid = tracee.tid;
@@ -89,7 +89,7 @@ function prepare(
     return result;
   };
   const { program, length } = callFilter({
-    terminals: !isInRoot,
+    terminals: !coversFiles,
     mappedWrites: false,
     reads: false,
     ...stops,
@@ -190,13 +190,14 @@ export interface Provision {
   readonly seen: (path: string) => string;
   /** As whom it acts; null: as the only user. */
   readonly credentials: Credentials | null;
+  readonly coversFiles: boolean;
   readonly open: ReadonlySet<SourceOfChance>;
   readonly waits: KnownWaits;
 }
 
 /** Gives a new program, which stands before its first instruction, its clocks, its random numbers and its name. */
 export function equip(tracee: Tracee, provision: Provision): Equipment {
-  const { page, look, random, seen, credentials, open, waits } = provision;
+  const { page, look, random, seen, credentials, coversFiles, open, waits } = provision;
   const pid = tracee.tid;
   const stack = tracee.look().get(PROCESSOR.registers.stack);
   const vector = auxiliaryVector(pid, stack);
@@ -225,15 +226,15 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   const program = readlinkSync(`/proc/${pid}/exe`);
   const map: MapCode = (at, length, flags) => tracee.inject(gadget, CALL.mmap, at, length, 5, flags, -1, 0);
   const own = code.find(({ path }) => path === program);
-  const answersCalls = own !== undefined && answerOwnCalls(own, map, write, credentials !== null);
+  const answersCalls = own !== undefined && answerOwnCalls(own, map, write, coversFiles);
   memory.close();
   const path = stack - 4096;
   const before = Buffer.from(readMemory(pid, path, page.length + 1));
   writeMemory(pid, path, Buffer.from(`${page}\0`));
   const fd = tracee.inject(gadget, CALL.openat, AT_FDCWD, path, 2, 0);
   const SHARED_FIXED = 0x11;
-  // Programs in images run code there, too (`plain-calls.ts`).
-  const access = credentials === null ? 3 : 7;
+  // The fast path for files runs code there (`plain-calls.ts`).
+  const access = coversFiles ? 7 : 3;
   const at = tracee.inject(gadget, CALL.mmap, SHARED_AT, SHARED_BYTES, access, SHARED_FIXED, fd, 0);
   tracee.inject(gadget, CALL.close, fd);
   writeMemory(pid, path, before);

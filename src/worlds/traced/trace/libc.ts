@@ -17,6 +17,10 @@ export const ptraceWith: (request: number, tid: number, address: number, data: U
 export const waitpid: (tid: number, status: Int32Array, options: number) => number = libc.func(
   'int waitpid(int tid, void *status, int options)',
 );
+/** As `waitpid`, with the address of the status. Numbers cross into native code faster than buffers. */
+export const waitpidAt: (tid: number, status: number, options: number) => number = libc.func(
+  'int waitpid(int tid, uint64_t status, int options)',
+);
 export const kill: (pid: number, signal: number) => number = libc.func('int kill(int pid, int signal)');
 
 const systemCall: (call: number, a: number, b: number, c: number, d: number) => number = libc.func(
@@ -97,12 +101,12 @@ export function ignoreStops(): void {
 }
 
 const vmRead: VmCall = libc.func(
-  'int64_t process_vm_readv(int pid, void *local, uint64_t n, void *remote, uint64_t m, uint64_t flags)',
+  'int64_t process_vm_readv(int pid, uint64_t local, uint64_t n, uint64_t remote, uint64_t m, uint64_t flags)',
 );
 const vmWrite: VmCall = libc.func(
-  'int64_t process_vm_writev(int pid, void *local, uint64_t n, void *remote, uint64_t m, uint64_t flags)',
+  'int64_t process_vm_writev(int pid, uint64_t local, uint64_t n, uint64_t remote, uint64_t m, uint64_t flags)',
 );
-type VmCall = (pid: number, local: Uint8Array, n: 1, remote: Uint8Array, m: 1, flags: 0) => number;
+type VmCall = (pid: number, local: number, n: 1, remote: number, m: 1, flags: 0) => number;
 
 const posixSpawn: (
   pid: Int32Array,
@@ -143,53 +147,65 @@ const unmapMemory: (at: unknown, length: number) => number = libc.func(
   'int munmap(void *at, uint64_t length)',
 );
 
+/** A `struct iovec`, padded so that V8 keeps it outside of its heap. */
+export class Iovec {
+  private readonly words = new Uint32Array(Buffer.allocUnsafeSlow(128).fill(0).buffer);
+  readonly address = addressOf(this.words);
+
+  constructor(base: number, length = 0) {
+    this.base = base;
+    this.length = length;
+  }
+
+  set base(address: number) {
+    this.words[0] = address;
+    this.words[1] = address / 2 ** 32;
+  }
+
+  set length(bytes: number) {
+    this.words[2] = bytes;
+  }
+}
+
 /** Bytes that cross at once. */
 const ROOM = 1 << 20;
 
 // Behind these lie blocks outside of V8's heap, which never move, so their addresses are good for ever.
 const room = Buffer.allocUnsafeSlow(ROOM);
-const here = iovec(Number(koffi.address(room)));
-const there = iovec(0);
+const roomWords = new Int32Array(room.buffer, 0, 4);
+const here = new Iovec(addressOf(room));
+const there = new Iovec(0);
 
-/** A `struct iovec`, padded so that V8 keeps it outside of its heap. */
-function iovec(address: number) {
-  const bytes = Buffer.allocUnsafeSlow(128);
-  const words = new Uint32Array(bytes.buffer);
-  const set = (at: number, value: number) => {
-    words[at] = value;
-    words[at + 1] = value / 2 ** 32;
-  };
-  set(0, address);
-  return { bytes, set };
+/** The address of a buffer that lies outside of V8's heap. */
+export function addressOf(buffer: ArrayBufferView): number {
+  return Number(koffi.address(buffer));
 }
 
-/** A `struct iovec` for a part of a buffer that lies outside of V8's heap. */
-export function rangeIn(buffer: Buffer, at: number, length: number): Uint8Array {
-  const { bytes, set } = iovec(Number(koffi.address(buffer)) + at);
-  set(2, length);
-  return bytes;
+/** Copies between `room` and a process. Returns the number of bytes, or -1. */
+function transfer(call: VmCall, pid: number, address: number, length: number): number {
+  here.length = length;
+  there.base = address;
+  there.length = length;
+  return Number(call(pid, here.address, 1, there.address, 1, 0));
 }
 
 /** Reads the memory of a process; fewer bytes than asked for where it has no more. What is given is overwritten by the next call. */
 export function readMemory(pid: number, address: number, length: number): Buffer {
   const asked = Math.min(length, ROOM);
-  if (asked <= 0) return room.subarray(0, 0);
-  here.set(2, asked);
-  there.set(0, address);
-  there.set(2, asked);
-  const read = Number(vmRead(pid, here.bytes, 1, there.bytes, 1, 0));
-  return room.subarray(0, Math.max(0, read));
+  return room.subarray(0, asked <= 0 ? 0 : Math.max(0, transfer(vmRead, pid, address, asked)));
+}
+
+/** Reads up to four 32-bit words without an allocation; null for a bad address. The next call overwrites them. */
+export function readWords(pid: number, address: number, count: 1 | 4): Int32Array | null {
+  return transfer(vmRead, pid, address, 4 * count) === 4 * count ? roomWords : null;
 }
 
 /** Writes to memory that the process itself may write; false where it may not. */
 export function writeMemory(pid: number, address: number, bytes: Uint8Array): boolean {
   for (let at = 0; at < bytes.length; at += ROOM) {
-    const part = bytes.subarray(at, at + ROOM);
+    const part = bytes.length <= ROOM ? bytes : bytes.subarray(at, at + ROOM);
     room.set(part);
-    here.set(2, part.length);
-    there.set(0, address + at);
-    there.set(2, part.length);
-    if (Number(vmWrite(pid, here.bytes, 1, there.bytes, 1, 0)) !== part.length) return false;
+    if (transfer(vmWrite, pid, address + at, part.length) !== part.length) return false;
   }
   return true;
 }

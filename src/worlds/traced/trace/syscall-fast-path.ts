@@ -1,7 +1,14 @@
 /** Offset in the shared memory of the words by which programs answer system calls themselves (`fast-path-code.ts`), and the place of each word. */
 export const OWN_CALLS_AT = 16;
 export const WORDS = {
-  ...{ idleRead: 0, idlePoll: 1, readable: 2, length: 3, taken: 4, written: 5, thread: 6, writable: 7 },
+  idleRead: 0,
+  idlePoll: 1,
+  readable: 2,
+  length: 3,
+  taken: 4,
+  written: 5,
+  thread: 6,
+  writable: 7,
 };
 /** Descriptors to which a program may write by itself, at most. */
 export const WRITABLE = 16;
@@ -46,11 +53,13 @@ export class SyscallFastPath {
 
   /** `thread`: the number of the one that goes on. `read`, `poll`: descriptors of which `read` would give EAGAIN now, and `epoll_wait` nothing, or `NONE`. Nothing else is known. */
   begin(thread: number, read: number, poll: number): void {
-    this.words.fill(NONE, 0, WORDS.taken);
-    this.words.fill(NONE, WORDS.writable);
-    this.words[WORDS.thread] = thread;
-    this.words[WORDS.idleRead] = read;
-    this.words[WORDS.idlePoll] = poll;
+    const { words } = this;
+    words[WORDS.idleRead] = read;
+    words[WORDS.idlePoll] = poll;
+    words[WORDS.readable] = NONE;
+    words[WORDS.length] = NONE;
+    words[WORDS.thread] = thread;
+    for (let i = 0; i < WRITABLE; i++) words[WORDS.writable + i] = NONE;
   }
 
   /** Lets the program read by itself all bytes that wait at a descriptor; false if they are too many. */
@@ -85,7 +94,9 @@ export class SyscallFastPath {
       const begin = at + HEADER;
       const fd = outgoing.readInt32LE(at);
       at = begin + outgoing.readInt32LE(at + 4);
-      write(fd, Buffer.from(outgoing.subarray(begin, at)));
+      const bytes = Buffer.allocUnsafe(at - begin);
+      outgoing.copy(bytes, 0, begin, at);
+      write(fd, bytes);
     }
   }
 }

@@ -1,6 +1,6 @@
 import { Registers } from '../processors/registers.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
-import { kill, ptrace, ptraceWith, rangeIn, waitpid } from './libc.ts';
+import { addressOf, Iovec, kill, ptrace, ptraceWith, waitpidAt } from './libc.ts';
 
 // Requests and options of ptrace(2).
 const PTRACE_CONT = 7;
@@ -59,6 +59,7 @@ const EVENTS: Readonly<Record<number, Stop>> = {
 const PLACES = PROCESSOR.registers;
 
 const status = new Int32Array(new ArrayBuffer(128));
+const statusAt = addressOf(status);
 const message = Buffer.allocUnsafeSlow(128);
 
 /** One thread of a traced program. Unless it runs within a call of `resume`, it is stopped. */
@@ -69,7 +70,7 @@ export class Tracee {
   /** The parts of `registers` that the kernel gives and takes. */
   private readonly sets = PLACES.sets.map(({ kind, at, bytes }) => ({
     kind,
-    range: rangeIn(this.registers.bytes, 8 * at, bytes),
+    range: new Iovec(addressOf(this.registers.bytes) + 8 * at, bytes),
   }));
   /** With `signal`: which. */
   signal = 0;
@@ -131,12 +132,12 @@ export class Tracee {
 
   /** Waits until it has stopped. */
   wait(): Stop {
-    return this.found(waitpid(this.tid, status, __WALL))!;
+    return this.found(waitpidAt(this.tid, statusAt, __WALL))!;
   }
 
   /** Looks whether it has stopped: null while it runs. */
   poll(): Stop | null {
-    return this.found(waitpid(this.tid, status, __WALL | WNOHANG));
+    return this.found(waitpidAt(this.tid, statusAt, __WALL | WNOHANG));
   }
 
   private found(tid: number): Stop | null {
@@ -227,7 +228,8 @@ export class Tracee {
   }
 
   private transfer(request: number): void {
-    for (const { kind, range } of this.sets) ptraceWith(request, this.tid, kind, range);
+    const { sets } = this;
+    for (let i = 0; i < sets.length; i++) ptrace(request, this.tid, sets[i]!.kind, sets[i]!.range.address);
   }
 
   private read(state: number): Stop {

@@ -56,7 +56,7 @@ const open =
 /** The error for a path that leads nowhere; null: there is something. */
 function missingAt(thread: Thread, place: number): number | null {
   const file = meantFile(thread, place);
-  const error = file === null ? 0 : attributesOf(file.real, !file.isLink, ATTRIBUTES);
+  const error = file === null || file.isFile ? 0 : attributesOf(file.real, !file.isLink, ATTRIBUTES);
   return error === ERRNO.ENOENT || error === ERRNO.ENOTDIR ? error : null;
 }
 

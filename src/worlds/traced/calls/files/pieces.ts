@@ -40,7 +40,7 @@ export function scatter(thread: Thread, into: readonly Piece[], bytes: Uint8Arra
   let at = 0;
   for (const { address, length } of into) {
     if (at >= bytes.length) break;
-    thread.put(address, bytes.subarray(at, at + length));
+    thread.put(address, at === 0 && length >= bytes.length ? bytes : bytes.subarray(at, at + length));
     at += length;
   }
 }
@@ -61,7 +61,7 @@ export function gather(thread: Thread, pieces: readonly Piece[], from = 0): Buff
     if (bytes.length < wanted) break;
     size += wanted;
   }
-  return Buffer.concat(parts);
+  return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
 }
 
 /** The arguments of `read`, `write` and their kin. */

@@ -187,15 +187,20 @@ export function realPaths(thread: Thread, ...places: readonly number[]): Record<
   return changed;
 }
 
-/** The file on the real disk that an argument means. `isLink`: the call means a link itself. Null where the real kernel must answer. */
+/** The file on the real disk that an argument means. `isLink`: the call means a link itself. `isFile`: it is known to be a regular file. Null where the real kernel must answer. */
 export function meantFile(
   thread: Thread,
   place: number,
-): { readonly real: string; readonly isLink: boolean } | null {
+): { readonly real: string; readonly isLink: boolean; readonly isFile: boolean } | null {
   const { text, folder } = givenPath(thread, place);
   if (text === '' || folder === null) return null;
-  const { real } = foundPath(thread, place);
-  return { real: withEnd(real, text), isLink: !followsLast(thread, text) };
+  const { real, about } = foundPath(thread, place);
+  const whole = withEnd(real, text);
+  return {
+    real: whole,
+    isLink: !followsLast(thread, text),
+    isFile: whole === real && about?.isFile() === true,
+  };
 }
 
 /** Where a path ends with a slash, it must be a folder, and one that ends with dots can't be removed by that name. */

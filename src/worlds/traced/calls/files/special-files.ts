@@ -21,7 +21,7 @@ import { CALL } from '../../trace/calls.ts';
 import { openReal } from '../open-descriptor.ts';
 import { unsupported } from '../refusals.ts';
 import { Permissions } from './permissions.ts';
-import { seenPath } from './real-paths.ts';
+import { foundPath } from './real-paths.ts';
 
 const CHANCE = ['/dev/random', '/dev/urandom'];
 /** Devices that the real kernel may serve, since no program waits for them. All others belong to the real machine: terminals, for instance. */
@@ -31,7 +31,7 @@ const DEVICES = ['/dev/null', '/dev/zero', '/dev/full'];
 export function openSpecial(thread: Thread, place: number, how: number): Outcome | null {
   if (thread.done > 0) return meetOther(thread, thread.done - 1);
   if ((how & (O_PATH | O_DIRECTORY)) !== 0) return null;
-  const path = seenPath(thread, place);
+  const { path, about: known } = foundPath(thread, place);
   const { machine } = thread.process;
   if (machine.files.owners !== null) new Permissions(thread).inspect(path);
   const [, process, descriptor] = /^\/proc\/(\d+)\/fd\/(\d+)$/.exec(path) ?? [];
@@ -45,7 +45,7 @@ export function openSpecial(thread: Thread, place: number, how: number): Outcome
     return standFor(thread, new LineSink((line) => process.says(line)), how, machine.files.real(path));
   }
   if (CHANCE.includes(path)) return standFor(thread, new Chance(machine.random), how);
-  const about = path.startsWith('/proc/') ? null : outside(() => lookAt(machine.files.real(path)));
+  const about = path.startsWith('/proc/') ? null : (known ?? outside(() => lookAt(machine.files.real(path))));
   if (about?.isFIFO()) return openPipe(thread, machine.files.real(path), `${about.dev}/${about.ino}`, how);
   // Where root runs Momus, the real disks would open.
   const isDevice = about?.isCharacterDevice() || about?.isBlockDevice();

@@ -6,6 +6,7 @@ import { lookBehind } from '../../disk/look-at.ts';
 import { sharedMappings } from '../../disk/mappings.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
+import { endOversleeping } from '../../kernel/time/short-sleeps.ts';
 import type { Answers, Handler } from '../handler.ts';
 import { recordSyncError, takeSyncError } from './sync-errors.ts';
 
@@ -26,6 +27,7 @@ export function beginSync(thread: Thread, targets: readonly SyncTarget[]): Outco
   for (const { path, about, range } of targets)
     thread.mark = outside(() => disk.beginSync(path, about, range));
   thread.isSyncing = true;
+  endOversleeping(thread.process);
   return thread.waitFor(
     [],
     thread.within(() => machine.after(syncDuration(disk.policy, schedule))),

@@ -1,7 +1,7 @@
 import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { type Outcome, type Thread, WAITS } from '../../kernel/kernel.ts';
-import { durationOf, isTime } from '../../kernel/time/clock.ts';
+import { isTime } from '../../kernel/time/clock.ts';
 import type { Answers } from '../handler.ts';
 import { unsupported } from '../refusals.ts';
 
@@ -29,7 +29,8 @@ const FUTEX_WAITERS = 0x8000_0000;
 export const FUTEX_CALLS: Answers = {
   futex(thread) {
     const { futexes } = thread.process.machine;
-    const [address, other] = [thread.argument(0), thread.argument(4)];
+    const address = thread.argument(0);
+    const other = thread.argument(4);
     const value = thread.int(2);
     const isPrivate = (thread.int(1) & FUTEX_PRIVATE_FLAG) !== 0;
     if (address % 4 !== 0) return ERRNO.EINVAL;
@@ -121,19 +122,18 @@ function wait(thread: Thread, isPrivate: boolean): Outcome {
   }
   if (machine.futexes.isWaiting(thread)) return WAITS;
   const operation = thread.int(1);
-  const [address, expected] = [thread.argument(0), thread.int(2)];
-  if (thread.readInt(address) !== expected) return ERRNO.EAGAIN;
+  const address = thread.argument(0);
+  if (thread.readInt(address) !== thread.int(2)) return ERRNO.EAGAIN;
   const isBitset = (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) === FUTEX_WAIT_BITSET;
   if (isBitset && thread.int(5) === 0) return ERRNO.EINVAL;
   const until = thread.argument(3);
-  const time = until === 0 ? null : thread.copy(until, 16);
-  if (time !== null && !isTime(time)) return ERRNO.EINVAL;
+  const span = until === 0 ? null : thread.readDuration(until);
   const deadline =
-    time === null
+    span === null
       ? null
       : thread.within(() => {
-          if (!isBitset) return machine.after(durationOf(time));
-          return machine.when((operation & FUTEX_CLOCK_REALTIME) === 0 ? 1 : 0, time);
+          if (!isBitset) return machine.after(span);
+          return machine.when((operation & FUTEX_CLOCK_REALTIME) === 0 ? 1 : 0, thread.copy(until, 16));
         });
   queue(thread, { address, isPrivate }, { bits: isBitset ? thread.int(5) : FUTEX_BITSET_MATCH_ANY });
   return thread.waitFor([], deadline);

@@ -3,6 +3,7 @@ import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Outcome, Process, Thread } from '../../kernel/kernel.ts';
 import { durationOf, isTime, timespec, timespecOf } from '../../kernel/time/clock.ts';
+import { sleepDeadline } from '../../kernel/time/short-sleeps.ts';
 import { isProcessorClock } from '../../kernel/time/timers.ts';
 import { giveTimer } from '../descriptors.ts';
 import type { Answers } from '../handler.ts';
@@ -21,13 +22,6 @@ const CLOCK_SGI_CYCLE = 10;
 // Kinds of timers (setitimer(2)).
 const ITIMER_REAL = 0;
 const ITIMER_PROF = 2;
-
-/** A sleep takes so much longer than a program asks for (ns), as on a busy machine. */
-const OVERSLEEPING = 500_000;
-
-/** Sleeps below `SHORT` take longer by `LONG_OVERSLEEPING` (ns): Go's scheduler sleeps for 20 µs again and again, and each time costs real time. */
-const SHORT = 50_000;
-const LONG_OVERSLEEPING = 10_000_000;
 
 export const TIME_CALLS: Answers = {
   clock_gettime(thread) {
@@ -111,18 +105,12 @@ interface Sleep {
 
 function sleep(thread: Thread, { clock, time, rest }: Sleep): Outcome {
   if (thread.isLate) return 0;
-  const { machine } = thread.process;
-  const span = thread.copy(time, 16);
-  if (!isTime(span)) return ERRNO.EINVAL;
+  const span = thread.readDuration(time);
   const deadline = thread.within(() =>
-    clock === null ? machine.after(overslept(durationOf(span))) : machine.when(clock, span),
+    clock === null ? sleepDeadline(thread, span) : thread.process.machine.when(clock, thread.copy(time, 16)),
   );
   thread.restAt = rest;
   return thread.waitFor([], deadline);
-}
-
-function overslept(span: Nanos): Nanos {
-  return span + (span > 0 && span < SHORT ? LONG_OVERSLEEPING : OVERSLEEPING);
 }
 
 /** A `struct timeval` in ns; null: it is none. */

@@ -320,7 +320,7 @@ export class MachineFiles {
       if (isBelow(path, own)) return path.slice(own.length) || '/';
       return this.executables.nameOf(path) ?? this.root.seen(path) ?? path;
     }
-    const folders = [this.copies.folder, join(this.folder, OWN), this.folder];
+    const folders = [this.copies.folder, `${this.folder}/${OWN}`, this.folder];
     const folder = folders.find((one) => isBelow(path, one)) ?? '';
     const found = path.slice(folder.length) || '/';
     // Where simulated programs have a shorter name for it, all use that.

@@ -1,4 +1,4 @@
-import { readlinkSync } from 'node:fs';
+import { readlinkSync, type Stats } from 'node:fs';
 import { dirname } from 'node:path';
 import { lookAt } from '../../disk/look-at.ts';
 import type { Ownership } from '../users/permissions.ts';
@@ -21,6 +21,8 @@ export interface FoundPath {
   readonly isSame: boolean;
   /** Folders in which a name was looked up on the way, in this order. */
   readonly searched: readonly string[];
+  /** The attributes of the file, if the search has read them; null: there is none. */
+  readonly about?: Stats | null | undefined;
 }
 
 interface Walk extends FoundPath {
@@ -33,7 +35,7 @@ interface Walk extends FoundPath {
 }
 
 export function isBelow(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(`${folder}/`);
+  return path.startsWith(folder) && (path.length === folder.length || path[folder.length] === '/');
 }
 
 /** How a path is to be followed. */
@@ -89,7 +91,8 @@ export class Paths {
     const whole = `${folder.path === '/' ? '' : folder.path}/${name}`;
     const isSelf = folder.path === '/proc' && /^(?:thread-)?self$/.test(name);
     const real = this.place(whole);
-    if (isSelf || (last && this.linkAt(whole, real, true) !== null)) {
+    const about = last && !isSelf ? lookAt(real) : undefined;
+    if (isSelf || (last && this.linkAt(whole, real, true, about) !== null)) {
       const found = this.walk(whole, { last: last || isSelf, by });
       // Up to the link, it went the same way again.
       const behind = found.searched.slice(whole.split('/').length - 1);
@@ -99,7 +102,7 @@ export class Paths {
         searched: [...folder.within, ...behind],
       };
     }
-    return { path: whole, real, isSame: folder.isPlain && real === whole, searched: folder.within };
+    return { path: whole, real, isSame: folder.isPlain && real === whole, searched: folder.within, about };
   }
 
   /** To be called when a name is removed or gets another meaning. */
@@ -167,7 +170,12 @@ export class Paths {
   }
 
   /** Text of the link at a path; null: there is none, or it leads to an open file that has no other name. */
-  private linkAt(path: string, real: string, isLast: boolean, about = lookAt(real)): string | null {
+  private linkAt(
+    path: string,
+    real: string,
+    isLast: boolean,
+    about: Stats | null | undefined,
+  ): string | null {
     if (!about?.isSymbolicLink()) return null;
     const link = readlinkSync(real);
     if (!OPEN_FILE.test(path)) return this.textOf(path, link);

@@ -26,9 +26,9 @@ const plain = (name: keyof typeof PLAIN_PARTS) => `[x16, #${PLAIN_AT + PLAIN_PAR
 /** An operand in the last question, to which x13 leads. */
 const asked = (name: keyof typeof PARTS) => `[x13, #${PARTS[name]}]`;
 
-/** The calls that programs may answer, and those that they may answer in images besides. */
+/** The calls that programs may answer, and those that they may also answer if the fast path covers files. */
 export const ANSWERED = [CALL.read, CALL.write, CALL.epoll_pwait, CALL.recvfrom, CALL.sendto];
-export const ANSWERED_IN_IMAGES = [CALL.close, CALL.dup, CALL.newfstatat];
+export const ANSWERED_FOR_FILES = [CALL.close, CALL.dup, CALL.newfstatat];
 
 /** Calls that read, copy or close a real file pass without a stop (`plain-calls.ts`), and the last question about a path is answered again (`last-question.ts`). */
 const ABOUT_FILES = `
@@ -92,7 +92,7 @@ compare:
  * A function that answers a system call within the program where it can (`syscall-fast-path.ts`). It takes the registers of the call, and changes none but x0, x16 and x30, as a call changes none but x0.
  * x16 is 0 where the call is still to be made.
  */
-export const answerListing = (isInImage: boolean) => `
+export const answerListing = (coversFiles: boolean) => `
 answer:
   stp x9, x10, [sp, #-64]!
   stp x11, x12, [sp, #16]
@@ -189,7 +189,7 @@ spend:                              // at once, since the thread may be switched
   cbnz w10, spend
   b end
 other:
-  ${isInImage ? ABOUT_FILES : ''}
+  ${coversFiles ? ABOUT_FILES : ''}
 stop:
   movz x16, #0
 end:

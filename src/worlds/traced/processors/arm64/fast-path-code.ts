@@ -2,7 +2,7 @@ import { assemble, verbatim } from '../../../local/clock/arm64/assemble.ts';
 import { INSTRUCTION_BYTES } from '../../../local/clock/arm64/encodings.ts';
 import { isControl, isMovable } from '../../../local/clock/arm64/moving.ts';
 import { OWN_CODE_ROOM, type OwnCallPatcher } from '../processor.ts';
-import { ANSWERED, ANSWERED_IN_IMAGES, answerListing } from './answer-code.ts';
+import { ANSWERED, ANSWERED_FOR_FILES, answerListing } from './answer-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { REGISTERS } from './layout.ts';
 
@@ -31,11 +31,11 @@ function numberAt(code: Buffer, call: number): number | 'any' | null {
   return null;
 }
 
-function sitesIn(code: Buffer, isInImage: boolean): CallSite[] {
+function sitesIn(code: Buffer, coversFiles: boolean): CallSite[] {
   const answered = new Set<number | 'any' | null>([
     'any',
     ...ANSWERED,
-    ...(isInImage ? ANSWERED_IN_IMAGES : []),
+    ...(coversFiles ? ANSWERED_FOR_FILES : []),
   ]);
   const sites: CallSite[] = [];
   for (let at = code.indexOf(INSTRUCTIONS.call); at >= 0; at = code.indexOf(INSTRUCTIONS.call, at + 1)) {
@@ -59,9 +59,9 @@ unanswered:
   ${before === null ? 'svc #0\n b behind' : 'b call'}
 `;
 
-export function ownCalls(program: Buffer, isInImage: boolean): OwnCallPatcher | null {
-  const sites = sitesIn(program, isInImage);
-  return sites.length === 0 ? null : patcherOf(sites, assemble(answerListing(isInImage)).code);
+export function ownCalls(program: Buffer, coversFiles: boolean): OwnCallPatcher | null {
+  const sites = sitesIn(program, coversFiles);
+  return sites.length === 0 ? null : patcherOf(sites, assemble(answerListing(coversFiles)).code);
 }
 
 const patcherOf =

@@ -169,9 +169,9 @@ function ownCallSites(code: Buffer, listing: CallSite['listing']): CallSite[] {
   return sites;
 }
 
-/** In images also where a program asks the same of a path again, or uses a real file; runs of the first releases stop there. */
-function sitesIn(code: Buffer, isInImage: boolean): CallSite[] {
-  if (!isInImage) return ownCallSites(code, STOPPING);
+/** With `coversFiles`, also the sites where a program uses a real file or repeats a question about a path. */
+function sitesIn(code: Buffer, coversFiles: boolean): CallSite[] {
+  if (!coversFiles) return ownCallSites(code, STOPPING);
   const calls = ownCallSites(code, PASSING);
   const known = new Set(calls.map(({ at }) => at));
   const more = [...questionSites(code), ...plainSites(code)];
@@ -181,8 +181,8 @@ function sitesIn(code: Buffer, isInImage: boolean): CallSite[] {
 /** A jump leads no farther. */
 const REACH = 2 ** 30;
 
-export function ownCalls(program: Buffer, isInImage: boolean): OwnCallPatcher | null {
-  const sites = sitesIn(program, isInImage);
+export function ownCalls(program: Buffer, coversFiles: boolean): OwnCallPatcher | null {
+  const sites = sitesIn(program, coversFiles);
   return sites.length === 0 ? null : patcherOf(sites);
 }
 

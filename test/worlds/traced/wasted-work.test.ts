@@ -1,0 +1,112 @@
+import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { inShell } from '../../cli/in-shell.ts';
+import { projectWith } from '../hosts/project-with.ts';
+import { canBuild } from './behaviours/build.ts';
+
+const canTrace = (await virtualSupport()) === true;
+
+/** A project with a system whose only server runs this shell script. */
+function projectOf(script: string, deployment = ''): string {
+  return projectWith([], {
+    'shell.mjs': `
+export const system = {
+  name: 'shell',
+  about: 'a shell script',
+  assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+  guarantees: { safety: [], liveness: [] },
+  serves: { echo: ['echo'] },
+  deploy: () => ({
+    nodes: { default: 1, min: 1, max: 1 },
+    startsWithin: 60e9,
+    processes: () => [{ name: 'server', command: ['sh', '-c', ${JSON.stringify(script)}] }],
+    ready: async () => true,
+    newClient: () => ({ async open() {}, invoke: async ({ value }) => ({ type: 'ok', value }), async close() {} }),
+    ${deployment}
+  }),
+};`,
+  });
+}
+
+const FLAGS = ['shell.mjs', '--world', 'virtual', '--nemesis', 'none', '--rate', '1', '--time-limit', '60s'];
+const CRASHES = 'sleep 0.1; echo "panic: bad page $$" >&2; exit 2';
+
+describe.runIf(canTrace)('a run wastes no CPU time', () => {
+  test('a server that crashes in the same way at each restart ends the run', async () => {
+    const { code, text } = await inShell(projectOf(CRASHES), {}, 'test', ...FLAGS);
+    expect(text).toContain('n1 crashed 3 times');
+    expect(text).toContain('as soon as crashes found this');
+    expect(code).toBe(1);
+  });
+
+  test('a server whose exits are permitted is restarted less and less often', async () => {
+    const folder = projectOf(CRASHES, `mayEnd: [{ says: /panic/, because: 'it may' }],`);
+    const { text } = await inShell(folder, {}, 'test', ...FLAGS, '--settle', '0s', '--json');
+    // Delays of 1, 1, 1, 2, 4, 8, 16 and 16 s, and a last start when the faults are healed.
+    expect(JSON.parse(text).counts.exits).toBeLessThanOrEqual(10);
+    expect(JSON.parse(text).counts.exits).toBeGreaterThanOrEqual(9);
+  });
+
+  test.each([
+    ['prints', 'while :; do echo busy; done'],
+    ['opens a file', 'while :; do : >file; done'],
+  ])('a loop that only %s is named, and ends the run at the budget', async (_, script) => {
+    const { code, text } = await inShell(projectOf(script), { MOMUS_MAX_CALLS: '6000' }, 'test', ...FLAGS);
+    expect(text).toMatch(/momus: note: virtual time barely advances: .*? 100 % of them \w*sh on host n1/);
+    expect(text).toContain('exceeds the budget of 6,000 calls in 10 s');
+    expect(code).not.toBe(0);
+  });
+
+  test('no worker outlives the command, so that its CPU time is accounted for', async () => {
+    const mark = randomUUID();
+    await inShell(projectOf(CRASHES), { MOMUS_MARK: mark }, 'test', ...FLAGS, '--runs', '2');
+    const isMarked = (pid: string) => {
+      try {
+        return readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes('worker-process/serve.js')
+          ? readFileSync(`/proc/${pid}/environ`, 'latin1').includes(mark)
+          : false;
+      } catch {
+        return false;
+      }
+    };
+    expect(readdirSync('/proc').filter(isMarked)).toEqual([]);
+  });
+});
+
+/** As Go's runtime does, a monitor thread polls while another thread syncs a file. */
+const MONITOR = `
+#include <fcntl.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <unistd.h>
+static volatile int polls;
+static void *monitor(void *unused) { for (;;) { usleep(20); polls++; } }
+int main(void) {
+  pthread_t thread;
+  pthread_create(&thread, 0, monitor, 0);
+  int fd = open("log", O_CREAT | O_WRONLY, 0600), least = 1000;
+  for (int i = 0; i < 20; i++) {
+    usleep(1000);
+    write(fd, "x", 1);
+    int before = polls;
+    fdatasync(fd);
+    if (polls - before < least) least = polls - before;
+  }
+  printf("%d", least);
+}`;
+
+test.runIf(canTrace && canBuild)('a polling thread wakes twice during each sync', async () => {
+  const folder = projectWith([], {
+    'monitor.c': MONITOR,
+    'monitor.test.mjs': `
+import assert from 'node:assert/strict';
+import { test } from 'momus/test';
+test('polls', async ({ host }) => assert.equal((await host('a').run('./monitor')).stdout, '2'));`,
+  });
+  execFileSync('gcc', ['-w', '-pthread', '-o', 'monitor', 'monitor.c'], { cwd: folder });
+  const { code, text } = await inShell(folder, {}, 'test', 'monitor.test.mjs', '--runs', '1');
+  expect(code, text).toBe(0);
+});
