@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import type { Validity } from '../../../checkers/checker.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import { counted } from '../../core/text/counts.ts';
 import { allOf } from '../../core/world/happening.ts';
 import { inevitableText } from '../../report/inevitable.ts';
@@ -8,17 +9,23 @@ import { ofRun } from '../../report/record/commands.ts';
 import { trailText } from '../../report/trail/trail-text.ts';
 import { runJudgedInThread } from '../../run/judging/judge-in-thread.ts';
 import { writePage } from '../../run/page/write-page.ts';
+import type { PerformListeners } from '../../run/perform/perform-test.ts';
 import { RunBudget } from '../../run/pool/run-budget.ts';
+import { failureOf } from '../../run/shrink/shrink-run.ts';
+import { snapshotUseOf } from '../../run/snapshots/use.ts';
 import { compareRuns } from '../../run/stored-runs/compare-runs.ts';
 import { followLostValue } from '../../run/trail/follow-lost-value.ts';
+import { likelyBranchPoints } from '../../run/why/branch-points.ts';
 import { findCause } from '../../run/why/find-cause.ts';
 import { Turns } from '../../run/why/turns.ts';
+import { violationOf } from '../../run/why/violation.ts';
+import type { RecordedRun } from '../../store/recorded-run.ts';
 import { REPORT_FILE, writeInevitability, writeTrail } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT, exitCode } from '../exit-codes.ts';
 import { readBudget } from '../flags/budget.ts';
 import type { WhyFlags } from '../flags/flags.ts';
-import { poolOf } from '../flags/threads.ts';
+import { poolOf, snapshotPoolOf } from '../flags/threads.ts';
 import { warnOfNewerRun } from '../reports/newer-run.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -36,20 +43,14 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
   const store = new Store(flags.store);
   const { resolved, recorded } = await openSimulated(run, store);
   warnOfNewerRun(store, run, terminal);
-  const turns = new Turns();
-  const following = recorded && followLostValue(recorded.verdicts, await recorded.history());
-  const onHappening = allOf([turns.listen, following?.onHappening]);
-  const listeners = { onHappening, halt: following?.halt, onRestart: () => turns.clear(), states: true };
-  const { outcome, history } = await runJudgedInThread(resolved, listeners);
-  const repeats =
-    recorded?.record === undefined || (await compareRuns(recorded, history, outcome.fingerprint)).same;
+  const { outcome, history, turns, following, repeats, isFromSnapshot } = await replay(resolved, recorded);
   refuseOther(run, outcome.valid, repeats, ofRun('replay', { momus, run, store: store.named }));
 
   const folder = recorded && dirname(recorded.specFile);
   const trail = following?.trail();
   if (trail !== undefined) writeTrail(folder!, trail);
 
-  const pool = poolOf(flags.threads);
+  const pool = (isFromSnapshot ? snapshotPoolOf : poolOf)(flags.threads);
   const budget = new RunBudget(time);
   const progress = () => {
     const done = pool.runsDone;
@@ -80,6 +81,26 @@ export async function why(run: string, flags: WhyFlags, terminal: Terminal): Pro
     else if (!flags.json) out(`  ${paint.dim('report')}  ${file}`);
   }
   return exitCode(outcome.valid);
+}
+
+/** Repeats a run and collects its turns. A stored failure also leaves snapshots for the branches, since its fingerprint confirms the replay. */
+async function replay(resolved: ResolvedSpec, recorded: RecordedRun | undefined) {
+  const stored = await recorded?.history();
+  const attempt = async (snapshots?: PerformListeners['snapshots']) => {
+    const turns = new Turns();
+    const following = recorded && followLostValue(recorded.verdicts, stored!);
+    const onHappening = allOf([turns.listen, following?.onHappening]);
+    const listeners = { onHappening, halt: following?.halt, onRestart: () => turns.clear(), states: true };
+    const run = await runJudgedInThread(resolved, { ...listeners, snapshots });
+    const repeats =
+      recorded?.record === undefined ||
+      (await compareRuns(recorded, run.history, run.outcome.fingerprint)).same;
+    return { ...run, turns, following, repeats };
+  };
+  const isFailure = recorded?.record !== undefined && failureOf(recorded) !== undefined;
+  if (!isFailure || snapshotUseOf(resolved, true) === undefined) return attempt();
+  const first = await attempt({ at: likelyBranchPoints(violationOf(recorded.verdicts, stored!), stored!) });
+  return first.repeats || !first.isFromSnapshot ? first : attempt();
 }
 
 /** Refuses a run that has no failure, or is not the one that was recorded. */

@@ -14,6 +14,11 @@ export function poolOf(threads: string | undefined): RunPool {
   return new RunPool(given(threads));
 }
 
+/** The pool for runs that continue from the snapshots of a run of this thread. One worker process has these, so by default it performs all runs. */
+export function snapshotPoolOf(threads: string | undefined): RunPool {
+  return new RunPool({ threads: 1, ...given(threads), usesOwnWorkers: true });
+}
+
 /**
  * Worker threads for runs of these specs. Runs in real time disturb each other, so they come one after another unless the user
  * says otherwise, and their changes to the machine are undone when this process ends.

@@ -36,8 +36,10 @@ export async function judgeInThread(resolved: ResolvedSpec, performed: Performed
 export async function runJudgedInThread(
   resolved: ResolvedSpec,
   listeners: PerformListeners = {},
-): Promise<Pick<Performed, 'history' | 'faults' | 'faultsBegan'> & { readonly outcome: Outcome }> {
+): Promise<
+  Pick<Performed, 'history' | 'faults' | 'faultsBegan' | 'isFromSnapshot'> & { readonly outcome: Outcome }
+> {
   const performed = await performTest(resolved, listeners);
-  const { history, faults, faultsBegan } = performed;
-  return { outcome: await judgeInThread(resolved, performed), history, faults, faultsBegan };
+  const { history, faults, faultsBegan, isFromSnapshot } = performed;
+  return { outcome: await judgeInThread(resolved, performed), history, faults, faultsBegan, isFromSnapshot };
 }

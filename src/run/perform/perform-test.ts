@@ -38,7 +38,7 @@ export interface PerformListeners
   readonly onEvent?: EventListener | undefined;
   /** Called when a run in a process of its own begins anew: its events so far count no more. */
   readonly onRestart?: (() => void) | undefined;
-  /** Lets a run of traced servers use snapshots (`snapshotUseOf`). It then reports its events at its end, and has no other listeners. */
+  /** Lets a run of traced servers use snapshots (`snapshotUseOf`). It then reports its events only at its end. */
   readonly snapshots?: SnapshotUse | undefined;
 }
 
@@ -143,13 +143,12 @@ export async function perform(
   const resolve = (one: TestSpec) => resolveSpec(one, registry) as SystemTest;
   if (snapshots !== undefined) {
     const { performCached } = await import('../snapshots/perform-cached.ts');
-    const cached = await performCached({
-      ...{ spec, use: snapshots, resolve },
-      perform: (resumable, onEvent) =>
-        performWithLedger(resolve(spec), { onEvent }, resumable).then(resultOf),
+    const result = await performCached({
+      ...{ spec, use: snapshots, resolve, listeners },
+      perform: (resumable, buffers) =>
+        performWithLedger(resolve(spec), { ...listeners, ...buffers }, resumable).then(resultOf),
     });
-    for (const event of cached?.events ?? []) listeners.onEvent?.(event);
-    if (cached !== null) return cached.result;
+    if (result !== null) return result;
   }
   return resultOf(await performTest(resolve(spec), { folder, ...listeners }));
 }

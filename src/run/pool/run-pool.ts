@@ -50,6 +50,8 @@ export interface RunPoolOptions {
   readonly grace?: number;
   /** The module whose `runSeeds` performs the runs; default: the real one. */
   readonly worker?: URL;
+  /** Whether this thread hands runs of servers to its own worker processes, whose snapshots they can then use. */
+  readonly usesOwnWorkers?: boolean;
 }
 
 /** Worker threads that perform runs. A run that throws, hangs or exhausts its memory fails only itself. */
@@ -58,6 +60,7 @@ export class RunPool {
   private readonly patience: number | undefined;
   private readonly grace: number;
   private readonly worker: URL;
+  private readonly usesOwnWorkers: boolean;
   private piscina: Piscina<RunTask, Uint8Array[]> | undefined;
   private readonly here: Semaphore;
   private readonly underWay = new Set<RunTask['signs']>();
@@ -70,11 +73,13 @@ export class RunPool {
     patience,
     grace = GRACE,
     worker = WORKER,
+    usesOwnWorkers = false,
   }: RunPoolOptions = {}) {
     this.threads = threads;
     this.patience = patience;
     this.grace = grace;
     this.worker = worker;
+    this.usesOwnWorkers = usesOwnWorkers;
     this.here = new Semaphore(threads);
   }
 
@@ -178,7 +183,7 @@ export class RunPool {
    * they need no other, and get the process that has read which tests there are.
    */
   private async perform(task: RunTask, signal: AbortSignal): Promise<Uint8Array[]> {
-    const isApart = isFunctionTest(task.spec) && isSimulated(task.spec.world);
+    const isApart = this.usesOwnWorkers || (isFunctionTest(task.spec) && isSimulated(task.spec.world));
     if (!isApart || this.threads > MAX_HERE) return this.workers().run(task, { signal });
     const { runSeeds } = (await import(this.worker.href)) as typeof import('./run-seeds.ts');
     return this.here.run(() => runSeeds(task));

@@ -14,6 +14,7 @@ import type { CrashReport } from '../../../core/world/crash-points.ts';
 import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import type { Halt } from '../../../core/world/halt.ts';
 import type { Happening } from '../../../core/world/happening.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
 
 /** A worker's descriptor of a pipe that closes when the parent is gone. The worker reports a hang through it. */
 export const PARENT_PIPE = 4;
@@ -49,8 +50,11 @@ export interface RunSpecRequest extends RunOptions {
   readonly snapshots?: SnapshotUse | undefined;
 }
 
-/** The snapshots that a run may use and take: only the one after the boot of its servers, or also later ones, as the runs of a search need them. */
-export type SnapshotUse = 'boot' | 'search';
+/**
+ * The snapshots that a run may use and take: only the one after the boot of its servers, or also later ones, as the runs of a search need
+ * them. With `at`, the run starts at time zero, reports its happenings, and leaves snapshots of these moments for a search.
+ */
+export type SnapshotUse = 'boot' | 'search' | { readonly at: readonly Nanos[] };
 
 /** The result of each type of request. */
 interface Results {

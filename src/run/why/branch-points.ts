@@ -1,0 +1,19 @@
+import { faultsOf } from '../../../checkers/history/fault-spans.ts';
+import type { History } from '../../../histories/history.ts';
+import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
+import type { Violation } from './violation.ts';
+
+/** The last faults before a violation that get a snapshot of their own. */
+const FAULTS = 3;
+
+/** A snapshot precedes its fault by this much, so that it also fits the runs without that fault. */
+const AHEAD: Nanos = 100 * MILLISECOND;
+
+/** The moments from which the branches of a search are likely to start: its last faults, and the quarters of the time until the violation. */
+export function likelyBranchPoints({ shown }: Violation, history: History): Nanos[] {
+  const faults = [...new Set(faultsOf(history).spans.map(({ begin }) => begin))].filter(
+    (time) => time <= shown,
+  );
+  const quarters = [1, 2, 3].map((quarter) => Math.round((shown * quarter) / 4));
+  return [...faults.slice(-FAULTS).map((time) => time - AHEAD), ...quarters].sort((a, b) => a - b);
+}
