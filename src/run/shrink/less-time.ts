@@ -15,6 +15,17 @@ export function endedEarly(spec: ScriptedSpec): ScriptedSpec {
   return { ...spec, timeLimit: Math.min(spec.timeLimit, end) };
 }
 
+/** The time of the first operation or fault. Servers take time to start, and the time limit counts from then. */
+export function startOf({ script: { operations, faults } }: ScriptedSpec): Nanos {
+  return Math.min(operations[0]?.at ?? Number.POSITIVE_INFINITY, faults[0]?.at ?? Number.POSITIVE_INFINITY);
+}
+
+/** The test with its end at this time, without recovery and quiet time; the same test if its faults have ended by then. */
+export function endedAt(spec: ScriptedSpec, end: Nanos): ScriptedSpec {
+  const timeLimit = Math.ceil((end - startOf(spec)) / MILLISECOND) * MILLISECOND;
+  return timeLimit > 0 && timeLimit < spec.timeLimit ? { ...spec, timeLimit, recovery: 0, settle: 0 } : spec;
+}
+
 /** The test without time for clients after the healing. */
 export function withoutRecovery(spec: ScriptedSpec): ScriptedSpec[] {
   return spec.recovery === 0 ? [] : [{ ...spec, recovery: 0 }];

@@ -5,9 +5,11 @@ import { INVOKE } from '../../../histories/op.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { ScriptedOperation } from '../../core/spec/script.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
+import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { scriptOf } from '../perform/script-of.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult } from '../pool/run-task.ts';
+import { endedAt } from './less-time.ts';
 import type { FirstThatShows } from './minimize.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 import { seedsLike, shrink, type Violation } from './shrink.ts';
@@ -42,6 +44,8 @@ export function likeFirst(outcome: Pick<Outcome, 'verdicts'>): Failure {
 
 /** Budget of a search, in simulated events of all runs. Time would give another result on each machine. */
 export const MAX_EVENTS = 20_000_000;
+/** How much later a slow test may fail in steady mode. */
+const LATER: Nanos = 2 * SECOND;
 /** Cost of starting a run, in events. */
 const EVENTS_OF_A_START = 1_000;
 
@@ -65,7 +69,9 @@ export async function shrinkRun(
   if (failure === undefined) throw new Error('a run in which nothing is wrong has nothing to shrink to');
   const recorded = { ...withoutPace(outcome.spec), script: scriptOf(history, outcome.spec) };
   onStep?.('as recorded', recorded, 0);
-  const steady = await steadied(recorded, failure, pool);
+  const isSlow = recorded.world === 'virtual';
+  const { complete } = violationOf(failure.verdict, history, []);
+  const steady = await steadied(isSlow ? endedAt(recorded, complete + LATER) : recorded, failure, pool);
   let runs = steady.tried;
   let events = 0;
   const {
@@ -87,6 +93,7 @@ export async function shrinkRun(
   };
   const small = await shrink(spec, violationOf(verdict, shown, spec.script.operations), {
     firstThatFails,
+    isSlow,
     onStep: (what, now) => onStep?.(what, now, runs),
   });
   return { spec: small, runs };

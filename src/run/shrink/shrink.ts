@@ -1,8 +1,16 @@
 import type { ScriptedOperation } from '../../core/spec/script.ts';
-import type { Nanos } from '../../core/world/nanos.ts';
+import { MILLISECOND, type Nanos } from '../../core/world/nanos.ts';
 import type { Seed } from '../../core/world/random.ts';
 import { withoutLastNode } from './fewer-nodes.ts';
-import { broughtForward, endedEarly, longGaps, settledLess, withoutRecovery } from './less-time.ts';
+import {
+  broughtForward,
+  endedAt,
+  endedEarly,
+  longGaps,
+  settledLess,
+  startOf,
+  withoutRecovery,
+} from './less-time.ts';
 import { type FirstThatShows, minimize } from './minimize.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 
@@ -19,6 +27,8 @@ export interface ShrinkOptions {
   readonly firstThatFails: FirstThatShows<ScriptedSpec>;
   /** Called after each step, with its name and the smallest test so far. */
   readonly onStep?: ((what: string, spec: ScriptedSpec) => void) | undefined;
+  /** Whether each run takes seconds, as with traced programs. The search then shortens the test first, and tries fewer seeds. */
+  readonly isSlow?: boolean | undefined;
 }
 
 /**
@@ -28,7 +38,7 @@ export interface ShrinkOptions {
 export async function shrink(
   first: ScriptedSpec,
   violation: Violation,
-  { firstThatFails, onStep = () => {} }: ShrinkOptions,
+  { firstThatFails, onStep = () => {}, isSlow = false }: ShrinkOptions,
 ): Promise<ScriptedSpec> {
   let spec = first;
   const attempt = async (candidates: readonly ScriptedSpec[]): Promise<boolean> => {
@@ -46,7 +56,15 @@ export async function shrink(
     onStep(part, spec);
   };
 
-  await attempt(jumps(spec, violation));
+  const start = isSlow ? startOf(spec) : 0;
+  if (!isSlow) await attempt(jumps(spec, violation, seedsLike(spec.seed)));
+  else {
+    const seeds = seedsLike(spec.seed).slice(0, FEW_SEEDS);
+    const short = endedAt(spec, violation.complete + MARGIN);
+    await attempt(jumps(short, violation, seeds));
+    await attempt(withoutRecovery(spec));
+    await attempt(settledLess(spec));
+  }
   onStep('the proof', spec);
   await fewer('faults');
   await fewer('operations');
@@ -68,7 +86,8 @@ export async function shrink(
       const before = [...spec.script.operations, ...spec.script.faults]
         .map(({ at }) => at)
         .filter((at) => at < end);
-      const gap = end - Math.max(0, ...before);
+      const gap = end - Math.max(start, ...before);
+      if (gap <= 0) continue;
       await attempt([0.95, 0.75, 0.5].map((part) => broughtForward(spec, end, Math.floor(gap * part))));
     }
   }
@@ -76,6 +95,10 @@ export async function shrink(
 
 /** Number of further seeds with which a smaller test is tried, since it may need other chance. */
 const OTHER_SEEDS = 20;
+
+/** The number of seeds for a jump if runs are slow, and the time for which they go on after the proof. */
+const FEW_SEEDS = 3;
+const MARGIN: Nanos = 200 * MILLISECOND;
 
 /** A seed, and further ones derived from it. */
 export function seedsLike(seed: Seed): Seed[] {
@@ -86,14 +109,17 @@ export function seedsLike(seed: Seed): Seed[] {
  * Much smaller tests that often fail already, the smallest first: only the operations of the proof, only those on its objects, each also
  * under other seeds, and at last all operations until the proof is complete.
  */
-function jumps(spec: ScriptedSpec, { operations: proof, complete }: Violation): ScriptedSpec[] {
+function jumps(
+  spec: ScriptedSpec,
+  { operations: proof, complete }: Violation,
+  seeds: readonly Seed[],
+): ScriptedSpec[] {
   const { operations, faults } = spec.script;
   const keys = new Set([...proof].map(({ key }) => key));
   const until = faults.filter(({ at }) => at <= complete);
   const early = operations.filter(({ at }) => at <= complete);
   const only = (list: readonly ScriptedOperation[]) =>
     endedEarly({ ...spec, script: { ...spec.script, operations: list, faults: until } });
-  const seeds = seedsLike(spec.seed);
   const leaps = [early.filter((op) => proof.has(op)), early.filter(({ key }) => keys.has(key))].map(only);
   return [...leaps.flatMap((leap) => seeds.map((seed) => ({ ...leap, seed }))), only(early)];
 }
