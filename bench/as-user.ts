@@ -51,8 +51,7 @@ export async function runMomus(folder: string, args: readonly string[]): Promise
     once(momus, 'exit') as Promise<[number | null]>,
   ]);
   clearInterval(look);
-  // Processes that end after their parent count, too.
-  while (waitpid(-1, new Int32Array(32), __WALL) > 0);
+  reapOrphans();
   rmSync(dirname(folder), { recursive: true });
   return { code, printed: `${printed}\n${errors}`, seconds: ofChildren() - before, mb: Math.round(mb) };
 }
@@ -76,6 +75,11 @@ export function ofChildren(): number {
   const TICKS = 100;
   const [user, system] = statOf('self').slice(13, 15);
   return (Number(user) + Number(system)) / TICKS;
+}
+
+/** Waits for the processes that end after their parent, so that their CPU time counts. */
+export function reapOrphans(): void {
+  while (waitpid(-1, new Int32Array(32), __WALL) > 0);
 }
 
 function memoryOfDescendants(): number {

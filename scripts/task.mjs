@@ -8,6 +8,7 @@ const INTERNALS = ['--expose-internals', '--no-warnings'];
 const TASKS = {
   bench: {
     simulator: ['dist/bench/index.js'],
+    speed: ['dist/bench/speed/index.js'],
     campaign: ['dist/bench/campaign.js'],
     checkers: ['dist/bench/checkers.js'],
     shrink: ['dist/bench/shrink.js'],

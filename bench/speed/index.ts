@@ -1,0 +1,75 @@
+// `npm run bench -- speed [ROW ...] [--against CHECKOUT]`: the CPU time of whole commands, and its ratio to that of another built checkout.
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpus, loadavg, tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { ROOT } from '../as-user.ts';
+import { median, ROWS, type Row } from './rows.ts';
+import { measureTree, type TreeCpu } from './tree-cpu.ts';
+
+const { values, positionals } = parseArgs({
+  options: { against: { type: 'string' } },
+  allowPositionals: true,
+});
+const other = values.against === undefined ? undefined : resolve(process.env.INIT_CWD ?? '.', values.against);
+const unknown = positionals.filter((name) => !ROWS.some((row) => row.name === name));
+if (unknown.length > 0)
+  fail(`unknown row ${unknown[0]}; the rows are ${ROWS.map(({ name }) => name).join(', ')}`);
+if (other !== undefined && !existsSync(join(other, 'dist/src/cli/main.js')))
+  fail(`${other} is not a built checkout`);
+
+const bare: TreeCpu[] = [];
+for (let i = 0; i < 9; i++) bare.push(await measureTree(['-e', '0'], ROOT));
+console.log(`${cpus()[0]?.model}, Node.js ${process.version}, load ${loadavg()[0]!.toFixed(1)}`);
+console.log(`node -e 0: ${median(bare).total.toFixed(2)} s\n`);
+console.log(
+  `| command | CPU time | in the servers | tracer thread per stop |${other ? ' other checkout | speedup |' : ''}`,
+);
+console.log(`|---|---|---|---|${other ? '---|---|' : ''}`);
+for (const row of ROWS) {
+  if (positionals.length > 0 && !positionals.includes(row.name)) continue;
+  try {
+    console.log(`| ${[row.about, ...(await cellsOf(row))].join(' | ')} |`);
+  } catch (error) {
+    console.error(`${row.name} failed: ${(error as Error).message}`);
+    process.exitCode = 1;
+  }
+}
+
+async function cellsOf(row: Row): Promise<string[]> {
+  const own = await measure(row, ROOT);
+  const cells = [seconds(own), ...(row.isTraced ? split(own) : ['', ''])];
+  if (other === undefined) return cells;
+  const theirs = await measure(row, other);
+  const details = row.isTraced ? ` (${split(theirs).join(', ')})` : '';
+  return [...cells, seconds(theirs) + details, `${(theirs.total / own.total).toFixed(1)}×`];
+}
+
+function seconds({ total }: TreeCpu): string {
+  return `${total.toFixed(total < 1 ? 2 : 1)} s`;
+}
+
+function split({ total, momus, perStop }: TreeCpu): string[] {
+  return [`${Math.round(100 * (1 - momus / total))} %`, `${Math.round(perStop * 1e6)} µs`];
+}
+
+async function measure(row: Row, checkout: string): Promise<TreeCpu> {
+  const directory = mkdtempSync(join(tmpdir(), 'momus-bench-'));
+  mkdirSync(join(directory, 'node_modules'));
+  symlinkSync(checkout, join(directory, 'node_modules/momus'));
+  async function momus(line: string, codes: readonly number[] = [0]): Promise<TreeCpu> {
+    const used = await measureTree([join(checkout, 'bin/momus.mjs'), ...line.split(' ')], directory);
+    if (codes.includes(used.code!)) return used;
+    throw new Error(`momus ${line} of ${checkout} exited with ${used.code}:\n${used.output}`);
+  }
+  try {
+    return await row.measure({ directory, momus });
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+function fail(message: string): never {
+  console.error(message);
+  process.exit(64);
+}

@@ -1,0 +1,133 @@
+import { createWriteStream, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { type RegisterRun, registerHistory } from '../histories/register-histories.ts';
+import type { TreeCpu } from './tree-cpu.ts';
+
+/** An empty project in which one checkout of Momus is installed. */
+export interface Project {
+  readonly directory: string;
+  /** Runs a command line of Momus, which must exit with one of these codes. */
+  momus(line: string, codes?: readonly number[]): Promise<TreeCpu>;
+}
+
+/** One measurement. */
+export interface Row {
+  readonly name: string;
+  readonly about: string;
+  /** Whether it runs traced servers, so that the split of the CPU time is meaningful. */
+  readonly isTraced?: boolean;
+  measure(project: Project): Promise<TreeCpu>;
+}
+
+const SERVER = '--world virtual --seed 1 --threads 1 --no-report';
+
+/** Valid or unknown: under faults, a short run may complete too few operations. */
+const NO_VIOLATION = [0, 2];
+
+const STALE_READS =
+  'etcd --nodes 3 --param reads=serializable --nemesis partition --time-limit 10s --settle 1s';
+
+export const ROWS: readonly Row[] = [
+  {
+    name: 'raft',
+    about: '`test raft --runs 20`',
+    measure: ({ momus }) => momus('test raft --runs 20 --seed 1'),
+  },
+  {
+    name: 'service',
+    about: 'the example of `init service` with its bug fixed, 20 seeds',
+    async measure({ momus, directory }) {
+      await momus('init service');
+      const file = join(directory, 'shop.mjs');
+      const fixed = readFileSync(file, 'utf8').replace(/( *await pay\(\);\n)(.*\n)/, '$2$1');
+      writeFileSync(file, fixed);
+      return momus('test shop.test.mjs --runs 20 --seed 1');
+    },
+  },
+  {
+    name: 'etcd',
+    about: 'etcd, 3 nodes, 10 s, per run of 6',
+    isTraced: true,
+    measure: (project) => perRun(project, 'etcd --nodes 3 --time-limit 10s', 6),
+  },
+  {
+    name: 'postgres',
+    about: 'PostgreSQL, list-append at 500 transactions/s, 10 s, per run of 4',
+    isTraced: true,
+    measure: (project) => perRun(project, 'postgres --workload append --rate 500 --time-limit 10s', 4),
+  },
+  {
+    name: 'zookeeper',
+    about: 'ZooKeeper, 3 JVMs, 2 s, each of 4 seeds after the first',
+    isTraced: true,
+    async measure({ momus }) {
+      const test = `test zookeeper --nodes 3 --time-limit 2s --settle 1s --nemesis none ${SERVER}`;
+      const [one, five] = [await momus(test), await momus(`${test} --runs 5`)];
+      return { ...five, total: (five.total - one.total) / 4, momus: (five.momus - one.momus) / 4 };
+    },
+  },
+  {
+    name: 'why',
+    about: '`why` on a stale read of etcd',
+    isTraced: true,
+    measure: (project) => afterFailure(project, 'why'),
+  },
+  {
+    name: 'shrink',
+    about: '`shrink` on the same run',
+    isTraced: true,
+    measure: (project) => afterFailure(project, 'shrink'),
+  },
+  {
+    name: 'check',
+    about: '`check` of 2,000 events',
+    async measure(project) {
+      const shape = {
+        operations: 1_000,
+        keys: 1,
+        clients: 10,
+        pending: 10,
+        values: 5,
+        reads: 40,
+        writes: 30,
+      };
+      await writeHistory(project, { ...shape, seed: 1 });
+      // The first command fills the code cache.
+      const runs: TreeCpu[] = [];
+      for (let i = 0; i < 6; i++) runs.push(await project.momus('check history.jsonl'));
+      return median(runs.slice(1));
+    },
+  },
+  {
+    name: 'register',
+    about: '`check` of 1,000,000 register operations with unanswered cas',
+    async measure(project) {
+      const shape = { operations: 1_000_000, keys: 10, clients: 20, pending: 1_000, reads: 50, writes: 25 };
+      await writeHistory(project, { ...shape, seed: 1 });
+      return project.momus('check history.jsonl');
+    },
+  },
+];
+
+export function median(runs: readonly TreeCpu[]): TreeCpu {
+  return runs.toSorted((a, b) => a.total - b.total)[runs.length >> 1]!;
+}
+
+async function perRun({ momus }: Project, test: string, runs: number): Promise<TreeCpu> {
+  const used = await momus(`test ${test} ${SERVER} --runs ${runs}`, NO_VIOLATION);
+  return { ...used, total: used.total / runs, momus: used.momus / runs };
+}
+
+async function afterFailure({ momus }: Project, command: string): Promise<TreeCpu> {
+  await momus(`test ${STALE_READS} ${SERVER}`, [1]);
+  return momus(`${command} etcd-1`, [0, 1]);
+}
+
+function writeHistory({ directory }: Project, shape: RegisterRun): Promise<void> {
+  const history = registerHistory(shape);
+  function* lines(): Generator<string> {
+    for (let i = 0; i < history.length; i++) yield `${JSON.stringify(history.op(i))}\n`;
+  }
+  return pipeline(lines, createWriteStream(join(directory, 'history.jsonl')));
+}
