@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { HistoryBuilder } from '../../../../histories/builder.ts';
 import type { History } from '../../../../histories/history.ts';
 import type { TestListeners, TestResult, TestTask } from '../../../core/function-test/run/task.ts';
@@ -28,8 +29,10 @@ export interface WorkerListeners extends TestListeners {
  */
 const MAX_RUNS = 30;
 
+const DEFAULT_FLAGS = fileURLToPath(new URL('./default-flags.cjs', import.meta.url));
+
 /** Node's flags: with room for what a run makes and drops (MB), V8 moves less of it. */
-const FLAGS = [...INTERNALS_FLAGS, '--max-semi-space-size=64'];
+const FLAGS = [...INTERNALS_FLAGS, '--max-semi-space-size=64', '--require', DEFAULT_FLAGS];
 
 const PROGRAM = new URL('./serve.js', import.meta.url);
 
