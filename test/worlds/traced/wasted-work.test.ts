@@ -56,7 +56,7 @@ describe.runIf(canTrace)('a run wastes no CPU time', () => {
   ])('a loop that only %s is named, and ends the run at the budget', async (_, script) => {
     const { code, text } = await inShell(projectOf(script), { MOMUS_MAX_CALLS: '6000' }, 'test', ...FLAGS);
     expect(text).toMatch(/momus: note: virtual time barely advances: .*? 100 % of them \w*sh on host n1/);
-    expect(text).toContain('exceeds the budget of 6,000 calls in 10 s');
+    expect(text).toContain('exceeds the budget of 6,000 calls beyond 50,000 per second');
     expect(code).not.toBe(0);
   });
 

@@ -1,14 +1,17 @@
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { StartError } from '../../../../core/errors/start-error.ts';
 import { printNotice } from '../../../../core/runtime/notice.ts';
+import { grouped } from '../../../../core/text/counts.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 
-/** The programs of a run may make so many system calls in one window of virtual time. Each million takes about a CPU minute. */
-const MAX_CALLS = 3_000_000;
-const WINDOW: Nanos = 10 * SECOND;
+/** System calls per second of virtual time that cost no budget. At this rate a run is already several times slower than real time. */
+const FREE_RATE = 50_000;
+
+/** The budget for calls beyond that rate. It takes one to three CPU minutes to use, and quieter periods refill it. */
+const MAX_CALLS = 1_000_000;
 
 /** The user is notified once this share of the budget is used. */
-const NOTICE_AT = 1 / 6;
+const NOTICE_AT = 1 / 3;
 
 /** One call in so many is attributed to its program. A prime, so that the samples do not follow a loop. */
 const SAMPLE = 997;
@@ -24,9 +27,10 @@ export class CallBudget {
   private readonly max: number;
   private readonly isUnlimited: boolean;
   private untilSample = SAMPLE;
+  /** The time at which the budget was last full, and the calls since. */
   private since: Nanos = 0;
   private calls = 0;
-  /** Calls in this window, by program and host. */
+  /** These calls by program and host. */
   private readonly callers = new Map<string, number>();
   private hasNotified = false;
 
@@ -44,7 +48,7 @@ export class CallBudget {
 
   private sample({ program, machine: { id, now } }: Caller): void {
     this.untilSample = SAMPLE;
-    if (now - this.since >= WINDOW) {
+    if (this.excessAt(now) < 0) {
       this.since = now;
       this.calls = 0;
       this.callers.clear();
@@ -52,23 +56,27 @@ export class CallBudget {
     const name = `${program} on host ${id}`;
     this.callers.set(name, (this.callers.get(name) ?? 0) + SAMPLE);
     this.calls += SAMPLE;
-    if (this.calls > this.max && !this.isUnlimited)
+    if (this.excessAt(now) > this.max && !this.isUnlimited)
       throw new StartError(
         `${this.describe(now)}. That exceeds the budget of ${this.budget}. Let a busy loop sleep, or set MOMUS_MAX_CALLS to a higher number`,
       );
-    if (this.hasNotified || this.calls < this.max * NOTICE_AT) return;
+    if (this.hasNotified || this.excessAt(now) < this.max * NOTICE_AT) return;
     this.hasNotified = true;
     const end = this.isUnlimited ? '' : `. The run ends at ${this.budget}`;
     outside(() => printNotice(`${this.describe(now)}${end}`));
   }
 
+  private excessAt(now: Nanos): number {
+    return this.calls - (FREE_RATE * (now - this.since)) / SECOND;
+  }
+
   private get budget(): string {
-    return `${this.max.toLocaleString('en-US')} calls in ${WINDOW / SECOND} s`;
+    return `${grouped(this.max)} calls beyond ${grouped(FREE_RATE)} per second`;
   }
 
   private describe(now: Nanos): string {
     const [name, calls] = [...this.callers].reduce((most, one) => (one[1] > most[1] ? one : most));
-    const all = (Math.round(this.calls / 1_000) * 1_000).toLocaleString('en-US');
+    const all = grouped(Math.round(this.calls / 1_000) * 1_000);
     const span = `from ${(this.since / SECOND).toFixed(1)} s to ${(now / SECOND).toFixed(1)} s`;
     const share = Math.round((100 * calls) / this.calls);
     return `virtual time barely advances: programs made ${all} system calls ${span}, ${share} % of them ${name}`;
