@@ -43,6 +43,11 @@ export class ChangeLog {
     return changes[countUpTo(changes, revision)];
   }
 
+  /** Whether a revision after `from`, up to `to`, has no known change. */
+  hasGap(from: number, to: number): boolean {
+    return countUpTo(this.all, to) - countUpTo(this.all, from) < to - from;
+  }
+
   /** The last change of a key up to this revision. */
   upTo(revision: number, key: string): Change | undefined {
     const changes = this.byKey.get(key) ?? [];

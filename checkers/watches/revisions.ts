@@ -81,7 +81,8 @@ function checkRead(
   const explains = (write: Operation): boolean =>
     write.begin < op.end &&
     (value === null ? write.f === 'delete' : write.f === 'put' && isDeepStrictEqual(writtenBy(write), value));
-  if (indeterminate.some(explains)) return;
+  // A write with an unknown outcome needs a revision of its own.
+  if (log.hasGap(last?.revision ?? 0, revision) && indeterminate.some(explains)) return;
   findings.add(
     'wrong-version',
     [...(last === undefined ? [] : [last.witness.event]), op.event],

@@ -74,6 +74,11 @@ test.each<[string, StoryOp[], string[]]>([
     [open(4), poll({ watch: 0, events: [[4, 'k', 30]] })],
     ['revision-conflict'],
   ],
+  [
+    'a lost key after an earlier deletion with an unknown outcome',
+    [remove(5, { outcome: 'info' }), put(5), get(5, null)],
+    ['wrong-version'],
+  ],
   ['an old value at a new revision', [get(4, 30)], ['wrong-version']],
   [
     'a deletion that misses the key',
