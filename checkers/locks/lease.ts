@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatTime } from '../history/describe.ts';
-import { faultsOf } from '../history/fault-spans.ts';
+import { type FaultSpan, faultsOf } from '../history/fault-spans.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 
@@ -49,7 +49,9 @@ function checkLeases(history: History): Verdict {
     const [end] = later.filter((op) => showsEnd(history, op)).sort((a, b) => a.end - b.end);
     if (end === undefined) continue;
     counts.ended++;
-    const revived = later.find((op) => op.begin > end.end && showsLife(op));
+    // A deposed leader answers renewals from its own state, until it learns that it was deposed.
+    const isDoubtful = (op: Operation) => op.f === 'renew' && faultsDuring(history, grant, op).length > 0;
+    const revived = later.find((op) => op.begin > end.end && showsLife(op) && !isDoubtful(op));
     if (revived !== undefined)
       findings.add(
         'lease-revived',
@@ -76,6 +78,11 @@ function showsLife({ f, outcome, result }: Operation): boolean {
   return outcome === 'ok' && (f !== 'exists' || result === true);
 }
 
+/** The faults between the invocation of one operation and the completion of another. */
+function faultsDuring(history: History, first: Operation, last: Operation): FaultSpan[] {
+  return faultsOf(history).spans.filter(({ begin, end }) => begin <= last.endTime && end >= first.startTime);
+}
+
 /** The operations of a lease that nobody revoked. */
 interface Expired {
   readonly grant: Operation;
@@ -84,9 +91,7 @@ interface Expired {
 }
 
 function checkExpiry(history: History, { grant, later, end }: Expired, findings: Findings): void {
-  const faults = faultsOf(history).spans.filter(
-    (span) => span.begin <= end.endTime && span.end >= grant.startTime,
-  );
+  const faults = faultsDuring(history, grant, end);
   if (faults.some(({ kind }) => kind.startsWith('clock/'))) return;
   // Renewals need not be replicated, so a fault may lose them.
   const renewals =

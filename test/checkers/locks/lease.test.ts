@@ -31,6 +31,7 @@ test.each<[string, StoryOp[], string[]]>([
   ['a renewal that a crash may have lost', [fault('process/kill'), at(1_000, 'renew'), gone(2_100)], []],
   ['an early expiry under a fast clock', [fault('clock/drift'), gone(1_000)], []],
   ['a lock of its owner', [at(100, 'lock', { result: { revision: 5, owner: 1 } })], []],
+  ['a renewal by a deposed leader', [fault('process/pause'), at(100, 'revoke'), at(200, 'renew')], []],
   ['a renewal after the revocation', [at(100, 'revoke'), at(200, 'renew')], ['lease-revived']],
   ['a key that returns', [gone(2_100), at(2_200, 'exists', { result: true })], ['lease-revived']],
   ['an early expiry', [fault('process/kill'), gone(1_000)], ['early-expiry']],
