@@ -64,7 +64,15 @@ test('a finding of an integrity check is a violation, and a rejection is a blind
     bad: { about: '', check: async () => 'two replicas differ' },
     broken: { about: '', check: () => Promise.reject(new Error('no response')) },
   };
-  expect(integrityVerdict(await checkIntegrity(checks, { nodes: [], run: async () => '' }))).toMatchObject({
+  expect(
+    integrityVerdict(
+      await checkIntegrity(checks, {
+        members: [],
+        node: () => ({ gone: false }) as never,
+        run: async () => '',
+      }),
+    ),
+  ).toMatchObject({
     valid: false,
     anomalies: [{ kind: 'corrupt-state', message: 'The integrity check "bad" failed: two replicas differ' }],
     vacuous: ['the integrity check "broken" could not be completed: Error: no response'],
