@@ -5,6 +5,7 @@ import { formatSeeds } from '../../core/spec/campaign/seed-plan.ts';
 import { plainSpec } from '../../core/spec/file/format.ts';
 import { strictly } from '../../core/spec/resolve.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
+import type { Seed } from '../../core/world/random.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import { builtInCampaign } from '../../run/campaign/built-in.ts';
@@ -40,9 +41,11 @@ export async function campaign(
   terminal: Terminal,
 ): Promise<number> {
   const declared = await readCampaign(file, flags);
-  const cells = declared.cells.map((cell) =>
-    flags.strict ? { ...cell, resolved: strictly(cell.resolved) } : cell,
-  );
+  const cells = declared.cells.map((cell) => {
+    if (!flags.strict) return cell;
+    const { resolved, draw } = cell;
+    return { ...cell, resolved: strictly(resolved), draw: draw && ((seed: Seed) => strictly(draw(seed))) };
+  });
   const planned = { ...declared, cells };
   const store = new Store(flags.store);
   store.prepare();
