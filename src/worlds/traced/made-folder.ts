@@ -60,8 +60,15 @@ export function machineAlone(
   folder: string,
   { root, date = BEGINNING, name = 'alone', neighbours = [name] }: AloneOptions = {},
 ): { readonly machine: VirtualKernel; readonly sim: Simulation; readonly lan: Lan } {
-  // Runs of all versions share the directory, so its content must not depend on the stops that the disk model adds.
-  const sim = new Simulation({ random: randomOf(1), semantics: { ...NEWEST, forgivingDisk: true } });
+  // Runs of all versions share the directory, so its content must not depend on how later versions schedule programs.
+  const semantics = {
+    ...NEWEST,
+    forgivingDisk: true,
+    serialGo: true,
+    unlimitedWork: true,
+    stopsForFiles: true,
+  };
+  const sim = new Simulation({ random: randomOf(1), semantics });
   const lan = lanIn(sim);
   const networks = new Map(neighbours.map((one) => [one, lan.join(one, sim.join(one))]));
   const machine = new VirtualKernel(sim, {

@@ -90,6 +90,11 @@ export class VolatileFiles implements MachineDisk {
     outside(() => mkdirSync(options.removed, { recursive: true }));
   }
 
+  /** Whether a read or a close may matter now, so that neither may take the fast path. */
+  get needsStops(): boolean {
+    return this.hasBadBlocks || this.rewritten.size > 0;
+  }
+
   holds(path: string): boolean {
     return this.folders.some((folder) => path.startsWith(`${folder}/`));
   }

@@ -2,6 +2,7 @@ import { readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { ProcessMemory } from '../../local/clock/process-memory.ts';
+import { hasSyncErrors } from '../calls/files/sync-errors.ts';
 import type { SignalDescription } from '../descriptors/signals.ts';
 import { DescriptorTable } from '../descriptors/table.ts';
 import type { Instruction } from '../processors/processor.ts';
@@ -234,7 +235,13 @@ export class LinuxProcess implements Process {
     const { machine } = this;
     if (!this.answersCalls) return;
     const stops = machine.scheduler.betweenInstructions || machine.schedule.int(PLAIN) === 0;
-    this.stretch.begin(thread.id, stops, machine.watchers.size > 0);
+    this.stretch.begin(thread.id, stops, machine.watchers.size > 0 || this.isWatchedByDisk);
+  }
+
+  /** Whether the disk model must see its reads and closes of real files. */
+  private get isWatchedByDisk(): boolean {
+    const { disk, semantics } = this.machine;
+    return !semantics.stopsForFiles && (disk.needsStops || hasSyncErrors(this));
   }
 
   awaitExecution(by: Thread): { readonly thread: Thread; readonly stop: Stop } {

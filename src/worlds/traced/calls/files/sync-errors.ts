@@ -24,6 +24,11 @@ export function recordSyncError(thread: Thread, about: Stats): void {
   }
 }
 
+/** Whether any descriptor of a process has an error to report. */
+export function hasSyncErrors(process: Thread['process']): boolean {
+  return (unreported.get(process)?.size ?? 0) > 0;
+}
+
 /** Whether a descriptor has an error to report; for a mapping (null), any descriptor of its file. Each reports an error once. */
 export function takeSyncError({ process }: Thread, fd: number | null, about?: Stats): boolean {
   const pending = unreported.get(process);
