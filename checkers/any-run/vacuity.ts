@@ -215,6 +215,8 @@ function unread(history: History, { spans }: Faults): string[] {
 /** Which function the operation that event `i` stands for applies to which key; a transaction applies several. */
 function accesses(history: History, i: number): (readonly unknown[])[] {
   const f = history.fName(i);
+  // Opening and polling a watch accesses no key.
+  if ((f === 'watch' || f === 'poll') && history.key(i) === undefined) return [];
   return f === 'txn' ? microOperations(history.value(i)) : [[f, history.key(i)]];
 }
 

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { controlOutcome, outcomeOf, type Search } from '../../bench/known-bugs/outcome.ts';
 import { ROWS } from '../../bench/known-bugs/rows.ts';
-import { ETCD, program, TRACING } from '../skips/requirements.ts';
+import { ETCD, TRACING } from '../skips/requirements.ts';
 
 const SIGNATURE = { anomaly: /^lost/, faults: [/kill/] };
 
@@ -44,7 +44,7 @@ test('no control is the affected version with the same settings', () => {
   for (const { affected, control } of ROWS) expect(control).not.toEqual(affected);
 });
 
-const canRun = [TRACING, ETCD, program('nats-server')].every((needed) => needed.isMet());
+const canRun = [TRACING, ETCD].every((needed) => needed.isMet());
 
 test.runIf(canRun)(
   'two quick rows are found and replay, and a second call resumes',
@@ -53,7 +53,8 @@ test.runIf(canRun)(
     const results = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
     onTestFinished(() => rmSync(results, { recursive: true, force: true }));
     const script = join(import.meta.dirname, '../../dist/bench/known-bugs/index.js');
-    const args = [script, '--rows', '4,21', '--starts', '1', '--focus', '--no-control', '--results', results];
+    // Seed 23 draws a single node for both workloads, which is the cheapest start.
+    const args = [script, '--rows', '4,10', '--seed', '23', '--starts', '1', '--focus', '--no-control', '--results', results];
     const { stdout } = await promisify(execFile)(process.execPath, args);
     expect(stdout).toContain('2 of 2 found and replayed');
     expect((await promisify(execFile)(process.execPath, args)).stdout).toBe(stdout);

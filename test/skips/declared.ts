@@ -37,7 +37,7 @@ const LINUX_WORLD = [SUPERUSER, TUN];
 /** Why tests may skip. All matching rows apply; a skip that no unmet requirement explains fails CI. */
 export const DECLARED: readonly Declaration[] = [
   { path: 'test/smoke.test.ts', name: /virtual/, needs: [TRACING] },
-  { path: 'test/bench/known-bugs.test.ts', needs: [TRACING, ETCD, program('nats-server')] },
+  { path: 'test/bench/known-bugs.test.ts', needs: [TRACING, ETCD] },
   { path: 'test/systems/servers/maintenance.test.ts', needs: [TRACING, ETCD] },
   { path: 'test/smoke.test.ts', name: /linux/, needs: LINUX_WORLD },
   { path: 'test/smoke.test.ts', name: /stdio/, needs: [program('sh', 'dash')] },

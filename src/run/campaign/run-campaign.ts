@@ -10,6 +10,7 @@ import { StoreError } from '../../store/store-error.ts';
 import { buildWith } from './build.ts';
 import type { Chunk, Executor, RunLine, RunReport } from './chunk.ts';
 import { Planner } from './planner.ts';
+import { withAllKinds } from './run-report.ts';
 import { type DistinctFailure, Tally } from './tally.ts';
 
 /** A line of the index: a run with the time of its end, ms since the campaign began. */
@@ -53,7 +54,7 @@ export class CampaignRun {
     this.campaign = campaign;
     this.store = store;
     this.cells = new Map(campaign.cells.map((cell) => [cellId(cell), cell]));
-    this.tally = new Tally(new Map([...this.cells].map(([id, cell]) => [id, cell.resolved.spec])));
+    this.tally = new Tally(new Map([...this.cells].map(([id, cell]) => [id, cell.resolved.spec])), this.isGeneral);
     this.planner = new Planner(this.cells);
     this.build = buildWith(campaign.cells.map(({ resolved }) => resolved.spec.system));
     this.folder = new CampaignFolder(store.folder, campaign.name);
@@ -82,6 +83,10 @@ export class CampaignRun {
     const left = this.planner.mayEndEarly ? Number.POSITIVE_INFINITY : this.planner.left;
     const all = this.tally.total.runs + left;
     return Math.min(all, this.campaign.stop.runs ?? Number.POSITIVE_INFINITY);
+  }
+
+  private get isGeneral(): boolean {
+    return this.campaign.cells.some(({ draw }) => draw !== undefined);
   }
 
   get testsDone(): number {
@@ -187,7 +192,7 @@ export class CampaignRun {
     const at = Math.round(this.elapsed);
     const lines: IndexLine[] = [];
     for (const report of reports) {
-      const line = this.planner.note(report.line, report.took);
+      const line = this.planner.note(this.isGeneral ? withAllKinds(report) : report.line, report.took);
       if (line === undefined) continue;
       const run = this.keep(report, chunk);
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });

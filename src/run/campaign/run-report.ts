@@ -49,6 +49,13 @@ function judged({ cell, trial }: Origin, { seed, outcome, history, took, seen }:
   return { line, took, ...(history === undefined ? {} : { whole: { outcome, history } }) };
 }
 
+/** The line of a run with every kind of anomaly that it shows, so that a frequent bug does not hide a rare one. */
+export function withAllKinds({ line, whole }: RunReport): RunLine {
+  if (line.valid !== false || whole === undefined) return line;
+  const kinds = whole.outcome.verdicts.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
+  return { ...line, kinds: [...new Set(kinds)] };
+}
+
 /** The kind of the first anomaly of each verdict, or the reasons of the unknown verdicts. */
 function failureKinds({ valid, verdicts }: JudgedRun['outcome']): string[] {
   const kinds =

@@ -39,8 +39,11 @@ export class Tally {
   private readonly distinct = new Map<string, DistinctFailure>();
   private readonly specs: ReadonlyMap<string, TestSpec>;
 
-  /** `specs` by cell id. */
-  constructor(specs: ReadonlyMap<string, TestSpec>) {
+  private readonly splitsKinds: boolean;
+
+  /** `specs` by cell id. `splitsKinds`: each kind of anomaly in a run is a failure of its own, since a server may have several bugs. */
+  constructor(specs: ReadonlyMap<string, TestSpec>, splitsKinds = false) {
+    this.splitsKinds = splitsKinds;
     this.specs = specs;
     for (const id of specs.keys())
       this.cells.set(id, { ...noCounts(), kinds: new Map(), blindSpots: new BlindSpots() });
@@ -71,12 +74,14 @@ export class Tally {
     total.nanos += line.nanos;
     cell.blindSpots.add(line, line);
     this.blindSpots.add({ doubts: line.doubts }, line);
-    return line.valid === true ? undefined : this.addFailure(line);
+    if (line.valid === true) return undefined;
+    const kinds = line.kinds ?? [];
+    const groups = this.splitsKinds && kinds.length > 1 ? kinds.map((kind) => [kind]) : [kinds];
+    return groups.map((group) => this.addFailure(line, group)).find((failure) => failure !== undefined);
   }
 
-  private addFailure(line: RunLine): DistinctFailure | undefined {
+  private addFailure(line: RunLine, kinds: readonly string[]): DistinctFailure | undefined {
     const { system, bugs } = this.specs.get(line.cell)!;
-    const kinds = line.kinds ?? [];
     // Further anomalies of a run are most often consequences of the first.
     const key = JSON.stringify([system, bugs, line.valid, kinds.slice(0, 1).map(withoutNumbers)]);
     const known = this.distinct.get(key);

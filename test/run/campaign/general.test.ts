@@ -3,6 +3,7 @@ import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
+import { Tally } from '../../../src/run/campaign/tally.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
 
@@ -57,4 +58,15 @@ test('mistakes are rejected before any run', () => {
   expect(() => campaignOf('etcd', { settings: 'oops' })).toThrow('settings: expected name=value');
   expect(() => campaignOf('etcd', { version: 'etcd-3.5' })).toThrow('expected the absolute path');
   expect(() => campaignOf('etcd', {}, ['watch', 'bank'])).toThrow('does not serve workload bank');
+});
+
+test('each kind of anomaly in a run of a general campaign is a distinct failure', () => {
+  const tally = new Tally(new Map([['cell', drawn('etcd', {}, 1)[0]!.spec]]), true);
+  const line = { cell: 'cell', valid: false, operations: 0, faults: 0, events: 0, nanos: 0 } as const;
+  tally.add({ ...line, seed: 1, kinds: ['early-progress'] });
+  expect(tally.add({ ...line, seed: 2, kinds: ['early-progress', 'watch-gap'] })).toMatchObject({
+    kinds: ['watch-gap'],
+    fastest: { seed: 2 },
+  });
+  expect(tally.failures.map(({ count }) => count)).toEqual([2, 1]);
 });

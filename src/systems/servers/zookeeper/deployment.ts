@@ -26,10 +26,13 @@ const FIND_JARS = `case $PATH in
 *) jars="\${PATH%%:*}/../conf:\${PATH%%:*}/../lib/*" ;;
 esac`;
 
-/** Sets `$jars` for a selected version. An unpacked Debian package takes the libraries that it lacks from the machine. */
+/**
+ * Sets `$jars` for a selected version. An unpacked Debian package takes its libraries from the machine. Its other jars
+ * must stay out, since their manifests refer to the machine's ZooKeeper.
+ */
 const FIND_INSTALLED_JARS = `first=\${PATH%%:*}
 case $first in
-*/usr/share/zookeeper/bin) jars="/usr/share/java/slf4j-simple.jar:$first/../../java/*:/usr/share/java/*" ;;
+*/usr/share/zookeeper/bin) jars="/usr/share/java/slf4j-simple.jar:$first/../../java/zookeeper-jute.jar:$first/../../java/zookeeper.jar:/usr/share/java/*" ;;
 *) jars="$first/../conf:$first/../lib/*" ;;
 esac`;
 

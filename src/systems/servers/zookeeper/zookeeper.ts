@@ -33,7 +33,7 @@ export const zookeeper: System = {
     lock: ['acquire', 'write', 'release'],
   },
   parameters: PARAMETERS,
-  tunables: { snapCount: [10, 100], preAllocSize: [16, 256], commitLogCount: [5, 50], maxBatchSize: [1, 10] },
+  tunables: { snapCount: [10, 100], preAllocSize: [16, 256], maxBatchSize: [1, 10] },
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,
   deploy: zookeeperDeployment,
