@@ -46,17 +46,18 @@ test('no control is the affected version with the same settings', () => {
 
 const canRun = [TRACING, ETCD].every((needed) => needed.isMet());
 
-test.runIf(canRun)(
-  'two quick rows are found and replay, and a second call resumes',
-  { timeout: 1_200_000 },
-  async () => {
-    const results = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
-    onTestFinished(() => rmSync(results, { recursive: true, force: true }));
-    const script = join(import.meta.dirname, '../../dist/bench/known-bugs/index.js');
-    // Seed 23 draws a single node for both workloads, which is the cheapest start.
-    const args = [script, '--rows', '4,10', '--seed', '23', '--starts', '1', '--focus', '--no-control', '--results', results];
-    const { stdout } = await promisify(execFile)(process.execPath, args);
-    expect(stdout).toContain('2 of 2 found and replayed');
-    expect((await promisify(execFile)(process.execPath, args)).stdout).toBe(stdout);
-  },
-);
+// These seeds draw a single node for the row's workload, which is the cheapest start.
+test.runIf(canRun).each([
+  ['4', '23'],
+  ['10', '11'],
+])('row %s is found and replays, and a second call resumes', { timeout: 1_200_000 }, async (row, seed) => {
+  const results = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
+  onTestFinished(() => rmSync(results, { recursive: true, force: true }));
+  const script = join(import.meta.dirname, '../../dist/bench/known-bugs/index.js');
+  const flags = ['--starts', '1', '--focus', '--no-control', '--results', results];
+  const bench = () =>
+    promisify(execFile)(process.execPath, [script, '--rows', row, '--seed', seed, ...flags]);
+  const { stdout } = await bench();
+  expect(stdout).toContain('1 of 1 found and replayed');
+  expect((await bench()).stdout).toBe(stdout);
+});

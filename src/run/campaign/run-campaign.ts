@@ -54,7 +54,10 @@ export class CampaignRun {
     this.campaign = campaign;
     this.store = store;
     this.cells = new Map(campaign.cells.map((cell) => [cellId(cell), cell]));
-    this.tally = new Tally(new Map([...this.cells].map(([id, cell]) => [id, cell.resolved.spec])), this.isGeneral);
+    this.tally = new Tally(
+      new Map([...this.cells].map(([id, cell]) => [id, cell.resolved.spec])),
+      this.isGeneral,
+    );
     this.planner = new Planner(this.cells);
     this.build = buildWith(campaign.cells.map(({ resolved }) => resolved.spec.system));
     this.folder = new CampaignFolder(store.folder, campaign.name);
