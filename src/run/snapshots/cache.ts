@@ -3,12 +3,13 @@ import type { SystemTest } from '../../core/spec/resolve.ts';
 import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
 import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/snapshot/system-calls.ts';
-import { Channel, type Report } from './channel.ts';
+import { Channel, type State } from './channel.ts';
 import type { Job } from './resumable-run.ts';
 import { canResume, type Snapshot } from './snapshot.ts';
 
 const PR_SET_CHILD_SUBREAPER = 36;
 const WNOHANG = 1;
+const EINTR = 4;
 
 /** The most snapshots that a worker process keeps. */
 const SLOTS = 10;
@@ -54,32 +55,48 @@ export class SnapshotCache {
   }
 
   /** Performs a job in a copy of a snapshot, and blocks until that has ended. After `done`, the channel has the result. */
-  perform(snapshot: Snapshot, job: Job): Exclude<Report, 'alive'> {
+  perform(snapshot: Snapshot, job: Job): Exclude<State, 'alive'> | 'failed' {
     this.channel.put(job);
     this.channel.wake(snapshot.slot);
-    for (let silent = 0; silent < MAX_SILENT_LOOKS && this.children.has(snapshot.holder); ) {
+    let copy: number | undefined;
+    for (let silent = 0; silent < MAX_SILENT_LOOKS; ) {
+      const isGone = !this.children.has(copy ?? snapshot.holder);
       const began = performance.now();
-      const report = this.channel.nextReport(LOOK_EVERY);
-      if (report !== null && report !== 'alive') return report;
-      // The signal for a child's end cuts a wait short.
-      silent = report === 'alive' ? 0 : silent + Math.min(1, (performance.now() - began) / LOOK_EVERY);
+      const report = this.channel.nextReport(isGone ? 0 : LOOK_EVERY);
       THREAD.signs[EVENTS]!++;
-      this.reap();
+      if (report === null) {
+        if (isGone) break;
+        // The signal for a child's end cuts a wait short.
+        silent += Math.min(1, (performance.now() - began) / LOOK_EVERY);
+        this.reap();
+        continue;
+      }
+      silent = 0;
+      if (copy === undefined) this.children.add(report.pid);
+      copy = report.pid;
+      if (report.state === 'alive') continue;
+      this.end([copy]);
+      return report.state;
     }
+    if (copy !== undefined) this.end([copy]);
     return 'failed';
   }
 
   remove(snapshot: Snapshot): void {
     this.snapshots = this.snapshots.filter((one) => one !== snapshot);
-    const alive = processesOf(snapshot).filter((pid) => this.children.delete(pid));
-    for (const pid of alive) systemCall('kill', pid, SIGKILL);
-    for (const pid of alive) systemCall('wait4', pid);
+    this.end(processesOf(snapshot));
     if (!this.snapshots.some(({ folder }) => folder === snapshot.folder)) removeRunFolder(snapshot.folder);
   }
 
   close(): void {
     for (const snapshot of this.snapshots) this.remove(snapshot);
     this.channel.close();
+  }
+
+  private end(processes: readonly number[]): void {
+    const alive = processes.filter((pid) => this.children.delete(pid));
+    for (const pid of alive) systemCall('kill', pid, SIGKILL);
+    for (const pid of alive) while (systemCall('wait4', pid) === -EINTR);
   }
 
   /** Removes the zombies of traced processes, and notices processes of snapshots that have died. */

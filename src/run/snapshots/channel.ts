@@ -12,9 +12,12 @@ const POLLIN = 1;
 /** The descriptors through which a worker process talks to its parent: standard error, the IPC channel and the parent pipe. */
 const TO_PARENT = [2, 3, PARENT_PIPE];
 
-/** The reports that the worker process receives. `unusable`: the snapshot's files cannot be restored. */
-const REPORTS = ['alive', 'done', 'failed', 'unusable'] as const;
-export type Report = (typeof REPORTS)[number];
+/** The states that a copy reports to the worker process. `unusable`: the snapshot's files cannot be restored. */
+const STATES = ['alive', 'done', 'unusable'] as const;
+export type State = (typeof STATES)[number];
+
+/** A report is a state and a process ID. */
+const REPORT_BYTES = 5;
 
 interface Pipe {
   readonly read: number;
@@ -23,7 +26,7 @@ interface Pipe {
 
 /**
  * Connects a worker process with its forks. Each snapshot waits on the pipe of its slot, and all forks report through one more pipe. Pipes
- * carry single bytes and the data goes through a file, so a fork that dies cannot leave half a message. Only one fork runs at a time.
+ * carry a few bytes at once and the data goes through a file, so a fork that dies cannot leave half a message. Only one fork runs at a time.
  */
 export class Channel {
   /** The ID of the worker process. */
@@ -38,8 +41,8 @@ export class Channel {
   }
 
   /** As `forkNode`. Only the worker process keeps its ends of the pipes, so forks notice when it is gone. */
-  fork(): number {
-    const pid = forkNode(this.isInFork ? [] : TO_PARENT);
+  fork(orphans = false): number {
+    const pid = forkNode(this.isInFork ? [] : TO_PARENT, orphans);
     if (pid !== 0 || this.isInFork) return pid;
     this.isInFork = true;
     for (const fd of [this.reports.read, ...this.slots.map(({ write }) => write)]) closeSync(fd);
@@ -64,16 +67,18 @@ export class Channel {
     return readSync(this.slots[slot]!.read, Buffer.alloc(1)) === 1;
   }
 
-  report(report: Report): void {
-    writeSync(this.reports.write, Buffer.of(REPORTS.indexOf(report)));
+  report(state: State): void {
+    const report = Buffer.alloc(REPORT_BYTES, STATES.indexOf(state));
+    report.writeInt32LE(checkedCall('getpid'), 1);
+    writeSync(this.reports.write, report);
   }
 
   /** Blocks until the next report. Returns null after `timeout` ms, or when a signal arrives. */
-  nextReport(timeout: number): Report | null {
+  nextReport(timeout: number): { readonly state: State; readonly pid: number } | null {
     if (!isReadable(this.reports.read, timeout)) return null;
-    const byte = Buffer.alloc(1);
-    readSync(this.reports.read, byte);
-    return REPORTS[byte[0]!]!;
+    const report = Buffer.alloc(REPORT_BYTES);
+    readSync(this.reports.read, report);
+    return { state: STATES[report[0]!]!, pid: report.readInt32LE(1) };
   }
 
   close(): void {

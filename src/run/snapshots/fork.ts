@@ -31,9 +31,10 @@ export function exitNow(code: number): never {
 
 /**
  * Forks this process, which must run with `--single-threaded`. Returns the child's ID, or 0 in the child. `silenced`: descriptors that the
- * child's event loop must not read; they never become readable there.
+ * child's event loop must not read; they never become readable there. `orphans`: the child forks once more and exits, so that
+ * a subreaper adopts the process in which this function returns 0.
  */
-export function forkNode(silenced: readonly number[] = []): number {
+export function forkNode(silenced: readonly number[], orphans: boolean): number {
   const ranges = rangesAroundVdso();
   const futexes = waitForOtherThreads();
   // V8 marks each of its pages MADV_DONTFORK, so nothing may allocate between this loop and the fork.
@@ -41,6 +42,7 @@ export function forkNode(silenced: readonly number[] = []): number {
   const pid = fork();
   if (pid < 0) throw new Error(`fork failed: errno ${koffi.errno()}`);
   if (pid > 0) return pid;
+  if (orphans && fork() !== 0) exitNow(0);
   try {
     resetConditions(futexes);
     const silent = checkedCall('eventfd2', 0, O_CLOEXEC);

@@ -6,36 +6,26 @@ import type { Channel } from './channel.ts';
 import { exitNow } from './fork.ts';
 
 const PR_SET_PDEATHSIG = 1;
-const EINTR = 4;
 
 /** Time between two heartbeats of a copy, ms. */
 const HEARTBEAT = 1_000;
 
-/** The exit code of a copy that has left its result in the channel. Node.js never exits with it by itself. */
-export const COMPLETE = 77;
+/** How often a new copy waits a millisecond for its adoption. */
+const MAX_WAITS = 10_000;
 
 /**
- * The life of the process that holds a snapshot: for each request it restores the files, forks a copy and waits for it. This function
- * returns only in the copies.
+ * The life of the process that holds a snapshot: it forks a copy for each request. This function returns only in the copies, with the files
+ * restored. The worker process adopts each copy, so that its CPU time counts as that of the command.
  */
 export function holdSnapshot(frozen: FrozenRun, channel: Channel, slot: number): void {
   try {
     while (channel.sleep(slot)) {
-      // The run that forked this process is over, so the worker process has adopted it.
-      dieWithParent(channel.owner);
-      if (!restores(frozen)) {
-        channel.report('unusable');
-        continue;
-      }
-      const holder = checkedCall('getpid');
-      const copy = channel.fork();
-      if (copy === 0) {
-        dieWithParent(holder);
-        markAsCopy(() => exitNow(1));
-        setInterval(() => channel.report('alive'), HEARTBEAT);
+      const child = channel.fork(true);
+      if (child === 0) {
+        beginCopy(frozen, channel);
         return;
       }
-      channel.report(statusOf(copy) === COMPLETE << 8 ? 'done' : 'failed');
+      systemCall('wait4', child);
     }
   } catch {
     // The worker process notices the exit, and runs from time zero.
@@ -43,22 +33,20 @@ export function holdSnapshot(frozen: FrozenRun, channel: Channel, slot: number):
   exitNow(0);
 }
 
-function restores(frozen: FrozenRun): boolean {
+function beginCopy(frozen: FrozenRun, channel: Channel): void {
+  for (let waits = 0; checkedCall('getppid') !== channel.owner; waits++) {
+    if (waits === MAX_WAITS) exitNow(1);
+    systemCall('poll', 0, 0, 1);
+  }
+  checkedCall('prctl', PR_SET_PDEATHSIG, SIGKILL);
+  // This throws if the worker process has died in the meantime.
+  channel.report('alive');
+  markAsCopy(() => exitNow(1));
+  setInterval(() => channel.report('alive'), HEARTBEAT);
   try {
     frozen.restoreFiles();
-    return true;
   } catch {
-    return false;
+    channel.report('unusable');
+    exitNow(1);
   }
-}
-
-function dieWithParent(parent: number): void {
-  checkedCall('prctl', PR_SET_PDEATHSIG, SIGKILL);
-  if (checkedCall('getppid') !== parent) exitNow(1);
-}
-
-function statusOf(child: number): number {
-  const status = Buffer.allocUnsafeSlow(128).fill(0);
-  while (systemCall('wait4', child, status) === -EINTR);
-  return status.readInt32LE(0);
 }

@@ -9,7 +9,6 @@ import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import type { Resumable } from '../perform/resumable.ts';
 import { SnapshotCache } from './cache.ts';
 import { exitNow } from './fork.ts';
-import { COMPLETE } from './holder.ts';
 import { type Job, ResumableRun } from './resumable-run.ts';
 import { agreedCalls, firstBranchOf, type Prefix, type Snapshot } from './snapshot.ts';
 
@@ -124,7 +123,8 @@ async function performFromZero(
     const completed = { result: { ...result, isFromSnapshot }, events, prefix, taken };
     if (!channel.isInFork) return { ...completed, happenings };
     channel.put({ ...completed, happenings: [] } satisfies CachedRun);
-    return exitNow(COMPLETE);
+    channel.report('done');
+    return exitNow(0);
   } catch (error) {
     if (channel.isInFork) exitNow(1);
     if (!run.isFromSnapshot) return { error };

@@ -148,7 +148,8 @@ async function inIdleProcess<T>(timeZone: string, act: (process: TestProcess) =>
   try {
     return await act(process);
   } finally {
-    if (process.runs >= MAX_RUNS) process.kill();
+    // A run of servers makes one realm, and a new process has no snapshots.
+    if (process.runs >= (timeZone === FORKING ? 10 : 1) * MAX_RUNS) process.kill();
     if (!process.isOver) idle.set(timeZone, [...(idle.get(timeZone) ?? []), process]);
   }
 }
