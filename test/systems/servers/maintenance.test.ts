@@ -9,7 +9,7 @@ import { ETCD, TRACING } from '../../skips/requirements.ts';
 
 const canRun = TRACING.isMet() && ETCD.isMet();
 
-function etcd(input: SpecInput) {
+function etcd(input: Omit<SpecInput, 'system' | 'seed'>) {
   return resolveSpec(
     { system: 'etcd', world: 'virtual', nodes: 1, seed: 1, rate: 15, settle: 0, ...input },
     registry,
