@@ -46,6 +46,7 @@ import { sequential } from './sequential/sequential.ts';
 import { set } from './sets/set.ts';
 import { setFull } from './sets/set-full.ts';
 import { spreading } from './sets/spreading.ts';
+import { sqlTransactions } from './sql/sql.ts';
 import { dirtyReads } from './tables/dirty-reads.ts';
 import { exclusiveInserts } from './tables/exclusive-inserts.ts';
 import { groups } from './tables/groups.ts';
@@ -135,6 +136,7 @@ const CREATORS: Readonly<Record<string, () => Checker>> = {
   ...Object.fromEntries(BROADCAST_LEVELS.map((level) => [`${level}-broadcast`, () => broadcast({ level })])),
   'list-append': () => listAppend(),
   'rw-register': () => rwRegister(),
+  sql: () => sqlTransactions(),
 };
 
 /** The built-in checkers, by their command-line names. */

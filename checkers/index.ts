@@ -85,6 +85,7 @@ export { type SetFullOptions, setFull } from './sets/set-full.ts';
 export { spreading } from './sets/spreading.ts';
 export type { Quantiles } from './structures/quantiles.ts';
 export { type Suited, suitedTo } from './suited.ts';
+export { type SqlTransactionsOptions, sqlTransactions } from './sql/sql.ts';
 export { dirtyReads } from './tables/dirty-reads.ts';
 export { exclusiveInserts } from './tables/exclusive-inserts.ts';
 export { groups } from './tables/groups.ts';

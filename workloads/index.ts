@@ -22,6 +22,7 @@ import { replicatedSet } from './replicated/replicated-set.ts';
 import { rwRegister } from './rw-register.ts';
 import { set } from './set.ts';
 import type { Workload } from './shared/workload.ts';
+import { sql } from './sql.ts';
 import { text } from './text.ts';
 import { transfer } from './transfer.ts';
 import { twoGenerals } from './two-generals.ts';
@@ -36,6 +37,7 @@ export const workloads: Readonly<Record<string, Workload>> = {
   set,
   append,
   'rw-register': rwRegister,
+  sql,
   bank,
   queue,
   kafka,

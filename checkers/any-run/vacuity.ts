@@ -217,7 +217,9 @@ function accesses(history: History, i: number): (readonly unknown[])[] {
   const f = history.fName(i);
   // Opening and polling a watch accesses no key.
   if ((f === 'watch' || f === 'poll') && history.key(i) === undefined) return [];
-  return f === 'txn' ? microOperations(history.value(i)) : [[f, history.key(i)]];
+  if (f !== 'txn') return [[f, history.key(i)]];
+  // A scan names a range instead of a key, and changes nothing.
+  return microOperations(history.value(i)).filter(([micro]) => micro !== 'scan');
 }
 
 /** Whether event `i` stands for an operation: an invocation, or a success or failure whose invocation was not recorded. */

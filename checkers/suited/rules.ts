@@ -18,6 +18,7 @@ import { longFork } from '../registers/long-fork.ts';
 import { monotonic } from '../registers/monotonic.ts';
 import { subkeys } from '../registers/subkeys.ts';
 import { setFull } from '../sets/set-full.ts';
+import { sqlTransactions } from '../sql/sql.ts';
 import { dirtyReads } from '../tables/dirty-reads.ts';
 import { exclusiveInserts } from '../tables/exclusive-inserts.ts';
 import { groups } from '../tables/groups.ts';
@@ -263,6 +264,10 @@ export const RULES: readonly Rule[] = [
       only('send', 'poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-topic-partitions')(all) &&
       (all.micros.has('send') || all.micros.has('poll')),
     judges: suited('logs', kafka),
+  },
+  {
+    when: (all) => only('txn')(all) && (all.micros.has('scan') || all.micros.has('append-rollback')),
+    judges: suited('SQL transactions', sqlTransactions),
   },
   {
     when: (all) => only('txn')(all) && all.micros.has('append'),

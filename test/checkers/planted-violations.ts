@@ -399,6 +399,16 @@ export const PLANTED: Readonly<Record<string, Planted>> = {
     ],
     blamed: (i) => [`wrong-total: 1 read, ${10 * i + 1} read`],
   },
+  sql: {
+    round: (i, wrong) => [
+      txn(10 * i, [
+        ['append', i, 1],
+        ['append-rollback', i, 2],
+      ]),
+      txn(10 * i + 1, [['scan', [i, i], null]], [['scan', [i, i], [[i, wrong ? [1, 2] : [1]]]]]),
+    ],
+    blamed: (i) => [`G1a: ${10 * i} txn, ${10 * i + 1} txn`],
+  },
   'long-fork': {
     round: (i, wrong) => {
       const r = (key: string, seen: boolean) => ['r', `${key}${i}`, seen ? 1 : null];

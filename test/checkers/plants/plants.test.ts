@@ -8,6 +8,8 @@ import { randomOf } from '../../../src/core/world/random.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { workloads } from '../../../workloads/index.ts';
+import { optionsFor } from '../../workloads/options.ts';
+import { serialHistory } from '../sql/store.ts';
 import { historyWith } from '../story.ts';
 import { optionsOf, referenceHistory } from '../watches/reference-store.ts';
 import { callsOf, edited } from './plant.ts';
@@ -68,6 +70,12 @@ function echoes(seed: number): Sample {
   };
 }
 
+/** Only real servers serve `sql`, so a reference database runs its transactions. */
+function sqlSample(seed: number): Sample {
+  const checkers = () => workloads.sql!.checkers(optionsFor(workloads.sql!));
+  return { name: `seed ${seed}`, history: serialHistory(seed, 40), checkers, hasFaults: false };
+}
+
 async function samplesOf(workload: string, plants: Plants): Promise<Sample[]> {
   if (workload === 'echo') return SEEDS.map(echoes);
   // Only etcd serves these, so a reference model stands for it.
@@ -78,6 +86,7 @@ async function samplesOf(workload: string, plants: Plants): Promise<Sample[]> {
       checkers: () => workloads[workload]!.checkers(optionsOf(workload)),
       hasFaults: false,
     }));
+  if (workload === 'sql') return SEEDS.map(sqlSample);
   const samples: Sample[] = [];
   for (const system of plants.systems)
     for (const seed of SEEDS) samples.push(await sampleOf(system, workload, plants, seed));

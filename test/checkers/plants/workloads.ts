@@ -187,6 +187,15 @@ export const PLANTS: Readonly<Record<string, Plants>> = {
     'lost element': results(txns, inReads(droppedInside)),
   }),
   'rw-register': transactions(['raft'], garbage),
+  sql: {
+    systems: [],
+    always: {
+      'garbage element': results(txns, inReads(inserted())),
+      'duplicated element': results(txns, inReads(duplicated())),
+      'duplicated row': results(txns, within(at(2, duplicated()), tagged('scan'))),
+    },
+    faultless: {},
+  },
   'long-fork': transactions(['raft'], garbage),
   bank: {
     systems: ['raft'],

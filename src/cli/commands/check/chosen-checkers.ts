@@ -1,7 +1,9 @@
 import { crashes } from '../../../../checkers/any-run/crashes.ts';
 import { CATALOGUE } from '../../../../checkers/catalogue.ts';
 import type { Checker } from '../../../../checkers/checker.ts';
+import { list } from '../../../../checkers/history/describe.ts';
 import { MODEL_NAMES, type ModelName } from '../../../../checkers/linearizable/models/named.ts';
+import { sqlTransactions } from '../../../../checkers/sql/sql.ts';
 import { linearizableFrom, WITH_INITIAL } from '../../../../checkers/suited/initial.ts';
 import { inWords, suitedModel, suitedTo, vocabularyOf } from '../../../../checkers/suited.ts';
 import type { InitialValues } from '../../../../checkers/transactions/input/initial-values.ts';
@@ -37,7 +39,7 @@ const CONSISTENCY = [...CONSISTENCY_MODELS, ...Object.keys(MODEL_ALIASES)];
 /** Checkers that hold transactions against a model. */
 const BY_MODEL: Readonly<
   Record<string, (options: InitialValues & { readonly model?: ConsistencyModel }) => Checker>
-> = { 'list-append': listAppend, 'rw-register': rwRegister };
+> = { 'list-append': listAppend, 'rw-register': rwRegister, sql: sqlTransactions };
 
 /** Reads the flags that choose checkers. Throws a `UsageError` for wrong values, and for flags that exclude each other. */
 export function choice({ checker, model, initial, initialKeys }: CheckFlags): Choice {
@@ -85,7 +87,7 @@ function ofModel(checker: string | undefined, model: string, first: InitialValue
   }
   if (checker !== undefined && checker !== LINEARIZABLE)
     throw new UsageError(
-      `--checker ${checker} takes no --model; linearizable, ${Object.keys(BY_MODEL).join(' and ')} do`,
+      `--checker ${checker} takes no --model; ${list([LINEARIZABLE, ...Object.keys(BY_MODEL)])} do`,
     );
   if (isModelOfObjects(model)) return linearizableWith(model, first);
   const all = checker === LINEARIZABLE ? MODEL_NAMES : [...MODEL_NAMES, ...CONSISTENCY];

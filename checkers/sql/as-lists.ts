@@ -1,0 +1,33 @@
+import { History } from '../../histories/history.ts';
+import { rowsOf, type Step, type TransactionEvent } from './steps.ts';
+import type { Writes } from './writes.ts';
+
+type ListStep = readonly [f: 'r' | 'append', key: number, value: unknown];
+
+/**
+ * Translates SQL transactions to those of `list-append`, event for event. A scan becomes a read of each row that it
+ * returned. With `predicates` it also reads an empty list from every other key in its range. Rows are never deleted
+ * and keep their keys, so that is exactly the scan's version set (Adya 1999, section 3.1.2).
+ */
+export function asLists(
+  history: History,
+  events: readonly TransactionEvent[],
+  writes: Writes,
+  predicates: boolean,
+): History {
+  const translate = (step: Step, isAcknowledged: boolean): ListStep[] => {
+    if (step[0] === 'append') return [['append', step[1], step[2]]];
+    if (!isAcknowledged) return [];
+    const rows = new Map(rowsOf(step));
+    if (step[0] === 'scan' && predicates)
+      for (const key of writes.keysIn(step[1])) if (!rows.has(key)) rows.set(key, []);
+    // Elements that were rolled back are reported separately, under a more precise name than `garbage-read`.
+    return [...rows].map(([key, elements]): ListStep => {
+      return ['r', key, elements.filter((element) => writes.rollbackOf(key, element) === undefined)];
+    });
+  };
+  const values = history.columns.values.slice();
+  for (const { event, isAcknowledged, steps } of events)
+    values[event] = steps.flatMap((step) => translate(step, isAcknowledged));
+  return new History({ ...history.columns, values });
+}

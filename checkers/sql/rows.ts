@@ -1,0 +1,67 @@
+import type { History } from '../../histories/history.ts';
+import type { Findings } from '../findings.ts';
+import { describeOp, formatValue } from '../history/describe.ts';
+import { phrase } from '../history/phrase.ts';
+import { LATEST, type Range, type Row, rowsOf, type TransactionEvent } from './steps.ts';
+import type { Writes } from './writes.ts';
+
+/** The state that the checks of single results share. */
+export interface RowChecks {
+  readonly history: History;
+  readonly writes: Writes;
+  readonly findings: Findings;
+  /** Whether the consistency model permits aborted reads. */
+  readonly allowsAbortedReads: boolean;
+}
+
+/** Reports the violations that a single result of an acknowledged transaction shows. */
+export function checkRows(checks: RowChecks, { event, steps }: TransactionEvent): void {
+  for (const step of steps) {
+    if (step[0] === 'scan') checkScan(checks, event, step[1], rowsOf(step));
+    for (const row of rowsOf(step)) {
+      if (!checks.allowsAbortedReads) checkRollbacks(checks, event, row);
+      if (step[0] === 'r' && step[3] === LATEST) checkDurability(checks, event, row);
+    }
+  }
+}
+
+function checkScan(
+  { history, findings }: RowChecks,
+  event: number,
+  [low, high]: Range,
+  rows: readonly Row[],
+): void {
+  const seen = new Set<number>();
+  for (const [key] of rows) {
+    const say = (what: string) => () =>
+      phrase`${describeOp(history, event)} scanned keys ${low} to ${high} and got key ${key} ${what}.`;
+    if (key < low || key > high) findings.add('unexpected', [event], say('from outside that range'), key);
+    else if (seen.has(key)) findings.add('duplicated', [event], say('twice'), key);
+    seen.add(key);
+  }
+}
+
+function checkRollbacks({ history, writes, findings }: RowChecks, event: number, [key, elements]: Row): void {
+  for (const element of elements) {
+    const writer = writes.rollbackOf(key, element);
+    if (writer === undefined) continue;
+    const say = () =>
+      phrase`${describeOp(history, event)} read ${formatValue(element)} from key ${key}, but
+        ${describeOp(history, writer)} had undone that append by rolling back to a savepoint.`;
+    findings.add('G1a', [writer, event], say, key);
+  }
+}
+
+/** Isolation levels permit stale reads, so a lost commit need not cause a dependency cycle. */
+function checkDurability({ history, writes, findings }: RowChecks, event: number, [key, elements]: Row): void {
+  const began = history.pair[event]!;
+  const present = new Set(elements);
+  for (const [element, writer] of writes.acknowledgedOf(key)) {
+    if (writer > began || present.has(element)) continue;
+    const say = () =>
+      phrase`${describeOp(history, writer)} appended ${formatValue(element)} to key ${key} and committed, but
+        ${describeOp(history, event)} later read the latest state of that key and got ${formatValue(elements)}.`;
+    findings.add('lost-append', [writer, event], say, key);
+    return;
+  }
+}
