@@ -1,17 +1,24 @@
+import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import type { DeployOptions } from '../../../core/world/system.ts';
+import { ownSettings } from '../shared/parameters.ts';
+import type { ClusterOptions } from './options.ts';
 import type { Settings } from './parameters.ts';
 import { patroniDeployment } from './patroni.ts';
 import { singleDeployment } from './single.ts';
+import { streamingDeployment } from './streaming.ts';
 
-export function postgresDeployment({
-  workload,
-  parameters,
-  legacyClients,
-}: DeployOptions): ProcessDeployment {
-  const { isolation, replication } = parameters as Settings;
-  const options = { isolation, workload };
-  return replication === 'none'
-    ? singleDeployment(options, legacyClients)
-    : patroniDeployment(options, replication === 'sync');
+export function postgresDeployment({ workload, parameters, legacyClients }: DeployOptions): ProcessDeployment {
+  const { isolation, replication, 'standby-reads': readsStandbys } = parameters as Settings;
+  if (readsStandbys && (replication !== 'streaming' || workload !== 'sql'))
+    throw new UsageError('postgres: standby-reads needs --param replication=streaming and --workload sql');
+  const options: ClusterOptions = {
+    isolation,
+    workload,
+    settings: Object.fromEntries(ownSettings(parameters)),
+    readsStandbys,
+    failsOver: replication === 'async' || replication === 'sync',
+  };
+  if (options.failsOver) return patroniDeployment(options, replication === 'sync');
+  return replication === 'streaming' ? streamingDeployment(options) : singleDeployment(options, legacyClients);
 }

@@ -1,4 +1,5 @@
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+import { SERVER_PARAMETERS } from '../shared/parameters.ts';
 
 const LEVELS = ['serializable', 'repeatable-read', 'read-committed'] as const;
 
@@ -17,11 +18,18 @@ export const PARAMETERS = {
   },
   replication: {
     type: 'choice',
-    of: ['none', 'async', 'sync'],
+    of: ['none', 'streaming', 'async', 'sync'],
     default: 'none',
     about:
-      'none: one server; else each node has one, and Patroni promotes a standby when the primary is gone',
+      'none: one server; streaming: a fixed primary with standbys; async, sync: Patroni promotes a standby when the primary fails',
   },
+  'standby-reads': {
+    type: 'boolean',
+    default: false,
+    omitsDefault: true,
+    about: 'whether read-only transactions of the workload sql run on standbys too',
+  },
+  ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
 export type Settings = ParameterValues<typeof PARAMETERS> & {

@@ -6,9 +6,12 @@ import { POSTGRES } from '../../../worlds/servers/postgres.ts';
 import { CLIENT_PORT } from '../etcd/api.ts';
 import { ETCD, etcdProcess } from '../etcd/process.ts';
 import { ask } from '../shared/http.ts';
-import { type ClientOptions, PostgresClient } from './client.ts';
+import { amcheck } from './amcheck.ts';
+import { newClient } from './clients.ts';
 import { PG } from './connection.ts';
-import { answers, serverTime, TABLES } from './server.ts';
+import { maintenanceOf } from './maintenance.ts';
+import type { ClusterOptions } from './options.ts';
+import { answers, schemaFor, serverTime } from './server.ts';
 
 const REST_PORT = 8008;
 
@@ -19,7 +22,7 @@ const TTL = 20;
 const PATIENCE = 90;
 
 /** On each node PostgreSQL under Patroni, and etcd, in which Patroni holds the primary's lease. */
-export function patroniDeployment(options: ClientOptions, synchronous: boolean): ProcessDeployment {
+export function patroniDeployment(options: ClusterOptions, synchronous: boolean): ProcessDeployment {
   return {
     requires: [
       POSTGRES,
@@ -33,12 +36,14 @@ export function patroniDeployment(options: ClientOptions, synchronous: boolean):
     defaults: { timeLimit: 60 * SECOND, settle: 45 * SECOND },
     user: 'nobody',
     startsWithin: PATIENCE * SECOND,
-    files: (node, nodes) => ({ 'patroni.yml': stringify(configuration(node, nodes, synchronous)) }),
+    files: (node, nodes) => ({
+      'patroni.yml': stringify(configuration(node, nodes, synchronous, options.settings)),
+    }),
     processes: (node, nodes, start) => [
       etcdProcess(node, nodes, start),
       { name: 'patroni', command: ['patroni', join(node.home, 'patroni.yml')] },
     ],
-    bootstrap,
+    bootstrap: (cluster) => bootstrap(cluster, schemaFor(options.workload)),
     mayEnd: [
       {
         says: /No more machines in the cluster/,
@@ -48,7 +53,9 @@ export function patroniDeployment(options: ClientOptions, synchronous: boolean):
     ready: answers,
     leads: async ({ address }) => (await ask(`http://${address}:${REST_PORT}/primary`)).ok,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
-    newClient: (context) => new PostgresClient(context, options, primaryBy),
+    maintenance: maintenanceOf(primaryBy),
+    integrity: { amcheck: amcheck(primaryBy) },
+    newClient: (context) => newClient(context, options, primaryBy),
   };
 }
 
@@ -63,7 +70,13 @@ async function primaryBy({ address }: NodeSite): Promise<string> {
   return leader.host;
 }
 
-function configuration(node: NodeSite, nodes: readonly NodeSite[], synchronous: boolean): unknown {
+/** Patroni takes some settings only from the cluster's configuration, so the user's are in both places. */
+function configuration(
+  node: NodeSite,
+  nodes: readonly NodeSite[],
+  synchronous: boolean,
+  settings: ClusterOptions['settings'],
+): unknown {
   return {
     scope: 'momus',
     name: node.id,
@@ -76,7 +89,10 @@ function configuration(node: NodeSite, nodes: readonly NodeSite[], synchronous: 
         retry_timeout: 5,
         maximum_lag_on_failover: 1 << 30,
         synchronous_mode: synchronous,
-        postgresql: { use_pg_rewind: true, parameters: { wal_log_hints: 'on', max_connections: 200 } },
+        postgresql: {
+          use_pg_rewind: true,
+          parameters: { wal_log_hints: 'on', max_connections: 200, ...settings },
+        },
       },
       initdb: [{ encoding: 'UTF8' }, 'data-checksums'],
     },
@@ -93,6 +109,7 @@ function configuration(node: NodeSite, nodes: readonly NodeSite[], synchronous: 
         unix_socket_directories: node.home,
         shared_buffers: '32MB',
         dynamic_shared_memory_type: 'mmap',
+        ...settings,
       },
       pg_hba: ['local all all trust', 'host all all 0.0.0.0/0 trust', 'host replication all 0.0.0.0/0 trust'],
     },
@@ -100,11 +117,11 @@ function configuration(node: NodeSite, nodes: readonly NodeSite[], synchronous: 
 }
 
 /** Starts everything at once; whoever becomes the primary gets the tables. */
-async function bootstrap(cluster: Cluster): Promise<void> {
+async function bootstrap(cluster: Cluster, schema: string): Promise<void> {
   const { nodes } = cluster;
   await Promise.all(nodes.map(({ id }) => cluster.start(id, { bootstrap: true })));
   await Promise.all(nodes.map(({ id }) => cluster.ready(id)));
-  const create = nodes.map(({ address }) => `psql -h ${address} -U postgres -c "${TABLES}"`).join(' || ');
+  const create = nodes.map(({ address }) => `psql -h ${address} -U postgres -c "${schema}"`).join(' || ');
   await cluster.run(nodes[0]!.id, [
     'timeout',
     String(PATIENCE),

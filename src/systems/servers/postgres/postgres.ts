@@ -1,6 +1,7 @@
 import type { Guarantee, System } from '../../../core/world/system.ts';
 import { postgresDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
+import { TUNABLES } from './tunables.ts';
 
 /** The guarantees of each isolation level of PostgreSQL, whatever it is called there. */
 const PROMISES = {
@@ -16,6 +17,7 @@ export const postgres: System = {
   how: [
     'Transactions read snapshots (MVCC). At --param isolation=serializable PostgreSQL tracks read-write dependencies and aborts one transaction of each dangerous pattern (SSI); at repeatable-read it gives snapshot isolation, which permits write skew; at read-committed each statement has a snapshot of its own, so that updates are lost. --param judged-as says by which level the run is judged.',
     'With --param replication=async or sync each node runs PostgreSQL, Patroni and etcd: Patroni holds a lease in etcd for the primary, and promotes a standby when it runs out. Commits that an asynchronous standby had not received by then are lost; a synchronous one has every commit that was acknowledged.',
+    'With --param replication=streaming the first node is the primary and the others are hot standbys, without failover. With --param standby-reads=true read-only transactions run on all nodes. A standby does not support serializable transactions, so such a run is checked for snapshot isolation at most.',
   ],
   sources: [
     'Ports and Grittner, Serializable Snapshot Isolation in PostgreSQL, VLDB 2012',
@@ -29,15 +31,21 @@ export const postgres: System = {
       'operations complete once the primary is up, or Patroni, half a minute later, has promoted another',
     ],
   },
-  promises: (parameters) => PROMISES[(parameters as Settings)['judged-as']],
+  promises(parameters) {
+    const { 'judged-as': level, 'standby-reads': readsStandbys } = parameters as Settings;
+    return PROMISES[readsStandbys && level === 'serializable' ? 'repeatable-read' : level];
+  },
   bugs: {},
   serves: {
     append: ['txn'],
     'rw-register': ['txn'],
+    sql: ['txn'],
     bank: ['transfer', 'read'],
     set: ['add', 'read'],
   },
   parameters: PARAMETERS,
+  tunables: TUNABLES,
+  variants: [{}, { isolation: 'repeatable-read', 'judged-as': 'repeatable-read' }, { replication: 'streaming' }],
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,
   deploy: postgresDeployment,

@@ -1,16 +1,28 @@
 import { ALL_MONEY, FIRST_ACCOUNT } from '../../../core/world/bank-accounts.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { SQL_SCHEMA } from '../shared/sql/schema.ts';
+import { column, type SqlSession } from '../shared/sql/session.ts';
 import { connect } from './connection.ts';
 
-/** Everything that the workloads use. */
-export const TABLES = [
+/** The tables of all workloads but `sql`. */
+const TABLES = [
   'CREATE TABLE lists (key text PRIMARY KEY, value jsonb NOT NULL)',
   'CREATE TABLE registers (key text PRIMARY KEY, value jsonb)',
   'CREATE TABLE elements (element bigint PRIMARY KEY)',
   'CREATE TABLE accounts (id int PRIMARY KEY, balance bigint NOT NULL)',
   `INSERT INTO accounts VALUES (${FIRST_ACCOUNT}, ${ALL_MONEY})`,
 ].join('; ');
+
+/** The statements that create the tables of a workload. */
+export function schemaFor(workload: string): string {
+  return workload === 'sql' ? SQL_SCHEMA.join('; ') : TABLES;
+}
+
+/** The names of the workload's tables. */
+export function tablesOf(session: SqlSession): Promise<string[]> {
+  return column(session, "SELECT tablename FROM pg_tables WHERE schemaname = 'public' ORDER BY tablename");
+}
 
 /** Whether the server takes queries. */
 export async function answers({ address }: NodeSite): Promise<boolean> {

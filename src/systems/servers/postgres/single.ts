@@ -2,12 +2,17 @@ import { join } from 'node:path';
 import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
 import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import { initdbFlags, OPEN_TO_ALL, POSTGRES, postgresFlags } from '../../../worlds/servers/postgres.ts';
-import { type ClientOptions, PostgresClient } from './client.ts';
+import { amcheck } from './amcheck.ts';
+import { newClient } from './clients.ts';
 import { PG } from './connection.ts';
-import { answers, serverTime, TABLES } from './server.ts';
+import { maintenanceOf } from './maintenance.ts';
+import type { ClusterOptions, PrimaryOf } from './options.ts';
+import { answers, schemaFor, serverTime } from './server.ts';
+
+const firstNode: PrimaryOf = async (_node, nodes) => nodes[0]!.address;
 
 /** One PostgreSQL server. */
-export function singleDeployment(options: ClientOptions, legacyClients = false): ProcessDeployment {
+export function singleDeployment(options: ClusterOptions, legacyClients = false): ProcessDeployment {
   return {
     requires: [POSTGRES],
     npm: [PG],
@@ -15,34 +20,42 @@ export function singleDeployment(options: ClientOptions, legacyClients = false):
     user: 'nobody',
     startsWithin: 60 * SECOND,
     files: () => ({ 'pg_hba.conf': `local all all trust\n${OPEN_TO_ALL}\n` }),
-    processes: (node) => [{ name: 'postgres', command: ['postgres', ...flags(node)] }],
-    bootstrap,
+    processes: (node) => [{ name: 'postgres', command: ['postgres', ...flags(node, options)] }],
+    async bootstrap(cluster) {
+      await startNewServer(cluster, cluster.nodes[0]!);
+      await createTables(cluster, cluster.nodes[0]!, options.workload);
+    },
     ready: answers,
     leads: legacyClients ? answers : async () => true,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
-    newClient: (context) => new PostgresClient(context, options, async ({ address }) => address),
+    maintenance: maintenanceOf(firstNode),
+    integrity: { amcheck: amcheck(firstNode) },
+    newClient: (context) => newClient(context, options, firstNode),
   };
 }
 
-function folderOf({ data }: NodeSite): string {
+export function folderOf({ data }: NodeSite): string {
   return join(data, 'postgres');
 }
 
-function flags(node: NodeSite): string[] {
+function flags(node: NodeSite, { settings }: ClusterOptions): string[] {
   return postgresFlags(folderOf(node), node.home, {
     listen_addresses: node.address,
     hba_file: join(node.home, 'pg_hba.conf'),
     max_connections: '200',
+    ...settings,
   });
 }
 
-async function bootstrap(cluster: Cluster): Promise<void> {
-  for (const node of cluster.nodes) {
-    const folder = folderOf(node);
-    const make = ['initdb', ...initdbFlags(folder)] as const;
-    await cluster.run(node.id, make, { makes: folder });
-    await cluster.start(node.id);
-    await cluster.ready(node.id);
-    await cluster.run(node.id, ['psql', '-h', node.address, '-U', 'postgres', '-c', TABLES]);
-  }
+/** Creates an empty data directory and starts the server on it. */
+export async function startNewServer(cluster: Cluster, node: NodeSite): Promise<void> {
+  const folder = folderOf(node);
+  const make = ['initdb', ...initdbFlags(folder)] as const;
+  await cluster.run(node.id, make, { makes: folder });
+  await cluster.start(node.id);
+  await cluster.ready(node.id);
+}
+
+export async function createTables(cluster: Cluster, node: NodeSite, workload: string): Promise<void> {
+  await cluster.run(node.id, ['psql', '-h', node.address, '-U', 'postgres', '-c', schemaFor(workload)]);
 }

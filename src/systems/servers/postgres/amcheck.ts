@@ -1,0 +1,41 @@
+import type { IntegrityCheck } from '../../../core/world/process-deployment.ts';
+import { column, type SqlSession, withSession } from '../shared/sql/session.ts';
+import type { PrimaryOf } from './options.ts';
+import { tablesOf } from './server.ts';
+import { openSession } from './session.ts';
+
+/** The error codes data_corrupted and index_corrupted. */
+const CORRUPTION = ['XX001', 'XX002'];
+
+/** An interrupted concurrent build leaves an invalid index, which may be incomplete by design. */
+const VALID_INDEXES =
+  'SELECT relname FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid ' +
+  "WHERE relnamespace = 'public'::regnamespace AND indisvalid AND indisready ORDER BY relname";
+
+/** Runs the extension amcheck on the primary, with every check that its version has. */
+export function amcheck(primary: PrimaryOf): IntegrityCheck {
+  return {
+    about: 'amcheck finds no corruption in any table or index',
+    check: async (nodes) => withSession(openSession(await primary(nodes[0]!, nodes)), findCorruption),
+  };
+}
+
+async function findCorruption(session: SqlSession): Promise<string | null> {
+  // With synchronous replication, this commit must not wait for a standby.
+  await session.query('SET synchronous_commit = local');
+  await session.query('CREATE EXTENSION IF NOT EXISTS amcheck');
+  const version = Number((await column(session, 'SHOW server_version_num'))[0]);
+  const heapAllIndexed = version >= 110_000 ? ', true' : '';
+  try {
+    for (const table of version >= 140_000 ? await tablesOf(session) : []) {
+      const [problem] = await column(session, `SELECT msg FROM verify_heapam('${table}')`);
+      if (problem !== undefined) return `table ${table}: ${problem}`;
+    }
+    for (const index of await column(session, VALID_INDEXES))
+      await session.query(`SELECT bt_index_parent_check('${index}'::regclass${heapAllIndexed})`);
+    return null;
+  } catch (error) {
+    if (CORRUPTION.includes(String((error as { readonly code?: unknown }).code))) return (error as Error).message;
+    throw error;
+  }
+}

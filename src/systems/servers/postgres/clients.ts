@@ -1,0 +1,51 @@
+import type { Client } from '../../../core/world/client.ts';
+import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
+import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
+import { POSTGRES_DIALECT } from '../shared/sql/dialects.ts';
+import type { SqlSession } from '../shared/sql/session.ts';
+import { PostgresClient } from './client.ts';
+import { ERRORS } from './errors.ts';
+import type { ClusterOptions, PrimaryOf } from './options.ts';
+import { openSession } from './session.ts';
+
+/**
+ * The tables are small, so the planner would ignore their indexes. The cost of a disabled scan would trigger JIT
+ * compilation, a setting that older versions lack.
+ */
+const PREFER_INDEXES =
+  "SELECT set_config(name, 'off', false) FROM pg_settings WHERE name IN ('enable_seqscan', 'jit')";
+
+/** Creates the client for the workload. */
+export function newClient(context: ServerClientContext, options: ClusterOptions, primary: PrimaryOf): Client {
+  return options.workload === 'sql'
+    ? new SqlClient(context, sqlDriver(context, options, primary))
+    : new PostgresClient(context, options, (node) => primary(node, context.nodes));
+}
+
+function sqlDriver({ nodes }: ServerClientContext, options: ClusterOptions, primary: PrimaryOf): SqlDriver {
+  const level = options.isolation.replace('-', ' ').toUpperCase();
+  // A standby does not support SERIALIZABLE.
+  const standbyLevel = options.isolation === 'serializable' ? 'REPEATABLE READ' : level;
+  const open = async (address: string): Promise<SqlSession> => {
+    const session = await openSession(address, nodes.find((node) => node.address === address)?.id);
+    try {
+      await session.query(PREFER_INDEXES);
+      return session;
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+  };
+  return {
+    dialect: POSTGRES_DIALECT,
+    errors: ERRORS,
+    connect: async (node) => open(await primary(node, nodes)),
+    connectToReplica: options.readsStandbys ? ({ address }) => open(address) : undefined,
+    begin(access) {
+      if (access === 'replica') return [`BEGIN ISOLATION LEVEL ${standbyLevel} READ ONLY`];
+      // READ WRITE fails on a server that a failover has turned into a standby.
+      const mode = access === 'read' && !options.failsOver ? 'READ ONLY' : 'READ WRITE';
+      return [`BEGIN ISOLATION LEVEL ${level} ${mode}`];
+    },
+  };
+}

@@ -1,0 +1,15 @@
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import type { ClientOptions } from './client.ts';
+
+/** Options that all topologies share. */
+export interface ClusterOptions extends ClientOptions {
+  /** The user's settings of postgresql.conf. */
+  readonly settings: Readonly<Record<string, string>>;
+  /** Whether read-only transactions of the workload `sql` run on the client's own node. */
+  readonly readsStandbys: boolean;
+  /** Whether the primary can change. */
+  readonly failsOver: boolean;
+}
+
+/** Finds the address of the primary, as seen from one node. */
+export type PrimaryOf = (node: NodeSite, nodes: readonly NodeSite[]) => Promise<string>;

@@ -1,0 +1,74 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
+import { OPEN_TO_ALL, POSTGRES } from '../../../worlds/servers/postgres.ts';
+import { equalReplicas } from '../shared/sql/replicas.ts';
+import { column, type SqlSession, withSession } from '../shared/sql/session.ts';
+import type { ClusterOptions } from './options.ts';
+import { tablesOf } from './server.ts';
+import { openSession } from './session.ts';
+import { createTables, folderOf, singleDeployment, startNewServer } from './single.ts';
+
+/** How often a standby is polled until it has caught up, and the time between polls in ms. */
+const POLLS = 50;
+const POLL_EVERY = 200;
+
+/** A primary on the first node, and a hot standby on every other node. There is no failover. */
+export function streamingDeployment(options: ClusterOptions): ProcessDeployment {
+  const settings = { hot_standby_feedback: 'on', wal_retrieve_retry_interval: '1s', ...options.settings };
+  const single = singleDeployment({ ...options, settings });
+  return {
+    ...single,
+    requires: [{ ...POSTGRES, beside: [...(POSTGRES.beside ?? []), 'pg_basebackup'] }],
+    nodes: { default: 3, min: 2, max: 7 },
+    files: () => ({ 'pg_hba.conf': `local all all trust\n${OPEN_TO_ALL}\nhost replication all all trust\n` }),
+    bootstrap: (cluster) => bootstrap(cluster, options.workload),
+    leads: async ({ address }) => (await valueAt(address, 'NOT pg_is_in_recovery()')) === 'true',
+    integrity: { ...single.integrity, replicas: equalReplicas({ open: openCaughtUp, tables: tablesOf }) },
+  };
+}
+
+async function bootstrap(cluster: Cluster, workload: string): Promise<void> {
+  const primary = cluster.nodes[0]!;
+  const standbys = cluster.nodes.slice(1);
+  await startNewServer(cluster, primary);
+  for (const standby of standbys) {
+    // The slot keeps the WAL that a disconnected standby still needs.
+    const slot = `standby${standby.number}`;
+    await valueAt(primary.address, `pg_create_physical_replication_slot('${slot}', true)`);
+    await cluster.run(standby.id, [
+      'pg_basebackup',
+      `--host=${primary.address}`,
+      '--username=postgres',
+      `--pgdata=${folderOf(standby)}`,
+      `--slot=${slot}`,
+      '--checkpoint=fast',
+      '--wal-method=stream',
+      '--write-recovery-conf',
+    ]);
+    await cluster.start(standby.id);
+    await cluster.ready(standby.id);
+  }
+  // With synchronous replication, this commit needs a running standby.
+  await createTables(cluster, primary, workload);
+  for (const standby of standbys) (await openCaughtUp(standby, cluster.nodes)).close();
+}
+
+/** Opens a session once the node has replayed all WAL that the primary has flushed. */
+async function openCaughtUp(node: NodeSite, nodes: readonly NodeSite[]): Promise<SqlSession> {
+  const primary = nodes[0]!;
+  if (node.id === primary.id) return openSession(node.address);
+  for (let poll = 0; poll < POLLS; poll++) {
+    // The flush position may be inside a record, which replay never reaches. So each poll reads it again.
+    const flushed = await valueAt(primary.address, 'pg_current_wal_flush_lsn()');
+    await sleep(POLL_EVERY);
+    const hasReplayed = await valueAt(node.address, `pg_last_wal_replay_lsn() >= '${flushed}'::pg_lsn`);
+    if (hasReplayed === 'true') return openSession(node.address);
+  }
+  throw new Error(`${node.id} did not catch up with the primary`);
+}
+
+/** The value of an expression on one server, as text. */
+async function valueAt(address: string, expression: string): Promise<string | undefined> {
+  const [value] = await withSession(openSession(address), (session) => column(session, `SELECT ${expression}`));
+  return value;
+}

@@ -1,0 +1,16 @@
+import type { System } from '../../../core/world/system.ts';
+
+/** Settings of versions 10 to 18 that make eviction, checkpoints, vacuum and lock promotion happen in a short run. */
+export const TUNABLES: NonNullable<System['tunables']> = {
+  shared_buffers: ['1MB', '4MB', '32MB'],
+  wal_buffers: ['64kB', '4MB'],
+  wal_compression: ['on', 'off'],
+  checkpoint_timeout: ['30s', '5min'],
+  commit_delay: [0, 1000],
+  commit_siblings: [1, 5],
+  bgwriter_delay: ['50ms', '200ms'],
+  autovacuum_naptime: ['2s', '1min'],
+  autovacuum_vacuum_threshold: [5, 50],
+  vacuum_freeze_min_age: [0, 50_000_000],
+  max_pred_locks_per_page: [2, 64],
+};

@@ -1,0 +1,105 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { failedBy, type KnownError } from '../../../../core/errors/error-table.ts';
+import type { Completion, Invocation } from '../../../../core/world/client.ts';
+import type { NodeSite, ServerClientContext } from '../../../../core/world/process-deployment.ts';
+import { type Attempt, ServerClient } from '../server-client.ts';
+import { WRITE_CONFLICT } from './appends.ts';
+import type { Dialect } from './dialects.ts';
+import { runAll, type SqlSession } from './session.ts';
+import { isWrite, performSteps, readsLatest, type Step } from './steps.ts';
+
+/** The kind of a transaction. `replica` is a read-only transaction on a replica; `latest` must not be stale. */
+export type Access = 'write' | 'read' | 'replica' | 'latest';
+
+/** Adapts the workload `sql` to one database. */
+export interface SqlDriver {
+  readonly dialect: Dialect;
+  readonly errors: readonly KnownError[];
+  /** Connects a client of this node to a server that accepts writes. */
+  connect(node: NodeSite): Promise<SqlSession>;
+  /** Connects to the node's own replica. If present, read-only transactions run there. */
+  readonly connectToReplica?: ((node: NodeSite) => Promise<SqlSession>) | undefined;
+  /** The statements that start a transaction. */
+  begin(access: Access): readonly string[];
+}
+
+/** Names of errors after which a ROLLBACK makes the connection usable again. */
+const CONFLICTS: ReadonlySet<string | undefined> = new Set([
+  'serialization-failure',
+  'deadlock',
+  'lock-timeout',
+  'record-changed',
+  'busy',
+  WRITE_CONFLICT,
+]);
+
+/** The pause after a failed connection (ms). A server that is starting up does work for each attempt. */
+const RECONNECT_DELAY = 250;
+
+/** Serves the workload `sql`: one transaction per operation, which is never retried. */
+export class SqlClient extends ServerClient {
+  private readonly driver: SqlDriver;
+  /** Open sessions, by whether they lead to a replica. */
+  private readonly sessions = new Map<boolean, SqlSession>();
+  private isClosed = false;
+
+  constructor(context: ServerClientContext, driver: SqlDriver) {
+    super(context, driver.errors);
+    this.driver = driver;
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    this.disconnect(false);
+    this.disconnect(true);
+  }
+
+  protected async perform({ f, value }: Invocation, attempt: Attempt): Promise<Completion> {
+    if (f !== 'txn') throw new Error(`the workload sql has no operation ${f}`);
+    const steps = value as readonly Step[];
+    const access = this.accessOf(steps);
+    const onReplica = access === 'replica';
+    const session = await this.session(onReplica);
+    try {
+      await runAll(session, this.driver.begin(access));
+      const done = await performSteps(session, this.driver.dialect, steps);
+      // A transaction that fails before its COMMIT has no effect.
+      attempt.changes = access === 'write';
+      await session.query('COMMIT');
+      return { type: 'ok', value: done, node: session.node };
+    } catch (error) {
+      if (CONFLICTS.has(failedBy(error, this.driver.errors).error))
+        await session.query('ROLLBACK').catch(() => this.disconnect(onReplica));
+      else this.disconnect(onReplica);
+      throw error;
+    }
+  }
+
+  private accessOf(steps: readonly Step[]): Access {
+    if (steps.some(isWrite)) return 'write';
+    if (steps.some(readsLatest)) return 'latest';
+    return this.driver.connectToReplica === undefined ? 'read' : 'replica';
+  }
+
+  private async session(onReplica: boolean): Promise<SqlSession> {
+    const open = this.sessions.get(onReplica);
+    if (open !== undefined) return open;
+    const { driver, node } = this;
+    const connecting = onReplica ? driver.connectToReplica!(node) : driver.connect(node);
+    const session = await connecting.catch(async (error: unknown) => {
+      await sleep(RECONNECT_DELAY);
+      throw error;
+    });
+    if (this.isClosed) {
+      session.close();
+      throw new Error('the client was closed while it connected');
+    }
+    this.sessions.set(onReplica, session);
+    return session;
+  }
+
+  private disconnect(onReplica: boolean): void {
+    this.sessions.get(onReplica)?.close();
+    this.sessions.delete(onReplica);
+  }
+}

@@ -1,0 +1,31 @@
+/** The tables of the workload `sql`. Consecutive keys are in different tables. */
+export const SQL_TABLES: readonly string[] = ['items0', 'items1', 'items2'];
+
+/** The table whose secondary index changes with every append. The other tables allow updates in place. */
+const REINDEXED = 'items2';
+
+/**
+ * Statements that create the tables, in any dialect. `indexed_id` and `plain_id` are copies of the key, with and
+ * without an index. `elements` is a comma-separated list. `padding` makes rows fill and split pages.
+ */
+export const SQL_SCHEMA: readonly string[] = SQL_TABLES.flatMap((table) => [
+  `CREATE TABLE ${table} (id integer PRIMARY KEY, indexed_id integer NOT NULL, plain_id integer NOT NULL, ` +
+    'last_element integer NOT NULL, elements text NOT NULL, padding text NOT NULL)',
+  `CREATE INDEX ${table}_indexed ON ${table} (indexed_id${table === REINDEXED ? ', last_element' : ''})`,
+]);
+
+export function tableOf(key: number): string {
+  return SQL_TABLES[key % SQL_TABLES.length]!;
+}
+
+/** The column through which an access path finds rows. */
+export function columnOf(path: string | undefined): string {
+  if (path === 'index') return 'indexed_id';
+  return path === 'no-index' ? 'plain_id' : 'id';
+}
+
+/** The statement that inserts a row with its first element. Rows have up to a kilobyte of padding. */
+export function insertion(key: number, element: number): string {
+  const padding = 'x'.repeat((key * 389) % 1024);
+  return `INSERT INTO ${tableOf(key)} VALUES (${key}, ${key}, ${key}, ${element}, '${element}', '${padding}')`;
+}

@@ -1,0 +1,71 @@
+import { append } from './appends.ts';
+import type { Dialect } from './dialects.ts';
+import { columnOf, SQL_TABLES, tableOf } from './schema.ts';
+import type { SqlSession } from './session.ts';
+
+type Row = readonly [key: number, elements: readonly unknown[]];
+
+/** A micro-operation of the workload `sql`. */
+export type Step =
+  | readonly [f: 'r', key: number, elements: readonly unknown[] | null, method: string]
+  | readonly [f: 'scan', range: readonly [number, number], rows: readonly Row[] | null, method: string]
+  | readonly [f: 'append', key: number, element: number, method: string]
+  | readonly [f: 'append-rollback', key: number, element: number, method: string];
+
+/** Whether a micro-operation must see every commit that was acknowledged before its transaction began. */
+export function readsLatest(step: Step): boolean {
+  return step[0] === 'r' && step[3] === 'latest';
+}
+
+export function isWrite([f]: Step): boolean {
+  return f === 'append' || f === 'append-rollback';
+}
+
+/** Performs micro-operations in the open transaction, and returns them with their results. */
+export async function performSteps(
+  session: SqlSession,
+  dialect: Dialect,
+  steps: readonly Step[],
+): Promise<Step[]> {
+  // Final reads cover many keys, so they share one query.
+  const shared = steps.some(isWrite) ? [] : steps.filter(readsLatest).map((step) => step[1] as number);
+  const latest =
+    shared.length === 0 ? null : await select(session, SQL_TABLES, `id IN (${shared.join(', ')})`);
+  const done: Step[] = [];
+  for (const step of steps) {
+    if (step[0] === 'r') {
+      const [, key, , path] = step;
+      const rows =
+        latest !== null && readsLatest(step)
+          ? latest.filter(([id]) => id === key)
+          : await select(session, [tableOf(key)], `${columnOf(path)} = ${key}`);
+      // If a corrupt index returns the row twice, the checker sees duplicate elements.
+      done.push(['r', key, rows.flatMap(([, elements]) => elements), path]);
+    } else if (step[0] === 'scan') {
+      const [, [low, high], , path] = step;
+      const rows = await select(session, SQL_TABLES, `${columnOf(path)} BETWEEN ${low} AND ${high}`);
+      done.push(['scan', step[1], rows, path]);
+    } else {
+      const [f, key, element, method] = step;
+      if (f === 'append-rollback') await session.query('SAVEPOINT before_append');
+      await append(session, dialect, key, element, method);
+      if (f === 'append-rollback') await session.query('ROLLBACK TO SAVEPOINT before_append');
+      done.push(step);
+    }
+  }
+  return done;
+}
+
+/** The matching rows of these tables, from one statement, sorted by key. */
+async function select(session: SqlSession, tables: readonly string[], condition: string): Promise<Row[]> {
+  const selects = tables.map((table) => `SELECT id, elements FROM ${table} WHERE ${condition}`);
+  const { rows } = await session.query(selects.join(' UNION ALL '));
+  return rows
+    .map(({ id, elements }): Row => [Number(id), String(elements).split(',').map(parseElement)])
+    .sort((a, b) => a[0] - b[0]);
+}
+
+/** Corrupt text stays text, so that the checker can show it. */
+function parseElement(text: string): number | string {
+  return /^\d+$/.test(text) ? Number(text) : text;
+}

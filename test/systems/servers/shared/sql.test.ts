@@ -1,0 +1,122 @@
+import { createRequire } from 'node:module';
+import { describe, expect, test } from 'vitest';
+import type { Row } from '../../../../checkers/sql/steps.ts';
+import { randomOf } from '../../../../src/core/world/random.ts';
+import { SqlClient, type SqlDriver } from '../../../../src/systems/servers/shared/sql/client.ts';
+import { SQLITE_DIALECT } from '../../../../src/systems/servers/shared/sql/dialects.ts';
+import { equalReplicas } from '../../../../src/systems/servers/shared/sql/replicas.ts';
+import { insertion, SQL_SCHEMA, SQL_TABLES } from '../../../../src/systems/servers/shared/sql/schema.ts';
+import type { SqlResult, SqlSession } from '../../../../src/systems/servers/shared/sql/session.ts';
+import { execute, type State, transactionsOf } from '../../../checkers/sql/store.ts';
+
+interface Database {
+  exec(sql: string): void;
+  prepare(sql: string): { all(): SqlResult['rows']; run(): { readonly changes: number } };
+}
+
+const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite') as {
+  readonly DatabaseSync: new (path: string) => Database;
+};
+
+const NODES = ['n1', 'n2'].map((id, i) => ({
+  id,
+  number: i + 1,
+  address: `127.0.0.${i + 1}`,
+  data: `/${id}/data`,
+  home: `/${id}/home`,
+}));
+
+/** A session on a database in memory, which stays open. */
+function inMemory(...statements: string[]): SqlSession {
+  const database = new DatabaseSync(':memory:');
+  for (const statement of [...SQL_SCHEMA, ...statements]) database.exec(statement);
+  return {
+    async query(sql) {
+      const statement = database.prepare(sql);
+      if (sql.startsWith('SELECT')) return { rows: statement.all(), changed: 0 };
+      return { rows: [], changed: statement.run().changes };
+    },
+    close() {},
+  };
+}
+
+async function clientOn(session: SqlSession, more: Partial<SqlDriver> = {}): Promise<SqlClient> {
+  const client = new SqlClient(
+    { process: 0, nodes: NODES, random: randomOf(1), timeout: 1e9 },
+    {
+      dialect: SQLITE_DIALECT,
+      errors: [{ match: 'locked', name: 'busy', definite: true }],
+      connect: async () => session,
+      begin: () => ['BEGIN'],
+      ...more,
+    },
+  );
+  await client.open('n1');
+  return client;
+}
+
+const txn = (...value: readonly unknown[]) => ({ f: 'txn', value });
+
+test('every upsert, access path and savepoint gives the results of the reference database', async () => {
+  const client = await clientOn(inMemory());
+  let state: State = new Map();
+  for (const steps of transactionsOf(1, 400, { scans: 0.4, rollbacks: 0.2 })) {
+    const { results, after } = execute(state, steps);
+    state = after;
+    const { type, value } = await client.invoke(txn(...steps));
+    expect(type).toBe('ok');
+    expect((value as unknown[][]).map((step) => step.slice(0, 3))).toEqual(
+      results.map((step) => step.slice(0, 3)),
+    );
+  }
+  const rows: Row[] = [...state];
+  expect(rows.length).toBeGreaterThan(20);
+  const { value } = await client.invoke(txn(...rows.map(([key]) => ['r', key, null, 'latest'])));
+  expect(value).toEqual(rows.map(([key, elements]) => ['r', key, elements, 'latest']));
+});
+
+describe('an error', () => {
+  const failing = (statement: string, message: string): SqlSession => {
+    const session = inMemory();
+    return {
+      ...session,
+      query: (sql) => (sql.startsWith(statement) ? Promise.reject(new Error(message)) : session.query(sql)),
+    };
+  };
+  const APPEND = txn(['append', 1, 1, 'upsert']);
+
+  test('before the commit is a definite failure', async () => {
+    const client = await clientOn(failing('INSERT', 'reset'));
+    expect(await client.invoke(APPEND)).toEqual({ type: 'fail', error: 'reset' });
+  });
+
+  test('of the commit leaves the outcome open', async () => {
+    const client = await clientOn(failing('COMMIT', 'reset'));
+    expect(await client.invoke(APPEND)).toEqual({ type: 'info', error: 'reset' });
+  });
+
+  test('that is a conflict rolls the transaction back', async () => {
+    const session = failing('COMMIT', 'locked');
+    expect(await (await clientOn(session)).invoke(APPEND)).toEqual({ type: 'fail', error: 'busy' });
+    expect((await session.query('SELECT id FROM items1')).rows).toEqual([]);
+  });
+});
+
+test('a replica serves only read-only transactions that may be stale', async () => {
+  const replica = { ...inMemory(), node: 'n2' };
+  const client = await clientOn({ ...inMemory(), node: 'n1' }, { connectToReplica: async () => replica });
+  const nodeOf = async (step: readonly unknown[]) => (await client.invoke(txn(step))).node;
+  expect(await nodeOf(['append', 1, 1, 'upsert'])).toBe('n1');
+  expect(await nodeOf(['r', 1, null, 'index'])).toBe('n2');
+  expect(await nodeOf(['r', 1, null, 'latest'])).toBe('n1');
+});
+
+test('replicas are equal only if they hold the same rows', async () => {
+  const compare = (...sessions: SqlSession[]) =>
+    equalReplicas({ open: async ({ number }) => sessions[number - 1]!, tables: async () => SQL_TABLES }).check(
+      NODES,
+      { run: async () => '' },
+    );
+  expect(await compare(inMemory(insertion(1, 1)), inMemory(insertion(1, 1)))).toBeNull();
+  expect(await compare(inMemory(), inMemory(insertion(1, 1)))).toMatch(/^n1 lacks a row that n2 has: items1/);
+});
