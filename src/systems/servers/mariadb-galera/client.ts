@@ -1,27 +1,12 @@
 import type { Connection } from 'mariadb';
-import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
+import { ERRORS } from '../shared/mysql/errors.ts';
 import type { Attempt } from '../shared/server-client.ts';
 import { connect, DATABASE } from './connection.ts';
 import { perform } from './operations.ts';
 import type { Settings } from './parameters.ts';
-
-/** Errors of MariaDB and its client. Any other leaves the outcome open. */
-const ERRORS: readonly KnownError[] = [
-  { match: 'ER_LOCK_DEADLOCK', name: 'deadlock', definite: true },
-  { match: 'ER_LOCK_WAIT_TIMEOUT', name: 'lock-timeout', definite: true },
-  { match: 'ER_CHECKREAD', name: 'record-changed', definite: true },
-  // The server does not belong to the majority.
-  { match: 'WSREP has not yet prepared', name: 'not-prepared', definite: true },
-  { match: 'ER_CONNECTION_TIMEOUT', name: 'connect-timeout', definite: true },
-  { match: 'ER_SERVER_SHUTDOWN', name: 'shutdown', definite: false },
-  { match: 'ER_CONNECTION_KILLED', name: 'connection-killed', definite: false },
-  { match: 'ER_SOCKET_UNEXPECTED_CLOSE', name: 'connection-closed', definite: false },
-  { match: 'ER_CMD_CONNECTION_CLOSED', name: 'connection-closed', definite: false },
-  ...CONNECTION_ERRORS,
-];
 
 export interface ClientOptions {
   readonly settings: Settings;

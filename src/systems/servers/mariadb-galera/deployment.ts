@@ -7,15 +7,23 @@ import type {
   StartOptions,
 } from '../../../core/world/process-deployment.ts';
 import type { DeployOptions } from '../../../core/world/system.ts';
+import { checkTables, maintenanceOf } from '../shared/mysql/administration.ts';
+import { tablesOf } from '../shared/mysql/session.ts';
+import { ownSettings } from '../shared/parameters.ts';
+import { SqlClient } from '../shared/sql/client.ts';
+import { equalReplicas } from '../shared/sql/replicas.ts';
+import { SQL_SCHEMA } from '../shared/sql/schema.ts';
 import { GaleraClient } from './client.ts';
 import { CLIENT_PORT, connect, DATABASE, MARIADB } from './connection.ts';
 import { TABLES } from './operations.ts';
 import type { Settings } from './parameters.ts';
+import { galeraDriver, openCaughtUp, openSession } from './sql.ts';
 
 const GALERA = '/usr/lib/galera';
 
 export function galeraDeployment({ workload, parameters }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
+  const ownFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
   return {
     requires: [
       {
@@ -34,13 +42,21 @@ export function galeraDeployment({ workload, parameters }: DeployOptions): Proce
     user: 'nobody',
     startsWithin: 120 * SECOND,
     processes: (node, nodes, start) => [
-      { name: 'mariadb', command: ['mariadbd', ...flags(node, nodes, start)] },
+      { name: 'mariadb', command: ['mariadbd', ...flags(node, nodes, start), ...ownFlags] },
     ],
-    bootstrap,
-    recover,
+    bootstrap: (cluster) => bootstrap(cluster, workload === 'sql' ? SQL_SCHEMA : TABLES),
+    recover: (cluster) => recover(cluster, ownFlags),
     ready: isPrepared,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
-    newClient: (context) => new GaleraClient(context, { settings, workload }),
+    maintenance: maintenanceOf(openSession),
+    integrity: {
+      'check-table': checkTables(openSession),
+      replicas: equalReplicas({ open: openCaughtUp, tables: tablesOf }),
+    },
+    newClient: (context) =>
+      workload === 'sql'
+        ? new SqlClient(context, galeraDriver(settings))
+        : new GaleraClient(context, { settings, workload }),
   };
 }
 
@@ -80,7 +96,7 @@ function flags(node: NodeSite, nodes: readonly NodeSite[], { bootstrap }: StartO
 }
 
 /** The first makes the cluster; the others join it and get all that it has. */
-async function bootstrap(cluster: Cluster): Promise<void> {
+async function bootstrap(cluster: Cluster, schema: readonly string[]): Promise<void> {
   const [first, ...others] = cluster.nodes;
   await Promise.all(cluster.nodes.map((node) => makeDatabase(cluster, node)));
   await cluster.start(first!.id, { bootstrap: true });
@@ -89,7 +105,7 @@ async function bootstrap(cluster: Cluster): Promise<void> {
   try {
     await connection.query(`CREATE DATABASE ${DATABASE}`);
     await connection.query(`USE ${DATABASE}`);
-    for (const table of TABLES) await connection.query(table);
+    for (const statement of schema) await connection.query(statement);
   } finally {
     await connection.end();
   }
@@ -120,11 +136,11 @@ async function makeDatabase(cluster: Cluster, node: NodeSite): Promise<void> {
 }
 
 /** A dead server joins the living; where none lives, the one that knows most makes the cluster anew. */
-async function recover(cluster: Cluster): Promise<void> {
+async function recover(cluster: Cluster, ownFlags: readonly string[]): Promise<void> {
   const dead = cluster.nodes.filter(({ id }) => !cluster.running(id));
   if (dead.length === cluster.nodes.length) {
     const known = await Promise.all(
-      dead.map(async (node) => [await lastKnown(cluster, node), node] as const),
+      dead.map(async (node) => [await lastKnown(cluster, node, ownFlags), node] as const),
     );
     const [, newest] = known.reduce((best, one) => (one[0] > best[0] ? one : best));
     await cluster.run(newest.id, [
@@ -142,11 +158,13 @@ async function recover(cluster: Cluster): Promise<void> {
 }
 
 /** The number of the last transaction that a dead server has on its disk; -1 where it can't be told. */
-async function lastKnown(cluster: Cluster, node: NodeSite): Promise<number> {
+async function lastKnown(cluster: Cluster, node: NodeSite, ownFlags: readonly string[]): Promise<number> {
+  const quoted = ownFlags.map((flag) => `'${flag.replaceAll("'", "'\\''")}'`);
+  const all = [...flags(node, cluster.nodes, { bootstrap: false }), ...quoted];
   const printed = await cluster.run(node.id, [
     'sh',
     '-c',
-    `mariadbd ${flags(node, cluster.nodes, { bootstrap: false }).join(' ')} --wsrep-recover 2>&1 || true`,
+    `mariadbd ${all.join(' ')} --wsrep-recover 2>&1 || true`,
   ]);
   return Number(/Recovered position: [\w-]+:(-?\d+)/.exec(printed)?.[1] ?? -1);
 }

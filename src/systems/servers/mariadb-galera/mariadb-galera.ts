@@ -1,4 +1,5 @@
 import type { System } from '../../../core/world/system.ts';
+import { INNODB_TUNABLES } from '../shared/mysql/tunables.ts';
 import { galeraDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
 
@@ -24,8 +25,9 @@ export const mariadbGalera: System = {
   },
   promises: (parameters) => [(parameters as Settings)['judged-as']],
   bugs: {},
-  serves: { append: ['txn'], 'rw-register': ['txn'], set: ['add', 'read'] },
+  serves: { append: ['txn'], 'rw-register': ['txn'], sql: ['txn'], set: ['add', 'read'] },
   parameters: PARAMETERS,
+  tunables: { ...INNODB_TUNABLES, wsrep_slave_threads: [1, 4] },
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,
   deploy: galeraDeployment,

@@ -1,4 +1,5 @@
 import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+import { SERVER_PARAMETERS } from '../shared/parameters.ts';
 
 const JUDGED = ['snapshot-isolation', 'strict-serializable', 'read-committed'] as const;
 
@@ -20,6 +21,7 @@ export const PARAMETERS = {
     default: 'snapshot-isolation',
     about: 'the consistency model to check; strict-serializable forbids stale reads too',
   },
+  ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
 
 export type Settings = ParameterValues<typeof PARAMETERS> & { readonly 'judged-as': (typeof JUDGED)[number] };

@@ -1,0 +1,31 @@
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { ERRORS } from '../shared/mysql/errors.ts';
+import { sessionOn, setIsolation } from '../shared/mysql/session.ts';
+import type { SqlDriver } from '../shared/sql/client.ts';
+import { MYSQL_DIALECT } from '../shared/sql/dialects.ts';
+import type { SqlSession } from '../shared/sql/session.ts';
+import { connect, DATABASE } from './connection.ts';
+import type { Settings } from './parameters.ts';
+
+/** Makes each statement wait until its server has applied all transactions of the cluster. */
+const SYNC_WAIT = 'SET SESSION wsrep_sync_wait = 15';
+
+/** Opens a session on the node's own server. */
+export async function openSession(node: NodeSite, setup: readonly string[] = []): Promise<SqlSession> {
+  return sessionOn(await connect(node, DATABASE), setup);
+}
+
+/** Opens a session whose reads are never stale. */
+export function openCaughtUp(node: NodeSite): Promise<SqlSession> {
+  return openSession(node, [SYNC_WAIT]);
+}
+
+/** Every server takes reads and writes, so each client uses its own node. */
+export function galeraDriver({ isolation, 'sync-wait': syncWait }: Settings): SqlDriver {
+  return {
+    dialect: MYSQL_DIALECT,
+    errors: ERRORS,
+    connect: (node) => openSession(node, [setIsolation(isolation), ...(syncWait ? [SYNC_WAIT] : [])]),
+    begin: (access) => (access === 'latest' ? [SYNC_WAIT, 'START TRANSACTION'] : ['START TRANSACTION']),
+  };
+}

@@ -1,0 +1,16 @@
+import { CONNECTION_ERRORS, type KnownError } from '../../../../core/errors/error-table.ts';
+
+/** Errors of MySQL, MariaDB and their client. Any other leaves the outcome open. */
+export const ERRORS: readonly KnownError[] = [
+  { match: 'ER_LOCK_DEADLOCK', name: 'deadlock', definite: true },
+  { match: 'ER_LOCK_WAIT_TIMEOUT', name: 'lock-timeout', definite: true },
+  { match: 'ER_CHECKREAD', name: 'record-changed', definite: true },
+  // The server does not belong to the majority.
+  { match: 'WSREP has not yet prepared', name: 'not-prepared', definite: true },
+  { match: 'ER_CONNECTION_TIMEOUT', name: 'connect-timeout', definite: true },
+  { match: 'ER_SERVER_SHUTDOWN', name: 'shutdown', definite: false },
+  { match: 'ER_CONNECTION_KILLED', name: 'connection-killed', definite: false },
+  { match: 'ER_SOCKET_UNEXPECTED_CLOSE', name: 'connection-closed', definite: false },
+  { match: 'ER_CMD_CONNECTION_CLOSED', name: 'connection-closed', definite: false },
+  ...CONNECTION_ERRORS,
+];

@@ -1,0 +1,31 @@
+import type { Connection } from 'mariadb';
+import { column, runAll, type SqlResult, type SqlSession } from '../sql/session.ts';
+
+/** Turns a connection to MySQL or MariaDB into a session, after running the statements of `setup`. */
+export async function sessionOn(connection: Connection, setup: readonly string[] = []): Promise<SqlSession> {
+  const session: SqlSession = {
+    async query(sql) {
+      const result = await connection.query<unknown>(sql);
+      if (Array.isArray(result)) return { rows: result as SqlResult['rows'], changed: 0 };
+      return { rows: [], changed: Number((result as { readonly affectedRows: unknown }).affectedRows) };
+    },
+    close: () => connection.destroy(),
+  };
+  try {
+    await runAll(session, setup);
+    return session;
+  } catch (error) {
+    session.close();
+    throw error;
+  }
+}
+
+/** The statement that selects an isolation level such as `repeatable-read`. */
+export function setIsolation(level: string): string {
+  return `SET SESSION TRANSACTION ISOLATION LEVEL ${level.replace('-', ' ').toUpperCase()}`;
+}
+
+/** The names of the workload's tables. */
+export async function tablesOf(session: SqlSession): Promise<string[]> {
+  return (await column(session, 'SHOW TABLES')).sort();
+}
