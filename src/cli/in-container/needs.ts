@@ -10,6 +10,7 @@ import { registry } from '../../run/registry.ts';
 import { hasFunctionTests } from '../../run/user-files/declared-tests.ts';
 import { isPath } from '../../run/user-files/user-module.ts';
 import { SERVER_PROGRAMS } from '../../worlds/hosts/installed-programs/servers.ts';
+import { debianPackages } from '../../worlds/servers/packages.ts';
 import type { Abilities } from '../container/privileges.ts';
 import {
   type PackageTable,
@@ -140,7 +141,7 @@ function together(parts: readonly Partial<Needs>[]): Needs {
 
 /** The Debian packages of a system's servers. */
 export function packagesFor(system: System): string[] {
-  return requirementsOf(system).binaries.map((binary) => binary.package);
+  return debianPackages(requirementsOf(system).binaries);
 }
 
 function packagesOf(programs: readonly (RealProgram | undefined)[]): string[] {
@@ -155,7 +156,7 @@ function knownPrograms(): PackageTable {
     ...Object.values(registry.systems)
       .filter((system) => worldsOf(system).includes('linux'))
       .flatMap((system) => requirementsOf(system).binaries)
-      .filter(({ binary }) => !/^(node|\/.*)$/.test(binary))
+      .filter(({ binary, source }) => source === undefined && !/^(node|\/.*)$/.test(binary))
       .map((one) => [one.binary, one.package]),
     ...Object.entries(USUAL_PROGRAMS),
     ...Object.entries(SERVER_PROGRAMS).map(([name, one]) => [name, one.package]),

@@ -201,8 +201,10 @@ export interface ServerBinary {
   readonly neededBy?: string;
   /** The directory of the installation to take it from. Momus sets it from the parameter `version`. */
   readonly installedIn?: string;
-  /** The Debian package that provides it. */
+  /** The package that provides it: Debian's, unless `source` is set. */
   readonly package: string;
+  /** The source of a package that Debian lacks. `momus doctor` says how to install it, but does not install it. */
+  readonly source?: 'conda-forge';
   /** The command that prints its version; absent where there is none, so that the version of its package is shown. */
   readonly version?: readonly [program: string, ...args: string[]];
 }

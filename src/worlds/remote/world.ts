@@ -9,6 +9,7 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import type { World } from '../../core/world/world.ts';
+import { condaCommand, debianPackages } from '../servers/packages.ts';
 import { healAll, inject } from './faults/inject.ts';
 import { findPrograms } from './machine-programs.ts';
 import { remoteAt } from './reach/addresses.ts';
@@ -83,8 +84,11 @@ async function pathsOn(
   const mistakes = found
     .filter(({ missing }) => missing.length > 0)
     .map(({ id, missing }) => {
-      const [names, packages] = [missing.map((one) => one.binary), missing.map((one) => one.package)];
-      return `${id}: ${hosts.host(id).remote.url} lacks ${names.join(', ')} (Debian: apt install ${packages.join(' ')}; for built-in systems: momus doctor SYSTEM --install --host ...)`;
+      const [names, packages] = [missing.map((one) => one.binary), debianPackages(missing)];
+      const apt = `Debian: apt install ${packages.join(' ')}; for built-in systems: momus doctor SYSTEM --install --host ...`;
+      const commands = [packages.length === 0 ? null : apt, condaCommand(missing)];
+      const how = commands.filter((command) => command !== null).join('; ');
+      return `${id}: ${hosts.host(id).remote.url} lacks ${names.join(', ')} (${how})`;
     });
   if (mistakes.length > 0) throw new UsageError(mistakes);
   return new Map(found.map(({ id, path }) => [id, path]));

@@ -1,5 +1,5 @@
 import { requirementsOf } from '../../../core/spec/requirements.ts';
-import type { NpmPackage } from '../../../core/world/process-deployment.ts';
+import type { NpmPackage, ServerBinary } from '../../../core/world/process-deployment.ts';
 import { worldsOf } from '../../../core/world/system.ts';
 import { table } from '../../../report/layout.ts';
 import { registry } from '../../../run/registry.ts';
@@ -20,6 +20,7 @@ import {
   isTooOld,
   npmInstall,
 } from '../../../worlds/local/npm-packages.ts';
+import { condaCommand, debianPackages, describePackage } from '../../../worlds/servers/packages.ts';
 import { virtualSupport } from '../../../worlds/traced/support.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
@@ -76,9 +77,12 @@ export async function doctor(
   ];
   const dead = await deadRuns();
   const absent = absentFromNpm(servers);
+  const conda = condaCommand(missingPrograms(servers));
   const ok =
     machine.every(({ ok: good, isOptional }) => good || isOptional === true) &&
     missingPackages(servers).length === 0 &&
+    // `--install` cannot provide these programs, so they count only for a system that was named.
+    (conda === null || names.length === 0) &&
     servers.every(({ binaries }) => binaries.every(({ trouble }) => trouble === null)) &&
     absent.length === 0 &&
     !servers.some(({ npm }) => npm.some(isTooOld));
@@ -111,6 +115,8 @@ export async function doctor(
     terminal.out(
       `\n  ${terminal.momus} doctor --install${names.map((name) => ` ${name}`).join('')} brings ${still.join(', ')}`,
     );
+  if (conda !== null)
+    terminal.out(`\n  ${conda} installs what Debian does not package; then add DIR/bin to the PATH`);
   if (absent.length > 0)
     terminal.out(`\n  ${npmInstall(absent)} brings ${absent.map(({ name }) => name).join(', ')}`);
   if (dead.length > 0) {
@@ -144,7 +150,7 @@ function serverRows({ system, binaries, npm }: Server, mark: (good: boolean) => 
       mark(path !== null && trouble === null),
       binary.binary.split('/').at(-1)!,
       path === null ? 'missing' : (version ?? ''),
-      trouble ?? path ?? `Debian package ${binary.package}`,
+      trouble ?? path ?? describePackage(binary),
     ]),
     ...npm.map((found) => {
       const { name, version: tried, oldest } = found.package;
@@ -167,6 +173,10 @@ function absentFromNpm(servers: readonly Server[]): NpmPackage[] {
 }
 
 function missingPackages(servers: readonly Server[]): string[] {
+  return debianPackages(missingPrograms(servers));
+}
+
+function missingPrograms(servers: readonly Server[]): ServerBinary[] {
   const missing = servers.flatMap(({ binaries }) => binaries).filter(({ path }) => path === null);
-  return [...new Set(missing.map(({ binary }) => binary.package))];
+  return missing.map(({ binary }) => binary);
 }

@@ -11,6 +11,7 @@ import { remoteAt } from '../../../worlds/remote/reach/addresses.ts';
 import type { Remote } from '../../../worlds/remote/reach/remote.ts';
 import { RemoteHost } from '../../../worlds/remote/remote-host.ts';
 import { newRemoteRun } from '../../../worlds/remote/remote-run.ts';
+import { debianPackages, describePackage } from '../../../worlds/servers/packages.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { choose } from '../../flags/choose.ts';
 import type { DoctorFlags } from '../../flags/flags.ts';
@@ -22,7 +23,7 @@ interface Examined {
   readonly host: string;
   /** By the means that they need: why there are no such faults; null where there are. */
   readonly faults: Readonly<Partial<Record<Means, string | null>>>;
-  readonly programs: readonly { binary: string; package: string; isMissing: boolean }[];
+  readonly programs: readonly (Pick<ServerBinary, 'binary' | 'package' | 'source'> & { isMissing: boolean })[];
 }
 
 /** `momus doctor --host`: which faults hosts can have, and whether they have the programs of these systems. Returns 1 where a program is missing. */
@@ -44,7 +45,9 @@ export async function examineHosts(
   const ok = hosts.every(({ programs }) => programs.every(({ isMissing }) => !isMissing));
   if (flags.json) terminal.out(jsonOutput({ ok, hosts }));
   else terminal.out(hosts.map((host) => describe(host, terminal)).join('\n\n'));
-  if (!ok && !flags.json) terminal.out('\n  --install installs what is missing');
+  const missing = hosts.flatMap(({ programs }) => programs.filter(({ isMissing }) => isMissing));
+  if (debianPackages(missing).length > 0 && !flags.json)
+    terminal.out('\n  --install installs what is missing');
   return ok ? EXIT.valid : EXIT.invalid;
 }
 
@@ -74,7 +77,7 @@ async function installMissing(
   { err }: Terminal,
 ): Promise<void> {
   const { missing } = await findPrograms(host.session, [...requires, ...Object.values(TOOLS)]);
-  const packages = [...new Set(missing.map((one) => one.package))];
+  const packages = debianPackages(missing);
   if (packages.length === 0) return;
   err(`${host.remote.url}: installing ${packages.join(', ')}`);
   const disabled = await installOn(host, packages);
@@ -95,6 +98,7 @@ async function examine(
     programs: requires.map((one) => ({
       binary: one.binary,
       package: one.package,
+      ...(one.source !== undefined && { source: one.source }),
       isMissing: missing.includes(one),
     })),
   };
@@ -110,7 +114,7 @@ function describe({ host, faults, programs }: Examined, { paint }: Terminal): st
     ]),
     ...programs.map((one) =>
       one.isMissing
-        ? [paint.red('✗'), one.binary, `missing: Debian package ${one.package}`]
+        ? [paint.red('✗'), one.binary, `missing: ${describePackage(one)}`]
         : [good, one.binary, ''],
     ),
   ];

@@ -1,6 +1,7 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { inQuotes } from '../../../core/text/in-quotes.ts';
 import type { ServerBinary } from '../../../core/world/process-deployment.ts';
+import { condaCommand, debianPackages } from '../../servers/packages.ts';
 import { placeInInstallation, placeOf } from './required.ts';
 import { findProgram } from './search-path.ts';
 
@@ -24,9 +25,11 @@ export function howToGet(missing: readonly ServerBinary[]): string {
       return `${found} is the ${binary} on your PATH, but its installation is incomplete (${beside.join(', ')}): install the full package, or put a complete one earlier on the PATH`;
   }
   const names = missing.map(({ binary }) => binary).join(', ');
-  const packages = [...new Set(missing.map(({ package: name }) => name))].join(' ');
+  const packages = debianPackages(missing).join(' ');
+  const commands = [packages === '' ? null : `on Debian apt-get install ${packages}`, condaCommand(missing)];
+  const how = commands.filter((command) => command !== null).join('; ');
   const [is, it] = missing.length === 1 ? ['is', 'it'] : ['are', 'them'];
-  return `${names} ${is} neither on your PATH nor in the system directories: install ${it} (on Debian apt-get install ${packages}), or add the directory that contains ${it} to the PATH${sudoHint()}`;
+  return `${names} ${is} neither on your PATH nor in the system directories: install ${it} (${how}), or add the directory that contains ${it} to the PATH${sudoHint()}`;
 }
 
 function sudoHint(): string {
