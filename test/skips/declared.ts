@@ -114,7 +114,7 @@ export const DECLARED: readonly Declaration[] = [
   { path: 'test/systems/servers/determinism.test.ts', name: /nats/, needs: [program('nats-server')] },
   {
     path: 'test/systems/servers/determinism.test.ts',
-    name: /zookeeper|rabbitmq|patroni|galera/,
+    name: /zookeeper|rabbitmq|patroni|galera|mysql/,
     needs: [SLOW_SERVERS],
   },
   { path: 'test/core/verdicts/', needs: [TRACING, PYTHON, GCC] },

@@ -1,0 +1,108 @@
+import { join } from 'node:path';
+import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
+import type {
+  Cluster,
+  NodeSite,
+  ProcessDeployment,
+  ServerBinary,
+} from '../../../core/world/process-deployment.ts';
+import type { DeployOptions } from '../../../core/world/system.ts';
+import { CLIENT_PORT, MARIADB } from '../mariadb-galera/connection.ts';
+import { checkTables, maintenanceOf } from '../shared/mysql/administration.ts';
+import { ERRORS } from '../shared/mysql/errors.ts';
+import { setIsolation } from '../shared/mysql/session.ts';
+import { ownSettings } from '../shared/parameters.ts';
+import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
+import { MYSQL_DIALECT } from '../shared/sql/dialects.ts';
+import { SQL_SCHEMA } from '../shared/sql/schema.ts';
+import { column, runAll, withSession } from '../shared/sql/session.ts';
+import { INIT_FILE, openSession } from './connection.ts';
+import type { Settings } from './parameters.ts';
+
+/** MariaDB also installs a `mysqld`, but only MySQL has `ibd2sdi`. */
+const MYSQLD: ServerBinary = {
+  binary: 'mysqld',
+  beside: ['../bin/ibd2sdi'],
+  package: 'mysql-server',
+  source: 'conda-forge',
+  version: ['mysqld', '--version'],
+};
+
+/** Flags of both the initialization and the server. `loose` marks flags that some versions lack. */
+const COMMON_FLAGS = [
+  // A few megabytes are enough for tests, and many servers fit on one machine.
+  '--innodb-buffer-pool-size=16M',
+  '--loose-innodb-redo-log-capacity=8M',
+  '--performance-schema=OFF',
+  // Generating keys takes seconds, and no client uses them.
+  '--loose-auto-generate-certs=OFF',
+  '--loose-caching-sha2-password-auto-generate-rsa-keys=OFF',
+  '--loose-sha256-password-auto-generate-rsa-keys=OFF',
+];
+
+/** One MySQL server. */
+export function mysqlDeployment({ parameters }: DeployOptions): ProcessDeployment {
+  const { isolation } = parameters as Settings;
+  const ownFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
+  const driver: SqlDriver = {
+    dialect: MYSQL_DIALECT,
+    errors: ERRORS,
+    connect: (node) => openSession(node, [setIsolation(isolation)]),
+    begin: (access) => [access === 'write' ? 'START TRANSACTION' : 'START TRANSACTION READ ONLY'],
+  };
+  return {
+    requires: [MYSQLD],
+    npm: [MARIADB],
+    nodes: { default: 1, min: 1, max: 1 },
+    user: 'nobody',
+    startsWithin: 120 * SECOND,
+    files: () => ({ 'init.sql': INIT_FILE }),
+    processes: (node) => [{ name: 'mysql', command: ['mysqld', ...flags(node), ...ownFlags] }],
+    bootstrap,
+    ready: (node) => withSession(openSession(node), async () => true),
+    wallClock: { ask: serverTime, granularity: MILLISECOND },
+    maintenance: maintenanceOf(openSession),
+    integrity: { 'check-table': checkTables(openSession) },
+    newClient: (context) => new SqlClient(context, driver),
+  };
+}
+
+function folderOf({ data }: NodeSite): string {
+  return join(data, 'mysql');
+}
+
+function flags(node: NodeSite): string[] {
+  return [
+    '--no-defaults',
+    `--datadir=${folderOf(node)}`,
+    ...COMMON_FLAGS,
+    `--socket=${join(node.home, 'mysql.sock')}`,
+    `--pid-file=${join(node.home, 'mysql.pid')}`,
+    `--init-file=${join(node.home, 'init.sql')}`,
+    `--tmpdir=${node.home}`,
+    `--bind-address=${node.address}`,
+    `--port=${CLIENT_PORT}`,
+    '--skip-name-resolve',
+    '--loose-mysqlx=OFF',
+  ];
+}
+
+async function bootstrap(cluster: Cluster): Promise<void> {
+  const node = cluster.nodes[0]!;
+  const folder = folderOf(node);
+  await cluster.run(
+    node.id,
+    ['mysqld', '--no-defaults', '--initialize-insecure', `--datadir=${folder}`, ...COMMON_FLAGS],
+    { makes: folder },
+  );
+  await cluster.start(node.id);
+  await cluster.ready(node.id);
+  await withSession(openSession(node), (session) => runAll(session, SQL_SCHEMA));
+}
+
+async function serverTime(node: NodeSite): Promise<Nanos> {
+  const [micros] = await withSession(openSession(node), (session) =>
+    column(session, 'SELECT CAST(UNIX_TIMESTAMP(SYSDATE(6)) * 1000000 AS SIGNED)'),
+  );
+  return Number(micros) * 1e3;
+}
