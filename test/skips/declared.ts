@@ -111,6 +111,11 @@ export const DECLARED: readonly Declaration[] = [
     needs: [program('/usr/share/zookeeper/bin/zkServer.sh', 'zookeeper')],
   },
   { path: 'test/systems/servers/determinism.test.ts', name: /postgres|patroni/, needs: [POSTGRES] },
+  {
+    path: 'test/systems/servers/determinism.test.ts',
+    name: /sqlite/,
+    needs: [program('/usr/bin/python3', 'python3'), program('sqlite3')],
+  },
   { path: 'test/systems/servers/determinism.test.ts', name: /nats/, needs: [program('nats-server')] },
   {
     path: 'test/systems/servers/determinism.test.ts',

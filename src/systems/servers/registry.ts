@@ -8,6 +8,7 @@ import { postgres } from './postgres/postgres.ts';
 import { rabbitmq } from './rabbitmq/rabbitmq.ts';
 import { redisCluster } from './redis-cluster/redis-cluster.ts';
 import { redisSentinel } from './redis-sentinel/redis-sentinel.ts';
+import { sqlite } from './sqlite/sqlite.ts';
 import { zookeeper } from './zookeeper/zookeeper.ts';
 
 /** Every built-in system of real servers by its name. */
@@ -22,4 +23,5 @@ export const linuxSystems: Readonly<Record<string, System>> = {
   rabbitmq,
   'mariadb-galera': mariadbGalera,
   mysql,
+  sqlite,
 };

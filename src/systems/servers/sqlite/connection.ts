@@ -1,0 +1,61 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import type { SqlResult, SqlSession } from '../shared/sql/session.ts';
+
+export const PORT = 7400;
+
+const CLOSED = 'the connection to the worker is closed';
+
+/** Errors of SQLite and of the connection to its process. After any other error, a commit may have happened. */
+export const ERRORS: readonly KnownError[] = [
+  { match: 'database is locked', name: 'busy', definite: true },
+  { match: CLOSED, name: 'connection-closed', definite: false },
+  ...CONNECTION_ERRORS,
+];
+
+type Response = SqlResult | { readonly error: string };
+
+interface Pending {
+  resolve(result: SqlResult): void;
+  reject(error: Error): void;
+}
+
+/** Starts a process on the node that opens the database file, and returns a session with it. */
+export async function openSession({ address }: NodeSite): Promise<SqlSession> {
+  const socket = connect({ host: address, port: PORT, noDelay: true });
+  const pending: Pending[] = [];
+  let failure: Error | undefined;
+  let partialLine = '';
+  const fail = (error: Error): void => {
+    failure ??= error;
+    for (const query of pending.splice(0)) query.reject(failure);
+  };
+  socket.setEncoding('utf8');
+  socket.on('error', fail);
+  socket.on('close', () => fail(new Error(CLOSED)));
+  socket.on('data', (text) => {
+    const lines = `${partialLine}${text}`.split('\n');
+    partialLine = lines.pop()!;
+    for (const line of lines) {
+      const response = JSON.parse(line) as Response;
+      const query = pending.shift();
+      if ('error' in response) query?.reject(new Error(response.error));
+      else query?.resolve(response);
+    }
+  });
+  await once(socket, 'connect');
+  return {
+    query: (sql) =>
+      new Promise<SqlResult>((resolve, reject) => {
+        if (failure !== undefined) {
+          reject(failure);
+          return;
+        }
+        pending.push({ resolve, reject });
+        socket.write(`${JSON.stringify(sql)}\n`);
+      }),
+    close: () => void socket.destroy(),
+  };
+}

@@ -1,0 +1,59 @@
+import { join } from 'node:path';
+import { SECOND } from '../../../core/world/nanos.ts';
+import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
+import type { DeployOptions } from '../../../core/world/system.ts';
+import { ownSettings } from '../shared/parameters.ts';
+import { SqlClient, type SqlDriver } from '../shared/sql/client.ts';
+import { SQLITE_DIALECT } from '../shared/sql/dialects.ts';
+import { SQL_SCHEMA } from '../shared/sql/schema.ts';
+import { runAll, withSession } from '../shared/sql/session.ts';
+import { INTEGRITY_CHECK, maintenanceOf } from './administration.ts';
+import { ERRORS, openSession, PORT } from './connection.ts';
+import type { Settings } from './parameters.ts';
+import { WORKER } from './worker.ts';
+
+/** The distribution's Python links SQLite dynamically, which another Python on the PATH may not. */
+const PYTHON = '/usr/bin/python3';
+
+/** One host, on which each client has its own process with a connection to the same database file. */
+export function sqliteDeployment({ parameters }: DeployOptions): ProcessDeployment {
+  const { journal, begin } = parameters as Settings;
+  // Only EXTRA makes a commit durable in every journal mode. The page size must be set before the mode.
+  const pragmas = new Map<string, string>([['synchronous', 'EXTRA'], ...ownSettings(parameters)]);
+  if (!pragmas.has('journal_mode')) pragmas.set('journal_mode', journal);
+  const setup = [...pragmas].map(([name, value]) => `PRAGMA ${name} = ${value}`);
+  const driver: SqlDriver = {
+    dialect: SQLITE_DIALECT,
+    errors: ERRORS,
+    connect: openSession,
+    begin: (access) => [access === 'write' ? `BEGIN ${begin.toUpperCase()}` : 'BEGIN'],
+  };
+  const args = (node: NodeSite) => [node.address, String(PORT), join(node.data, 'momus.db'), ...setup];
+  return {
+    requires: [
+      { binary: PYTHON, package: 'python3' },
+      // The shell only identifies the installation. The library that comes with it does the work.
+      { binary: 'sqlite3', package: 'sqlite3', version: ['sqlite3', '--version'] },
+    ],
+    nodes: { default: 1, min: 1, max: 1 },
+    defaults: { settle: 3 * SECOND },
+    startsWithin: 30 * SECOND,
+    files: () => ({ 'worker.py': WORKER }),
+    processes: (node) => [
+      { name: 'sqlite', command: [PYTHON, '-I', '-S', '-B', join(node.home, 'worker.py'), ...args(node)] },
+    ],
+    bootstrap,
+    // A corrupt database is for the integrity check to report, so readiness does not open the file.
+    ready: (node) => withSession(openSession(node), async () => true),
+    maintenance: maintenanceOf(journal),
+    integrity: { 'integrity-check': INTEGRITY_CHECK },
+    newClient: (context) => new SqlClient(context, driver),
+  };
+}
+
+async function bootstrap(cluster: Cluster): Promise<void> {
+  const node = cluster.nodes[0]!;
+  await cluster.start(node.id);
+  await cluster.ready(node.id);
+  await withSession(openSession(node), (session) => runAll(session, SQL_SCHEMA));
+}

@@ -1,0 +1,20 @@
+import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+import { SERVER_PARAMETERS } from '../shared/parameters.ts';
+
+export const PARAMETERS = {
+  journal: {
+    type: 'choice',
+    of: ['wal', 'delete', 'truncate', 'persist'],
+    default: 'wal',
+    about: 'journal mode: a write-ahead log, or one of the three kinds of rollback journal',
+  },
+  begin: {
+    type: 'choice',
+    of: ['immediate', 'deferred'],
+    default: 'immediate',
+    about: 'whether a transaction that writes takes the write lock at its start, or at its first write',
+  },
+  ...SERVER_PARAMETERS,
+} as const satisfies Parameters;
+
+export type Settings = ParameterValues<typeof PARAMETERS>;

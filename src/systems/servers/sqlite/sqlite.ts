@@ -1,0 +1,32 @@
+import type { System } from '../../../core/world/system.ts';
+import { sqliteDeployment } from './deployment.ts';
+import { PARAMETERS } from './parameters.ts';
+
+export const sqlite: System = {
+  name: 'sqlite',
+  about: 'several processes that share one SQLite database file on one host',
+  lecture: 'real servers',
+  how: [
+    'Each client has its own process with a connection to the database file. File locks allow one writer at a time, so transactions are strictly serializable.',
+    'With --param journal=wal a commit appends pages to a write-ahead log, readers keep a snapshot through an index in shared memory, and checkpoints copy the log into the database. In the other modes a writer saves the old pages in a rollback journal, and excludes readers while it commits.',
+    'The entries of --param settings are pragmas, which every connection runs.',
+  ],
+  sources: ['SQLite, Write-Ahead Logging, sqlite.org/wal.html', 'SQLite, Atomic Commit, sqlite.org/atomiccommit.html'],
+  assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
+  guarantees: { safety: ['strict-serializable'], liveness: ['operations complete while the host is up'] },
+  bugs: {},
+  serves: { sql: ['txn'] },
+  parameters: PARAMETERS,
+  tunables: {
+    wal_autocheckpoint: [1, 4, 32, 1000],
+    page_size: [512, 4096, 16_384],
+    cache_size: [4, 2000],
+    mmap_size: [0, 16_777_216],
+    journal_size_limit: [-1, 0, 65_536],
+    secure_delete: ['ON', 'OFF'],
+  },
+  variants: [{}, { journal: 'delete' }, { begin: 'deferred' }, { journal: 'persist', begin: 'deferred' }],
+  worlds: ['linux', 'virtual', 'running'],
+  module: import.meta.url,
+  deploy: sqliteDeployment,
+};
