@@ -119,7 +119,7 @@ export const DECLARED: readonly Declaration[] = [
   { path: 'test/systems/servers/determinism.test.ts', name: /nats/, needs: [program('nats-server')] },
   {
     path: 'test/systems/servers/determinism.test.ts',
-    name: /zookeeper|rabbitmq|patroni|galera|mysql/,
+    name: /zookeeper|rabbitmq|patroni|galera|mysql|mongodb/,
     needs: [SLOW_SERVERS],
   },
   { path: 'test/core/verdicts/', needs: [TRACING, PYTHON, GCC] },

@@ -2,6 +2,7 @@ import type { System } from '../../core/world/system.ts';
 import { antietcd } from './antietcd/antietcd.ts';
 import { etcd } from './etcd/etcd.ts';
 import { mariadbGalera } from './mariadb-galera/mariadb-galera.ts';
+import { mongodb } from './mongodb/mongodb.ts';
 import { mysql } from './mysql/mysql.ts';
 import { nats } from './nats/nats.ts';
 import { postgres } from './postgres/postgres.ts';
@@ -24,4 +25,5 @@ export const linuxSystems: Readonly<Record<string, System>> = {
   'mariadb-galera': mariadbGalera,
   mysql,
   sqlite,
+  mongodb,
 };

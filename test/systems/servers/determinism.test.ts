@@ -19,7 +19,7 @@ const CASES: readonly (readonly [title: string, name: string, parameters: PlainP
 ];
 
 /** Cases that take minutes each. They run only on request, so that the time of CI does not depend on what happens to be installed. */
-const SLOW = ['zookeeper', 'rabbitmq', 'mariadb-galera', 'mysql', 'patroni'];
+const SLOW = ['zookeeper', 'rabbitmq', 'mariadb-galera', 'mysql', 'mongodb', 'patroni'];
 
 /** The smallest cluster of a system, and the programs that it lacks on this machine. */
 function needsOf(name: string, given: PlainParameters) {

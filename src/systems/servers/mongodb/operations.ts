@@ -1,0 +1,140 @@
+import type { Completion, Invocation } from '../../../core/world/client.ts';
+import type { Attempt } from '../shared/server-client.ts';
+import type { Document } from './bson.ts';
+import { DATABASE } from './collections.ts';
+import type { Run } from './commands.ts';
+import type { Settings } from './parameters.ts';
+import type { Session } from './session.ts';
+import { insert, readAll, readKey, remove, update, upsert } from './statements.ts';
+
+type MicroOperation = readonly [f: 'r' | 'append', key: unknown, value: unknown];
+
+interface Transfer {
+  readonly from: number;
+  readonly to: number;
+  readonly amount: number;
+}
+
+type Concerns = Pick<Settings, 'write-concern' | 'read-concern' | 'txn-read-concern'>;
+
+const OK: Completion = { type: 'ok' };
+
+/** A concurrent write got in the way, and the operation had no effect. */
+const CONFLICT: Completion = { type: 'fail', error: 'conflict' };
+
+/** The operations of the workloads, as commands of one session. */
+export class Operations {
+  private readonly session: Session;
+  private readonly concerns: Concerns;
+  private readonly workload: string;
+  private readonly writeConcern: Document;
+  /** Accounts that a majority is known to have. */
+  private readonly accounts = new Set<number>();
+
+  constructor(session: Session, concerns: Concerns, workload: string) {
+    this.session = session;
+    this.concerns = concerns;
+    this.workload = workload;
+    this.writeConcern = { w: concerns['write-concern'] === 'majority' ? 'majority' : 1 };
+  }
+
+  async perform({ f, key, value }: Invocation, attempt: Attempt): Promise<Completion> {
+    switch (f) {
+      case 'read':
+        return this.workload === 'bank' ? this.readBalances(attempt) : this.read(key);
+      case 'write':
+        return (await this.write(upsert(key, { $set: { value } }), attempt)) ? OK : CONFLICT;
+      case 'cas':
+        return this.compareAndSet(key, value as readonly [unknown, unknown], attempt);
+      case 'delete':
+        if (await this.write(remove(key), attempt)) return OK;
+        return (await this.currentValue(key)) === null ? OK : CONFLICT;
+      case 'add':
+        return (await this.write(insert(value, value), attempt)) ? OK : CONFLICT;
+      case 'txn':
+        return this.transact(value as readonly MicroOperation[], attempt);
+      case 'transfer':
+        return this.transfer(value as Transfer, attempt);
+      default:
+        throw new Error(`MongoDB does not serve ${f}`);
+    }
+  }
+
+  /** Reads a register, or without a key the set. */
+  private async read(key: unknown): Promise<Completion> {
+    const { run } = this.session;
+    const options = { readConcern: { level: this.concerns['read-concern'] } };
+    if (key !== undefined) return { type: 'ok', value: await readKey(run, key, options) };
+    return { type: 'ok', value: (await readAll(run, options)).map(({ _id }) => _id) };
+  }
+
+  private write(command: Document, attempt: Attempt): Promise<boolean> {
+    return this.session.write(DATABASE, { ...command, writeConcern: this.writeConcern }, attempt);
+  }
+
+  private async compareAndSet(
+    key: unknown,
+    [from, to]: readonly [from: unknown, to: unknown],
+    attempt: Attempt,
+  ): Promise<Completion> {
+    const command = from === null ? insert(key, to) : update(key, { $set: { value: to } }, { value: from });
+    if (await this.write(command, attempt)) return OK;
+    return (await this.currentValue(key)) === from ? CONFLICT : { type: 'fail', error: 'mismatch' };
+  }
+
+  /** A write that changes nothing proves nothing: a deposed primary acknowledges it, even with `w: majority`. */
+  private currentValue(key: unknown): Promise<unknown> {
+    return readKey(this.session.run, key, { readConcern: { level: 'linearizable' } });
+  }
+
+  private transact(operations: readonly MicroOperation[], attempt: Attempt): Promise<Completion> {
+    const body = async (run: Run): Promise<Completion> => {
+      const done: MicroOperation[] = [];
+      for (const [f, key, value] of operations) {
+        if (f === 'append') await run(DATABASE, upsert(key, { $push: { value } }));
+        done.push([f, key, f === 'r' ? ((await readKey(run, key)) ?? []) : value]);
+      }
+      return { type: 'ok', value: done };
+    };
+    const isReadOnly = operations.every(([f]) => f === 'r');
+    const readConcern = this.concerns['txn-read-concern'];
+    return this.session.transact({ readConcern, writeConcern: this.writeConcern, isReadOnly, body }, attempt);
+  }
+
+  /** Moves money with two atomic updates, which keep the total at every read concern. */
+  private async transfer({ from, to, amount }: Transfer, attempt: Attempt): Promise<Completion> {
+    if (!(await this.openAccount(to))) return CONFLICT;
+    const body = async (run: Run): Promise<Completion> => {
+      const debit = update(from, { $inc: { value: -amount } }, { value: { $gte: amount } });
+      if (Number((await run(DATABASE, debit)).n) === 0) return { type: 'fail', error: 'insufficient' };
+      // The account exists. If the server misses it, money vanishes and the checker reports that.
+      await run(DATABASE, update(to, { $inc: { value: amount } }));
+      return OK;
+    };
+    const readConcern = this.concerns['txn-read-concern'];
+    const { writeConcern } = this;
+    return this.session.transact({ readConcern, writeConcern, isReadOnly: false, body }, attempt);
+  }
+
+  /** Creates an empty account unless it exists. That changes no balance, so its errors are definite for the transfer. */
+  private async openAccount(account: number): Promise<boolean> {
+    if (this.accounts.has(account)) return true;
+    const command = { ...upsert(account, { $setOnInsert: { value: 0 } }), writeConcern: { w: 'majority' } };
+    const exists = await this.session.write(DATABASE, command, { changes: false });
+    if (exists) this.accounts.add(account);
+    return exists;
+  }
+
+  /** Always reads at `snapshot`, the only read concern that is consistent across shards. */
+  private readBalances(attempt: Attempt): Promise<Completion> {
+    const body = async (run: Run): Promise<Completion> => {
+      const balances: Record<string, number> = {};
+      // An account that is returned twice counts twice, so that the total shows it.
+      for (const { _id, value } of await readAll(run))
+        balances[String(_id)] = (balances[String(_id)] ?? 0) + Number(value);
+      return { type: 'ok', value: balances };
+    };
+    const { writeConcern } = this;
+    return this.session.transact({ readConcern: 'snapshot', writeConcern, isReadOnly: true, body }, attempt);
+  }
+}

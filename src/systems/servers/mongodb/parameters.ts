@@ -1,0 +1,32 @@
+import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+import { SERVER_PARAMETERS } from '../shared/parameters.ts';
+
+export const PARAMETERS = {
+  topology: {
+    type: 'choice',
+    of: ['replica-set', 'sharded'],
+    default: 'replica-set',
+    about: 'one replica set, or two shards with config servers and mongos routers',
+  },
+  'write-concern': {
+    type: 'choice',
+    of: ['majority', '1'],
+    default: 'majority',
+    about: 'members that must have a write or a commit before it is acknowledged',
+  },
+  'read-concern': {
+    type: 'choice',
+    of: ['linearizable', 'majority', 'local'],
+    default: 'linearizable',
+    about: 'read concern of reads outside transactions',
+  },
+  'txn-read-concern': {
+    type: 'choice',
+    of: ['snapshot', 'majority', 'local'],
+    default: 'snapshot',
+    about: 'read concern of transactions',
+  },
+  ...SERVER_PARAMETERS,
+} as const satisfies Parameters;
+
+export type Settings = ParameterValues<typeof PARAMETERS>;

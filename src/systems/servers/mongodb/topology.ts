@@ -1,0 +1,70 @@
+import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import type { Endpoint } from './connection.ts';
+
+/** A replica set. It has one member on every node. */
+export interface ReplicaSet {
+  readonly name: string;
+  readonly port: number;
+  /** Its role in a sharded cluster, as mongod's flag spells it. */
+  readonly role?: 'configsvr' | 'shardsvr';
+}
+
+/** The port of the processes that clients connect to. */
+export const CLIENT_PORT = 27017;
+
+export const CONFIG_SERVERS: ReplicaSet = { name: 'config-servers', port: 27019, role: 'configsvr' };
+
+export const SHARDS: readonly ReplicaSet[] = [
+  { name: 'shard-a', port: 27018, role: 'shardsvr' },
+  { name: 'shard-b', port: 27028, role: 'shardsvr' },
+];
+
+const UNSHARDED: ReplicaSet = { name: 'rs', port: CLIENT_PORT };
+
+/** Two routers are the fewest of which one can have a stale routing table, or recover the other's commit. */
+const ROUTERS = 2;
+
+/** The replica sets that hold the workload's documents. */
+export function dataSets(topology: string): readonly ReplicaSet[] {
+  return topology === 'sharded' ? SHARDS : [UNSHARDED];
+}
+
+/** All replica sets, including the config servers. */
+export function replicaSets(topology: string): readonly ReplicaSet[] {
+  return topology === 'sharded' ? [CONFIG_SERVERS, ...SHARDS] : [UNSHARDED];
+}
+
+/** Whether a node runs a mongos. */
+export function hasRouter(topology: string, { number }: NodeSite): boolean {
+  return topology === 'sharded' && number <= ROUTERS;
+}
+
+/** The member of a replica set on a node. */
+export function memberOn({ address }: NodeSite, { port }: ReplicaSet): Endpoint {
+  return { address, port };
+}
+
+/** The members of a replica set, beginning with the one on `first`. */
+export function membersOf(set: ReplicaSet, nodes: readonly NodeSite[], first?: NodeSite): Endpoint[] {
+  return rotated(nodes, first).map((node) => memberOn(node, set));
+}
+
+/** The servers that clients may connect to, in the order in which a client of `first` tries them. */
+export function entryPoints(topology: string, nodes: readonly NodeSite[], first?: NodeSite): Endpoint[] {
+  return rotated(nodes, first)
+    .filter((node) => topology !== 'sharded' || hasRouter(topology, node))
+    .map(({ address }) => ({ address, port: CLIENT_PORT }));
+}
+
+/** A replica set as `--configdb` and `addShard` name it. */
+export function seedList({ name, port }: ReplicaSet, nodes: readonly NodeSite[]): string {
+  return `${name}/${nodes.map(({ address }) => `${address}:${port}`).join(',')}`;
+}
+
+function rotated(nodes: readonly NodeSite[], first: NodeSite | undefined): NodeSite[] {
+  const index = Math.max(
+    0,
+    nodes.findIndex(({ id }) => id === first?.id),
+  );
+  return [...nodes.slice(index), ...nodes.slice(0, index)];
+}
