@@ -53,7 +53,11 @@ function checkRollbacks({ history, writes, findings }: RowChecks, event: number,
 }
 
 /** Isolation levels permit stale reads, so a lost commit need not cause a dependency cycle. */
-function checkDurability({ history, writes, findings }: RowChecks, event: number, [key, elements]: Row): void {
+function checkDurability(
+  { history, writes, findings }: RowChecks,
+  event: number,
+  [key, elements]: Row,
+): void {
   const began = history.pair[event]!;
   const present = new Set(elements);
   for (const [element, writer] of writes.acknowledgedOf(key)) {

@@ -23,7 +23,9 @@ interface Examined {
   readonly host: string;
   /** By the means that they need: why there are no such faults; null where there are. */
   readonly faults: Readonly<Partial<Record<Means, string | null>>>;
-  readonly programs: readonly (Pick<ServerBinary, 'binary' | 'package' | 'source'> & { isMissing: boolean })[];
+  readonly programs: readonly (Pick<ServerBinary, 'binary' | 'package' | 'source'> & {
+    isMissing: boolean;
+  })[];
 }
 
 /** `momus doctor --host`: which faults hosts can have, and whether they have the programs of these systems. Returns 1 where a program is missing. */

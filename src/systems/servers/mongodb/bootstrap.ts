@@ -8,7 +8,15 @@ import { hello, onPrimary, onServer, type Run } from './commands.ts';
 import type { Endpoint } from './connection.ts';
 import { CODES, ignoring } from './errors.ts';
 import { readAll, upsert } from './statements.ts';
-import { entryPoints, memberOn, membersOf, type ReplicaSet, replicaSets, SHARDS, seedList } from './topology.ts';
+import {
+  entryPoints,
+  memberOn,
+  membersOf,
+  type ReplicaSet,
+  replicaSets,
+  SHARDS,
+  seedList,
+} from './topology.ts';
 
 export const STARTS_WITHIN: Nanos = 120 * SECOND;
 

@@ -76,7 +76,8 @@ function encodeValue(value: unknown): readonly [type: number, bytes: Buffer] {
   if (value === null) return [NULL, Buffer.alloc(0)];
   if (typeof value === 'boolean') return [BOOLEAN, Buffer.from([value ? 1 : 0])];
   if (typeof value === 'bigint') return [INT64, int64(value)];
-  if (typeof value === 'number') return (value | 0) === value ? [INT32, int32(value)] : [DOUBLE, double(value)];
+  if (typeof value === 'number')
+    return (value | 0) === value ? [INT32, int32(value)] : [DOUBLE, double(value)];
   if (typeof value === 'string') {
     const text = Buffer.from(`${value}\0`);
     return [STRING, Buffer.concat([int32(text.length), text])];

@@ -43,7 +43,11 @@ export async function connectToPrimary(
 }
 
 /** Runs administrative commands on one server. */
-export function onServer<T>(server: Endpoint, act: (run: Run) => Promise<T>, signal?: AbortSignal): Promise<T> {
+export function onServer<T>(
+  server: Endpoint,
+  act: (run: Run) => Promise<T>,
+  signal?: AbortSignal,
+): Promise<T> {
   return administer(new WireConnection(server, signal), act);
 }
 

@@ -60,14 +60,17 @@ const SHARDING_OPERATIONS: MaintenanceOperations = {
     const { name } = random.pick(SHARDS.filter((other) => other.name !== shard));
     return run('admin', { moveChunk: namespace, bounds: [min, max], to: name });
   }),
-  'merge-chunks': onRouter('merges two adjacent chunks of a shard, if any', async (run, namespace, random) => {
-    const chunks = await chunksOf(run, namespace);
-    const ranges = chunks.flatMap(({ min, shard }, i) => {
-      const next = chunks[i + 1];
-      return next !== undefined && next.shard === shard ? [[min, next.max]] : [];
-    });
-    if (ranges.length > 0) await run('admin', { mergeChunks: namespace, bounds: random.pick(ranges) });
-  }),
+  'merge-chunks': onRouter(
+    'merges two adjacent chunks of a shard, if any',
+    async (run, namespace, random) => {
+      const chunks = await chunksOf(run, namespace);
+      const ranges = chunks.flatMap(({ min, shard }, i) => {
+        const next = chunks[i + 1];
+        return next !== undefined && next.shard === shard ? [[min, next.max]] : [];
+      });
+      if (ranges.length > 0) await run('admin', { mergeChunks: namespace, bounds: random.pick(ranges) });
+    },
+  ),
   'flush-router': onRouter("clears a router's cached routing table", (run) =>
     run('admin', { flushRouterConfig: 1 }),
   ),

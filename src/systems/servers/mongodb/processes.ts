@@ -1,6 +1,13 @@
 import { join } from 'node:path';
 import type { NodeSite, ServerProcess } from '../../../core/world/process-deployment.ts';
-import { CLIENT_PORT, CONFIG_SERVERS, hasRouter, type ReplicaSet, replicaSets, seedList } from './topology.ts';
+import {
+  CLIENT_PORT,
+  CONFIG_SERVERS,
+  hasRouter,
+  type ReplicaSet,
+  replicaSets,
+  seedList,
+} from './topology.ts';
 
 /** A setting of mongod: a command-line option if its name begins with `--`, and otherwise a server parameter. */
 type Setting = readonly [name: string, value: string];
@@ -31,7 +38,11 @@ export function processesOf(
   return hasRouter(topology, node) ? [...members, router(node, nodes)] : members;
 }
 
-function member({ name, port, role }: ReplicaSet, node: NodeSite, settings: readonly string[]): ServerProcess {
+function member(
+  { name, port, role }: ReplicaSet,
+  node: NodeSite,
+  settings: readonly string[],
+): ServerProcess {
   const flags = ['--replSet', name, ...listening(node, port), ...settings];
   if (role === undefined) return { name: 'mongod', command: ['mongod', '--dbpath', node.data, ...flags] };
   const directory = join(node.data, name);

@@ -167,7 +167,8 @@ export class Session {
     const operationTime = reply.operationTime as Timestamp | undefined;
     if (isLater(gossip?.clusterTime, this.clusterTime?.clusterTime)) this.clusterTime = gossip;
     // A server rejects an `afterClusterTime` beyond the cluster time that it knows.
-    if (gossip !== undefined && isLater(operationTime, this.operationTime)) this.operationTime = operationTime;
+    if (gossip !== undefined && isLater(operationTime, this.operationTime))
+      this.operationTime = operationTime;
     this.recoveryToken = reply.recoveryToken ?? this.recoveryToken;
   }
 

@@ -35,7 +35,8 @@ async function findCorruption(session: SqlSession): Promise<string | null> {
       await session.query(`SELECT bt_index_parent_check('${index}'::regclass${heapAllIndexed})`);
     return null;
   } catch (error) {
-    if (CORRUPTION.includes(String((error as { readonly code?: unknown }).code))) return (error as Error).message;
+    if (CORRUPTION.includes(String((error as { readonly code?: unknown }).code)))
+      return (error as Error).message;
     throw error;
   }
 }

@@ -8,7 +8,11 @@ import { patroniDeployment } from './patroni.ts';
 import { singleDeployment } from './single.ts';
 import { streamingDeployment } from './streaming.ts';
 
-export function postgresDeployment({ workload, parameters, legacyClients }: DeployOptions): ProcessDeployment {
+export function postgresDeployment({
+  workload,
+  parameters,
+  legacyClients,
+}: DeployOptions): ProcessDeployment {
   const { isolation, replication, 'standby-reads': readsStandbys } = parameters as Settings;
   if (readsStandbys && (replication !== 'streaming' || workload !== 'sql'))
     throw new UsageError('postgres: standby-reads needs --param replication=streaming and --workload sql');
@@ -20,5 +24,7 @@ export function postgresDeployment({ workload, parameters, legacyClients }: Depl
     failsOver: replication === 'async' || replication === 'sync',
   };
   if (options.failsOver) return patroniDeployment(options, replication === 'sync');
-  return replication === 'streaming' ? streamingDeployment(options) : singleDeployment(options, legacyClients);
+  return replication === 'streaming'
+    ? streamingDeployment(options)
+    : singleDeployment(options, legacyClients);
 }

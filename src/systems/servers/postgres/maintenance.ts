@@ -31,9 +31,10 @@ export function maintenanceOf(primary: PrimaryOf): Readonly<Record<string, Maint
     analyze: onTable('updates the statistics of a table', (table) => [`ANALYZE ${table}`]),
     cluster: onTable('rewrites a table in key order', (table) => [`CLUSTER ${table} USING ${table}_pkey`]),
     reindex: onTable('rebuilds the indexes of a table', (table) => [`REINDEX TABLE ${table}`]),
-    'reindex-concurrently': onTable('rebuilds indexes without blocking writes (version 12 or newer)', (table) => [
-      `REINDEX TABLE CONCURRENTLY ${table}`,
-    ]),
+    'reindex-concurrently': onTable(
+      'rebuilds indexes without blocking writes (version 12 or newer)',
+      (table) => [`REINDEX TABLE CONCURRENTLY ${table}`],
+    ),
     'create-index-concurrently': onTable('builds a copy of an index without blocking writes', copyIndex),
   };
 }

@@ -45,7 +45,11 @@ export const postgres: System = {
   },
   parameters: PARAMETERS,
   tunables: TUNABLES,
-  variants: [{}, { isolation: 'repeatable-read', 'judged-as': 'repeatable-read' }, { replication: 'streaming' }],
+  variants: [
+    {},
+    { isolation: 'repeatable-read', 'judged-as': 'repeatable-read' },
+    { replication: 'streaming' },
+  ],
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,
   deploy: postgresDeployment,

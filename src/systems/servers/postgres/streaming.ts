@@ -69,6 +69,8 @@ async function openCaughtUp(node: NodeSite, nodes: readonly NodeSite[]): Promise
 
 /** The value of an expression on one server, as text. */
 async function valueAt(address: string, expression: string): Promise<string | undefined> {
-  const [value] = await withSession(openSession(address), (session) => column(session, `SELECT ${expression}`));
+  const [value] = await withSession(openSession(address), (session) =>
+    column(session, `SELECT ${expression}`),
+  );
   return value;
 }

@@ -11,7 +11,10 @@ export const sqlite: System = {
     'With --param journal=wal a commit appends pages to a write-ahead log, readers keep a snapshot through an index in shared memory, and checkpoints copy the log into the database. In the other modes a writer saves the old pages in a rollback journal, and excludes readers while it commits.',
     'The entries of --param settings are pragmas, which every connection runs.',
   ],
-  sources: ['SQLite, Write-Ahead Logging, sqlite.org/wal.html', 'SQLite, Atomic Commit, sqlite.org/atomiccommit.html'],
+  sources: [
+    'SQLite, Write-Ahead Logging, sqlite.org/wal.html',
+    'SQLite, Atomic Commit, sqlite.org/atomiccommit.html',
+  ],
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
   guarantees: { safety: ['strict-serializable'], liveness: ['operations complete while the host is up'] },
   bugs: {},

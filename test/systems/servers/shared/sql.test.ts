@@ -113,10 +113,10 @@ test('a replica serves only read-only transactions that may be stale', async () 
 
 test('replicas are equal only if they hold the same rows', async () => {
   const compare = (...sessions: SqlSession[]) =>
-    equalReplicas({ open: async ({ number }) => sessions[number - 1]!, tables: async () => SQL_TABLES }).check(
-      NODES,
-      { run: async () => '' },
-    );
+    equalReplicas({
+      open: async ({ number }) => sessions[number - 1]!,
+      tables: async () => SQL_TABLES,
+    }).check(NODES, { run: async () => '' });
   expect(await compare(inMemory(insertion(1, 1)), inMemory(insertion(1, 1)))).toBeNull();
   expect(await compare(inMemory(), inMemory(insertion(1, 1)))).toMatch(/^n1 lacks a row that n2 has: items1/);
 });

@@ -21,7 +21,9 @@ export function maintenanceOf(open: Open): Readonly<Record<string, MaintenanceOp
     },
   });
   return {
-    optimize: operation('rebuilds a table online', (session, table) => session.query(`OPTIMIZE TABLE ${table}`)),
+    optimize: operation('rebuilds a table online', (session, table) =>
+      session.query(`OPTIMIZE TABLE ${table}`),
+    ),
     analyze: operation('updates the statistics of a table', (session, table) =>
       session.query(`ANALYZE TABLE ${table}`),
     ),
