@@ -122,6 +122,7 @@ export const DECLARED: readonly Declaration[] = [
     name: /zookeeper|rabbitmq|patroni|galera|mysql|mongodb/,
     needs: [SLOW_SERVERS],
   },
+  { path: 'test/systems/servers/shared/sql.test.ts', needs: [program('/usr/bin/python3', 'python3')] },
   { path: 'test/core/verdicts/', needs: [TRACING, PYTHON, GCC] },
   { path: 'test/worlds/traced/', needs: [TRACING, GCC] },
   { path: 'test/worlds/traced/disk-model.test.ts', needs: [program('/usr/bin/python3', 'python3')] },

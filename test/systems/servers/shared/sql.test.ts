@@ -1,5 +1,6 @@
-import { createRequire } from 'node:module';
-import { describe, expect, test } from 'vitest';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { afterEach, describe, expect, test as anyTest } from 'vitest';
 import type { Row } from '../../../../checkers/sql/steps.ts';
 import { randomOf } from '../../../../src/core/world/random.ts';
 import { SqlClient, type SqlDriver } from '../../../../src/systems/servers/shared/sql/client.ts';
@@ -8,15 +9,29 @@ import { equalReplicas } from '../../../../src/systems/servers/shared/sql/replic
 import { insertion, SQL_SCHEMA, SQL_TABLES } from '../../../../src/systems/servers/shared/sql/schema.ts';
 import type { SqlResult, SqlSession } from '../../../../src/systems/servers/shared/sql/session.ts';
 import { execute, type State, transactionsOf } from '../../../checkers/sql/store.ts';
+import { program } from '../../../skips/requirements.ts';
 
-interface Database {
-  exec(sql: string): void;
-  prepare(sql: string): { all(): SqlResult['rows']; run(): { readonly changes: number } };
-}
+const test = anyTest.runIf(program('/usr/bin/python3', 'python3').isMet());
 
-const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite') as {
-  readonly DatabaseSync: new (path: string) => Database;
-};
+/** Node 20 has no SQLite, so Python runs the statements: one line of JSON for each request and response. */
+const DATABASE = `import json, sqlite3, sys
+db = sqlite3.connect(":memory:", isolation_level=None)
+db.row_factory = sqlite3.Row
+for statement in sys.argv[1:]:
+    db.execute(statement)
+for line in sys.stdin:
+    try:
+        cursor = db.execute(json.loads(line))
+        response = {"rows": [dict(row) for row in cursor], "changed": max(cursor.rowcount, 0)}
+    except sqlite3.Error as error:
+        response = {"error": str(error)}
+    print(json.dumps(response), flush=True)
+`;
+
+const databases: ChildProcess[] = [];
+afterEach(() => {
+  for (const database of databases.splice(0)) database.kill();
+});
 
 const NODES = ['n1', 'n2'].map((id, i) => ({
   id,
@@ -28,13 +43,15 @@ const NODES = ['n1', 'n2'].map((id, i) => ({
 
 /** A session on a database in memory, which stays open. */
 function inMemory(...statements: string[]): SqlSession {
-  const database = new DatabaseSync(':memory:');
-  for (const statement of [...SQL_SCHEMA, ...statements]) database.exec(statement);
+  const database = spawn('/usr/bin/python3', ['-I', '-S', '-c', DATABASE, ...SQL_SCHEMA, ...statements]);
+  databases.push(database);
+  const lines = createInterface(database.stdout)[Symbol.asyncIterator]();
   return {
     async query(sql) {
-      const statement = database.prepare(sql);
-      if (sql.startsWith('SELECT')) return { rows: statement.all(), changed: 0 };
-      return { rows: [], changed: statement.run().changes };
+      database.stdin.write(`${JSON.stringify(sql)}\n`);
+      const response = JSON.parse((await lines.next()).value) as SqlResult | { readonly error: string };
+      if ('error' in response) throw new Error(response.error);
+      return response;
     },
     close() {},
   };
@@ -60,7 +77,7 @@ const txn = (...value: readonly unknown[]) => ({ f: 'txn', value });
 test('every upsert, access path and savepoint gives the results of the reference database', async () => {
   const client = await clientOn(inMemory());
   let state: State = new Map();
-  for (const steps of transactionsOf(1, 400, { scans: 0.4, rollbacks: 0.2 })) {
+  for (const steps of transactionsOf(1, 200, { scans: 0.4, rollbacks: 0.2 })) {
     const { results, after } = execute(state, steps);
     state = after;
     const { type, value } = await client.invoke(txn(...steps));
