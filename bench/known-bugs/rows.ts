@@ -183,8 +183,8 @@ const DATA: readonly Data[] = [
   [
     'Jepsen 2025: long fork across PostgreSQL replicas',
     'postgres',
-    using(postgres('14.5'), { 'standby-reads': 'true' }),
-    postgres('14.5'),
+    using(postgres('14.5'), { replication: 'streaming', 'standby-reads': 'true' }),
+    using(postgres('14.5'), { replication: 'streaming' }),
     { anomaly: /^(G-nonadjacent|prefix-violation|long-fork)/ },
   ],
   [
