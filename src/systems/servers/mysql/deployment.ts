@@ -30,10 +30,14 @@ const MYSQLD: ServerBinary = {
 
 /** Flags of both the initialization and the server. `loose` marks flags that some versions lack. */
 const COMMON_FLAGS = [
-  // A few megabytes are enough for tests, and many servers fit on one machine.
-  '--innodb-buffer-pool-size=16M',
-  '--loose-innodb-redo-log-capacity=8M',
+  // Each run copies the redo log. With a smaller log or buffer pool, the initialization takes minutes.
+  '--loose-innodb-redo-log-capacity=32M',
   '--performance-schema=OFF',
+  // Threads take turns in virtual time, so a thread that spins only wastes CPU time.
+  '--innodb-sync-spin-loops=0',
+  '--innodb-spin-wait-delay=0',
+  '--innodb-log-spin-cpu-pct-hwm=0',
+  '--loose-innodb-log-writer-threads=OFF',
   // Generating keys takes seconds, and no client uses them.
   '--loose-auto-generate-certs=OFF',
   '--loose-caching-sha2-password-auto-generate-rsa-keys=OFF',
