@@ -61,6 +61,9 @@ export const sql: Workload = {
   name: 'sql',
   about: 'SQL transactions with upserts, secondary indexes, range scans and savepoints',
   parameters: PARAMETERS,
+  shapes: { keys: [2, 6, 16], skew: [0, 0.5, 1], 'max-writes': [4, 32], 'max-length': [2, 4, 8] },
+  // Only this workload has secondary indexes and scans, on which maintenance acts.
+  weight: 3,
   generator({ parameters }) {
     const draw = transactionSource(parameters);
     return operations(({ random }) => ({ f: 'txn', value: draw(random) }));

@@ -45,11 +45,8 @@ export const postgres: System = {
   },
   parameters: PARAMETERS,
   tunables: TUNABLES,
-  variants: [
-    {},
-    { isolation: 'repeatable-read', 'judged-as': 'repeatable-read' },
-    { replication: 'streaming' },
-  ],
+  // A run with standbys costs several times the CPU time, so a campaign has them only with --param replication.
+  variants: [{}, { isolation: 'repeatable-read', 'judged-as': 'repeatable-read' }],
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,
   deploy: postgresDeployment,
