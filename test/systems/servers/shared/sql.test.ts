@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { afterEach, describe, expect, test as anyTest } from 'vitest';
+import { afterEach, test as anyTest, describe, expect } from 'vitest';
 import type { Row } from '../../../../checkers/sql/steps.ts';
 import { randomOf } from '../../../../src/core/world/random.ts';
 import { SqlClient, type SqlDriver } from '../../../../src/systems/servers/shared/sql/client.ts';
