@@ -51,9 +51,11 @@ export function drawFaults(setting: FaultSetting): NemesisSpec[] {
 }
 
 /** Faults are either brief and frequent, or outlast an election. More nemeses each pause longer, so that some operations succeed. */
-function paceOf(count: number, { slowness }: FaultSetting, random: RandomStream): PlainParameters {
+function paceOf(count: number, { nodes, slowness }: FaultSetting, random: RandomStream): PlainParameters {
   const duration = random.chance(0.4) ? logScale(random, 50, 800) : slowness * logScale(random, 1_200, 3_000);
-  const interval = Math.max(400, duration / 2) * (1 + (count - 1) / 2);
+  // Without a majority to carry on, every fault stops the service, which needs time to recover and acknowledge something.
+  const recovery = nodes < 3 ? 1_500 * slowness : 0;
+  const interval = (recovery + Math.max(400, duration / 2)) * (1 + (count - 1) / 2);
   return { duration: milliseconds(duration), interval: milliseconds(interval) };
 }
 
