@@ -69,7 +69,7 @@ function sharpened(name: string, drawn: PlainParameters, random: RandomStream): 
   const widened = {
     kinds: ['lose-unsynced', 'slow'],
     overlap: 1,
-    slow: milliseconds(logScale(random, 20, 400)),
+    slow: milliseconds(logScale(random, 10, 160)),
   };
   return { ...aim, ...(random.chance(0.5) && widened) };
 }

@@ -36,7 +36,6 @@ function drawInput(cell: SystemTest, random: RandomStream) {
   const load = random.fork('load');
   // A server that takes long to settle also takes long to fail over, so its faults must last longer.
   const slowness = Math.min(3, Math.max(1, (deployment.defaults?.settle ?? 0) / (10 * SECOND)));
-  const seconds = Math.round(slowness * logScale(load, 4, 12));
   const needsQuiet =
     workloadOptions.guarantees.includes('eventual') || deployment.defaults?.settle !== undefined;
   const nemeses = drawFaults({
@@ -46,6 +45,9 @@ function drawInput(cell: SystemTest, random: RandomStream) {
     operations: cell.operations ?? [],
     slowness,
   });
+  // A single node has longer pauses between its faults, and its idle time is cheap.
+  const stretch = nodes < 3 && nemeses.some(({ name }) => name !== 'maintenance') ? 2 : 1;
+  const seconds = Math.round(stretch * slowness * logScale(load, 4, 12));
   return {
     system: spec.system,
     systemParameters: { ...spec.systemParameters, ...drawTunables(cell, random.fork('tunables')) },
