@@ -62,7 +62,6 @@ function drawInput(cell: SystemTest, random: RandomStream) {
     timeout: Math.min(spec.timeout, load.pick([1, 2, 5]) * slowness * SECOND),
     // Healing already waits until every node is ready.
     settle: needsQuiet ? spec.settle : SECOND / 2,
-    schedule: random.fork('schedule').chance(0.25) ? 'priorities' : 'uniform',
     world: 'virtual',
   } as const;
 }
