@@ -26,7 +26,7 @@ export const mongodb: System = {
   bugs: {},
   serves: {
     append: ['txn'],
-    register: ['read', 'write', 'cas', 'delete'],
+    register: ['read', 'write', 'cas'],
     set: ['add', 'read'],
     bank: ['transfer', 'read'],
   },

@@ -5,7 +5,7 @@ import { DATABASE } from './collections.ts';
 import type { Run } from './commands.ts';
 import type { Settings } from './parameters.ts';
 import type { Session } from './session.ts';
-import { insert, readAll, readKey, remove, update, upsert } from './statements.ts';
+import { insert, readAll, readKey, update, upsert } from './statements.ts';
 
 type MicroOperation = readonly [f: 'r' | 'append', key: unknown, value: unknown];
 
@@ -46,9 +46,6 @@ export class Operations {
         return (await this.write(upsert(key, { $set: { value } }), attempt)) ? OK : CONFLICT;
       case 'cas':
         return this.compareAndSet(key, value as readonly [unknown, unknown], attempt);
-      case 'delete':
-        if (await this.write(remove(key), attempt)) return OK;
-        return (await this.currentValue(key)) === null ? OK : CONFLICT;
       case 'add':
         return (await this.write(insert(value, value), attempt)) ? OK : CONFLICT;
       case 'txn':

@@ -17,11 +17,6 @@ export function upsert(key: unknown, change: Document): Document {
   return { update: collectionOf(key), updates: [{ q: { _id: key }, u: change, upsert: true }] };
 }
 
-/** The command that deletes a key. */
-export function remove(key: unknown): Document {
-  return { delete: collectionOf(key), deletes: [{ q: { _id: key }, limit: 1 }] };
-}
-
 /** Reads the value of a key, or null. `options` are further fields of the `find` command. */
 export async function readKey(run: Run, key: unknown, options: Document = {}): Promise<unknown> {
   const [document] = await find(run, DATABASE, collectionOf(key), { filter: { _id: key }, ...options });

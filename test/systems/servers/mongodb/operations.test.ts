@@ -17,7 +17,6 @@ const NO_SUCH_TRANSACTION = { ...TRANSIENT, code: 251 };
 const WRITE: Invocation = { f: 'write', key: 'x0', value: 1 };
 const CAS: Invocation = { f: 'cas', key: 'x0', value: [1, 2] };
 const CREATE: Invocation = { f: 'cas', key: 'x0', value: [null, 2] };
-const DELETE: Invocation = { f: 'delete', key: 'x0', value: null };
 const APPEND: Invocation = { f: 'txn', value: [['append', 1, 1]] };
 const READ: Invocation = { f: 'txn', value: [['r', 1, null]] };
 
@@ -49,8 +48,6 @@ const OUTCOMES: [title: string, outcome: string, operation: Invocation, steps: S
   ['a cas whose retry matches nothing', 'info', CAS, [RESET, NONE, found(3)]],
   ['a cas from null on an existing key', 'mismatch', CREATE, [DUPLICATE, found(3)]],
   ['a cas from null whose retry finds the key', 'info', CREATE, [RESET, DUPLICATE, found(3)]],
-  ['a deletion of an absent key', 'ok', DELETE, [NONE, found()]],
-  ['a deletion that a deposed primary ignored', 'conflict', DELETE, [NONE, found(3)]],
   ['a transaction that breaks before its commit', 'fail', APPEND, [RESET]],
   ['a commit without a reply', 'info', APPEND, [ONE, RESET]],
   ['a commit whose retry is confirmed', 'ok', APPEND, [ONE, RESET, DONE]],
