@@ -48,7 +48,7 @@ const canRun = [TRACING, ETCD].every((needed) => needed.isMet());
 
 // These seeds draw a single node for the row's workload, which is the cheapest start.
 test.runIf(canRun).each([
-  ['4', '23'],
+  ['4', '7'],
   ['10', '11'],
 ])('row %s is found and replays, and a second call resumes', { timeout: 1_200_000 }, async (row, seed) => {
   const results = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
