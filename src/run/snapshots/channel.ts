@@ -9,8 +9,8 @@ import { forkNode } from './fork.ts';
 const O_CLOEXEC = 0o2000000;
 const POLLIN = 1;
 
-/** The descriptors through which a worker process talks to its parent: standard error, the IPC channel and the parent pipe. */
-const TO_PARENT = [2, 3, PARENT_PIPE];
+/** The descriptors through which a worker process receives from its parent: the IPC channel and the parent pipe. */
+const TO_PARENT = [3, PARENT_PIPE];
 
 /** The states that a copy reports to the worker process. `unusable`: the snapshot's files cannot be restored. */
 const STATES = ['alive', 'done', 'unusable'] as const;
