@@ -25,8 +25,9 @@ const SERVER = '--world virtual --seed 1 --threads 1 --no-report';
 /** Valid or unknown: under faults, a short run may complete too few operations. */
 const NO_VIOLATION = [0, 2];
 
+/** The first partition causes a stale read in every checkout, at about the same time. */
 const STALE_READS =
-  'etcd --nodes 3 --param reads=serializable --nemesis partition --time-limit 10s --settle 1s';
+  'etcd --nodes 3 --param reads=serializable --workload register:keys=1,reads=10 --nemesis partition:kinds=one --time-limit 10s --fail-fast';
 
 export const ROWS: readonly Row[] = [
   {
@@ -59,25 +60,25 @@ export const ROWS: readonly Row[] = [
   },
   {
     name: 'zookeeper',
-    about: 'ZooKeeper, 3 JVMs, 2 s, each of 4 seeds after the first',
+    about: 'ZooKeeper, 3 JVMs, 2 s, each further seed',
     isTraced: true,
     async measure({ momus }) {
-      const test = `test zookeeper --nodes 3 --time-limit 2s --settle 1s --nemesis none ${SERVER}`;
-      const [one, five] = [await momus(test), await momus(`${test} --runs 5`)];
-      return { ...five, total: (five.total - one.total) / 4, momus: (five.momus - one.momus) / 4 };
+      const test = `test zookeeper --nodes 3 --time-limit 2s --rate 20 --settle 1s --nemesis none ${SERVER}`;
+      const [two, five] = [await momus(`${test} --runs 2`), await momus(`${test} --runs 5`)];
+      return { ...five, total: (five.total - two.total) / 3, momus: (five.momus - two.momus) / 3 };
     },
   },
   {
     name: 'why',
     about: '`why` on a stale read of etcd',
     isTraced: true,
-    measure: (project) => afterFailure(project, 'why'),
+    measure: (project) => afterFailure(project, 'why etcd-1 --no-report'),
   },
   {
     name: 'shrink',
     about: '`shrink` on the same run',
     isTraced: true,
-    measure: (project) => afterFailure(project, 'shrink'),
+    measure: (project) => afterFailure(project, 'shrink etcd-1 --threads 1'),
   },
   {
     name: 'check',
@@ -121,7 +122,7 @@ async function perRun({ momus }: Project, test: string, runs: number): Promise<T
 
 async function afterFailure({ momus }: Project, command: string): Promise<TreeCpu> {
   await momus(`test ${STALE_READS} ${SERVER}`, [1]);
-  return momus(`${command} etcd-1`, [0, 1]);
+  return momus(command, [0, 1]);
 }
 
 function writeHistory({ directory }: Project, shape: RegisterRun): Promise<void> {
