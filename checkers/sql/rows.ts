@@ -16,11 +16,19 @@ export interface RowChecks {
 
 /** Reports the violations that a single result of an acknowledged transaction shows. */
 export function checkRows(checks: RowChecks, { event, steps }: TransactionEvent): void {
+  const latest = new Set<number>();
   for (const step of steps) {
-    if (step[0] === 'scan') checkScan(checks, event, step[1], rowsOf(step));
+    if (step[0] === 'scan') {
+      checkScan(checks, event, step[1], rowsOf(step));
+      // Once a transaction has read the latest state of a row, its scans must find that state too, or an index lacks it.
+      const rows = new Map(rowsOf(step));
+      for (const key of latest)
+        if (key >= step[1][0] && key <= step[1][1])
+          checkDurability(checks, event, [key, rows.get(key) ?? []]);
+    }
     for (const row of rowsOf(step)) {
       if (!checks.allowsAbortedReads) checkRollbacks(checks, event, row);
-      if (step[0] === 'r' && step[3] === LATEST) checkDurability(checks, event, row);
+      if (step[0] === 'r' && step[3] === LATEST && checkDurability(checks, event, row)) latest.add(row[0]);
     }
   }
 }
@@ -52,12 +60,12 @@ function checkRollbacks({ history, writes, findings }: RowChecks, event: number,
   }
 }
 
-/** Isolation levels permit stale reads, so a lost commit need not cause a dependency cycle. */
+/** Isolation levels permit stale reads, so a lost commit need not cause a dependency cycle. Returns whether the row has every commit. */
 function checkDurability(
   { history, writes, findings }: RowChecks,
   event: number,
   [key, elements]: Row,
-): void {
+): boolean {
   const began = history.pair[event]!;
   const present = new Set(elements);
   for (const [element, writer] of writes.acknowledgedOf(key)) {
@@ -66,6 +74,7 @@ function checkDurability(
       phrase`${describeOp(history, writer)} appended ${formatValue(element)} to key ${key} and committed, but
         ${describeOp(history, event)} later read the latest state of that key and got ${formatValue(elements)}.`;
     findings.add('lost-append', [writer, event], say, key);
-    return;
+    return false;
   }
+  return true;
 }

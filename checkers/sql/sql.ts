@@ -2,6 +2,7 @@ import type { History } from '../../histories/history.ts';
 import type { Anomaly, Checker, CheckOptions, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
+import { Rechecking } from '../online.ts';
 import { REFUTES, readsProveCommits } from '../transactions/anomalies.ts';
 import { listAppend } from '../transactions/list-append.ts';
 import type { ConsistencyModel } from '../transactions/models.ts';
@@ -35,7 +36,7 @@ const ABSENT_ROWS = ' A scan that did not return a key in its range counts as a 
  * micro-operations with integer keys. `["append", key, element]` inserts the row if it is absent, and
  * `["append-rollback", key, element]` is an append that was rolled back to a savepoint. `["r", key, list]` reads one
  * row, and `["scan", [low, high], [[key, list], ...]]` reads all rows in a range. `["r", key, list, "latest"]` must
- * return every append that was acknowledged before the transaction began.
+ * return every append that was acknowledged before the transaction began, and so must later scans of that row in the transaction.
  *
  * It reports the anomalies of `listAppend`, *lost-append*, and anomalies of predicate reads such as *G2* and *PMP*.
  */
@@ -46,6 +47,9 @@ export function sqlTransactions(options: SqlTransactionsOptions = {}): Checker {
     about: `transactions with predicate reads and savepoints, against ${model}`,
     looksAt: ['txn'],
     check: (history, checkOptions) => checkSql(history, model, checkOptions),
+    online() {
+      return new Rechecking(this, 'history');
+    },
   };
 }
 

@@ -79,6 +79,14 @@ test('an append that was rolled back to a savepoint must stay invisible', () => 
   expect(kinds('serializable', written, txn(1, [read(1, 1, 2)]))).toEqual(['G1a']);
 });
 
+test('a final scan that lacks a row is a lost commit, even where phantoms are permitted', () => {
+  const written = txn(0, [append(1, 1)]);
+  for (const model of ['read-committed', 'repeatable-read'] as const) {
+    expect(kinds(model, written, txn(1, [latest(1, 1), scan(0, 5)]))).toEqual(['lost-append']);
+    expect(kinds(model, written, txn(1, [latest(1, 1), scan(0, 5, [1, [1]]), scan(2, 5)]))).toEqual([]);
+  }
+});
+
 test('only a read of the latest state proves that a commit is lost', () => {
   const written = [append(1, 1)];
   expect(kinds('serializable', txn(0, written), txn(1, [latest(1)]))).toEqual(['lost-append']);

@@ -50,7 +50,12 @@ export function choice({ checker, model, initial, initialKeys }: CheckFlags): Ch
   };
   if (model !== undefined) {
     const asked = ofModel(name, model, first);
-    return () => ({ checkers: [asked] });
+    const maySwitch = name === undefined && !isModelOfObjects(model);
+    return (history) => {
+      const micros = maySwitch ? vocabularyOf(history).micros : undefined;
+      const isSql = micros?.has('scan') || micros?.has('append-rollback');
+      return { checkers: [isSql ? ofModel('sql', model, first) : asked] };
+    };
   }
   if (name === LINEARIZABLE) return (history, file) => linearizableOf(history, file, first);
   const hasInitial = Object.keys(first).length > 0;
