@@ -1,4 +1,7 @@
 import { hostname } from 'node:os';
+import type { Verdict } from '../../../checkers/checker.ts';
+import { type AnomalyKind, REFUTES, refutedBy } from '../../../checkers/transactions/anomalies.ts';
+import type { ConsistencyModel } from '../../../checkers/transactions/models.ts';
 import { evidenceOf } from '../../core/spec/blind-spots.ts';
 import { StoreError } from '../../store/store-error.ts';
 import type { JudgedRun, RunResult } from '../pool/run-task.ts';
@@ -52,8 +55,17 @@ function judged({ cell, trial }: Origin, { seed, outcome, history, took, seen }:
 /** The line of a run with every kind of anomaly that it shows, so that a frequent bug does not hide a rare one. */
 export function withAllKinds({ line, whole }: RunReport): RunLine {
   if (line.valid !== false || whole === undefined) return line;
-  const kinds = whole.outcome.verdicts.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
-  return { ...line, kinds: [...new Set(kinds)] };
+  const kinds = whole.outcome.verdicts.flatMap(violatedKinds);
+  return kinds.length === 0 ? line : { ...line, kinds: [...new Set(kinds)] };
+}
+
+/** A verdict on transactions also lists the anomalies that its model permits. */
+function violatedKinds({ valid, anomalies, details }: Verdict): string[] {
+  if (valid !== false) return [];
+  const model = (details as { readonly model?: ConsistencyModel } | undefined)?.model;
+  return anomalies
+    .map(({ kind }) => kind)
+    .filter((kind) => model === undefined || !(kind in REFUTES) || refutedBy(kind as AnomalyKind).has(model));
 }
 
 /** The kind of the first anomaly of each verdict, or the reasons of the unknown verdicts. */

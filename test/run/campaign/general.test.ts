@@ -3,6 +3,7 @@ import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
+import { withAllKinds } from '../../../src/run/campaign/run-report.ts';
 import { Tally } from '../../../src/run/campaign/tally.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
@@ -69,4 +70,15 @@ test('each kind of anomaly in a run of a general campaign is a distinct failure'
     fastest: { seed: 2 },
   });
   expect(tally.failures.map(({ count }) => count)).toEqual([2, 1]);
+});
+
+test('anomalies that the model permits are no failures of a campaign', () => {
+  const verdict = (valid: boolean, ...kinds: string[]) => ({
+    valid,
+    anomalies: kinds.map((kind) => ({ kind })),
+    details: { model: 'read-committed' },
+  });
+  const verdicts = [verdict(true, 'G2-item'), verdict(false, 'G1a', 'lost-update', 'lost-append')];
+  const line = withAllKinds({ line: { valid: false }, whole: { outcome: { verdicts } } } as never);
+  expect(line.kinds).toEqual(['G1a', 'lost-append']);
 });
