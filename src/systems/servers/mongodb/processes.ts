@@ -47,7 +47,7 @@ function member(
   if (role === undefined) return { name: 'mongod', command: ['mongod', '--dbpath', node.data, ...flags] };
   const directory = join(node.data, name);
   const mongod = ['mongod', `--${role}`, '--dbpath', directory, ...flags];
-  return { name, command: ['sh', '-c', 'mkdir -p "$0" && exec "$@"', directory, ...mongod] };
+  return { name, command: ['sh', '-c', 'mkdir -p "$0" && sync "$0/.." && exec "$@"', directory, ...mongod] };
 }
 
 function router(node: NodeSite, nodes: readonly NodeSite[]): ServerProcess {
