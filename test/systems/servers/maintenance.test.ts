@@ -26,7 +26,7 @@ test.runIf(canRun)(
       { at: 4e9, kind: 'maintenance/upgrade', node: 'n1', version: '/usr' },
     ] as const;
     const { history, outcome } = await runSpec(
-      etcd({ workload: 'lease', timeLimit: 5e9, script: { faults } }),
+      etcd({ workload: 'register', timeLimit: 5e9, script: { faults } }),
     );
     const events = Array.from({ length: history.length }, (_, i) => history.op(i));
     expect(events.filter(({ f }) => f === 'maintenance/done').map(({ value }) => value)).toEqual(
