@@ -5,7 +5,7 @@ import { type LinearizableOptions, linearizable } from '../checkers/linearizable
 import type { History } from '../histories/history.ts';
 import { readHistory } from '../histories/read.ts';
 import { containerHistory } from './histories/container-histories.ts';
-import { type RegisterRun, registerHistory } from './histories/register-histories.ts';
+import { HARD, type RegisterRun, registerHistory } from './histories/register-histories.ts';
 import { isWanted, timed } from './measuring.ts';
 
 const UNIQUE: RegisterRun = {
@@ -15,16 +15,6 @@ const UNIQUE: RegisterRun = {
   pending: 100,
   reads: 50,
   writes: 50,
-  seed: 1,
-};
-const HARD: RegisterRun = {
-  operations: 1_000,
-  keys: 1,
-  clients: 10,
-  pending: 10,
-  values: 5,
-  reads: 40,
-  writes: 30,
   seed: 1,
 };
 /** The register test of Jepsen's tutorial under time-outs: values 0 to 4, reads, writes and cas alike. */

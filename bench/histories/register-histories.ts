@@ -114,3 +114,15 @@ function writeLies(builder: HistoryBuilder, time: number, value: unknown): numbe
   }
   return now;
 }
+
+/** A short history that needs a search, because its written values repeat. */
+export const HARD: RegisterRun = {
+  operations: 1_000,
+  keys: 1,
+  clients: 10,
+  pending: 10,
+  values: 5,
+  reads: 40,
+  writes: 30,
+  seed: 1,
+};

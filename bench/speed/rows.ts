@@ -1,7 +1,7 @@
 import { createWriteStream, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { type RegisterRun, registerHistory } from '../histories/register-histories.ts';
+import { HARD, type RegisterRun, registerHistory } from '../histories/register-histories.ts';
 import type { TreeCpu } from './tree-cpu.ts';
 
 /** An empty project in which one checkout of Momus is installed. */
@@ -84,16 +84,7 @@ export const ROWS: readonly Row[] = [
     name: 'check',
     about: '`check` of 2,000 events',
     async measure(project) {
-      const shape = {
-        operations: 1_000,
-        keys: 1,
-        clients: 10,
-        pending: 10,
-        values: 5,
-        reads: 40,
-        writes: 30,
-      };
-      await writeHistory(project, { ...shape, seed: 1 });
+      await writeHistory(project, HARD);
       // The first command fills the code cache.
       const runs: TreeCpu[] = [];
       for (let i = 0; i < 6; i++) runs.push(await project.momus('check history.jsonl'));
