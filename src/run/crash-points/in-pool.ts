@@ -6,6 +6,7 @@ import { judgedWith } from '../../report/record/judged.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { JudgedRun, RunResult } from '../pool/run-task.ts';
 import { historyOf } from '../shrink/shrink-run.ts';
+import { confirmedOutcome, SNAPSHOT_CHECKER } from '../snapshots/confirm.ts';
 import { searchCrashPoints } from './search.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -28,6 +29,7 @@ export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOp
       keep,
       untilInvalid: false,
       isTrial,
+      skipsSnapshots: !isTrial,
     });
     return result ?? { state: 'stopped', seed: spec.seed, run: undefined };
   };
@@ -37,10 +39,12 @@ export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOp
       resolved.kind === 'function' ? resolved.declared.fileSystem === undefined : resolved.servers,
     parallel: pool.threads,
     async perform(spec) {
-      let result = await run(spec, 'brought', true);
-      if (result.state === 'judged' && result.isFromSnapshot && result.outcome.valid === false)
-        result = await run(spec, 'brought');
-      return result.state === 'judged' ? result : undefined;
+      const trial = await run(spec, 'brought', true);
+      if (trial.state !== 'judged') return undefined;
+      if (!trial.isFromSnapshot || trial.outcome.valid !== false) return trial;
+      const repeated = await run(spec, 'brought');
+      if (repeated.state !== 'judged') return undefined;
+      return { ...repeated, outcome: confirmedOutcome(repeated.outcome, trial.outcome) };
     },
   });
   const { failure, passed } = search;
@@ -49,7 +53,8 @@ export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOp
   const history = failure?.trial?.history;
   const { outcome, judged } = shown;
   const verdict = verdictOf(search, history === undefined ? undefined : historyOf({ history }));
-  const verdicts = withStrictVerdict([...outcome.verdicts, verdict], outcome.spec.strict);
+  const doubts = failure?.trial?.outcome.verdicts.filter(({ checker }) => checker === SNAPSHOT_CHECKER) ?? [];
+  const verdicts = withStrictVerdict([...outcome.verdicts, ...doubts, verdict], outcome.spec.strict);
   const { crashes, output, injected, findings } = judged;
   return {
     ...shown,

@@ -2,6 +2,7 @@ import type { Outcome } from '../../core/spec/outcome.ts';
 import { isFunctionTest, type TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashPoint, CrashReport } from '../../core/world/crash-points.ts';
 import { FILE_SYSTEMS } from '../../worlds/node/machine/drawn-disk.ts';
+import { SNAPSHOT_CHECKER } from '../snapshots/confirm.ts';
 import {
   type CrashState,
   countStates,
@@ -187,6 +188,10 @@ class Search<T extends Trial> {
     const { valid, verdicts } = trial.outcome;
     const { wasInterrupted, hitCall, restartFailed } = trial.crash;
     const failed = verdicts.filter((verdict) => verdict.valid === false).map(({ checker }) => checker);
+    if (valid === 'unknown' && verdicts.some(({ checker }) => checker === SNAPSHOT_CHECKER)) {
+      this.undecided ??= { spec, trial, point };
+      return 'undecided';
+    }
     if (wasInterrupted) {
       if (failed.some((checker) => !['failures', 'crashes', 'ledger'].includes(checker))) return stop();
       if (!hitCall || skips) return 'interrupted';

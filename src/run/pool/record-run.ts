@@ -11,17 +11,21 @@ import { judgeInThread } from '../judging/judge-in-thread.ts';
 import { observeMutant } from '../mutate/observe-mutant.ts';
 import { blameOf, describeError } from '../perform/describe-error.ts';
 import { type PerformListeners, performTest } from '../perform/perform-test.ts';
+import { confirmedOutcome, seenFromSnapshot } from '../snapshots/confirm.ts';
 import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { Recorder } from './recorder.ts';
 import { HEARTBEAT, isStopped, JUDGING, type RunResult, type RunTask } from './run-task.ts';
 
-/** Performs one run, judges it and keeps it as the task asks. A run that throws is a result too. */
+/**
+ * Performs one run, judges it and keeps it as the task asks. A run that throws is a result too. `unconfirmed`: the outcome from a snapshot
+ * that this run must repeat from time zero.
+ */
 export async function recordRun(
   seed: Seed,
   task: RunTask,
   store: Store,
-  fromZero = false,
+  unconfirmed?: Outcome,
 ): Promise<RunResult> {
   // No run in the real world can be repeated, so each is kept.
   const repeatable = isSimulated(task.spec.world);
@@ -36,16 +40,20 @@ export async function recordRun(
     const watch = watchStop(resolved, task, recorder);
     // A run that is kept while it goes on also stores the logs of its servers, which a snapshot lacks.
     const snapshots =
-      fromZero || task.skipsSnapshots || keep === 'all'
+      unconfirmed !== undefined || task.skipsSnapshots || keep === 'all'
         ? undefined
         : snapshotUseOf(resolved, task.isTrial === true);
     const performed = await performTest(resolved, { ...watch.listeners, snapshots }).finally(watch.end);
     if (watch.stopped()) return { state: 'stopped', seed, run: recorder.run };
     const { history } = performed;
-    const { outcome, ...mutation } = observeMutant(await judgeWatched(resolved, performed, task), performed);
+    const { outcome: own, ...mutation } = observeMutant(
+      await judgeWatched(resolved, performed, task),
+      performed,
+    );
+    const outcome = unconfirmed === undefined ? own : confirmedOutcome(own, unconfirmed);
     const { crash, isFromSnapshot } = performed;
     if (isFromSnapshot && outcome.valid !== true && !task.isTrial)
-      return await recordRun(seed, task, store, true);
+      return await recordRun(seed, task, store, outcome);
     const took = performance.now() - began;
     // A failing run would fail again in the same way, wherever it is entered.
     const seen = outcome.valid === false ? undefined : seenIn(performed, resolved.spec);
@@ -71,7 +79,8 @@ export async function recordRun(
     return { ...ended, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {
     if (isStopped(task.signs)) return { state: 'stopped', seed, run: recorder.run };
-    const why = describeError(error);
+    const why =
+      describeError(error) + (unconfirmed === undefined ? '' : `\n${seenFromSnapshot(unconfirmed)}`);
     recorder.fail(why);
     return { state: 'crashed', seed, error: why, blame: blameOf(error), run: recorder.run };
   } finally {

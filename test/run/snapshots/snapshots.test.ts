@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
@@ -8,6 +8,7 @@ import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import type { JudgedRun, SeedRuns } from '../../../src/run/pool/run-task.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
+import { Store } from '../../../src/store/store.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { ETCD } from '../../skips/requirements.ts';
@@ -16,6 +17,17 @@ const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
 const STORE = join(import.meta.dirname, 'slow-store.mjs');
 const LONG = { timeout: 600_000 };
 const PATIENT = { timeout: 300_000, interval: 200 };
+
+/** A checker that finds a violation only in the first history that it sees. */
+const FAILS_ONCE = `let checks = 0;
+export const checker = {
+  name: 'once',
+  about: 'fails once',
+  check() {
+    const anomalies = checks++ === 0 ? [{ kind: 'lost', message: '7 is gone', ops: [0] }] : [];
+    return { checker: 'once', valid: anomalies.length === 0, anomalies, counts: {}, vacuous: [] };
+  },
+};`;
 
 const hasSnapshots = (await virtualSupport()) === true && process.arch === 'x64';
 const temporary = temporaryFolder();
@@ -103,6 +115,28 @@ describe.runIf(hasSnapshots)('snapshots', () => {
     const tried = await trial(spec);
     expect(tried).toMatchObject({ valid: false, isFromSnapshot: true });
     expect(await seed(spec)).toEqual({ ...tried, isFromSnapshot: false });
+  });
+
+  test('a failure that the run from time zero does not repeat is unknown', LONG, async () => {
+    const checker = temporary('fails-once.mjs');
+    writeFileSync(checker, FAILS_ONCE);
+    const pool = new RunPool({ threads: 1 });
+    onTestFinished(() => pool.close());
+    const spec = await specOf({ system: STORE, checkers: [checker] });
+    const runs = {
+      spec,
+      seeds: [1],
+      store: temporary('store'),
+      keep: 'failures',
+      untilInvalid: false,
+    } as const;
+    new Store(runs.store).prepare();
+    const [{ outcome, run, notKept }] = (await pool.runInOneThread(runs)) as [JudgedRun];
+    expect(outcome.valid).toBe('unknown');
+    expect(outcome.verdicts.at(-1)!.reason).toMatch(
+      /a different verdict.*MOMUS_SNAPSHOTS=off. From the snapshot, once found lost: 7 is gone/,
+    );
+    expect(run, notKept).toBeDefined();
   });
 
   test.runIf(ETCD.isMet())(

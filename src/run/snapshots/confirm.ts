@@ -1,0 +1,42 @@
+import type { Verdict } from '../../../checkers/checker.ts';
+import { together } from '../../../checkers/compose.ts';
+import type { Outcome } from '../../core/spec/outcome.ts';
+
+type Judged = Pick<Outcome, 'valid' | 'verdicts' | 'fingerprint'>;
+
+/** The name of the verdict on a run that differs from the run that continued from a snapshot. */
+export const SNAPSHOT_CHECKER = 'snapshot';
+
+const ADVICE =
+  'Either the run is not deterministic, or the snapshot was restored incorrectly. Run the seed with --verify-determinism, and repeat the test with MOMUS_SNAPSHOTS=off';
+
+/**
+ * The outcome of a run from time zero that repeats a run from a snapshot. If the two differ, it gains an unknown verdict, since a
+ * violation in the first may be real. The ledger is not part of the fingerprint, so the results are compared as well.
+ */
+export function confirmedOutcome<T extends Judged>(fromZero: T, fromSnapshot: Judged): T {
+  const isSameHistory = fromZero.fingerprint === fromSnapshot.fingerprint;
+  if (isSameHistory && fromZero.valid === fromSnapshot.valid) return fromZero;
+  const difference = isSameHistory
+    ? 'the same history, but a different verdict'
+    : `different histories (fingerprints ${fromSnapshot.fingerprint} and ${fromZero.fingerprint})`;
+  const verdict: Verdict = {
+    checker: SNAPSHOT_CHECKER,
+    valid: 'unknown',
+    anomalies: [],
+    counts: {},
+    vacuous: [],
+    reason: `the run from a snapshot and its repetition from time zero have ${difference}. ${ADVICE}. ${seenFromSnapshot(fromSnapshot)}`,
+  };
+  const verdicts = [...fromZero.verdicts, verdict];
+  return { ...fromZero, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
+}
+
+/** Describes the first finding of a run that was not valid. */
+export function seenFromSnapshot({ valid, verdicts }: Judged): string {
+  const { checker, anomalies, reason } = verdicts.find((verdict) => verdict.valid === valid)!;
+  const [first] = anomalies;
+  return valid === false && first !== undefined
+    ? `From the snapshot, ${checker} found ${first.kind}: ${first.message}`
+    : `From the snapshot, ${checker} was ${valid === false ? 'invalid' : 'unknown'}${reason === undefined ? '' : `: ${reason}`}`;
+}
