@@ -8,6 +8,7 @@ import type { RandomStream } from '../src/core/world/random.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { promisedModel } from './shared/promises.ts';
 import type { Workload, WorkloadOptions } from './shared/workload.ts';
+import { finalSelects, MemberSource } from './sql-members.ts';
 
 const UPSERTS = ['upsert', 'update-insert', 'insert-update', 'index-update', 'select-for-update'] as const;
 
@@ -35,6 +36,11 @@ const PARAMETERS = {
   reads: { type: 'probability', default: 0.5, about: 'share of reads among the micro-operations' },
   skew: { type: 'probability', default: 0.5, about: 'share of micro-operations that prefer a few hot rows' },
   scans: { type: 'probability', default: 0.15, about: 'share of range scans among the reads' },
+  predicates: {
+    type: 'probability',
+    default: 0.1,
+    about: 'share of transactions that select by value, and update or delete the matching rows',
+  },
   rollbacks: {
     type: 'probability',
     default: 0.05,
@@ -53,13 +59,16 @@ const SHORT_LIFE = 4;
 /** How far a scan reaches to each side of its key. */
 const REACH = 3;
 
+/** Share of the micro-operations in a transaction on members that use the lists instead. */
+const MIXED = 0.2;
+
 /** Keys per final read. */
 const KEYS_PER_READ = 32;
 
 /** Transactions on the rows of several tables. `txn`: an array of micro-operations; see `sqlTransactions`. */
 export const sql: Workload = {
   name: 'sql',
-  about: 'SQL transactions with upserts, secondary indexes, range scans and savepoints',
+  about: 'SQL transactions with upserts, secondary indexes, predicate reads and savepoints',
   parameters: PARAMETERS,
   shapes: {
     keys: [2, 6, 16],
@@ -67,6 +76,8 @@ export const sql: Workload = {
     'max-writes': [4, 32],
     'max-length': [2, 2, 4, 8],
     reads: [0.2, 0.5, 0.7],
+    // A phantom needs concurrent transactions on members, so few runs have many of them.
+    predicates: [0, 0, 0, 0, 0.4],
   },
   // Only this workload has secondary indexes and scans, on which maintenance acts.
   weight: 3,
@@ -113,16 +124,33 @@ export function transactionSource(parameters: AnyParameterValues): (random: Rand
       : ['append', row.key, row.written, method];
   }
 
-  return (random) => Array.from({ length: random.between(1, values['max-length']) }, () => drawStep(random));
+  const members = new MemberSource();
+
+  function drawMemberStep(random: RandomStream): Step {
+    if (random.chance(MIXED)) return drawStep(random);
+    return random.chance(values.reads) ? members.select(random, random.pick(PATHS)) : members.change(random);
+  }
+
+  return (random) => {
+    const usesMembers = values.predicates > 0 && random.chance(values.predicates);
+    const insertion = usesMembers ? members.insertion() : undefined;
+    if (insertion !== undefined) return [insertion];
+    const draw = usesMembers ? drawMemberStep : drawStep;
+    return Array.from({ length: random.between(1, values['max-length']) }, () => draw(random));
+  };
 }
 
 /** Reads the latest state of every row on every node, and scans the same rows through the secondary index. */
 function readWrittenRows(options: WorkloadOptions): Generator {
   let keys = 0;
+  let members = 0;
   let reads: Generator | undefined;
   return {
     next(context) {
-      reads ??= readEverywhere(options, finalReads(keys));
+      reads ??= readEverywhere(options, [
+        ...finalReads(keys),
+        ...finalSelects(members).map((value) => ({ f: 'txn', value })),
+      ]);
       return reads.next(context);
     },
     observe(event, context) {
@@ -130,6 +158,7 @@ function readWrittenRows(options: WorkloadOptions): Generator {
       else if (event.type === 'invoke' && event.f === 'txn')
         for (const step of event.value as readonly Step[])
           if (step[0] === 'append' || step[0] === 'append-rollback') keys = Math.max(keys, step[1] + 1);
+          else if (step[0] === 'insert') members = Math.max(members, step[1] + step[2].length);
     },
   };
 }

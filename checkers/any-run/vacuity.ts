@@ -3,6 +3,7 @@ import { FAIL, INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { type FaultSpan, type Faults, faultsOf } from '../history/fault-spans.ts';
 import { healingOf } from '../history/final-reads.ts';
+import { isMemberStep, isStep } from '../sql/steps.ts';
 import { setUpNotes } from './setup.ts';
 
 /**
@@ -219,7 +220,11 @@ function accesses(history: History, i: number): (readonly unknown[])[] {
   if ((f === 'watch' || f === 'poll') && history.key(i) === undefined) return [];
   if (f !== 'txn') return [[f, history.key(i)]];
   // A scan names a range instead of a key, and changes nothing.
-  return microOperations(history.value(i)).filter(([micro]) => micro !== 'scan');
+  const micros = microOperations(history.value(i)).filter(([micro]) => micro !== 'scan');
+  // A select reads many members, so their table counts as one key.
+  return micros.map((micro) =>
+    isStep(micro) && isMemberStep(micro) ? [micro[0] === 'select' ? 'r' : 'w', 'members'] : micro,
+  );
 }
 
 /** Whether event `i` stands for an operation: an invocation, or a success or failure whose invocation was not recorded. */

@@ -95,6 +95,7 @@ const OTHERS = {
   PMP: 'predicate-many-preceders: a predicate read missed a row that the same transaction read or wrote',
   phantom: 'a predicate read missed a row that the consistency model required it to return',
   'lost-append': 'a committed append is missing from a later read of the latest state',
+  'lost-commit': 'a later read of the latest state lacks a committed insert, update or delete',
   'time-order': 'the order of the values contradicts the order of their timestamps',
   'session-order': 'the later of two additions of one process has the lower value',
   'inconsistent-offsets': 'two messages have the same offset in a log',

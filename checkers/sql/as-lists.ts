@@ -1,25 +1,27 @@
 import { History } from '../../histories/history.ts';
-import { rowsOf, type Step, type TransactionEvent } from './steps.ts';
+import { type MemberListOptions, memberTranslation } from './member-lists.ts';
+import type { Members } from './members.ts';
+import { isMemberStep, type ListStep, rowsOf, type Step, type TransactionEvent } from './steps.ts';
 import type { Writes } from './writes.ts';
-
-type ListStep = readonly [f: 'r' | 'append', key: number, value: unknown];
 
 /**
  * Translates SQL transactions to those of `list-append`, event for event. A scan becomes a read of each row that it
- * returned. With `predicates` it also reads an empty list from every other key in its range. Rows are never deleted
+ * returned. With `predicates` it also reads an empty list from every other key in its range. These rows are never deleted
  * and keep their keys, so that is exactly the scan's version set (Adya 1999, section 3.1.2).
  */
 export function asLists(
   history: History,
   events: readonly TransactionEvent[],
-  writes: Writes,
-  predicates: boolean,
+  { writes, members }: { readonly writes: Writes; readonly members: Members },
+  options: MemberListOptions,
 ): History {
-  const translate = (step: Step, isAcknowledged: boolean): ListStep[] => {
+  const translateMemberStep = memberTranslation(members, events, options);
+  const translate = (step: Step, transaction: TransactionEvent): ListStep[] => {
+    if (isMemberStep(step)) return translateMemberStep(step, transaction);
     if (step[0] === 'append') return [['append', step[1], step[2]]];
-    if (!isAcknowledged) return [];
+    if (!transaction.isAcknowledged) return [];
     const rows = new Map(rowsOf(step));
-    if (step[0] === 'scan' && predicates)
+    if (step[0] === 'scan' && options.predicates)
       for (const key of writes.keysIn(step[1])) if (!rows.has(key)) rows.set(key, []);
     // Elements that were rolled back are reported separately, under a more precise name than `garbage-read`.
     return [...rows].map(([key, elements]): ListStep => {
@@ -27,7 +29,7 @@ export function asLists(
     });
   };
   const values = history.columns.values.slice();
-  for (const { event, isAcknowledged, steps } of events)
-    values[event] = steps.flatMap((step) => translate(step, isAcknowledged));
+  for (const transaction of events)
+    values[transaction.event] = transaction.steps.flatMap((step) => translate(step, transaction));
   return new History({ ...history.columns, values });
 }

@@ -3,12 +3,15 @@ import type { Anomaly, Checker, CheckOptions, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import type { AnomalyName } from '../glossary/anomalies.ts';
 import { Rechecking } from '../online.ts';
-import { REFUTES, readsProveCommits } from '../transactions/anomalies.ts';
+import { type AnomalyKind, REFUTES, readsProveCommits, refutedBy } from '../transactions/anomalies.ts';
 import { listAppend } from '../transactions/list-append.ts';
-import type { ConsistencyModel } from '../transactions/models.ts';
+import { type ConsistencyModel, impliedBy } from '../transactions/models.ts';
 import { asLists } from './as-lists.ts';
+import { isMemberList, MEMBER_LISTS } from './member-lists.ts';
+import { Members } from './members.ts';
 import { checkRows } from './rows.ts';
-import { rowsOf, transactionEvents } from './steps.ts';
+import { checkSelections } from './selections.ts';
+import { type ListStep, rowsOf, transactionEvents } from './steps.ts';
 import { Writes } from './writes.ts';
 
 /** Options of `sqlTransactions`. */
@@ -38,7 +41,11 @@ const ABSENT_ROWS = ' A scan that did not return a key in its range counts as a 
  * row, and `["scan", [low, high], [[key, list], ...]]` reads all rows in a range. `["r", key, list, "latest"]` must
  * return every append that was acknowledged before the transaction began, and so must later scans of that row in the transaction.
  *
- * It reports the anomalies of `listAppend`, *lost-append*, and anomalies of predicate reads such as *G2* and *PMP*.
+ * A second table holds members of groups. `["insert", key, groups]` adds rows with consecutive keys, and
+ * `["update", key, group, found]` or `["delete", key, null, found]` changes a row, at most once.
+ * `["select", [low, high, group], keys]` reads a group's members in a range, and also takes `"latest"`.
+ *
+ * It reports the anomalies of `listAppend`, *lost-append*, *lost-commit*, and anomalies of predicate reads such as *G2* and *PMP*.
  */
 export function sqlTransactions(options: SqlTransactionsOptions = {}): Checker {
   const model = options.model ?? 'strict-serializable';
@@ -56,25 +63,40 @@ export function sqlTransactions(options: SqlTransactionsOptions = {}): Checker {
 function checkSql(history: History, model: ConsistencyModel, options: CheckOptions): Verdict {
   const events = transactionEvents(history);
   const writes = new Writes(events);
+  const members = new Members(history, events);
   const findings = new Findings(history);
   const acknowledged = events.filter(({ isAcknowledged }) => isAcknowledged);
-  const checks = { history, writes, findings, allowsAbortedReads: !readsProveCommits(model) };
-  for (const transaction of acknowledged) checkRows(checks, transaction);
+  const checks = { history, writes, members, findings, allowsAbortedReads: !readsProveCommits(model) };
+  for (const transaction of acknowledged) {
+    checkRows(checks, transaction);
+    checkSelections(checks, transaction);
+  }
 
-  const { reason, ...isolation } = checkIsolation(model, (predicates) =>
-    listAppend({ model }).check(asLists(history, events, writes, predicates), options),
+  const isAtomic = impliedBy(model).has('read-atomic');
+  const { reason, ...isolation } = checkIsolation(model, options, (predicates) =>
+    asLists(history, events, checks, { predicates, isAtomic }),
   );
   const counts: Record<string, number> = { ...isolation.counts };
   for (const [kind, count] of Object.entries(findings.counts())) counts[kind] = (counts[kind] ?? 0) + count;
-  const scans = acknowledged.flatMap(({ steps }) => steps.filter(([f]) => f === 'scan'));
+  const done = acknowledged.flatMap(({ steps }) => steps);
+  const scans = done.filter(([f]) => f === 'scan');
+  const selects = done.filter((step) => step[0] === 'select');
   const triedScans = events.some(({ steps }) => steps.some(([f]) => f === 'scan'));
   const scansAreVacuous = triedScans && scans.every((scan) => rowsOf(scan).length === 0);
+  const triedSelects = events.some(({ steps }) => steps.some(([f]) => f === 'select'));
+  const selectsAreVacuous = triedSelects && selects.every(([, , keys]) => (keys ?? []).length === 0);
   const verdict: Verdict = {
     ...isolation,
     checker: 'sql',
-    anomalies: [...findings.anomalies(), ...isolation.anomalies].sort((a, b) => a.ops.length - b.ops.length),
-    counts: { ...counts, scans: scans.length },
-    vacuous: [...isolation.vacuous, ...(scansAreVacuous ? ['no scan returned a row'] : [])],
+    anomalies: [...findings.anomalies(), ...isolation.anomalies.map(withMemberLists)].sort(
+      (a, b) => a.ops.length - b.ops.length,
+    ),
+    counts: { ...counts, scans: scans.length, selects: selects.length },
+    vacuous: [
+      ...isolation.vacuous,
+      ...(scansAreVacuous ? ['no scan returned a row'] : []),
+      ...(selectsAreVacuous ? ['no select returned a member'] : []),
+    ],
   };
   if (!findings.any) return reason === undefined ? verdict : { ...verdict, reason };
   // A history that satisfies the model may have anomalies that the model permits. They are not the cause.
@@ -84,12 +106,23 @@ function checkSql(history: History, model: ConsistencyModel, options: CheckOptio
 }
 
 /** Anomalies of single rows take precedence, so that a predicate is blamed only where the violation needs it. */
-function checkIsolation(model: ConsistencyModel, check: (predicates: boolean) => Verdict): Verdict {
-  if (ALLOW_PHANTOMS.includes(model)) return check(false);
-  const full = check(true);
+function checkIsolation(
+  model: ConsistencyModel,
+  options: CheckOptions,
+  translate: (predicates: boolean) => History,
+): Verdict {
+  const check = (lists: History): Verdict => listAppend({ model }).check(lists, options);
+  if (ALLOW_PHANTOMS.includes(model)) return check(translate(false));
+  const full = check(translate(true));
   if (full.valid !== false) return full;
-  const items = check(false);
-  if (items.valid === false) return items;
+  const rows = translate(false);
+  const items = check(rows);
+  if (items.valid === false) {
+    const phantoms = cyclesWithPredicates(full.anomalies, rows, model).map(asPhantom);
+    const counts = { ...items.counts };
+    for (const { kind } of phantoms) counts[kind] = (counts[kind] ?? 0) + 1;
+    return { ...items, counts, anomalies: [...items.anomalies, ...phantoms] };
+  }
   const counts: Record<string, number> = {};
   for (const [name, count] of Object.entries(full.counts)) {
     const renamed = name in REFUTES ? predicateKind(name) : name;
@@ -99,15 +132,51 @@ function checkIsolation(model: ConsistencyModel, check: (predicates: boolean) =>
   return { checker: 'sql', valid: false, anomalies, counts, vacuous: full.vacuous, details: { model } };
 }
 
+/** The forbidden cycles that have an anti-dependency which no read in `rows`, the history without predicates, explains. */
+function cyclesWithPredicates(
+  anomalies: readonly Anomaly[],
+  rows: History,
+  model: ConsistencyModel,
+): Anomaly[] {
+  const events = new Map(Array.from({ length: rows.length }, (_, event) => [rows.origin(event), event]));
+  const keysIn = (origin: number, f: ListStep[0]): unknown[] => {
+    const event = events.get(origin)!;
+    const steps = rows.value(event) ?? rows.value(rows.pair[event]!);
+    return (steps as readonly ListStep[]).flatMap((step) => (step[0] === f ? [step[1]] : []));
+  };
+  return anomalies.filter(
+    ({ kind, edges = [] }) =>
+      kind in REFUTES &&
+      refutedBy(kind as AnomalyKind).has(model) &&
+      edges.some(
+        ({ kind, from, to }) =>
+          kind === 'rw' && !keysIn(from, 'r').some((key) => keysIn(to, 'append').includes(key)),
+      ),
+  );
+}
+
 function predicateKind(kind: string): AnomalyName {
   return WITH_PREDICATES[kind] ?? 'phantom';
 }
 
 function asPhantom(anomaly: Anomaly): Anomaly {
+  const keys = keysOf(anomaly);
+  const isOfMembers = keys.length > 0 && keys.every(isMemberList);
+  return { ...(isOfMembers ? anomaly : explained(anomaly, ABSENT_ROWS)), kind: predicateKind(anomaly.kind) };
+}
+
+function withMemberLists(anomaly: Anomaly): Anomaly {
+  return keysOf(anomaly).some(isMemberList) ? explained(anomaly, MEMBER_LISTS) : anomaly;
+}
+
+function keysOf({ key, keys }: Anomaly): readonly unknown[] {
+  return keys ?? (key === undefined ? [] : [key]);
+}
+
+function explained(anomaly: Anomaly, sentence: string): Anomaly {
   return {
     ...anomaly,
-    kind: predicateKind(anomaly.kind),
-    message: anomaly.message + ABSENT_ROWS,
-    ...(anomaly.parts && { parts: [...anomaly.parts, ABSENT_ROWS] }),
+    message: anomaly.message + sentence,
+    ...(anomaly.parts && { parts: [...anomaly.parts, sentence] }),
   };
 }

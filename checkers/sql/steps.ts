@@ -8,14 +8,35 @@ export type Range = readonly [low: number, high: number];
 /** A row holds a list. It exists once the first element has been appended. */
 export type Row = readonly [key: number, elements: readonly unknown[]];
 
+/** The members with keys in an inclusive range that are in one group. */
+export type Predicate = readonly [low: number, high: number, group: number];
+
+/** An update or a delete of a member. `found` is false if the statement matched no row. */
+export type MemberChange =
+  | readonly [f: 'update', key: number, group: number, found?: boolean | null]
+  | readonly [f: 'delete', key: number, group: null, found?: boolean | null];
+
+/** A micro-operation on the table of members, whose keys are independent of those of the lists. An insert adds consecutive keys. */
+export type MemberStep =
+  | MemberChange
+  | readonly [f: 'insert', firstKey: number, groups: readonly number[]]
+  | readonly [f: 'select', predicate: Predicate, keys: readonly number[] | null, method?: string];
+
 /** A micro-operation of a SQL transaction. `method` names the access path or the kind of upsert. */
 export type Step =
+  | MemberStep
   | readonly [f: 'r', key: number, elements: readonly unknown[] | null, method?: string]
   | readonly [f: 'scan', range: Range, rows: readonly Row[] | null, method?: string]
   | readonly [f: 'append', key: number, element: number, method?: string]
   | readonly [f: 'append-rollback', key: number, element: number, method?: string];
 
-/** The method of a read that must return every append that was acknowledged before its transaction began. */
+/** A micro-operation of `list-append`. */
+export type ListStep = readonly [f: 'r' | 'append', key: number | string, value: unknown];
+
+/** The kinds of micro-operations that only this checker understands. */
+export const SQL_MICROS: readonly string[] = ['scan', 'append-rollback', 'select'];
+
+/** The method of a read that must return every write that was acknowledged before its transaction began. */
 export const LATEST = 'latest';
 
 /** An event of a transaction, with its micro-operations. */
@@ -26,7 +47,7 @@ export interface TransactionEvent {
 }
 
 const EXPECTED =
-  'micro-operations ["r", key, list], ["scan", [low, high], rows], ["append", key, number] and ["append-rollback", key, number], with integer keys';
+  'micro-operations ["r", key, list], ["scan", [low, high], rows], ["append", key, number], ["append-rollback", key, number], ["insert", key, groups], ["update", key, group], ["delete", key, null] and ["select", [low, high, group], keys], with integer keys';
 
 /** The invocations and completions of all transactions. Throws a `MalformedOp` for a value of another shape. */
 export function transactionEvents(history: History): TransactionEvent[] {
@@ -48,17 +69,26 @@ export function rowsOf(step: Step): readonly Row[] {
   return step[0] === 'scan' ? (step[2] ?? []) : [];
 }
 
-function isStep(step: unknown): step is Step {
+export function isMemberStep(step: Step): step is MemberStep {
+  return step[0] === 'select' || step[0] === 'insert' || step[0] === 'update' || step[0] === 'delete';
+}
+
+export function isStep(step: unknown): step is Step {
   if (!Array.isArray(step)) return false;
   const [f, key, value] = step as unknown[];
-  if (f === 'scan') return isRange(key) && (value == null || (Array.isArray(value) && value.every(isRow)));
+  if (f === 'scan')
+    return areIntegers(key, 2) && (value == null || (Array.isArray(value) && value.every(isRow)));
+  if (f === 'select') return areIntegers(key, 3) && (value == null || areIntegers(value));
   if (!Number.isSafeInteger(key)) return false;
+  if (f === 'insert') return areIntegers(value);
+  if (f === 'update') return Number.isSafeInteger(value);
+  if (f === 'delete') return value === null;
   if (f === 'r') return value == null || Array.isArray(value);
   return (f === 'append' || f === 'append-rollback') && typeof value === 'number';
 }
 
-function isRange(range: unknown): boolean {
-  return Array.isArray(range) && range.length === 2 && range.every((end) => Number.isSafeInteger(end));
+function areIntegers(list: unknown, length?: number): boolean {
+  return Array.isArray(list) && list.length === (length ?? list.length) && list.every(Number.isSafeInteger);
 }
 
 function isRow(row: unknown): boolean {

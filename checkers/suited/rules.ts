@@ -19,6 +19,7 @@ import { monotonic } from '../registers/monotonic.ts';
 import { subkeys } from '../registers/subkeys.ts';
 import { setFull } from '../sets/set-full.ts';
 import { sqlTransactions } from '../sql/sql.ts';
+import { SQL_MICROS } from '../sql/steps.ts';
 import { dirtyReads } from '../tables/dirty-reads.ts';
 import { exclusiveInserts } from '../tables/exclusive-inserts.ts';
 import { groups } from '../tables/groups.ts';
@@ -266,7 +267,7 @@ export const RULES: readonly Rule[] = [
     judges: suited('logs', kafka),
   },
   {
-    when: (all) => only('txn')(all) && (all.micros.has('scan') || all.micros.has('append-rollback')),
+    when: (all) => only('txn')(all) && SQL_MICROS.some((f) => all.micros.has(f)),
     judges: suited('SQL transactions', sqlTransactions),
   },
   {

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { sqlTransactions } from '../../../checkers/sql/sql.ts';
 import type { Row, Step } from '../../../checkers/sql/steps.ts';
@@ -6,7 +5,7 @@ import type { ConsistencyModel } from '../../../checkers/transactions/models.ts'
 import { randomOf } from '../../../src/core/world/random.ts';
 import { EFFORT } from '../effort.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
-import { execute, type State, serialHistory, transactionsOf } from './store.ts';
+import { execute, isSerializable, type State, serialHistory, transactionsOf } from './store.ts';
 
 const append = (key: number, element: number): Step => ['append', key, element];
 const read = (key: number, ...elements: number[]): Step => ['r', key, elements];
@@ -104,20 +103,11 @@ test('a serial run of the workload is strictly serializable', () => {
   expect(check(sqlTransactions(), serialHistory(1, 300))).toMatchObject({ valid: true, vacuous: [] });
 });
 
-/** Tries every order of the transactions. */
-function isSerializable(transactions: readonly Step[][], state: State = new Map()): boolean {
-  if (transactions.length === 0) return true;
-  return transactions.some((steps, i) => {
-    const { results, after } = execute(state, steps);
-    return isDeepStrictEqual(results, steps) && isSerializable(transactions.toSpliced(i, 1), after);
-  });
-}
-
 test('the checker agrees with a search of all serial orders', () => {
   const seen = { valid: 0, invalid: 0, phantoms: 0 };
   for (let seed = 0; seed < 500 * EFFORT; seed++) {
     const random = randomOf(seed).fork('snapshots');
-    const shape = { keys: 3, 'max-length': 3, 'max-writes': 3, scans: 0.7, rollbacks: 0.15 };
+    const shape = { keys: 3, 'max-length': 3, 'max-writes': 3, scans: 0.7, rollbacks: 0.15, predicates: 0 };
     const states: State[] = [new Map()];
     // Each transaction reads a snapshot that may be stale, and appends to the newest state.
     const transactions = transactionsOf(seed, 5, shape).map((steps) => {

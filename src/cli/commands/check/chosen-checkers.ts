@@ -4,6 +4,7 @@ import type { Checker } from '../../../../checkers/checker.ts';
 import { list } from '../../../../checkers/history/describe.ts';
 import { MODEL_NAMES, type ModelName } from '../../../../checkers/linearizable/models/named.ts';
 import { sqlTransactions } from '../../../../checkers/sql/sql.ts';
+import { SQL_MICROS } from '../../../../checkers/sql/steps.ts';
 import { linearizableFrom, WITH_INITIAL } from '../../../../checkers/suited/initial.ts';
 import { inWords, suitedModel, suitedTo, vocabularyOf } from '../../../../checkers/suited.ts';
 import type { InitialValues } from '../../../../checkers/transactions/input/initial-values.ts';
@@ -53,7 +54,7 @@ export function choice({ checker, model, initial, initialKeys }: CheckFlags): Ch
     const maySwitch = name === undefined && !isModelOfObjects(model);
     return (history) => {
       const micros = maySwitch ? vocabularyOf(history).micros : undefined;
-      const isSql = micros?.has('scan') || micros?.has('append-rollback');
+      const isSql = SQL_MICROS.some((f) => micros?.has(f));
       return { checkers: [isSql ? ofModel('sql', model, first) : asked] };
     };
   }

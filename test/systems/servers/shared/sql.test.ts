@@ -77,16 +77,16 @@ const txn = (...value: readonly unknown[]) => ({ f: 'txn', value });
 test('every upsert, access path and savepoint gives the results of the reference database', async () => {
   const client = await clientOn(inMemory());
   let state: State = new Map();
-  for (const steps of transactionsOf(1, 200, { scans: 0.4, rollbacks: 0.2 })) {
+  for (const steps of transactionsOf(1, 200, { scans: 0.4, rollbacks: 0.2, predicates: 0.3 })) {
     const { results, after } = execute(state, steps);
     state = after;
     const { type, value } = await client.invoke(txn(...steps));
     expect(type).toBe('ok');
-    expect((value as unknown[][]).map((step) => step.slice(0, 3))).toEqual(
-      results.map((step) => step.slice(0, 3)),
-    );
+    const withoutMethod = (step: readonly unknown[]) =>
+      step.filter((part, i) => i < 3 || typeof part !== 'string');
+    expect((value as unknown[][]).map(withoutMethod)).toEqual(results.map(withoutMethod));
   }
-  const rows: Row[] = [...state];
+  const rows: Row[] = [...state].filter(([key]) => key >= 0);
   expect(rows.length).toBeGreaterThan(20);
   const { value } = await client.invoke(txn(...rows.map(([key]) => ['r', key, null, 'latest'])));
   expect(value).toEqual(rows.map(([key, elements]) => ['r', key, elements, 'latest']));
@@ -126,6 +126,9 @@ test('a replica serves only read-only transactions that may be stale', async () 
   expect(await nodeOf(['append', 1, 1, 'upsert'])).toBe('n1');
   expect(await nodeOf(['r', 1, null, 'index'])).toBe('n2');
   expect(await nodeOf(['r', 1, null, 'latest'])).toBe('n1');
+  expect(await nodeOf(['delete', 1, null, null])).toBe('n1');
+  expect(await nodeOf(['select', [0, 9, 0], null, 'index'])).toBe('n2');
+  expect(await nodeOf(['select', [0, 9, 0], null, 'latest'])).toBe('n1');
 });
 
 test('replicas are equal only if they hold the same rows', async () => {

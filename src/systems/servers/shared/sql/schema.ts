@@ -1,6 +1,9 @@
 /** The tables of the workload `sql`. Consecutive keys are in different tables. */
 export const SQL_TABLES: readonly string[] = ['items0', 'items1', 'items2'];
 
+/** The table whose rows move into and out of predicates, by inserts, updates of `group_id` and deletes. */
+export const MEMBERS = 'members';
+
 /** The table whose secondary index changes with every append. The other tables allow updates in place. */
 const REINDEXED = 'items2';
 
@@ -12,7 +15,10 @@ export const SQL_SCHEMA: readonly string[] = SQL_TABLES.flatMap((table) => [
   `CREATE TABLE ${table} (id integer PRIMARY KEY, indexed_id integer NOT NULL, plain_id integer NOT NULL, ` +
     'last_element integer NOT NULL, elements text NOT NULL, padding text NOT NULL)',
   `CREATE INDEX ${table}_indexed ON ${table} (indexed_id${table === REINDEXED ? ', last_element' : ''})`,
-]);
+]).concat(
+  `CREATE TABLE ${MEMBERS} (id integer PRIMARY KEY, indexed_id integer NOT NULL, plain_id integer NOT NULL, group_id integer NOT NULL)`,
+  `CREATE INDEX ${MEMBERS}_indexed ON ${MEMBERS} (group_id, indexed_id)`,
+);
 
 export function tableOf(key: number): string {
   return SQL_TABLES[key % SQL_TABLES.length]!;

@@ -4,7 +4,7 @@ import { onAbort } from '../../../../core/runtime/on-abort.ts';
 /** The result of one statement. */
 export interface SqlResult {
   readonly rows: readonly Readonly<Record<string, unknown>>[];
-  /** The number of rows that an UPDATE matched. */
+  /** The number of rows that an UPDATE or a DELETE matched. */
   readonly changed: number;
 }
 

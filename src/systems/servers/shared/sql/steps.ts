@@ -1,5 +1,6 @@
 import { append } from './appends.ts';
 import type { Dialect } from './dialects.ts';
+import { type MemberStep, performMemberStep } from './members.ts';
 import { columnOf, SQL_TABLES, tableOf } from './schema.ts';
 import type { SqlSession } from './session.ts';
 
@@ -7,6 +8,7 @@ type Row = readonly [key: number, elements: readonly unknown[]];
 
 /** A micro-operation of the workload `sql`. */
 export type Step =
+  | MemberStep
   | readonly [f: 'r', key: number, elements: readonly unknown[] | null, method: string]
   | readonly [f: 'scan', range: readonly [number, number], rows: readonly Row[] | null, method: string]
   | readonly [f: 'append', key: number, element: number, method: string]
@@ -14,11 +16,11 @@ export type Step =
 
 /** Whether a micro-operation must see every commit that was acknowledged before its transaction began. */
 export function readsLatest(step: Step): boolean {
-  return step[0] === 'r' && step[3] === 'latest';
+  return (step[0] === 'r' || step[0] === 'select') && step[3] === 'latest';
 }
 
 export function isWrite([f]: Step): boolean {
-  return f === 'append' || f === 'append-rollback';
+  return f !== 'r' && f !== 'scan' && f !== 'select';
 }
 
 /** Performs micro-operations in the open transaction, and returns them with their results. */
@@ -28,7 +30,9 @@ export async function performSteps(
   steps: readonly Step[],
 ): Promise<Step[]> {
   // Final reads cover many keys, so they share one query.
-  const shared = steps.some(isWrite) ? [] : steps.filter(readsLatest).map((step) => step[1] as number);
+  const shared = steps.some(isWrite)
+    ? []
+    : steps.flatMap((step) => (step[0] === 'r' && readsLatest(step) ? [step[1]] : []));
   const latest =
     shared.length === 0 ? null : await select(session, SQL_TABLES, `id IN (${shared.join(', ')})`);
   const done: Step[] = [];
@@ -45,13 +49,13 @@ export async function performSteps(
       const [, [low, high], , path] = step;
       const rows = await select(session, SQL_TABLES, `${columnOf(path)} BETWEEN ${low} AND ${high}`);
       done.push(['scan', step[1], rows, path]);
-    } else {
+    } else if (step[0] === 'append' || step[0] === 'append-rollback') {
       const [f, key, element, method] = step;
       if (f === 'append-rollback') await session.query('SAVEPOINT before_append');
       await append(session, dialect, key, element, method);
       if (f === 'append-rollback') await session.query('ROLLBACK TO SAVEPOINT before_append');
       done.push(step);
-    }
+    } else done.push(await performMemberStep(session, step));
   }
   return done;
 }

@@ -1,0 +1,54 @@
+import type { History } from '../../histories/history.ts';
+import type { Findings } from '../findings.ts';
+import { describeOp } from '../history/describe.ts';
+import { phrase } from '../history/phrase.ts';
+import { type Member, type Members, possibleVersions, type Selection } from './members.ts';
+import { LATEST, type TransactionEvent } from './steps.ts';
+
+interface SelectionChecks {
+  readonly history: History;
+  readonly members: Members;
+  readonly findings: Findings;
+}
+
+const DONE = { insert: 'inserted', update: 'updated', delete: 'deleted' } as const;
+
+/** Reports the violations that a single select of an acknowledged transaction shows. */
+export function checkSelections(checks: SelectionChecks, { event, steps }: TransactionEvent): void {
+  const { history, members, findings } = checks;
+  for (const step of steps) {
+    if (step[0] !== 'select') continue;
+    const [, predicate, returned, method] = step;
+    const candidates = members.candidatesOf(predicate);
+    const possible = new Set(candidates.map(({ key }) => key));
+    const keys = new Set<number>();
+    for (const key of returned ?? []) {
+      const say = (what: string) => () =>
+        phrase`${describeOp(history, event)} selected group ${predicate[2]} among members ${predicate[0]} to
+          ${predicate[1]} and got member ${key}${what}.`;
+      if (!possible.has(key))
+        findings.add('unexpected', [event], say(', which never matched that predicate'));
+      else if (keys.has(key)) findings.add('duplicated', [event], say(' twice'));
+      keys.add(key);
+    }
+    if (method === LATEST)
+      for (const member of candidates) checkDurability(checks, { event, predicate, keys }, member);
+  }
+}
+
+/** Isolation levels permit stale reads, so only a select of the latest state proves that a commit is lost. */
+function checkDurability({ history, findings }: SelectionChecks, selection: Selection, member: Member): void {
+  const { event, predicate, keys } = selection;
+  const missed = member.writes
+    .slice(possibleVersions(member, selection).at(-1))
+    .find((write) => write.isAcknowledged && !write.hadNoEffect && write.event < history.pair[event]!);
+  if (missed === undefined) return;
+  const result = keys.has(member.key) ? 'still got' : 'did not get';
+  findings.add(
+    'lost-commit',
+    [missed.event, event],
+    () =>
+      phrase`${describeOp(history, missed.event)} ${DONE[missed.f]} member ${member.key} and committed, but
+        ${describeOp(history, event)} later selected the latest state of group ${predicate[2]} and ${result} that member.`,
+  );
+}

@@ -1,0 +1,56 @@
+import { LATEST, type MemberStep } from '../checkers/sql/steps.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+
+const GROUPS = [0, 1];
+
+/**
+ * Rows per insert. The first row of each group never changes, so a select's result shows whether it saw the insert. Otherwise the checker
+ * could not distinguish a deleted row from one that is not inserted yet.
+ */
+const BATCH = 12;
+
+/** Share of changes that delete their row. The others move it to the other group. */
+const DELETES = 0.4;
+
+/** Members per final read. */
+const KEYS_PER_READ = 20 * BATCH;
+
+/** Draws micro-operations that move rows into and out of predicates. Each row changes at most once. */
+export class MemberSource {
+  private inserted = 0;
+  /** The first key of the batch in use. */
+  private first = 0;
+  private changed = 0;
+
+  /** The insert of the next batch if it is due. It is one batch ahead, so that it has usually committed when its rows are used. */
+  insertion(): MemberStep | undefined {
+    if (this.inserted > this.first + BATCH) return undefined;
+    const first = this.inserted;
+    this.inserted += BATCH;
+    return ['insert', first, Array.from({ length: BATCH }, (_, i) => groupOf(first + i))];
+  }
+
+  select(random: RandomStream, path: string): MemberStep {
+    return ['select', [this.first, this.first + BATCH - 1, random.pick(GROUPS)], null, path];
+  }
+
+  change(random: RandomStream): MemberStep {
+    if (GROUPS.length + this.changed === BATCH) {
+      this.first += BATCH;
+      this.changed = 0;
+    }
+    const key = this.first + GROUPS.length + this.changed++;
+    return random.chance(DELETES) ? ['delete', key, null, null] : ['update', key, groupOf(key + 1), null];
+  }
+}
+
+function groupOf(key: number): number {
+  return key % GROUPS.length;
+}
+
+/** Transactions that select the latest state of every group among so many members. */
+export function finalSelects(members: number): MemberStep[][] {
+  return Array.from({ length: Math.ceil(members / KEYS_PER_READ) }, (_, i) =>
+    GROUPS.map((group) => ['select', [i * KEYS_PER_READ, (i + 1) * KEYS_PER_READ - 1, group], null, LATEST]),
+  );
+}
