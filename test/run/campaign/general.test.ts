@@ -58,7 +58,7 @@ test('18 consecutive seeds of a workload have power losses, partitions, pauses, 
 
 test('16 seeds of a slow system can share the snapshot of one boot, although their faults and rates differ', () => {
   const { draw } = campaignOf('zookeeper', {}, ['register']).cells[0]!;
-  const tests = Array.from({ length: 32 }, (_, i) => draw!(i + 1) as SystemTest);
+  const tests = Array.from({ length: 96 }, (_, i) => draw!(i + 1) as SystemTest);
   // Only a run with nemeses polls for leaders, so a run without them has another world.
   const boots = tests.map(({ spec }, i) => `${Math.floor(i / 16)} ${spec.nemeses.length > 0}`);
   const firstAlike = (all: string[]) => all.map((one) => all.indexOf(one));

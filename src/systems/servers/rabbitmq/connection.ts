@@ -7,12 +7,20 @@ export const CLIENT_PORT = 5672;
 
 export const QUEUE = 'momus';
 
+/** The secret that Erlang nodes share. */
+export const COOKIE = 'momus';
+
 export const QUEUE_KINDS = ['quorum', 'classic', 'mirrored'] as const;
 
 export type QueueKind = (typeof QUEUE_KINDS)[number];
 
 /** How long a connection may take to come about (ms): within one network, an age. */
 const CONNECT_TIMEOUT = 5_000;
+
+/** The name of a server's Erlang node. */
+export function nameOf({ address }: NodeSite): string {
+  return `rabbit@${address}`;
+}
 
 /** An open connection to one server, which is over when it breaks. */
 export async function connect({ address }: NodeSite): Promise<ChannelModel> {

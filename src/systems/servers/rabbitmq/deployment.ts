@@ -8,12 +8,15 @@ import { RabbitClient } from './client.ts';
 import {
   AMQPLIB,
   CLIENT_PORT,
+  COOKIE,
   connect,
   declareQueue,
+  nameOf,
   QUEUE,
   QUEUE_KINDS,
   type QueueKind,
 } from './connection.ts';
+import { maintenanceOf } from './maintenance.ts';
 
 export const PARAMETERS = {
   queue: {
@@ -46,7 +49,7 @@ export function rabbitmqDeployment({ parameters }: DeployOptions): ProcessDeploy
     user: 'nobody',
     startsWithin: 180 * SECOND,
     files: (node, nodes) => ({
-      '.erlang.cookie': 'momus',
+      '.erlang.cookie': COOKIE,
       'rabbitmq.conf': configuration(node, nodes, own),
       enabled_plugins: '[].\n',
     }),
@@ -64,13 +67,10 @@ export function rabbitmqDeployment({ parameters }: DeployOptions): ProcessDeploy
       await connection.close();
       return true;
     },
+    maintenance: maintenanceOf(queue),
     wallClock: { ask: serverTime, granularity: MILLISECOND },
     newClient: (context) => new RabbitClient(context),
   };
-}
-
-function nameOf({ address }: NodeSite): string {
-  return `rabbit@${address}`;
 }
 
 function environment(node: NodeSite): Record<string, string> {

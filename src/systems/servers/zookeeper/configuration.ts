@@ -4,6 +4,9 @@ import { CLIENT_PORT, SESSION_TIMEOUT } from './connection.ts';
 
 export const ADMIN_PORT = 8080;
 
+/** The port at which a leader listens for its followers. */
+export const QUORUM_PORT = 2888;
+
 /** Entries of zoo.cfg that the user has given. */
 export type OwnSettings = Readonly<Record<string, string>>;
 
@@ -17,7 +20,7 @@ export function fileOf({ home }: NodeSite): string {
 
 /** How every server knows this one: by its ports for followers, for elections and for clients. */
 export function memberLine({ number, address }: NodeSite): string {
-  return `server.${number}=${address}:2888:3888:participant;${address}:${CLIENT_PORT}`;
+  return `server.${number}=${address}:${QUORUM_PORT}:3888:participant;${address}:${CLIENT_PORT}`;
 }
 
 /** For an ensemble whose members are fixed. */
@@ -29,7 +32,9 @@ export function fixedConfiguration(
   return textOf({
     ...settingsOf(node),
     ...own,
-    ...Object.fromEntries(nodes.map(({ number, address }) => [`server.${number}`, `${address}:2888:3888`])),
+    ...Object.fromEntries(
+      nodes.map(({ number, address }) => [`server.${number}`, `${address}:${QUORUM_PORT}:3888`]),
+    ),
   });
 }
 

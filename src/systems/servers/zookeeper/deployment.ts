@@ -13,6 +13,7 @@ import {
   memberLine,
 } from './configuration.ts';
 import { INTEGRITY } from './integrity.ts';
+import { MAINTENANCE } from './maintenance.ts';
 import { zookeeperMembersWith } from './members.ts';
 import type { Settings } from './parameters.ts';
 import { statusOf } from './status.ts';
@@ -45,6 +46,7 @@ const LOG = {
 export function zookeeperDeployment({ parameters, changesMembers }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   const own = Object.fromEntries(ownSettings(parameters).filter(([name]) => !isForJvm(name)));
+  const isDynamic = changesMembers === true || settings.reconfig;
   return {
     requires: [
       { binary: 'zkServer.sh', beside: ['zkCli.sh'], package: 'zookeeper' },
@@ -55,7 +57,7 @@ export function zookeeperDeployment({ parameters, changesMembers }: DeployOption
     defaults: { settle: 15 * SECOND },
     startsWithin: 60 * SECOND,
     files: (node, nodes) => ({
-      'zoo.cfg': changesMembers
+      'zoo.cfg': isDynamic
         ? changingConfiguration(node, nodes.map(memberLine), own)
         : fixedConfiguration(node, nodes, own),
     }),
@@ -65,11 +67,12 @@ export function zookeeperDeployment({ parameters, changesMembers }: DeployOption
         command: [
           'sh',
           '-c',
-          `${upgradedTo ? FIND_INSTALLED_JARS : FIND_JARS}\n${writeNumber(node)} && exec ${server(node, settings, changesMembers)}`,
+          `${upgradedTo ? FIND_INSTALLED_JARS : FIND_JARS}\n${writeNumber(node)} && exec ${server(node, settings, isDynamic)}`,
         ],
       },
     ],
     members: zookeeperMembersWith(own),
+    ...(settings.reconfig && { maintenance: MAINTENANCE }),
     integrity: INTEGRITY,
     ready: async (node) => (await modeOf(node)) !== null,
     leads: async (node) => (await modeOf(node)) === 'leader',
@@ -87,13 +90,13 @@ function writeNumber(node: NodeSite): string {
   return `mkdir -p ${dataOf(node)} && echo ${node.number} > ${dataOf(node)}/myid`;
 }
 
-function server(node: NodeSite, settings: Settings, changesMembers = false): string {
+function server(node: NodeSite, settings: Settings, isDynamic: boolean): string {
   const options = Object.entries(LOG).map(([name, value]) => `'-Dorg.slf4j.simpleLogger.${name}=${value}'`);
   if (!settings['force-sync']) options.push('-Dzookeeper.forceSync=no');
   for (const [name, value] of ownSettings(settings))
     if (isForJvm(name)) options.push(`'${name}=${value.replaceAll("'", "'\\''")}'`);
   // Else only a user with a password may change members.
-  if (changesMembers) options.push('-Dzookeeper.skipACL=yes');
+  if (isDynamic) options.push('-Dzookeeper.skipACL=yes');
   return `java -Xmx192m -XX:+UseSerialGC -XX:-UsePerfData ${options.join(' ')} -cp "$jars" org.apache.zookeeper.server.quorum.QuorumPeerMain ${fileOf(node)}`;
 }
 

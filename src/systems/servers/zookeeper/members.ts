@@ -26,7 +26,7 @@ export const zookeeperMembersWith = (own: OwnSettings): MemberChanges => ({
     }),
 });
 
-function isOf({ number }: NodeSite, line: string): boolean {
+export function isOf({ number }: NodeSite, line: string): boolean {
   return line.startsWith(`server.${number}=`);
 }
 
@@ -47,7 +47,9 @@ async function changed(
 }
 
 /** The lines of the members, and the version that a change must name, so that one that comes late does nothing. */
-async function configurationAt(connection: ZooKeeperConnection) {
+export async function configurationAt(
+  connection: ZooKeeperConnection,
+): Promise<{ readonly members: string[]; readonly version: bigint }> {
   await connection.catchUp();
   const lines = (await connection.getData(CONFIGURATION)).data.split('\n');
   const version = lines.find((line) => line.startsWith('version='))?.slice('version='.length);

@@ -13,6 +13,11 @@ export const PARAMETERS = {
     default: true,
     about: 'whether a server syncs its log before it acknowledges a write',
   },
+  reconfig: {
+    type: 'boolean',
+    default: false,
+    about: 'enables dynamic reconfiguration, and the maintenance operation reconfig',
+  },
   lease: { type: 'duration', default: 3 * SECOND, about: 'for how long a lock is granted' },
   ...SERVER_PARAMETERS,
 } as const satisfies Parameters;
