@@ -172,7 +172,8 @@ export class NodeProcess implements NodeContext<unknown> {
     freezeMessage(answer);
     const client = this.sim.clientById(to.client);
     const { traffic } = this.node;
-    if (traffic.isObserved) traffic.notify({ call: 'response', id: keyOf(to), isFirst: true });
+    if (traffic.isObserved)
+      traffic.notify({ call: 'response', id: keyOf(to), isFirst: true, content: answer });
     if (traffic.isHolding) traffic.hold((sends) => sends && client.answer({ id: to.id, answer }, this.id));
     else client.answer({ id: to.id, answer }, this.id);
   };

@@ -5,7 +5,12 @@
 export type TrafficEvent =
   | { readonly call: 'request'; readonly id: unknown; readonly content: unknown }
   /** `isFirst`: false for the later parts of a response. */
-  | { readonly call: 'response'; readonly id: unknown; readonly isFirst: boolean };
+  | {
+      readonly call: 'response';
+      readonly id: unknown;
+      readonly isFirst: boolean;
+      readonly content?: unknown;
+    };
 
 /** Sends a response that was held back, or drops it. */
 export type Release = (sends: boolean) => void;

@@ -89,13 +89,28 @@ const request = (id: number): MachineEvent => ({
   id,
   content: Buffer.from(`SET k${id}\r\n`),
 });
-const response = (id: number): MachineEvent => ({ call: 'response', id, isFirst: true });
+const response = (id: number, text = '+OK\r\n'): MachineEvent => ({
+  call: 'response',
+  id,
+  isFirst: true,
+  content: Buffer.from(text, 'latin1'),
+});
 const WRITE = { call: 'write', file: 'log', at: 0, bytes: new Uint8Array(1) } as const;
 const SYNCED = { call: 'synced', file: 'log', failed: false } as const;
 const LOST = { call: 'lost', file: 'log', ranges: [[0, 1]] } as const;
 
 test.each<[string, MachineEvent[], number]>([
   ['a response before the sync', [request(1), WRITE, response(1), LOST], 1],
+  ['an HTTP success', [request(1), WRITE, response(1, 'HTTP/1.1 204 No Content'), LOST], 1],
+  ['an HTTP error', [request(1), WRITE, response(1, 'HTTP/1.1 500 Internal'), response(1, 'body'), LOST], 0],
+  ['an error of Redis', [request(1), WRITE, response(1, '-MISCONF Errors writing'), LOST], 0],
+  ['an error of PostgreSQL', [request(1), WRITE, response(1, 'E\0\0\0\x50SPANIC\0'), LOST], 0],
+  ['an error of MySQL', [request(1), WRITE, response(1, '\x30\0\0\x01\xff\x06\x04#HY000'), LOST], 0],
+  [
+    'an error of an actor',
+    [request(1), WRITE, { call: 'response', id: 1, isFirst: true, content: { type: 'fail' } }, LOST],
+    0,
+  ],
   ['a failed sync', [request(1), WRITE, { ...SYNCED, failed: true }, response(1), LOST], 1],
   ['a response after the sync', [request(1), WRITE, SYNCED, response(1), request(2), WRITE, LOST], 0],
   ['a late sync', [request(1), WRITE, response(1), SYNCED, request(2), WRITE, LOST], 0],

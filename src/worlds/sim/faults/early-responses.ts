@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Simulation } from '../simulation.ts';
+import { isErrorResponse } from './error-responses.ts';
 import { type MachineEvent, observeMachine } from './machine-events.ts';
 
 /** Hints that a run keeps. */
@@ -52,7 +53,7 @@ export class EarlyResponses {
         this.latest = { id: event.id, content: event.content };
         break;
       case 'response':
-        this.respond(event.id, now);
+        this.respond(event.id, event.content, now);
         break;
       case 'write':
       case 'truncate':
@@ -101,11 +102,13 @@ export class EarlyResponses {
     for (const [file, { unsynced }] of this.early) if (isCovered(file, unsynced)) this.early.delete(file);
   }
 
-  private respond(id: unknown, time: Nanos): void {
+  private respond(id: unknown, content: unknown, time: Nanos): void {
     if (this.latest?.id === id) this.latest = undefined;
     const request = this.open.get(id);
     if (request === undefined) return;
     this.open.delete(id);
+    // An error acknowledges no write.
+    if (isErrorResponse(content)) return;
     for (const [file, unsynced] of request.files!) this.early.set(file, { request, time, unsynced });
   }
 

@@ -156,7 +156,7 @@ export class StreamSocket implements End {
     if (this.error !== null) return this.takeError()!;
     if (this.outgoing === null) return 'ENOTCONN';
     if (!this.known || this.finished) return 'EPIPE';
-    if (this.serves && bytes.length > 0) this.noteResponse(this.outgoing);
+    if (this.serves && bytes.length > 0) this.noteResponse(this.outgoing, bytes);
     return this.outgoing.write(bytes);
   }
 
@@ -166,9 +166,9 @@ export class StreamSocket implements End {
     this.hasRequest = true;
   }
 
-  private noteResponse(outgoing: Flow): void {
+  private noteResponse(outgoing: Flow, content: Uint8Array): void {
     const { traffic } = this.host;
-    if (traffic.isObserved) traffic.notify({ call: 'response', id: this, isFirst: this.hasRequest });
+    if (traffic.isObserved) traffic.notify({ call: 'response', id: this, isFirst: this.hasRequest, content });
     this.hasRequest = false;
     if (traffic.isHolding) traffic.hold(outgoing.hold());
   }

@@ -1,0 +1,26 @@
+/** Bytes of a response that identify an error. */
+const HEAD = 24;
+
+/** The beginnings of error responses, read as Latin-1. */
+const ERRORS: readonly RegExp[] = [
+  /^HTTP\/1\.[01] [45]\d\d/,
+  // Redis and NATS.
+  /^-[A-Z]{3,}[ \r]/,
+  // Text protocols such as those of memcached and beanstalkd.
+  /^(\w+_)?(ERROR|ERR)\b/,
+  // PostgreSQL's ErrorResponse, with its length and severity.
+  /^E\0\0..S(ERROR|FATAL|PANIC)/s,
+  // MySQL's ERR_Packet, with its header, code and SQL state.
+  /^..\0.\xff..#/s,
+];
+
+/** Whether a response reports an error: the completion of an actor, or the first bytes in a well-known protocol. */
+export function isErrorResponse(content: unknown): boolean {
+  if (!ArrayBuffer.isView(content)) {
+    const type = (content as { readonly type?: unknown } | null | undefined)?.type;
+    return type === 'fail' || type === 'info' || type === 'error';
+  }
+  const { buffer, byteOffset, byteLength } = content;
+  const head = Buffer.from(buffer, byteOffset, Math.min(byteLength, HEAD)).toString('latin1');
+  return ERRORS.some((error) => error.test(head));
+}
