@@ -106,6 +106,9 @@ function leastShare({ spec: { script, steering }, servers }: SystemTest): number
   return servers ? LEAST_SHARE_OF_SERVERS : LEAST_SHARE;
 }
 
+const CRASH_LOOP =
+  'the crash loop ended the run before its final reads and integrity checks were complete, so lost data may have gone unnoticed';
+
 /** The outcome of a run with these verdicts. */
 export function outcomeOf(
   resolved: SystemTest,
@@ -113,8 +116,12 @@ export function outcomeOf(
   given: readonly Verdict[],
 ): Outcome {
   const found = withHints([...given, ...tracingLimits(counts, resolved.spec.switches), ...ledger], hints);
+  // Without fail-fast, only a crash loop ends a run early.
+  const isCutShort = endedBy !== undefined && !resolved.spec.failFast;
   const verdicts = withStrictVerdict(
-    found.map((verdict) => withoutImpatience(verdict, history, resolved.spec.timeout)),
+    withHints(found, isCutShort ? [CRASH_LOOP] : []).map((verdict) =>
+      withoutImpatience(verdict, history, resolved.spec.timeout),
+    ),
     resolved.spec.strict,
   );
   return {

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { thrownBy } from '../../../core/errors/thrown.ts';
 import type { IntegrityCheck, NodeSite } from '../../../core/world/process-deployment.ts';
 import { ask } from '../shared/http.ts';
 
@@ -24,21 +25,26 @@ interface Monitored {
   }[];
 }
 
-/** Clients only read from the leader, so they would notice a follower's loss only after its election. */
-export function equalReplicas(stream: string): IntegrityCheck {
+/** Clients only read from the leader, so they would notice a follower's loss only after its election. `pause`: between comparisons, ms. */
+export function equalReplicas(stream: string, pause = BETWEEN_TRIES): IntegrityCheck {
   return {
     about: 'replicas that have reached the same sequence number have the same number of messages',
     async check(nodes) {
       let [before, now]: (string | undefined)[] = [];
+      let problems: string[] = [];
       for (let i = 0; i < TRIES; i++) {
         const replicas = await Promise.allSettled(nodes.map((node) => stateOf(node, stream)));
         const states = replicas.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+        problems = replicas.flatMap((one, n) =>
+          one.status === 'rejected' ? [`${nodes[n]!.id}: ${thrownBy(one.reason).error}`] : [],
+        );
         [before, now] = [now, differenceIn(states)];
         const isAtOneSequence = states.every((state) => state.last_seq === states[0]!.last_seq);
         if (now === undefined && isAtOneSequence && states.length === nodes.length) return null;
-        await sleep(BETWEEN_TRIES);
+        await sleep(pause);
       }
       if (now !== undefined && now === before) return now;
+      if (problems.length > 0) throw new Error(`not every replica could be read (${problems.join('; ')})`);
       throw new Error('the replicas did not all settle at one sequence number');
     },
   };
@@ -59,6 +65,6 @@ async function stateOf({ id, address }: NodeSite, stream: string): Promise<Repli
   const { text } = await ask(`http://${address}:${MONITOR_PORT}/jsz?accounts=true&streams=true`);
   const streams = (JSON.parse(text) as Monitored).account_details?.flatMap((one) => one.stream_detail ?? []);
   const state = streams?.find(({ name }) => name === stream)?.state;
-  if (state === undefined) throw new Error(`${id} has no replica of the stream`);
+  if (state === undefined) throw new Error('the server has no replica of the stream');
   return { ...state, node: id };
 }
