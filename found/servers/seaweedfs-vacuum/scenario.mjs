@@ -1,9 +1,18 @@
 import assert from 'node:assert/strict';
-import { faults, host, record, sleep } from 'momus/test';
+import { check, faults, host, record, sleep } from 'momus/test';
 import { assign, download, remove, startCluster, upload, vacuum } from '../seaweedfs/client.mjs';
 
 const ROUNDS = 10;
 const UPLOADS_PER_ROUND = 5;
+
+/** A checker that ends the test with the verdict `unknown`. */
+function undecided(reason) {
+  return {
+    name: 'vacuum',
+    about: 'a vacuum logs no failure',
+    check: () => ({ checker: 'vacuum', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason }),
+  };
+}
 
 /** Repeatedly uploads, vacuums, reads and deletes while some writes fail. The uploads overlap the vacuum or precede it. */
 export async function vacuumDuringErrors({ concurrent }) {
@@ -26,10 +35,8 @@ export async function vacuumDuringErrors({ concurrent }) {
     if (!concurrent) await uploads;
     await Promise.all([record('vacuum', null, vacuum), uploads]);
     // A commit that logs its failure leaves a wrong index in memory. That is another bug; see the README.
-    if (/makeupDiff .* failed/.test(host('volume').output)) {
-      unused.length = 0;
-      return;
-    }
+    const [logged] = /makeupDiff .* failed.*/.exec(host('volume').output) ?? [];
+    if (logged !== undefined) await check(undecided(`the vacuum failed in another way: ${logged}`));
 
     for (const id of stored) {
       const content = await download(id);
