@@ -5,7 +5,7 @@ import { sql } from '../duckdb-sequence/client.mjs';
 export function scenario({ checkpoint }) {
   return async ({ host }) => {
     const db = host('db');
-    await db.start('python3', 'server.py');
+    await db.start('python3', '../duckdb-sequence/server.py');
     await sql('app', "CREATE TABLE events AS SELECT TIMESTAMP '2026-01-01 09:00' AS happened");
     await sql('app', "SET TimeZone = 'Asia/Tokyo'");
     await sql('app', 'ALTER TABLE events ALTER happened TYPE TIMESTAMPTZ');

@@ -4,7 +4,7 @@ import { request } from '../nats/client.mjs';
 
 /** Overwrites a key, purges it, and checks that it stays absent after kills. `history` is the limit per subject. */
 export async function purgeThenKill({ history }) {
-  await host('nats').start('nats-server', '-c', 'nats.conf');
+  await host('nats').start('nats-server', '-c', '../nats/nats.conf');
   await request('$JS.API.STREAM.CREATE.KEYS', {
     name: 'KEYS',
     subjects: ['keys.*'],
