@@ -1,0 +1,22 @@
+import { mkdirSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { WatchedCampaign } from '../../../src/cli/serve/watched-campaign.ts';
+import { CampaignFolder } from '../../../src/store/campaign-folder.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+
+const temporary = temporaryFolder();
+
+test.each([
+  [{ isGeneral: true } as const, [['lost'], ['stale-read']]],
+  [{}, [['lost', 'stale-read']]],
+])('only a general campaign has a failure for each kind of anomaly: %j', (more, kinds) => {
+  const store = temporary(`store-${kinds.length}`);
+  const folder = new CampaignFolder(store, 'etcd');
+  mkdirSync(folder.path, { recursive: true });
+  const cells = { cell: { system: 'etcd', bugs: [] } };
+  folder.write({ name: 'etcd', build: '', ended: true, expect: 'valid', cells, ...more });
+  const counts = { operations: 0, faults: 0, events: 0, nanos: 0, at: 1 };
+  folder.append([{ cell: 'cell', seed: 1, valid: false, kinds: ['lost', 'stale-read'], ...counts }]);
+  const { tally } = new WatchedCampaign(store, 'etcd').look();
+  expect(tally.failures.map((failure) => failure.kinds)).toEqual(kinds);
+});
