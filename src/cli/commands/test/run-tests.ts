@@ -10,6 +10,7 @@ import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
+import { limitInlining } from '../../optimizer.ts';
 import { failuresOf, writeFailurePages } from '../../reports/failure-pages.ts';
 import type { RunDescriptions } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
@@ -76,6 +77,9 @@ export async function runTests(
     untilInvalid: false,
   } as const;
   const tasks = flags.threads === undefined ? threadsForShortBatch(tests, pool.threads) : undefined;
+  // Searches perform many more runs than they have seeds.
+  const isBrief = !flags.explore && limits.every((limit) => limit === undefined);
+  if (tasks !== undefined && isBrief) limitInlining();
   let crashStates = 0;
   const onPlan = (states: number) => void (crashStates += states);
   const perform = async (above: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
