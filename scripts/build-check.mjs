@@ -1,6 +1,7 @@
 // Bundles what `momus check` runs: its two hundred modules take longer to load than a small history to check.
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
@@ -13,6 +14,9 @@ const LICENSES = { chalk: 'license', commander: 'LICENSE' };
 
 /** The dynamic imports that `supports` in `bundle.ts` admits. */
 const LOADED_LATER = ['./usage/check.ts', '../commands/check/check.ts', './check-history.ts'];
+
+/** Modules of Node that a small history does not need. The bundle loads each when one of its exports is first used. */
+const LAZY_BUILTINS = /^node:(child_process|fs\/promises|stream\/promises|worker_threads|zlib)$/;
 
 const COMMON = {
   absWorkingDir: ROOT,
@@ -51,14 +55,24 @@ const code = [...licenses, "'use strict';", text].join('\n');
 const hash = createHash('sha256').update(code).digest('hex');
 writeFileSync(join(ROOT, `dist/${CHECK}/bundle.cjs`), `// ${hash}\n${code}`);
 
-/** Leaves out the other commands, and lets `import.meta.url` be the place of each module's own file. */
+/** Leaves out the other commands, defers `LAZY_BUILTINS`, and lets `import.meta.url` be the place of each module's own file. */
 function setup(bundler) {
   bundler.onResolve({ filter: /\.ts$/ }, ({ kind, path }) =>
     kind === 'dynamic-import' && !LOADED_LATER.includes(path) ? { external: true } : undefined,
   );
+  bundler.onResolve({ filter: LAZY_BUILTINS }, ({ path, namespace }) =>
+    namespace === 'lazy' ? { external: true } : { path, namespace: 'lazy' },
+  );
+  bundler.onLoad({ filter: /^/, namespace: 'lazy' }, ({ path }) => ({ contents: lazyModule(path) }));
   bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
     const own = relative(join(ROOT, CHECK), path).split(sep).join('/').replace(/ts$/, 'js');
     const url = `new URL('${own}', require('node:url').pathToFileURL(__filename)).href`;
     return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', url), loader: 'ts' };
   });
+}
+
+/** The source of a module with a getter for each export of a module of Node. */
+function lazyModule(id) {
+  const names = Object.keys(createRequire(import.meta.url)(id));
+  return `module.exports = { ${names.map((name) => `get ${name}() { return require('${id}').${name}; }`)} };`;
 }

@@ -61,6 +61,7 @@ export const ANOMALY_KINDS = Object.keys(REFUTES) as readonly AnomalyKind[];
 
 /** Every model that cannot hold where an anomaly of this kind was found. */
 export function refutedBy(kind: AnomalyKind): ReadonlySet<ConsistencyModel> {
+  if (!REFUTED.has(kind)) REFUTED.set(kind, brokenWith(REFUTES[kind]));
   return REFUTED.get(kind)!;
 }
 
@@ -72,4 +73,5 @@ export function readsProveCommits(model: ConsistencyModel): boolean {
   return refutedBy('G1a').has(model);
 }
 
-const REFUTED = new Map(ANOMALY_KINDS.map((kind) => [kind, brokenWith(REFUTES[kind])]));
+/** Filled on demand, since every command loads this module. */
+const REFUTED = new Map<keyof typeof REFUTES, ReadonlySet<ConsistencyModel>>();

@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -34,7 +34,10 @@ async function decode(path: string, onText: (text: string) => void, name = path)
     if (text !== '') onText(text);
   };
   const take = (chunk: Buffer): void => give(decoding.push(chunk));
-  const cutShort = (await isGzip(path)) ? await unzip(path, take, name) : await read(path, take);
+  const whole = smallPlainFile(path);
+  let cutShort = false;
+  if (whole !== undefined) take(whole);
+  else cutShort = (await isGzip(path)) ? await unzip(path, take, name) : await read(path, take);
   give(decoding.end());
   return cutShort;
 }
@@ -53,11 +56,23 @@ async function lineOfFault(path: string): Promise<number> {
   return line;
 }
 
+/** The bytes of a regular file that fits into one chunk and is not zipped. Setting up a stream takes longer than reading such a file. */
+function smallPlainFile(path: string): Buffer | undefined {
+  const stats = statSync(path);
+  if (!stats.isFile() || stats.size === 0 || stats.size > CHUNK) return undefined;
+  const bytes = readFileSync(path);
+  return beginsAsGzip(bytes) ? undefined : bytes;
+}
+
+function beginsAsGzip(bytes: Buffer): boolean {
+  return bytes[0] === 0x1f && bytes[1] === 0x8b;
+}
+
 async function isGzip(path: string): Promise<boolean> {
   const file = await open(path);
   try {
     const { buffer, bytesRead } = await file.read(Buffer.alloc(2), 0, 2, 0);
-    return bytesRead === 2 && buffer[0] === 0x1f && buffer[1] === 0x8b;
+    return beginsAsGzip(buffer.subarray(0, bytesRead));
   } finally {
     await file.close();
   }
