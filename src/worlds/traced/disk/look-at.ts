@@ -1,4 +1,4 @@
-import { accessSync, constants, lstatSync, type Stats, statSync } from 'node:fs';
+import { accessSync, constants, lstatSync, readlinkSync, realpathSync, type Stats, statSync } from 'node:fs';
 
 /** An exception takes much longer than an answer. */
 const NOTHING_THERE = { throwIfNoEntry: false } as const;
@@ -19,6 +19,12 @@ export function lookBehind(path: string): Stats | null {
   } catch {
     return null;
   }
+}
+
+/** The path without symbolic links. Throws if it leads nowhere. For a descriptor in /proc, one readlink(2) replaces one for each component. */
+export function resolvedPath(path: string): string {
+  const target = /^\/proc\/\d+\/fd\/\d+$/.test(path) ? readlinkSync(path) : '';
+  return target.startsWith('/') && !target.endsWith(' (deleted)') ? target : realpathSync.native(path);
 }
 
 /** Whether the permissions of a file let its programs write it. */

@@ -1,4 +1,4 @@
-import { lstatSync, mkdirSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, type Stats, statSync } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
 import { DURABILITY, type FileSystemKind, JOURNAL_ON_SYNC } from '../../../core/faults/durability.ts';
@@ -20,7 +20,7 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { MachineDisk } from '../../sim/machine.ts';
 import { filesIn } from './files-in.ts';
-import { lookAt, lookBehind } from './look-at.ts';
+import { lookAt, lookBehind, resolvedPath } from './look-at.ts';
 import { TrackedFile } from './tracked-file.ts';
 import { idOf, inodeOf, VolatileNames, type VolatileNamesOptions } from './volatile-names.ts';
 
@@ -246,7 +246,7 @@ export class VolatileFiles implements MachineDisk {
     } else {
       const hasOwnEntries =
         about.isDirectory() && about.nlink > 0 && this.unsynced.rules.syncedNames !== 'journal';
-      const entries = hasOwnEntries ? this.names.keyOf(realpathSync.native(path)) : undefined;
+      const entries = hasOwnEntries ? this.names.keyOf(resolvedPath(path)) : undefined;
       if (entries !== undefined) this.unsynced.sync(entries, scope);
       // On a directory, fdatasync does the same as fsync.
       this.unsynced.sync(
@@ -357,7 +357,7 @@ export class VolatileFiles implements MachineDisk {
 
   private shown(path: string): string {
     try {
-      return this.options.shown(realpathSync.native(path));
+      return this.options.shown(resolvedPath(path));
     } catch {
       return '(a removed file)';
     }
