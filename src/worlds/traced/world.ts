@@ -11,6 +11,7 @@ import type { Scheduling } from './schedule/scheduling.ts';
 import type { TracedRun } from './snapshot/traced-run.ts';
 import { stayOnCore } from './trace/core.ts';
 import { ignoreStops } from './trace/libc.ts';
+import { adoptOrphans } from './trace/subreaper.ts';
 import { TracedServers } from './traced-servers.ts';
 
 export interface VirtualOptions extends Omit<ServersOptions, 'machine'> {
@@ -26,6 +27,7 @@ export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOption
   const findCommand = commandsWith(options.deployment.requires);
   ignoreStops();
   const leaveCore = stayOnCore();
+  let stopAdopting = () => {};
   let state: RunState | undefined;
   let sim: Simulation | undefined;
   const kernels: VirtualKernel[] = [];
@@ -46,6 +48,7 @@ export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOption
     ...world,
     kind: 'virtual',
     async start() {
+      stopAdopting = adoptOrphans();
       state!.isBooting = true;
       await world.start();
       state!.isBooting = false;
@@ -55,6 +58,7 @@ export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOption
         const { counts } = await world.stop();
         return { counts: { ...counts, ...state?.counts } };
       } finally {
+        stopAdopting();
         run.leaveCore();
         if (!run.keepsFolder) removeRunFolder(folder);
       }

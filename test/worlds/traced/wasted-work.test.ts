@@ -81,6 +81,18 @@ describe.runIf(canTrace)('a run wastes no CPU time', () => {
     };
     expect(readdirSync('/proc').filter(isMarked)).toEqual([]);
   });
+
+  test('the children of a server are reaped, whether they still run or have ended', async () => {
+    const { adoptOrphans } = await import('../../../src/worlds/traced/trace/subreaper.ts');
+    const stopAdopting = adoptOrphans();
+    const folder = projectOf('sleep 1 & sleep 1000 & exec sleep 1000');
+    const { text } = await inShell(folder, {}, 'test', ...FLAGS).finally(stopAdopting);
+    expect(text).toContain('valid');
+    const adopted = readdirSync('/proc/self/task')
+      .flatMap((thread) => readFileSync(`/proc/self/task/${thread}/children`, 'latin1').match(/\d+/g) ?? [])
+      .map((pid) => readFileSync(`/proc/${pid}/comm`, 'latin1').trim());
+    expect(adopted).not.toContain('sleep');
+  });
 });
 
 /** As Go's runtime does, a monitor thread polls while another thread syncs a file. */

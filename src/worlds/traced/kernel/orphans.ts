@@ -1,4 +1,5 @@
 import { kill as sendSignal } from '../trace/libc.ts';
+import { reapOrphan } from '../trace/subreaper.ts';
 import { INIT } from './files/process-files.ts';
 import type { Process, Zombie } from './kernel.ts';
 import { endOf, SIGKILL, signalFrom, signalOfChild } from './signals.ts';
@@ -37,4 +38,5 @@ export function leaveChildren(process: Process): void {
   // Without a first process nobody waits for those that have ended.
   if (heir !== null && first !== null)
     for (const [id, zombie] of process.zombies) reportEnd(heir, id, zombie);
+  else for (const { realId } of process.zombies.values()) reapOrphan(realId);
 }
