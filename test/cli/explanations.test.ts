@@ -18,17 +18,17 @@ const FAILING = [
 ];
 const RUN = 'lamport-clock-missing-max-1';
 
-test.each(['--bail', '--fail-fast'])('%s stops at the first failure', async (flag) => {
+test('--bail stops at the first failure', async () => {
   const { code, out } = await momus(
     'test',
     ...FAILING,
     '--runs',
     '500',
-    flag,
+    '--bail',
     '--threads',
     '1',
     '--store',
-    temporary(flag),
+    temporary('bail'),
   );
   expect(code).toBe(1);
   expect(out).toContain('stopped after 1 of 500 runs: ✗ 1 invalid');

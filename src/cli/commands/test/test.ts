@@ -19,11 +19,9 @@ const MAX_RUNS = 1_000_000;
 /** `momus test`: runs a test once or under many seeds, and reports. Returns the exit code. */
 export async function test(
   system: string | undefined,
-  given: TestFlags,
+  flags: TestFlags,
   terminal: Terminal,
 ): Promise<number> {
-  // Only the flag implies --bail. The setting of a spec file concerns a single run.
-  const flags: TestFlags = given.failFast ? { ...given, bail: true } : given;
   // Runs take place in other threads and processes, which get the environment.
   if (flags.production) process.env.MOMUS_PRODUCTION = 'yes';
   if (flags.dryRun) process.env.MOMUS_DRY_RUN = 'yes';
