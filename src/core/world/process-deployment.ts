@@ -182,6 +182,8 @@ export interface MaintenanceStep {
   readonly cluster: Pick<Cluster, 'run'>;
   /** Aborts when the operation takes too long. */
   readonly signal: AbortSignal;
+  /** Reports corrupt data, which makes the run invalid. A later operation may repair it before the integrity checks run. */
+  reportCorruption(description: string): void;
 }
 
 /** A consistency check that the server provides, such as a comparison of the replicas' hashes. */

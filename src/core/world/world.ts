@@ -54,6 +54,9 @@ export interface WorldFindings {
   readonly blindSpots: readonly string[];
 }
 
+/** The observation that a maintenance operation has found corrupt data. Its value has `operation` and `description`. */
+export const CORRUPTION = 'maintenance/corruption';
+
 /** The outcome of one `IntegrityCheck`. */
 export interface IntegrityResult {
   readonly name: string;

@@ -1,27 +1,49 @@
-import type { Verdict } from '../../../checkers/checker.ts';
+import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
+import type { Op } from '../../../histories/op.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { printable } from '../../core/text/in-quotes.ts';
 import { semanticsOf } from '../../core/world/semantics.ts';
-import type { IntegrityResult, World } from '../../core/world/world.ts';
+import { CORRUPTION, type IntegrityResult, type World } from '../../core/world/world.ts';
 
 /** The integrity checks of one run. */
 export interface Integrity {
   /** Runs the checks; undefined if there are none. */
   readonly check: (() => Promise<void>) | undefined;
-  /** The verdict, once the checks have run. */
-  readonly verdicts: readonly Verdict[];
+  /** Takes the findings of maintenance operations from the history. */
+  onEvent(event: Op): void;
+  /** The verdict, if any check has run. */
+  verdicts(): Verdict[];
 }
 
-/** Prepares the integrity checks of a world's servers. Their results are not part of the history. */
+/** Prepares the integrity checks of a world's servers. The results of the final checks are not part of the history. */
 export function integrityOf({ checkIntegrity }: World, spec: TestSpec): Integrity {
-  const verdicts: Verdict[] = [];
-  if (checkIntegrity === undefined || semanticsOf(spec).skipsIntegrity) return { check: undefined, verdicts };
-  return { check: async () => void verdicts.push(integrityVerdict(await checkIntegrity())), verdicts };
+  let results: readonly IntegrityResult[] | undefined;
+  const corruptions: Op[] = [];
+  const check = async (): Promise<void> => {
+    results = await checkIntegrity?.();
+  };
+  return {
+    check: checkIntegrity === undefined || semanticsOf(spec).skipsIntegrity ? undefined : check,
+    onEvent(event) {
+      if (event.f === CORRUPTION) corruptions.push(event);
+    },
+    verdicts: () =>
+      results === undefined && corruptions.length === 0 ? [] : [integrityVerdict(results ?? [], corruptions)],
+  };
+}
+
+function anomalyOf({ index, node, value }: Op): Anomaly {
+  const { operation, description } = value as { readonly operation: string; readonly description: string };
+  const message = printable(`The operation "${operation}" on ${node} found corrupt data: ${description}`);
+  return { kind: 'corrupt-state', message, ops: [index] };
 }
 
 /** A finding is a violation, and a check that could not be completed is a blind spot. */
-export function integrityVerdict(results: readonly IntegrityResult[]): Verdict {
-  const anomalies = results.flatMap(({ name, violation }) =>
+export function integrityVerdict(
+  results: readonly IntegrityResult[],
+  corruptions: readonly Op[] = [],
+): Verdict {
+  const failed = results.flatMap(({ name, violation }) =>
     violation === undefined
       ? []
       : [
@@ -35,6 +57,7 @@ export function integrityVerdict(results: readonly IntegrityResult[]): Verdict {
   const vacuous = results.flatMap(({ name, error }) =>
     error === undefined ? [] : [printable(`the integrity check "${name}" could not be completed: ${error}`)],
   );
-  const counts = { passed: results.length - anomalies.length - vacuous.length };
+  const anomalies = [...corruptions.map(anomalyOf), ...failed];
+  const counts = { passed: results.length - failed.length - vacuous.length };
   return { checker: 'integrity', valid: anomalies.length === 0, anomalies, counts, vacuous };
 }

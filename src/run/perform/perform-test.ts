@@ -117,6 +117,7 @@ async function performHere(
     afterFinale: integrity.check,
     onEvent(op) {
       ledger.onEvent(op);
+      integrity.onEvent(op);
       return onEvent?.(op) === 'stop' ? 'stop' : failFast.onEvent(op);
     },
   });
@@ -128,7 +129,7 @@ async function performHere(
     endedBy: failFast.end,
     moments: coverage?.moments,
     images: artifacts.images,
-    ledger: [...ledger.verdicts(history), ...integrity.verdicts],
+    ledger: [...ledger.verdicts(history), ...integrity.verdicts()],
     sabotaged: saboteur?.log,
     hints: findings?.hints,
     crash: report(),

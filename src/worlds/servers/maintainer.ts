@@ -3,7 +3,7 @@ import type { MaintenanceFault, NodeId } from '../../core/faults/fault.ts';
 import { own } from '../../core/world/own.ts';
 import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import type { RandomStream } from '../../core/world/random.ts';
-import type { Observation } from '../../core/world/world.ts';
+import { CORRUPTION, type Observation } from '../../core/world/world.ts';
 import type { ServerCluster } from './server-cluster.ts';
 import { within } from './within.ts';
 
@@ -45,7 +45,7 @@ export class Maintainer {
 
   /** Begins the work and returns at once, with the outcome for the history. */
   begin(fault: MaintenanceFault): string {
-    const { cluster, deployment } = this.options;
+    const { cluster, deployment, report } = this.options;
     const { node } = fault;
     const { site, processes } = cluster.node(node);
     // A node that is down gets the new version at its next start.
@@ -55,8 +55,14 @@ export class Maintainer {
     const operation = own(deployment.maintenance ?? {}, fault.operation);
     if (operation === undefined) throw new Error(`unknown maintenance operation "${fault.operation}"`);
     const random = this.options.random.fork(String(this.begun++));
+    const reportCorruption = (description: string): void => {
+      if (!cluster.hasEnded)
+        report({ f: CORRUPTION, node, value: { operation: fault.operation, description } });
+    };
     return this.track(node, fault.operation, () =>
-      within(PATIENCE, (signal) => operation.run(site, { nodes: cluster.members, cluster, random, signal })),
+      within(PATIENCE, (signal) =>
+        operation.run(site, { nodes: cluster.members, cluster, random, signal, reportCorruption }),
+      ),
     );
   }
 

@@ -8,32 +8,41 @@ import { openSession } from './session.ts';
 const CORRUPTION = ['XX001', 'XX002'];
 
 /** An interrupted concurrent build leaves an invalid index, which may be incomplete by design. */
-const VALID_INDEXES =
+const validIndexesOf = (table: string): string =>
   'SELECT relname FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid ' +
-  "WHERE relnamespace = 'public'::regnamespace AND indisvalid AND indisready ORDER BY relname";
+  `WHERE indrelid = '${table}'::regclass AND indisvalid AND indisready ORDER BY relname`;
 
 /** Runs the extension amcheck on the primary: on indexes, and from version 14 on tables too. */
 export function amcheck(primary: PrimaryOf): IntegrityCheck {
   return {
     about: 'amcheck finds no corruption in any table or index',
-    check: async (nodes) => withSession(openSession(await primary(nodes[0]!, nodes)), findCorruption),
+    check: async (nodes) =>
+      withSession(openSession(await primary(nodes[0]!, nodes)), async (session) =>
+        findCorruption(session, await tablesOf(session), { checksRows: true }),
+      ),
   };
 }
 
-async function findCorruption(session: SqlSession): Promise<string | null> {
+/** Describes the first corruption in the indexes of these tables, and with `checksRows` in their rows. Clients may work meanwhile. */
+export async function findCorruption(
+  session: SqlSession,
+  tables: readonly string[],
+  { checksRows }: { readonly checksRows: boolean },
+): Promise<string | null> {
   // With synchronous replication, this commit must not wait for a standby.
   await session.query('SET synchronous_commit = local');
   await session.query('CREATE EXTENSION IF NOT EXISTS amcheck');
   const version = Number((await column(session, 'SHOW server_version_num'))[0]);
   const heapAllIndexed = version >= 110_000 ? ', true' : '';
   try {
-    for (const table of version >= 140_000 ? await tablesOf(session) : []) {
+    for (const table of checksRows && version >= 140_000 ? tables : []) {
       const [problem] = await column(session, `SELECT msg FROM verify_heapam('${table}')`);
       if (problem !== undefined) return `table ${table}: ${problem}`;
     }
     // bt_index_parent_check has reported healthy indexes in many releases, for example after a concurrent build.
-    for (const index of await column(session, VALID_INDEXES))
-      await session.query(`SELECT bt_index_check('${index}'::regclass${heapAllIndexed})`);
+    for (const table of tables)
+      for (const index of await column(session, validIndexesOf(table)))
+        await session.query(`SELECT bt_index_check('${index}'::regclass${heapAllIndexed})`);
     return null;
   } catch (error) {
     if (CORRUPTION.includes(String((error as { readonly code?: unknown }).code)))

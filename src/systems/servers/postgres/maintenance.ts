@@ -1,5 +1,6 @@
 import type { MaintenanceOperation } from '../../../core/world/process-deployment.ts';
 import { column, runAll, type SqlSession, withSession } from '../shared/sql/session.ts';
+import { findCorruption } from './amcheck.ts';
 import type { PrimaryOf } from './options.ts';
 import { tablesUsedBy } from './server.ts';
 import { openSession } from './session.ts';
@@ -13,12 +14,18 @@ export function maintenanceOf(
   primary: PrimaryOf,
   workload: string,
 ): Readonly<Record<string, MaintenanceOperation>> {
-  const onTable = (about: string, statements: Statements): MaintenanceOperation => ({
+  const onTable = (
+    about: string,
+    statements: Statements,
+    { checksIndexes = false } = {},
+  ): MaintenanceOperation => ({
     about,
-    async run(node, { nodes, random, signal }) {
+    async run(node, { nodes, random, signal, reportCorruption }) {
       const work = async (session: SqlSession): Promise<void> => {
         const table = random.pick(tablesUsedBy(workload));
         await runAll(session, random.pick(await statements(table, session)));
+        const found = checksIndexes ? await findCorruption(session, [table], { checksRows: false }) : null;
+        if (found !== null) reportCorruption(found);
       };
       await withSession(openSession(await primary(node, nodes)), work, signal);
     },
@@ -38,11 +45,15 @@ export function maintenanceOf(
       [`CLUSTER ${table} USING ${table}_pkey`],
       [`REINDEX TABLE ${table}`],
     ]),
-    'build-index': onTable('builds indexes without blocking writes', async (table, session) => [
-      // Since version 12.
-      [`REINDEX TABLE CONCURRENTLY ${table}`],
-      await copyIndex(table, session),
-    ]),
+    'build-index': onTable(
+      'builds indexes without blocking writes, and verifies them with amcheck',
+      async (table, session) => [
+        // Since version 12.
+        [`REINDEX TABLE CONCURRENTLY ${table}`],
+        await copyIndex(table, session),
+      ],
+      { checksIndexes: true },
+    ),
   };
 }
 
