@@ -1,10 +1,11 @@
 import type { Op } from '../../histories/op.ts';
+import type { Aim } from '../../src/core/faults/aim.ts';
 import type { Fault } from '../../src/core/faults/fault.ts';
 import type { Generator } from '../../src/core/generator/generator.ts';
 import type { Nanos } from '../../src/core/world/nanos.ts';
 
 /** Next step of a script: a fault or a repair to inject, or time to let pass. */
-export type Move = Fault | { readonly wait: Nanos };
+export type Move = (Fault & Aim) | { readonly wait: Nanos };
 
 /**
  * A fault schedule written as a `function*`. It yields moves, and each `yield` returns the time at which it

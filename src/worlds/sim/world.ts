@@ -106,7 +106,11 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
     async inject(fault: Fault & Aim, onStrike) {
       const able = can(fault.kind);
       if (able !== true) throw new Error(able);
-      return fault.on === undefined ? perform(sim, fault) : performAimed(sim, fault, fault.on, onStrike);
+      if (fault.on === undefined) return perform(sim, fault);
+      return performAimed(sim, fault, fault.on, () => {
+        onStrike?.();
+        return perform(sim, fault);
+      });
     },
     crashSites: (onStep) => crashSitesOf(sim, onStep),
     watchResponses: () => watchResponses(sim),

@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { SpecInput } from '../../../src/core/spec/schema.ts';
-import { integrityVerdict } from '../../../src/run/perform/integrity.ts';
+import { randomOf } from '../../../src/core/world/random.ts';
+import { integrityOf, integrityVerdict } from '../../../src/run/perform/integrity.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { checkIntegrity } from '../../../src/worlds/servers/integrity.ts';
+import { Maintainer } from '../../../src/worlds/servers/maintainer.ts';
 import { ETCD, TRACING } from '../../skips/requirements.ts';
 
 const canRun = TRACING.isMet() && ETCD.isMet();
@@ -78,4 +80,36 @@ test('a finding of an integrity check is a violation, and a rejection is a blind
     vacuous: ['the integrity check "broken" could not be completed: Error: no response'],
     counts: { passed: 1 },
   });
+});
+
+test('corruption that an operation reports is a violation, even if the run ends before its integrity checks', async () => {
+  const integrity = integrityOf({} as never, etcd({}).spec);
+  expect(integrity.verdicts()).toEqual([]);
+  const maintainer = new Maintainer({
+    cluster: { node: () => ({ processes: { alive: true } }) } as never,
+    deployment: {
+      maintenance: {
+        reindex: { about: '', run: async (_, step) => step.reportCorruption('a row is missing') },
+      },
+    },
+    random: randomOf(1),
+    report: (observation) => integrity.onEvent({ ...observation, index: 7 } as never),
+  });
+  maintainer.begin({ kind: 'maintenance/run', node: 'n1', operation: 'reindex' });
+  await maintainer.finish();
+  const message = 'The operation "reindex" on n1 found corrupt data: a row is missing';
+  expect(integrity.verdicts()).toMatchObject([
+    { valid: false, anomalies: [{ kind: 'corrupt-state', message, ops: [7] }] },
+  ]);
+});
+
+test.runIf(canRun)('an operation that is aimed at an event waits for it', async () => {
+  const aim = { on: 'after-sync', nth: 1_000, within: 0.5e9 };
+  const faults = [
+    { at: 0.1e9, kind: 'maintenance/run', node: 'n1', operation: 'defragment', ...aim },
+  ] as const;
+  const { history } = await runSpec(etcd({ workload: 'register', timeLimit: 1e9, script: { faults } }));
+  const [begun, , done] = [...history].filter(({ f }) => f.startsWith('maintenance/'));
+  expect(done?.f).toBe('maintenance/done');
+  expect(done!.time - begun!.time).toBeGreaterThan(aim.within);
 });

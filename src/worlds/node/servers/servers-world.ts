@@ -1,6 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import type { Coverage } from '../../../core/coverage/coverage.ts';
 import { StartError, UnsupportedStartError } from '../../../core/errors/start-error.ts';
+import type { Aim } from '../../../core/faults/aim.ts';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import { CLIENTS, isMaintenance, type MaintenanceFault, type NodeId } from '../../../core/faults/fault.ts';
 import { alsoBeside } from '../../../core/faults/other-links.ts';
@@ -16,6 +17,7 @@ import type { Semantics } from '../../../core/world/semantics.ts';
 import type { IntegrityResult, World } from '../../../core/world/world.ts';
 import { HAS_LEFT } from '../../servers/process-faults.ts';
 import { unsupportedStartIn } from '../../servers/unsupported-features.ts';
+import { performAimed } from '../../sim/faults/aimed-faults.ts';
 import { healAll } from '../../sim/faults/inject.ts';
 import { type HostsOfRun, haltIn } from '../../sim/moments/halt.ts';
 import { Simulation } from '../../sim/simulation.ts';
@@ -163,9 +165,10 @@ class ServersRun {
     };
   }
 
-  private async maintain(fault: MaintenanceFault): Promise<unknown> {
+  private async maintain(fault: MaintenanceFault & Aim): Promise<unknown> {
     const { sim, control } = this;
     if (sim.isSpared) return 'left out';
+    if (fault.on !== undefined) await performAimed(sim, fault, fault.on, () => {});
     const outcome = await control.ask((remote, done) => remote.maintain(JSON.stringify(fault), done));
     sim.tracer?.injected(fault, outcome);
     return outcome;

@@ -2,7 +2,6 @@ import { type Aim, FAULT_EVENTS, type FaultEvent, USUAL_WAIT } from '../../../co
 import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import type { Machine } from '../machine.ts';
 import type { Simulation } from '../simulation.ts';
-import { perform } from './inject.ts';
 import { isAimedAt, observeMachine } from './machine-events.ts';
 
 /** Events after which no response may leave before the fault has struck. */
@@ -11,12 +10,12 @@ const BEFORE_RESPONSES: readonly FaultEvent[] = ['before-response', 'after-sync'
 /** For each event that a test has asked for, whether any fault struck at it. */
 const asked = new WeakMap<Simulation, Map<FaultEvent, boolean>>();
 
-/** Waits for the event at which a fault is aimed, and injects the fault. `onStrike` is called just before that. Resolves to the outcome. */
+/** Waits for the event at which a fault is aimed, and calls `inject`. Resolves to the outcome. */
 export function performAimed(
   sim: Simulation,
   fault: Fault & Aim,
   on: FaultEvent,
-  onStrike?: () => void,
+  inject: () => unknown,
 ): Promise<unknown> {
   const { nth = 1, within = USUAL_WAIT } = fault;
   const named = namedBy(fault);
@@ -27,8 +26,7 @@ export function performAimed(
       if (fault.within !== undefined) noteAim(sim, on, machine !== undefined);
       if (machine !== undefined) machine.traffic.isHolding = false;
       try {
-        onStrike?.();
-        const outcome = perform(sim, fault);
+        const outcome = inject();
         if (outcome !== 'paused') machine?.traffic.release(true);
         resolve(outcome);
       } catch (error) {
