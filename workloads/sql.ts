@@ -36,6 +36,11 @@ const PARAMETERS = {
   reads: { type: 'probability', default: 0.5, about: 'share of reads among the micro-operations' },
   skew: { type: 'probability', default: 0.5, about: 'share of micro-operations that prefer a few hot rows' },
   scans: { type: 'probability', default: 0.15, about: 'share of range scans among the reads' },
+  audits: {
+    type: 'probability',
+    default: 0.05,
+    about: 'share of transactions that only scan all recent rows',
+  },
   predicates: {
     type: 'probability',
     default: 0.1,
@@ -59,6 +64,9 @@ const SHORT_LIFE = 4;
 /** How far a scan reaches to each side of its key. */
 const REACH = 3;
 
+/** The number of recent keys that an audit scans. */
+const AUDITED = 24;
+
 /** Share of the micro-operations in a transaction on members that use the lists instead. */
 const MIXED = 0.2;
 
@@ -76,6 +84,8 @@ export const sql: Workload = {
     'max-writes': [4, 32],
     'max-length': [2, 2, 4, 8],
     reads: [0.2, 0.5, 0.7],
+    // Two readers show a long fork only if each sees the rows of both writers.
+    audits: [0, 0.2, 0.4],
     // A phantom needs concurrent transactions on members, so few runs have many of them.
     predicates: [0, 0, 0, 0, 0.4],
   },
@@ -132,6 +142,8 @@ export function transactionSource(parameters: AnyParameterValues): (random: Rand
   }
 
   return (random) => {
+    if (values.audits > 0 && random.chance(values.audits))
+      return [['scan', [Math.max(0, nextKey - AUDITED), nextKey], null, random.pick(PATHS)]];
     const usesMembers = values.predicates > 0 && random.chance(values.predicates);
     const insertion = usesMembers ? members.insertion() : undefined;
     if (insertion !== undefined) return [insertion];

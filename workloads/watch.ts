@@ -116,7 +116,7 @@ function watchOperations(values: Values): Generator {
     const node = concurrency === 1 ? undefined : random.pick(nodes);
     const slow = random.chance(values.slow);
     // A slow stream lasts long enough to fill the server's buffers, but ends within the run.
-    const [least, most] = slow ? [3, 5] : [1, watcher.isBrief ? 2 : 8];
+    const [least, most] = slow ? [3, 5] : watcher.isBrief ? [1, 2] : [5, 9];
     watcher.stream = { id: ++streams, node, slow, pollsLeft: 2 ** random.between(least, most) };
     const value: WatchRequest = { stream: streams, watches, slow };
     return { f: 'watch', node, value };
