@@ -5,15 +5,17 @@ import { inQuotes } from '../src/core/text/in-quotes.ts';
 import { MILLISECOND } from '../src/core/world/nanos.ts';
 import type { Parameters } from '../src/core/world/parameters.ts';
 import { BENIGN } from '../src/core/world/system-model.ts';
+import { Retries } from './maintenance-retries.ts';
 import { episodic } from './shared/episodes.ts';
 import { lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
 import { drawTargets } from './shared/targets.ts';
 
-const FAULTS: Readonly<Record<string, FaultKind>> = {
-  operation: 'maintenance/run',
-  restart: 'maintenance/restart',
-  upgrade: 'maintenance/upgrade',
+const FAULTS: Readonly<Record<string, readonly FaultKind[]>> = {
+  operation: ['maintenance/run'],
+  retry: ['maintenance/run', 'disk/eio', 'disk/heal', 'disk/lose-unsynced', 'process/start'],
+  restart: ['maintenance/restart'],
+  upgrade: ['maintenance/upgrade'],
 };
 
 const parameters = {
@@ -21,7 +23,8 @@ const parameters = {
     type: 'choices',
     of: Object.keys(FAULTS),
     default: ['operation', 'restart'],
-    about: "the system's own operations, graceful restarts, a rolling upgrade",
+    about:
+      "the system's own operations, their retry after a disk error, graceful restarts, a rolling upgrade",
   },
   operations: { type: 'text', default: '', about: 'the operations to run, joined by +; empty: all' },
   version: {
@@ -42,21 +45,28 @@ export const maintenance = episodic({
   parameters,
   permits: ({ kinds }) =>
     kinds.every((kind) => kind === 'operation') ? BENIGN : { ...BENIGN, nodes: 'crash-recovery' },
-  uses: ({ kinds }) => kinds.map((kind) => FAULTS[kind]!),
+  uses: ({ kinds }) => kinds.flatMap((kind) => FAULTS[kind]!),
+  ignoresBursts: ({ kinds }) => kinds.includes('retry'),
   episodes(options, { kinds, operations: named, version, interval, duration, spread }) {
     const { mayFail: nodes, primaries, random } = options;
-    const operations = kinds.includes('operation') ? chosen(named, options.operations ?? []) : [];
+    const operations = (kind: string) =>
+      kinds.includes(kind) ? chosen(named, options.operations ?? []) : [];
     // Each operation is as likely as a restart.
     const choices = [
-      ...operations.map((operation) => ({ operation })),
-      ...kinds.filter((kind) => kind !== 'operation'),
+      ...operations('operation').map((operation) => ({ operation })),
+      ...operations('retry').map((retried) => ({ retried })),
+      ...kinds.filter((kind) => kind === 'restart' || kind === 'upgrade'),
     ];
     if (choices.length === 0)
       throw new UsageError('nemesis maintenance: this system declares no maintenance operations');
     const processes = trackProcesses();
+    const retries = new Retries(random);
     let upgraded = 0;
     return {
-      observe: processes.observe,
+      observe(event) {
+        processes.observe(event);
+        retries.observe(event);
+      },
       *episode() {
         const choice = random.pick(choices);
         const up = nodes.filter(processes.isUp);
@@ -65,6 +75,8 @@ export const maintenance = episodic({
           yield { wait: duration };
           return;
         }
+        if (typeof choice === 'object' && 'retried' in choice)
+          return yield* retries.episode(node, choice.retried, lasting(random, { duration, spread }));
         if (typeof choice !== 'string') yield { kind: 'maintenance/run', node, ...choice };
         else if (choice === 'restart') yield { kind: 'maintenance/restart', node };
         else yield { kind: 'maintenance/upgrade', node: nodes[upgraded++ % nodes.length]!, version };

@@ -49,6 +49,8 @@ export interface Nemesis {
   shapes?(parameters: AnyParameterValues): Partial<LinkPolicy>;
   /** How many nodes it makes Byzantine, given that the system tolerates `bears`. Default: none. */
   liars?(parameters: AnyParameterValues, bears: number): number;
+  /** Whether its moves must keep their distances in time. Otherwise most of them wait for a burst of operations. */
+  ignoresBursts?(parameters: AnyParameterValues): boolean;
   /** An endless generator of faults and repairs. The caller stops it and heals everything. */
   generator(options: NemesisOptions): Generator;
 }

@@ -2,6 +2,7 @@ import { byzantine } from './byzantine.ts';
 import { clock } from './clock.ts';
 import { disk } from './disk.ts';
 import { kill } from './kill.ts';
+import { lag } from './lag.ts';
 import { maintenance } from './maintenance.ts';
 import { membership } from './membership.ts';
 import type { Nemesis } from './nemesis.ts';
@@ -20,6 +21,7 @@ export const nemeses: Readonly<Record<string, Nemesis>> = {
   kill,
   pause,
   disk,
+  lag,
   membership,
   maintenance,
   byzantine,

@@ -34,6 +34,7 @@ export interface EpisodicDefinition<P extends Parameters & typeof PACE> {
   uses(parameters: ParameterValues<P>): Iterable<FaultKind>;
   shapes?(parameters: ParameterValues<P>): Partial<LinkPolicy>;
   liars?(parameters: ParameterValues<P>, bears: number): number;
+  ignoresBursts?(parameters: ParameterValues<P>): boolean;
   episodes(options: NemesisOptions, parameters: ParameterValues<P>): Episodes;
 }
 
@@ -43,7 +44,7 @@ export interface EpisodicDefinition<P extends Parameters & typeof PACE> {
 export function episodic<const P extends Parameters & typeof PACE>(
   definition: EpisodicDefinition<P>,
 ): EpisodicNemesis {
-  const { name, about, parameters, liars, shapes } = definition;
+  const { name, about, parameters, liars, shapes, ignoresBursts } = definition;
   // Values come from `readParameters` with this very declaration, which the types of a registry can't say.
   const typed = (values: unknown) => values as ParameterValues<P> & ParameterValues<typeof PACE>;
   const episodes = (options: NemesisOptions) => {
@@ -62,6 +63,7 @@ export function episodic<const P extends Parameters & typeof PACE>(
     uses: (values) => new Set(definition.uses(typed(values))),
     ...(shapes === undefined ? {} : { shapes: (values) => shapes(typed(values)) }),
     ...(liars === undefined ? {} : { liars: (values, bears) => liars(typed(values), bears) }),
+    ...(ignoresBursts === undefined ? {} : { ignoresBursts: (values) => ignoresBursts(typed(values)) }),
     episodes,
     generator(options) {
       const supply = episodes(options);

@@ -80,7 +80,8 @@ function drawnFaults(
     });
     const { name } = nemesis;
     const aimed = aimedAtEvents(faults, { name, parameters, byDefault, random: random.fork(`${i}/events`) });
-    return bursts === undefined ? aimed : duringBursts(bursts, random.fork(`${i}/bursts`), aimed);
+    if (bursts === undefined || nemesis.ignoresBursts?.(parameters)) return aimed;
+    return duringBursts(bursts, random.fork(`${i}/bursts`), aimed);
   });
   return any(...generators);
 }

@@ -1,0 +1,171 @@
+import type { Fault, FaultKind, NodeId } from '../src/core/faults/fault.ts';
+import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
+import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
+import { BENIGN } from '../src/core/world/system-model.ts';
+import type { NemesisOptions } from './nemesis.ts';
+import { type Episodes, episodic } from './shared/episodes.ts';
+import { isolate } from './shared/grudges.ts';
+import { logScale } from './shared/log-scale.ts';
+import { around, lasting, PACE } from './shared/pace.ts';
+import { trackProcesses } from './shared/processes.ts';
+import type { Move, Script } from './shared/script.ts';
+import { drawTargets, feasible } from './shared/targets.ts';
+
+/** The ways to hold a node back: a fault and its repair. */
+const DELAYS: Readonly<Record<string, (node: NodeId, nodes: readonly NodeId[]) => readonly [Fault, Fault]>> =
+  {
+    // Only a reset loses messages, since TCP retransmits what a partition has dropped.
+    partition: (node, nodes) => [
+      { kind: 'network/cut', grudge: isolate(nodes, node), mode: 'reset' },
+      { kind: 'network/heal', grudge: isolate(nodes, node) },
+    ],
+    pause: (node) => [
+      { kind: 'process/pause', node },
+      { kind: 'process/resume', node },
+    ],
+    kill: (node) => [
+      { kind: 'process/kill', node },
+      { kind: 'process/start', node },
+    ],
+  };
+
+const INTERRUPTIONS = ['none', 'kill-leader', 'kill-node', 'rotate', 'maintenance'] as const;
+
+const parameters = {
+  kinds: {
+    type: 'choices',
+    of: Object.keys(DELAYS),
+    default: Object.keys(DELAYS),
+    about: 'how a node is held back',
+  },
+  restart: {
+    type: 'probability',
+    default: 0.75,
+    about: 'probability that the other nodes restart meanwhile',
+  },
+  interruptions: {
+    type: 'choices',
+    of: INTERRUPTIONS,
+    default: ['none', 'kill-leader', 'kill-node', 'rotate'],
+    about: 'what happens while the node catches up',
+  },
+  ...PACE,
+} as const satisfies Parameters;
+
+/** How long a killed node stays down if it is only restarted. */
+const DOWNTIME: Nanos = 50 * MILLISECOND;
+
+/** The added time of a sync, so that catching up lasts long enough to overlap with maintenance. */
+const SLOW_SYNC = [10 * MILLISECOND, 80 * MILLISECOND] as const;
+
+/** Maintenance begins after one of the first syncs with which the node stores what it has missed. */
+const FIRST_SYNCS = 6;
+
+/**
+ * Lets one node fall behind, and interrupts it while it catches up. Independent faults seldom line up in this order. After a restart the
+ * other nodes are in a new term and have dropped the log that they kept in memory, so the node often needs a snapshot.
+ */
+export const lag = episodic({
+  name: 'lag',
+  about: 'lets a node fall behind while the others restart, and interrupts it as it catches up',
+  parameters,
+  permits: () => ({
+    ...BENIGN,
+    network: 'fair-loss',
+    nodes: 'crash-recovery',
+    timing: 'partially-synchronous',
+  }),
+  uses: ({ kinds, interruptions }): FaultKind[] => [
+    ...kinds.flatMap((kind) => DELAYS[kind]!('', []).map((fault) => fault.kind)),
+    'process/kill',
+    'process/start',
+    ...(interruptions.includes('maintenance')
+      ? (['maintenance/run', 'disk/slow', 'disk/heal'] as const)
+      : []),
+  ],
+  ignoresBursts: () => true,
+  episodes: lagEpisodes,
+});
+
+function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof parameters>): Episodes {
+  const { nodes, mayFail, primaries, random, operations = [] } = options;
+  const { duration } = values;
+  const kinds = feasible(values.kinds, nodes.length, () => 2, 'nemesis lag: kinds');
+  const interruptions = feasible(values.interruptions, nodes.length, () => 2, 'nemesis lag: interruptions');
+  const processes = trackProcesses();
+  const up = (): NodeId[] => mayFail.filter(processes.isUp);
+  const upBesides = (node: NodeId): NodeId[] => up().filter((other) => other !== node);
+  const upTo = (most: Nanos): Nanos => logScale(random, Math.ceil((most + 1) / 16), Math.ceil(most + 1));
+
+  function* kill(chosen: readonly NodeId[]): Generator<Move, NodeId[], Nanos> {
+    const victims = chosen.filter(processes.isUp);
+    for (const node of victims) yield { kind: 'process/kill', node };
+    return victims;
+  }
+
+  function* start(victims: readonly NodeId[]): Script {
+    for (const node of victims) yield { kind: 'process/start', node };
+  }
+
+  function* restart(chosen: readonly NodeId[], downtime = DOWNTIME): Script {
+    const victims = yield* kill(chosen);
+    yield { wait: around(random, downtime) };
+    yield* start(victims);
+  }
+
+  /** The node forms a majority with half of the others, and then with the other half. Only the node is in both majorities. */
+  function* rotate(node: NodeId, repair: Fault): Script {
+    const others = random.shuffle(upBesides(node));
+    const first = others.slice(0, Math.ceil(others.length / 2));
+    const second = yield* kill(others.slice(first.length));
+    if (random.chance(values.restart)) yield* restart(first);
+    yield repair;
+    yield { wait: lasting(random, values) };
+    const victims = yield* kill(first);
+    yield* start(second);
+    yield { wait: lasting(random, values) };
+    yield* start(victims);
+  }
+
+  function* maintain(node: NodeId): Script {
+    yield { kind: 'disk/slow', node, fsync: logScale(random, ...SLOW_SYNC) };
+    const aim = { on: 'after-sync', nth: random.between(1, FIRST_SYNCS), within: 2 * duration } as const;
+    for (const [i, operation] of random.shuffle(operations).entries())
+      yield { kind: 'maintenance/run', node, operation, ...(i === 0 && aim) };
+    yield { wait: around(random, duration / 2) };
+    yield { kind: 'disk/heal', node };
+    // Damage to its files shows only when the node reads them again.
+    yield* restart([node]);
+    yield { wait: lasting(random, values) };
+  }
+
+  function* catchUp(node: NodeId, repair: Fault, interruption: string): Script {
+    if (random.chance(values.restart)) {
+      yield* restart(upBesides(node));
+      yield { wait: upTo(duration) };
+    }
+    yield repair;
+    if (interruption === 'maintenance') return yield* maintain(node);
+    yield { wait: interruption === 'none' ? lasting(random, values) : upTo(duration) };
+    if (interruption === 'kill-node') yield* restart([node]);
+    // The leader stays down for an election, which the node may win before it has caught up.
+    if (interruption === 'kill-leader')
+      yield* restart(drawTargets('leader', nodes.length, upBesides(node), primaries(), random), duration);
+  }
+
+  return {
+    observe: processes.observe,
+    *episode() {
+      const [node] = drawTargets(random.pick(['one', 'leader']), nodes.length, up(), primaries(), random);
+      if (node === undefined) {
+        yield { wait: duration };
+        return;
+      }
+      const [fault, repair] = DELAYS[random.pick(kinds)]!(node, nodes);
+      yield fault;
+      yield { wait: lasting(random, values) };
+      const interruption = random.pick(interruptions);
+      yield* interruption === 'rotate' ? rotate(node, repair) : catchUp(node, repair, interruption);
+    },
+  };
+}

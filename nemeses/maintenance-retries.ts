@@ -1,0 +1,68 @@
+import type { Op } from '../histories/op.ts';
+import type { NodeId } from '../src/core/faults/fault.ts';
+import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
+import type { RandomStream } from '../src/core/world/random.ts';
+import { logScale } from './shared/log-scale.ts';
+import type { Move, Script } from './shared/script.ts';
+
+/** The share of the files whose syncs fail, per mille. An operation stops at its first error, so with more it would not get far. */
+const FAILING_FILES = [40, 160] as const;
+
+/** How often the nemesis looks whether an operation has ended. A longer fault would mostly hit the log, which stops the server. */
+const POLL: Nanos = 5 * MILLISECOND;
+
+/** The probability that an operation whose retry has just succeeded is chosen again. Other operations may sync nothing. */
+const SAME_AGAIN = 2 / 3;
+
+const DONE = 'maintenance/done';
+const FAILED = 'maintenance/failed';
+
+/**
+ * Runs maintenance operations while syncs fail, and retries those that failed on a healthy disk, as an operator would. A failed sync drops
+ * its data, so a power loss then shows whether the retry wrote that data again (Rebello et al., Can Applications Recover from fsync
+ * Failures?, 2020).
+ */
+export class Retries {
+  private readonly random: RandomStream;
+  /** The latest operation, and the event with which it ended. */
+  private last: { readonly node: NodeId; readonly operation: string; end?: string } | undefined;
+  /** The operation that failed only at its first try in the latest episode. */
+  private failed: string | undefined;
+
+  constructor(random: RandomStream) {
+    this.random = random;
+  }
+
+  observe({ f, node, value }: Op): void {
+    const { last } = this;
+    if ((f !== DONE && f !== FAILED) || last === undefined || node !== last.node) return;
+    if ((value as { readonly operation: string }).operation === last.operation) last.end = f;
+  }
+
+  /** `patience`: the longest time for which it waits for an operation. */
+  *episode(node: NodeId, drawn: string, patience: Nanos): Script {
+    const { random, failed } = this;
+    const operation = failed !== undefined && random.chance(SAME_AGAIN) ? failed : drawn;
+    this.failed = undefined;
+    yield { kind: 'disk/eio', node, probability: 1, share: logScale(random, ...FAILING_FILES) / 1000 };
+    const first = yield* this.run(node, operation, patience);
+    yield { kind: 'disk/heal', node };
+    if (first !== FAILED) return;
+    if ((yield* this.run(node, operation, patience)) === DONE) {
+      this.failed = operation;
+      yield { kind: 'disk/lose-unsynced', node, fate: 'lost' };
+      yield { kind: 'process/start', node };
+    }
+    // The server is recovering, from the power loss or from the error.
+    yield { wait: Math.floor(patience / 2) };
+  }
+
+  /** Returns the event with which the operation ended, if it did. */
+  private *run(node: NodeId, operation: string, patience: Nanos): Generator<Move, string | undefined, Nanos> {
+    const current: NonNullable<Retries['last']> = { node, operation };
+    this.last = current;
+    yield { kind: 'maintenance/run', node, operation };
+    for (let waited = 0; current.end === undefined && waited < patience; waited += POLL) yield { wait: POLL };
+    return current.end;
+  }
+}

@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest';
+import type { Fault } from '../../src/core/faults/fault.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import { runSpec } from '../../src/run/perform/run-spec.ts';
+import { registry } from '../../src/run/registry.ts';
+import { generatorOf, nodeIds, schedule, type TimedFault } from './schedule.ts';
+
+const nodeOf = (fault: Fault | undefined) => (fault !== undefined && 'node' in fault ? fault.node : '');
+
+/** The sets of nodes that are up whenever time passes. */
+function nodesUp(faults: readonly TimedFault[], nodes: number): string[][] {
+  const up = new Set(nodeIds(nodes));
+  return faults.flatMap(({ time, fault }, i) => {
+    if (fault.kind === 'process/kill') up.delete(fault.node);
+    if (fault.kind === 'process/start') up.add(fault.node);
+    return faults[i + 1]?.time === time ? [] : [[...up].sort()];
+  });
+}
+
+test('all other nodes restart while the lagging node is paused', () => {
+  const given = { kinds: 'pause', restart: 1, interruptions: 'none' };
+  const faults = schedule('lag', { nodes: 3, given }).map(({ fault }) => fault);
+  const [paused, ...rest] = faults.slice(0, 6);
+  const others = nodeIds(3).filter((node) => node !== nodeOf(paused));
+  expect(paused?.kind).toBe('process/pause');
+  expect(rest).toEqual([
+    ...others.map((node) => ({ kind: 'process/kill', node })),
+    ...others.map((node) => ({ kind: 'process/start', node })),
+    { kind: 'process/resume', node: nodeOf(paused) },
+  ]);
+});
+
+test.each([3, 5])('rotate: two majorities of %i nodes share only the lagging node', (nodes) => {
+  for (let seed = 0; seed < 5; seed++) {
+    const given = { kinds: 'pause', restart: 0, interruptions: 'rotate' };
+    const faults = schedule('lag', { seed, nodes, given });
+    const [, first = [], second = [], last = []] = nodesUp(faults, nodes);
+    expect([first.length, second.length, last.length]).toEqual([(nodes + 1) / 2, (nodes + 1) / 2, nodes]);
+    expect(first.filter((node) => second.includes(node))).toEqual([nodeOf(faults[0]?.fault)]);
+  }
+});
+
+test('maintenance waits for a sync of the lagging node, which then restarts', () => {
+  const given = { kinds: 'pause', restart: 0, interruptions: 'maintenance' };
+  const faults = schedule('lag', { given }).map(({ fault }) => fault);
+  const episode = faults.slice(0, 8);
+  expect(episode.map(({ kind }) => kind).join(' ')).toBe(
+    'process/pause process/resume disk/slow maintenance/run maintenance/run disk/heal process/kill process/start',
+  );
+  expect(new Set(episode.map(nodeOf)).size).toBe(1);
+  expect(episode[3]).toMatchObject({ on: 'after-sync' });
+});
+
+test('a single node cannot lag', () => {
+  expect(() => generatorOf('lag', { nodes: 1 })).toThrow('needs at least 2 nodes and there is 1');
+});
+
+test('Raft stays linearizable and available under the defaults', async () => {
+  const nemeses = [{ name: 'lag', parameters: {} }];
+  const { outcome } = await runSpec(resolveSpec({ system: 'raft', seed: 1, rate: 20, nemeses }, registry));
+  expect(outcome.valid).toBe(true);
+});
