@@ -146,7 +146,12 @@ const DATA: readonly Data[] = [
     'etcd',
     ETCD_3_5,
     ETCD_FIXED,
-    { anomaly: /^(crashed|corrupt-state)/, faults: [/defragment/], without: /disk\/(?!slow|heal)/ },
+    {
+      // After a restart the member crashes, or serves the data that it had before the snapshot.
+      anomaly: new RegExp(`^crashed|${LOSS.source}|${CYCLE.source}`),
+      faults: [/defragment/, CRASH],
+      without: /disk\/(?!slow|heal)/,
+    },
   ],
   [
     // In place of PR 20616, in which a renewal overlaps the revocation. That history is linearizable, so no client can observe the bug.

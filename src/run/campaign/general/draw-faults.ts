@@ -1,3 +1,5 @@
+import { lag } from '../../../../nemeses/lag.ts';
+import { maintenance } from '../../../../nemeses/maintenance.ts';
 import { logScale } from '../../../../nemeses/shared/log-scale.ts';
 import { drawSwarm } from '../../../../nemeses/swarm-draw.ts';
 import type { NemesisSpec } from '../../../core/spec/nemesis-text.ts';
@@ -29,6 +31,9 @@ const EXTRAS = ['packet', 'packet', 'reconnect', 'clock', 'pause'];
 /** The number of maintenance operations in a run, on average. */
 const OPERATIONS = 2.5;
 
+/** Troubles that are sequences of faults, which a swarm does not draw. */
+type Sequence = 'lag' | 'retry';
+
 type Sharpen = (setting: FaultSetting) => PlainParameters;
 
 const aim = (random: RandomStream, ...on: readonly string[]): PlainParameters =>
@@ -39,7 +44,7 @@ const targets = ({ random, nodes }: FaultSetting, ...usual: readonly string[]): 
   nodes >= 3 && random.chance(0.5) ? { targets: [...usual] } : {};
 
 /** The nemesis of each trouble, and the parameters in which it differs from a member of a swarm. */
-const NEMESES: Readonly<Record<Trouble, readonly [name: string, sharpen: Sharpen]>> = {
+const NEMESES: Readonly<Record<Exclude<Trouble, Sequence>, readonly [name: string, sharpen: Sharpen]>> = {
   'power loss': [
     'disk',
     (setting) => ({
@@ -97,12 +102,13 @@ const NEMESES: Readonly<Record<Trouble, readonly [name: string, sharpen: Sharpen
 export function drawFaults(setting: FaultSetting): NemesisSpec[] {
   const { random, theme } = setting;
   const faults = theme.flatMap((trouble, i) => {
-    const [name, sharpen] = NEMESES[trouble];
     const own = { ...setting, random: random.fork(trouble) };
+    if (trouble === 'lag' || trouble === 'retry') return drawSequence(trouble, own);
+    const [name, sharpen] = NEMESES[trouble];
     return member(name, own, { ...paceOf(trouble, i, own), ...sharpen(own) });
   });
-  const maintenance = drawMaintenance({ ...setting, random: random.fork('maintenance') });
-  return [...faults, ...drawExtra({ ...setting, random: random.fork('extra') }), ...maintenance];
+  const routine = drawMaintenance({ ...setting, random: random.fork('maintenance') });
+  return [...faults, ...drawExtra({ ...setting, random: random.fork('extra') }), ...routine];
 }
 
 /** A nemesis with the parameters of a swarm and these changes; nothing if the model or the number of nodes rules it out. */
@@ -118,6 +124,26 @@ function member(name: string, setting: FaultSetting, changes: PlainParameters): 
     const isPermitted = setting.theme.includes('corruption') || beyond(model, needs).length === 0;
     return isPermitted ? [{ name, parameters: changed }] : [];
   });
+}
+
+/** The nemesis of a sequence; nothing if the model rules it out, or if there is no operation to retry. */
+function drawSequence(sequence: Sequence, setting: FaultSetting): NemesisSpec[] {
+  const { random, operations, model, slowness } = setting;
+  if (sequence === 'retry' && operations.length === 0) return [];
+  const maintained = operations.length > 0 ? ['maintenance', 'maintenance', 'maintenance'] : [];
+  const [nemesis, parameters] =
+    sequence === 'lag'
+      ? [
+          lag,
+          {
+            kinds: ['partition', 'partition', 'pause', 'kill'],
+            interruptions: ['none', 'kill-leader', 'kill-node', 'rotate', 'rotate', 'rotate', ...maintained],
+            ...pace(slowness * logScale(random, 1_200, 2_000), slowness * 1_200),
+          },
+        ]
+      : [maintenance, { kinds: ['retry'], ...pace(slowness * 2_500, slowness * 400) }];
+  const needs = nemesis.permits(readPlainParameters(nemesis.parameters, parameters, nemesis.name));
+  return beyond(model, needs).length === 0 ? [{ name: nemesis.name, parameters }] : [];
 }
 
 function drawExtra(setting: FaultSetting): NemesisSpec[] {
@@ -147,8 +173,10 @@ function paceOf(trouble: Trouble, position: number, setting: FaultSetting): Plai
 
 /** Each operation gets a nemesis and a pace of its own, so that operations overlap, too. */
 function drawMaintenance({ random, theme, operations, model, slowness }: FaultSetting): NemesisSpec[] {
+  // A sequence runs operations itself, and others would often undo the damage that it has done.
+  const isSequence = theme.includes('lag') || theme.includes('retry');
   const running = operations
-    .filter(() => random.chance(Math.min(2 / 3, OPERATIONS / operations.length)))
+    .filter(() => random.chance(Math.min(2 / 3, OPERATIONS / operations.length) / (isSequence ? 3 : 1)))
     .map((name) => ({
       kinds: ['operation'],
       operations: name,
@@ -157,7 +185,7 @@ function drawMaintenance({ random, theme, operations, model, slowness }: FaultSe
   // A server repairs corrupt data from its log, unless a graceful restart has replaced the log by a snapshot.
   const isLikely = theme.includes('corruption');
   const restarts =
-    model.nodes !== 'crash-stop' && theme.length < 2 && random.chance(isLikely ? 0.9 : 0.2)
+    model.nodes !== 'crash-stop' && theme.length < 2 && !isSequence && random.chance(isLikely ? 0.9 : 0.2)
       ? [
           {
             kinds: ['restart'],

@@ -4,6 +4,7 @@ import { SPEC_DEFAULTS, type TestSpec } from '../../../core/spec/test-spec.ts';
 import { SECOND } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { FaultSetting } from './draw-faults.ts';
+import type { Trouble } from './themes.ts';
 
 /** Faults wait for the next burst, so bursts should be at most this far apart, s. */
 const MAX_PERIOD = 0.5;
@@ -21,6 +22,12 @@ const SHARED_CLIENTS = [6, 9, 12];
 /** Isolation bugs need many transactions, so a run of a transactional workload without faults has this many times the usual number. */
 const DENSITY = 3;
 
+/** An episode of these troubles takes seconds, so their runs last this many times as long, with the same number of operations. */
+const LONGER: Readonly<Partial<Record<Trouble, number>>> = { lag: 1.5, retry: 3 };
+
+/** The time between the bursts of a run with retries, s. A later write to a lost page would repair it, so a whole episode must fit in between. */
+const RETRY_PERIOD = 4;
+
 type Shape = Pick<FaultSetting, 'theme' | 'nodes' | 'slowness'>;
 type Load = Pick<TestSpec, 'concurrency' | 'rate' | 'burst' | 'timeLimit' | 'timeout'>;
 
@@ -29,15 +36,21 @@ export function drawLoad(cell: SystemTest, shape: Shape, random: RandomStream, b
   const { spec: usual, system } = cell;
   const { theme, slowness } = shape;
   const seconds = Math.round(
-    theme.length === 0 ? logScale(random, 4, 8) : slowness * logScale(random, 7, 14),
+    theme.length === 0
+      ? logScale(random, 4, 8)
+      : slowness * logScale(random, 7, 14) * (LONGER[theme[0]!] ?? 1),
   );
   const rate = Math.ceil(drawOperations(cell, shape, random) / seconds);
   const perBurst = MAX_PERIOD * slowness * rate;
-  const suitable = (usual.concurrency < FEW ? FEW_CLIENTS : CLIENTS).filter(
-    (count, i) => i === 0 || count <= perBurst,
-  );
+  // Only the clients of a lagging node can observe it, and that nemesis does not wait for bursts.
+  const counts = usual.concurrency < FEW ? FEW_CLIENTS : CLIENTS;
+  const suitable = theme.includes('lag')
+    ? counts.slice(-2)
+    : counts.filter((count, i) => i === 0 || count <= perBurst);
   const concurrency = system.slowStart ? boot.pick(SHARED_CLIENTS) : random.pick(suitable);
-  const burst = Math.min(Math.max(1, Math.floor(perBurst / concurrency)), random.pick([2, 4, 8]));
+  const burst = theme.includes('retry')
+    ? Math.ceil((RETRY_PERIOD * slowness * rate) / concurrency)
+    : Math.min(Math.max(1, Math.floor(perBurst / concurrency)), random.pick([2, 4, 8]));
   const patience = (system.slowStart ? boot : random).pick([1, 2, 5]) * slowness * SECOND;
   return {
     concurrency,

@@ -5,11 +5,13 @@ import { randomOf, type Seed } from '../../../core/world/random.ts';
 export type Trouble =
   | 'power loss'
   | 'disk errors'
+  | 'retry'
   | 'slow disk'
   | 'corruption'
   | 'kill'
   | 'pause'
-  | 'partition';
+  | 'partition'
+  | 'lag';
 
 /** The faults of one run. The first trouble lasts longest, so that the others strike meanwhile. */
 export type Theme = readonly Trouble[];
@@ -17,15 +19,16 @@ export type Theme = readonly Trouble[];
 /** Neighbours differ, since a short campaign gets through only a few. A run without faults has the most concurrency. */
 const OF_CLUSTERS: readonly Theme[] = [
   ['power loss'],
-  ['partition', 'kill'],
+  ['lag'],
   [],
   ['pause'],
   ['corruption'],
+  ['lag'],
   ['slow disk', 'partition'],
-  ['pause', 'kill'],
   ['disk errors', 'power loss'],
   ['corruption'],
-  ['partition'],
+  ['lag'],
+  ['partition', 'kill'],
   ['slow disk', 'pause'],
   ['corruption'],
 ];
@@ -33,9 +36,10 @@ const OF_CLUSTERS: readonly Theme[] = [
 const OF_SINGLE_SERVERS: readonly Theme[] = [
   [],
   ['power loss'],
-  ['disk errors', 'power loss'],
+  ['retry'],
   [],
   ['slow disk', 'kill'],
+  ['retry'],
   ['power loss'],
   ['disk errors', 'power loss'],
 ];

@@ -33,7 +33,7 @@ export const etcd: System = {
   },
   parameters: PARAMETERS,
   tunables: {
-    'snapshot-count': [5, 10, 50],
+    'snapshot-count': [5, 10, 20],
     'backend-batch-limit': [2, 100],
     'backend-batch-interval': ['10ms', '1s'],
     'experimental-compaction-batch-limit': [1, 1, 10],
