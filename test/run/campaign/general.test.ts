@@ -47,9 +47,9 @@ test('seeds vary the nodes, the load, the tunables and the faults', () => {
   );
 });
 
-test('20 consecutive seeds of a workload have power losses, partitions, pauses, disk errors and a run without faults', () => {
+test('28 consecutive seeds of a workload have power losses, partitions, pauses, disk errors and a run without faults', () => {
   for (const { draw } of campaignOf('etcd').cells) {
-    const runs = Array.from({ length: 20 }, (_, i) => JSON.stringify(draw!(100 + i).spec.nemeses));
+    const runs = Array.from({ length: 28 }, (_, i) => JSON.stringify(draw!(100 + i).spec.nemeses));
     for (const fault of ['lose-unsynced', '"partition"', '"pause"', '"kill"', '["eio"', '"lag"', '["retry"]'])
       expect(runs.join()).toContain(fault);
     expect(runs.some((run) => !/"name":"(disk|kill|partition|lag)"|retry/.test(run))).toBe(true);

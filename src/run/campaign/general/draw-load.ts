@@ -19,10 +19,10 @@ const FEW_CLIENTS = [3, 3, 3, 6, 12, 24];
 /** For a system with `slowStart`. Its clients are drawn before the rate, so they must suit every rate. */
 const SHARED_CLIENTS = [6, 9, 12];
 
-/** Isolation bugs need many transactions, so a run of a transactional workload without faults has this many times the usual number. */
+/** Isolation bugs need many transactions, so a run of a transactional workload without faults has this many times the usual number. A run with retries needs few operations, and has that fraction. */
 const DENSITY = 3;
 
-/** An episode of these troubles takes seconds, so their runs last this many times as long, with the same number of operations. */
+/** An episode of these troubles takes seconds, so their runs last this many times as long. */
 const LONGER: Readonly<Partial<Record<Trouble, number>>> = { lag: 1.5, retry: 3 };
 
 /** The time between the bursts of a run with retries, s. A later write to a lost page would repair it, so a whole episode must fit in between. */
@@ -62,10 +62,15 @@ export function drawLoad(cell: SystemTest, shape: Shape, random: RandomStream, b
 }
 
 /** CPU time grows with the operations and the nodes, and hardly with the time. */
-function drawOperations({ spec, system }: SystemTest, { theme, nodes }: Shape, random: RandomStream): number {
+function drawOperations(cell: SystemTest, { theme, nodes }: Shape, random: RandomStream): number {
+  const { spec, system } = cell;
   const operations = logScale(random, 800, 1_600) / Math.min(nodes, 2.5);
   // A low default rate means costly operations. The servers of a slow system cost more than that even while they are idle.
   const economy = system.slowStart ? 1 : Math.min(1, spec.rate / SPEC_DEFAULTS.rate);
-  const isDense = theme.length === 0 && system.serves[spec.workload]!.includes('txn');
-  return operations * economy * (isDense ? DENSITY : 1);
+  if (theme.includes('retry')) return (operations * economy) / DENSITY;
+  return operations * economy * (theme.length === 0 && isTransactional(cell) ? DENSITY : 1);
+}
+
+export function isTransactional({ spec, system }: SystemTest): boolean {
+  return system.serves[spec.workload]!.includes('txn');
 }

@@ -9,7 +9,7 @@ import { type RandomStream, randomOf, type Seed } from '../../../core/world/rand
 import { ownSettings } from '../../../core/world/server-parameters.ts';
 import { bootSeedOf } from '../../snapshots/boot.ts';
 import { drawFaults } from './draw-faults.ts';
-import { drawLoad } from './draw-load.ts';
+import { drawLoad, isTransactional } from './draw-load.ts';
 import { type ChosenTheme, themeOf } from './themes.ts';
 
 /** Draws that a system may reject, such as a number of nodes that does not suit its topology, before the error is the user's. */
@@ -31,6 +31,7 @@ export function drawRun(cell: SystemTest, seed: Seed, registry: Registry): Syste
     seed,
     nodes: deployment.nodes,
     isCorruptible: cell.system.checksummedFiles !== undefined,
+    isTransactional: isTransactional(cell),
   });
   for (let attempt = 1; ; attempt++) {
     try {

@@ -52,6 +52,8 @@ export interface ThemeChoice {
   readonly nodes: { readonly min: number; readonly max: number };
   /** Whether the server claims to tolerate corrupt files. */
   readonly isCorruptible: boolean;
+  /** Whether the workload checks the isolation of transactions. */
+  readonly isTransactional: boolean;
 }
 
 /** A theme, and whether it is meant for three or more nodes. */
@@ -60,16 +62,23 @@ export interface ChosenTheme {
   readonly isCluster: boolean;
 }
 
+/** Isolation bugs need many concurrent transactions, and a cluster under faults completes few. So every third run has no faults. */
+function withQuietRuns(themes: readonly Theme[]): Theme[] {
+  const faulty = themes.filter((theme) => theme.length > 0);
+  return faulty.flatMap((theme, i) => (i % 2 === 0 ? [[], theme] : [theme]));
+}
+
 /** Consecutive seeds take the themes in turn. Independent draws would leave out a third of them in as many runs as there are themes. */
-export function themeOf({ cell, seed, nodes, isCorruptible }: ThemeChoice): ChosenTheme {
+export function themeOf({ cell, seed, nodes, isCorruptible, isTransactional }: ThemeChoice): ChosenTheme {
   const first = createHash('sha256').update(cell).digest().readUInt16LE();
   const number = Number(seed);
   const turn = first + (Number.isSafeInteger(number) ? Math.abs(number) % 2 ** 32 : randomOf(seed).uint32());
   // A single node costs a fraction of a cluster, and has no peers that hide a loss.
   const alternates = nodes.min < 3 && nodes.max >= 3;
   const isCluster = alternates ? turn % 2 === 0 : nodes.max >= 3;
-  const themes = (isCluster ? OF_CLUSTERS : OF_SINGLE_SERVERS).filter(
+  const possible = (isCluster ? OF_CLUSTERS : OF_SINGLE_SERVERS).filter(
     (theme) => isCorruptible || !theme.includes('corruption'),
   );
+  const themes = isCluster && isTransactional ? withQuietRuns(possible) : possible;
   return { theme: themes[(alternates ? Math.floor(turn / 2) : turn) % themes.length]!, isCluster };
 }
