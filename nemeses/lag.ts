@@ -98,8 +98,12 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
   const upTo = (most: Nanos): Nanos => logScale(random, Math.ceil((most + 1) / 16), Math.ceil(most + 1));
 
   function* kill(chosen: readonly NodeId[]): Generator<Move, NodeId[], Nanos> {
-    const victims = chosen.filter(processes.isUp);
-    for (const node of victims) yield { kind: 'process/kill', node };
+    const victims: NodeId[] = [];
+    for (const node of chosen) {
+      if (!processes.isUp(node)) continue;
+      victims.push(node);
+      yield { kind: 'process/kill', node };
+    }
     return victims;
   }
 

@@ -3,6 +3,7 @@ import type { NodeId } from '../src/core/faults/fault.ts';
 import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
 import { logScale } from './shared/log-scale.ts';
+import type { Processes } from './shared/processes.ts';
 import type { Move, Script } from './shared/script.ts';
 
 /** The share of the files whose syncs fail, per mille. An operation stops at its first error, so with more it would not get far. */
@@ -24,13 +25,15 @@ const FAILED = 'maintenance/failed';
  */
 export class Retries {
   private readonly random: RandomStream;
+  private readonly processes: Pick<Processes, 'isUp'>;
   /** The latest operation, and the event with which it ended. */
   private last: { readonly node: NodeId; readonly operation: string; end?: string } | undefined;
   /** The operation that failed only at its first try in the latest episode. */
   private failed: string | undefined;
 
-  constructor(random: RandomStream) {
+  constructor(random: RandomStream, processes: Pick<Processes, 'isUp'>) {
     this.random = random;
+    this.processes = processes;
   }
 
   observe({ f, node, value }: Op): void {
@@ -48,7 +51,7 @@ export class Retries {
     const first = yield* this.run(node, operation, patience);
     yield { kind: 'disk/heal', node };
     if (first !== FAILED) return;
-    if ((yield* this.run(node, operation, patience)) === DONE) {
+    if ((yield* this.run(node, operation, patience)) === DONE && this.processes.isUp(node)) {
       this.failed = operation;
       yield { kind: 'disk/lose-unsynced', node, fate: 'lost' };
       yield { kind: 'process/start', node };
@@ -62,7 +65,8 @@ export class Retries {
     const current: NonNullable<Retries['last']> = { node, operation };
     this.last = current;
     yield { kind: 'maintenance/run', node, operation };
-    for (let waited = 0; current.end === undefined && waited < patience; waited += POLL) yield { wait: POLL };
+    for (let waited = 0; current.end === undefined && waited < patience; waited += POLL)
+      yield { wait: Math.min(POLL, patience - waited) };
     return current.end;
   }
 }

@@ -60,7 +60,7 @@ export const maintenance = episodic({
     if (choices.length === 0)
       throw new UsageError('nemesis maintenance: this system declares no maintenance operations');
     const processes = trackProcesses();
-    const retries = new Retries(random);
+    const retries = new Retries(random, processes);
     let upgraded = 0;
     return {
       observe(event) {

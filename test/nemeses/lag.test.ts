@@ -3,7 +3,7 @@ import type { Fault } from '../../src/core/faults/fault.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import { runSpec } from '../../src/run/perform/run-spec.ts';
 import { registry } from '../../src/run/registry.ts';
-import { generatorOf, nodeIds, schedule, type TimedFault } from './schedule.ts';
+import { generatorOf, nodeIds, schedule, type TimedFault, together } from './schedule.ts';
 
 const nodeOf = (fault: Fault | undefined) => (fault !== undefined && 'node' in fault ? fault.node : '');
 
@@ -49,6 +49,19 @@ test('maintenance waits for a sync of the lagging node, which then restarts', ()
   );
   expect(new Set(episode.map(nodeOf)).size).toBe(1);
   expect(episode[3]).toMatchObject({ on: 'after-sync' });
+});
+
+test('beside another nemesis, no node is killed twice', () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const down = new Set<string>();
+    const given = { interval: '300ms', duration: '500ms' };
+    for (const { fault } of together(['lag', 'kill'], { seed, given }, 100e6)) {
+      if (fault.kind === 'process/start') down.delete(fault.node);
+      if (fault.kind !== 'process/kill') continue;
+      expect(down).not.toContain(fault.node);
+      down.add(fault.node);
+    }
+  }
 });
 
 test('a single node cannot lag', () => {

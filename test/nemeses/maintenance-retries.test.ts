@@ -5,8 +5,8 @@ import { SECOND } from '../../src/core/world/nanos.ts';
 import { RandomStream } from '../../src/core/world/random.ts';
 
 /** The faults of one episode, in which the tries of the operation end in these ways. Undefined: it never ends. */
-function episode(...ends: (string | undefined)[]): string {
-  const retries = new Retries(new RandomStream('1'));
+function episode(ends: (string | undefined)[], isUp = true): string {
+  const retries = new Retries(new RandomStream('1'), { isUp: () => isUp });
   const script = retries.episode('n1', 'checkpoint', SECOND);
   const kinds: string[] = [];
   for (let step = script.next(0); !step.done; step = script.next(0)) {
@@ -22,15 +22,19 @@ function episode(...ends: (string | undefined)[]): string {
 const FIRST_TRY = 'disk/eio maintenance/run disk/heal';
 
 test('the power fails after a successful retry', () => {
-  expect(episode('failed', 'done')).toBe(`${FIRST_TRY} maintenance/run disk/lose-unsynced process/start`);
+  expect(episode(['failed', 'done'])).toBe(`${FIRST_TRY} maintenance/run disk/lose-unsynced process/start`);
 });
 
 test('an operation that succeeds or hangs is not retried, and the disk is healed', () => {
-  expect(episode('done')).toBe(FIRST_TRY);
-  expect(episode(undefined)).toBe(FIRST_TRY);
+  expect(episode(['done'])).toBe(FIRST_TRY);
+  expect(episode([undefined])).toBe(FIRST_TRY);
 });
 
 test('a retry that fails or hangs is not followed by a power loss', () => {
-  expect(episode('failed', 'failed')).toBe(`${FIRST_TRY} maintenance/run`);
-  expect(episode('failed', undefined)).toBe(`${FIRST_TRY} maintenance/run`);
+  expect(episode(['failed', 'failed'])).toBe(`${FIRST_TRY} maintenance/run`);
+  expect(episode(['failed', undefined])).toBe(`${FIRST_TRY} maintenance/run`);
+});
+
+test('a node that another nemesis holds down is not started', () => {
+  expect(episode(['failed', 'done'], false)).toBe(`${FIRST_TRY} maintenance/run`);
 });

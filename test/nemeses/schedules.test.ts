@@ -8,6 +8,9 @@ import { generatorOf, schedule, together, valuesOf } from './schedule.ts';
 
 const EPISODIC = Object.keys(nemeses).filter((name) => name !== 'swarm');
 
+/** An episode of `lag` is a sequence of faults, each with its own duration. */
+const SEQUENCES = ['lag'];
+
 /** Any value of a parameter, in the sizes that runs use. */
 function anyValueOf(parameter: Parameter): fc.Arbitrary<unknown> {
   switch (parameter.type) {
@@ -72,6 +75,7 @@ test('a nemesis comes to use every kind of fault that it says it uses', () => {
 test('every fault is repaired within one and a half of its duration, or within what its spread makes of that', () => {
   fc.assert(
     fc.property(anySetting, ({ name, seed, given }) => {
+      if (SEQUENCES.includes(name)) return;
       const { duration, spread } = valuesOf(nemeses[name]!, given) as { duration: Nanos; spread: number };
       const longest = spread === 1 ? 1.5 * duration : spread * duration;
       const ailments = new Ailments();
@@ -88,7 +92,7 @@ test('every fault is repaired within one and a half of its duration, or within w
 });
 
 test('between its faults a nemesis leaves at least half of its interval', () => {
-  for (const name of EPISODIC) {
+  for (const name of EPISODIC.filter((one) => !SEQUENCES.includes(one))) {
     const ailments = new Ailments();
     let healthySince = 0;
     const kinds = name === 'partition' ? { kinds: 'halves' } : {};

@@ -16,6 +16,7 @@ export const PARAMETERS = {
   reconfig: {
     type: 'boolean',
     default: false,
+    omitsDefault: true,
     about: 'enables dynamic reconfiguration, and the maintenance operation reconfig',
   },
   lease: { type: 'duration', default: 3 * SECOND, about: 'for how long a lock is granted' },
