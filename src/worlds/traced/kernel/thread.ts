@@ -9,7 +9,7 @@ import { CALL, CALL_NAMES } from '../trace/calls.ts';
 import { equip } from '../trace/launch.ts';
 import { signalThread } from '../trace/libc.ts';
 import { blockedBy, changeMask } from '../trace/signal-mask.ts';
-import { followLoop, ROUNDS } from '../trace/spin-loop.ts';
+import { FEW_STEPS, followLoop, ROUNDS } from '../trace/spin-loop.ts';
 import { endStepping, step } from '../trace/stepping.ts';
 import { SIGXCPU, type Stop } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
@@ -232,7 +232,11 @@ export class LinuxThread extends WaitingThread implements Thread {
         continue;
       }
       if (stop === 'signal' && tracee.signal === SIGXCPU) {
-        const found = this.lookForLoop(began);
+        // The signal comes after each second of the whole process, so the first one may hit a thread that has only just resumed.
+        const found = this.lookForLoop(
+          began,
+          watch === undefined && this.spins === 0 ? FEW_STEPS : undefined,
+        );
         if (found === 'waits') return;
         if (found !== 'computes') {
           stop = found;
@@ -327,8 +331,8 @@ export class LinuxThread extends WaitingThread implements Thread {
   }
 
   /** Switches it away if it waits in a loop. A `Stop`: something else has stopped it meanwhile. */
-  private lookForLoop(began: Nanos): Stop | 'waits' | 'computes' {
-    const found = followLoop(this.tracee);
+  private lookForLoop(began: Nanos, maxSteps?: number): Stop | 'waits' | 'computes' {
+    const found = followLoop(this.tracee, maxSteps);
     this.isInLoop = found !== null && typeof found !== 'string' && found.pause === null;
     if (found === null) return 'computes';
     if (typeof found === 'string') return found;

@@ -6,7 +6,10 @@ import type { Stop, Tracee } from './tracee.ts';
 const { instructions, registers } = PROCESSOR;
 
 /** Instructions that are followed to see whether a thread comes back to where it was. */
-const MOST = 4_096;
+const MAX_STEPS = 4_096;
+
+/** Enough for the usual spin loops. A step is a ptrace stop, and most threads that are examined do not spin. */
+export const FEW_STEPS = 128;
 
 /** Rounds with the same registers after which nothing is taken to change in a loop: a counter in memory would show in the flags by then. */
 export const ROUNDS = 8;
@@ -21,14 +24,14 @@ export interface SpinLoop {
  * Looks whether a thread that makes no calls waits in such a loop. Leaves it at a place of the loop that is the same in each run. Null: it computes something. A `Stop`: something
  * else has stopped it meanwhile.
  */
-export function followLoop(tracee: Tracee): SpinLoop | Stop | null {
+export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Stop | null {
   let before = registersOf(tracee);
   let length = 0;
   // Brent 1980: what it is compared with is taken anew after twice as many steps each time.
   for (let steps = 1, kept = 0; length === 0; steps++) {
     const stop = step(tracee, 1);
     if (stop !== null) return stop;
-    if (steps === MOST) return null;
+    if (steps === maxSteps) return null;
     if (areAlike(tracee.look(), before)) length = steps - kept;
     else if ((steps & (steps - 1)) === 0) {
       before = registersOf(tracee);
