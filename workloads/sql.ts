@@ -85,7 +85,7 @@ export const sql: Workload = {
     'max-length': [2, 2, 4, 8],
     reads: [0.2, 0.5, 0.7],
     // Two readers show a long fork only if each sees the rows of both writers.
-    audits: [0, 0.2, 0.4],
+    audits: [0.1, 0.4],
     // A phantom needs concurrent transactions on members, so few runs have many of them.
     predicates: [0, 0, 0, 0, 0.4],
   },

@@ -48,14 +48,13 @@ const NEMESES: Readonly<Record<Exclude<Trouble, Sequence>, readonly [name: strin
   'power loss': [
     'disk',
     (setting) => ({
-      // A slow disk widens the window between a write and its sync, in which the power then fails.
-      ...setting.random.pick([
-        { kinds: ['lose-unsynced', 'torn-write'] },
-        { kinds: ['lose-unsynced', 'slow'], overlap: 1, slow: slowSync(setting.random) },
-      ]),
+      kinds: ['lose-unsynced', 'torn-write'],
       // If only a follower loses data, its peers restore it.
       targets: setting.nodes < 3 ? ['all'] : ['all', 'all', 'majority', 'leader'],
-      ...aim(setting.random, 'response', 'response', 'before-sync', 'after-sync'),
+      // A slow disk widens the window between a response and the sync that should have preceded it.
+      ...(setting.theme.includes('slow disk')
+        ? { on: ['response', 'response', 'before-sync'] }
+        : aim(setting.random, 'response', 'response', 'before-sync', 'after-sync')),
     }),
   ],
   'disk errors': [
@@ -165,9 +164,11 @@ function paceOf(trouble: Trouble, position: number, setting: FaultSetting): Plai
   if (trouble === 'disk errors') return pace(long / 2, slowness * 1_200);
   if (trouble === 'partition' || trouble === 'pause')
     return pace(position === 0 && theme.length > 1 ? 2 * long : long, slowness * 600);
-  // After a crash the service needs time to recover and acknowledge something. A crash soon after a disk error would repair
+  // After a crash the service needs time to recover and acknowledge something, more so on a slow disk. A crash soon after a disk error would repair
   // the error's damage from the log.
-  const recovery = slowness * (theme[0] === 'disk errors' ? 4_000 : nodes < 3 ? 1_200 : 2_000);
+  const recovery =
+    slowness *
+    (theme[0] === 'disk errors' ? 4_000 : theme[0] === 'slow disk' ? 3_000 : nodes < 3 ? 1_200 : 2_000);
   return pace(nodes < 3 || position > 0 || random.chance(0.5) ? brief : long, recovery);
 }
 

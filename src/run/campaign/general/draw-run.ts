@@ -84,7 +84,8 @@ function drawInput(
     ...drawLoad(cell, { theme, nodes, slowness }, random.fork('load'), boot.fork('clients')),
     // Healing already waits until every node is ready.
     settle: needsQuiet ? spec.settle : SECOND / 2,
-    schedule: machine.chance(2 / 3) ? 'stalls' : 'uniform',
+    // A run without faults can only find races. A slow system keeps the schedule of its shared boot.
+    schedule: machine.chance(2 / 3) || (theme.length === 0 && !system.slowStart) ? 'stalls' : 'uniform',
     cores: machine.chance(1 / 8) ? 2 : 1,
     world: 'virtual',
   } as const;

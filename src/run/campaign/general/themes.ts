@@ -35,12 +35,12 @@ const OF_CLUSTERS: readonly Theme[] = [
 
 const OF_SINGLE_SERVERS: readonly Theme[] = [
   [],
-  ['power loss'],
+  ['slow disk', 'power loss'],
   ['retry'],
   [],
   ['slow disk', 'kill'],
   ['retry'],
-  ['power loss'],
+  ['slow disk', 'power loss'],
   ['disk errors', 'power loss'],
 ];
 
