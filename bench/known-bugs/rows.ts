@@ -132,7 +132,13 @@ const DATA: readonly Data[] = [
     'etcd',
     ETCD_3_4,
     ETCD_3_5,
-    { anomaly: /^watch-gap: .* skipped the deletion/, workload: 'watch', faults: [/compact/] },
+    {
+      anomaly: /^watch-gap: .* skipped the deletion/,
+      workload: 'watch',
+      faults: [/compact/],
+      // After a restart, etcd#19179 has the same effect, in the control too.
+      without: new RegExp(`${CRASH.source}|disk/e|maintenance/restart`),
+    },
   ],
   [
     'etcd#17780: the revision decreases',
