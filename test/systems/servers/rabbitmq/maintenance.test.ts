@@ -12,6 +12,7 @@ test('an operation fails unless the server responds with ok, since erl_call exit
   const node = { id: 'n1', number: 1, address: '127.0.0.1', data: '', home: '' };
   const drain = (output: string) =>
     maintenanceOf('quorum').drain!.run(node, {
+      reportCorruption() {},
       nodes: [node],
       random: randomOf(1),
       cluster: { run: async () => output },
