@@ -77,7 +77,9 @@ test('every fault is repaired within one and a half of its duration, or within w
     fc.property(anySetting, ({ name, seed, given }) => {
       if (SEQUENCES.includes(name)) return;
       const { duration, spread } = valuesOf(nemeses[name]!, given) as { duration: Nanos; spread: number };
-      const longest = spread === 1 ? 1.5 * duration : spread * duration;
+      const alone = spread === 1 ? 1.5 * duration : spread * duration;
+      // Two disk faults may overlap, which adds at most a second.
+      const longest = name === 'disk' ? alone + Math.min(alone, SECOND) : alone;
       const ailments = new Ailments();
       let since = 0;
       for (const { time, fault } of schedule(name, { seed, given })) {
