@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { openKoffi } from '../src/core/runtime/koffi.ts';
 import { waitpid } from '../src/worlds/traced/trace/libc.ts';
+import { adoptOrphans } from '../src/worlds/traced/trace/subreaper.ts';
 import { __WALL } from '../src/worlds/traced/trace/tracee.ts';
 
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -54,13 +54,6 @@ export async function runMomus(folder: string, args: readonly string[]): Promise
   reapOrphans();
   rmSync(dirname(folder), { recursive: true });
   return { code, printed: `${printed}\n${errors}`, seconds: ofChildren() - before, mb: Math.round(mb) };
-}
-
-/** Makes this process the parent of all that its children leave behind (PR_SET_CHILD_SUBREAPER in prctl(2)). */
-export function adoptOrphans(): void {
-  const ADOPTS = 36;
-  const prctl = openKoffi().load('libc.so.6').func('int prctl(int option, long a, long b, long c, long d)');
-  prctl(ADOPTS, 1, 0, 0, 0);
 }
 
 /** Fields of /proc/PID/stat behind the name, from the state on. */

@@ -8,7 +8,8 @@ import type { Verdict } from '../../checkers/checker.ts';
 import type { Op } from '../../histories/op.ts';
 import { readSpecFile } from '../../src/core/spec/file/read-spec.ts';
 import type { RunLine } from '../../src/run/campaign/chunk.ts';
-import { adoptOrphans, ofChildren, ROOT, statOf } from '../as-user.ts';
+import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
+import { ofChildren, ROOT, statOf } from '../as-user.ts';
 import type { Failure, Find, Search } from './outcome.ts';
 
 const MOMUS = join(ROOT, 'bin/momus.mjs');

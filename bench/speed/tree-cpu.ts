@@ -2,7 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
-import { adoptOrphans, ofChildren, reapOrphans, statOf } from '../as-user.ts';
+import { adoptOrphans } from '../../src/worlds/traced/trace/subreaper.ts';
+import { ofChildren, reapOrphans, statOf } from '../as-user.ts';
 
 /** How often the Node.js processes are sampled (ms). Each loses at most this much of its time to the system under test. */
 const INTERVAL = 20;
