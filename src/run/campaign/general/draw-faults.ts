@@ -164,12 +164,16 @@ function paceOf(trouble: Trouble, position: number, setting: FaultSetting): Plai
   if (trouble === 'disk errors') return pace(long / 2, slowness * 1_200);
   if (trouble === 'partition' || trouble === 'pause')
     return pace(position === 0 && theme.length > 1 ? 2 * long : long, slowness * 600);
-  // After a crash the service needs time to recover and acknowledge something, more so on a slow disk. A crash soon after a disk error would repair
-  // the error's damage from the log.
-  const recovery =
-    slowness *
-    (theme[0] === 'disk errors' ? 4_000 : theme[0] === 'slow disk' ? 3_000 : nodes < 3 ? 1_200 : 2_000);
+  const recovery = slowness * recoveryTime(setting);
   return pace(nodes < 3 || position > 0 || random.chance(0.5) ? brief : long, recovery);
+}
+
+/** The time between two crashes, in which the service recovers and acknowledges something, ms. */
+function recoveryTime({ theme: [first], nodes }: FaultSetting): number {
+  // A crash soon after a disk error would repair the error's damage from the log.
+  if (first === 'disk errors') return 4_000;
+  if (first === 'slow disk') return 3_000;
+  return nodes < 3 ? 1_200 : 2_000;
 }
 
 /** Each operation gets a nemesis and a pace of its own, so that operations overlap, too. */
