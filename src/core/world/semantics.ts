@@ -46,6 +46,8 @@ export interface Semantics {
   readonly unlimitedWork: boolean;
   /** The traced servers of a spec test stop at each read, dup and close of a real file. */
   readonly stopsForFiles: boolean;
+  /** A traced thread that reads a clock in a loop does not yield, so it is preempted at a point that is not reproducible. */
+  readonly unbrokenClockLoops: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -77,6 +79,7 @@ export const NEWEST: Semantics = {
   legacyClients: false,
   unlimitedWork: false,
   stopsForFiles: false,
+  unbrokenClockLoops: false,
   wording: [],
 };
 
@@ -125,6 +128,8 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
     ignoresStackTraces: true,
     legacyCompose: true,
   }),
+  // Version 3.
+  () => ({ unbrokenClockLoops: true }),
 ];
 
 /** The version of stored specs that record none. */

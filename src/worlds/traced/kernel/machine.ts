@@ -198,7 +198,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     const { files, open, page, pace } = this;
     return {
       page: page.path,
-      look: pace.look,
+      clock: { look: pace.look, yields: !this.semantics.unbrokenClockLoops },
       random: this.chance(16),
       seen: (path) => files.seen(path),
       credentials: files.owners === null ? null : credentials,

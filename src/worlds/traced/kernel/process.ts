@@ -7,6 +7,7 @@ import type { SignalDescription } from '../descriptors/signals.ts';
 import { DescriptorTable } from '../descriptors/table.ts';
 import type { Instruction } from '../processors/processor.ts';
 import type { SharedPage } from '../trace/clock-page.ts';
+import { startCpuTicks } from '../trace/cpu-ticks.ts';
 import { answerOwnCalls, type MapCode } from '../trace/fast-path-code.ts';
 import { type CodeMapping, noteWait, replaceInstructions } from '../trace/instructions.ts';
 import type { Equipment } from '../trace/launch.ts';
@@ -105,6 +106,7 @@ export class LinuxProcess implements Process {
   refusesTicks: boolean;
   hasNoNewPrivileges: boolean;
   released: (() => void) | null = null;
+  private stopTicks: (() => void) | null = null;
   /** The first thread, which stays known until the last one has ended. */
   private readonly leader: LinuxThread;
 
@@ -219,8 +221,17 @@ export class LinuxProcess implements Process {
     const thread = new LinuxThread(this, this.machine.newId(tracee.tid), tracee);
     this.threads.add(thread);
     if (this.threads.size === 2) this.machine.runState.noteThreads(this);
+    this.watchCpu(true);
     thread.begin();
     return thread;
+  }
+
+  /** Threads may spin while they wait for each other, which ticks of CPU time reveal early. */
+  watchCpu(isOn: boolean): void {
+    if (isOn && this.threads.size > 1) this.stopTicks ??= startCpuTicks(this.realId);
+    if (isOn) return;
+    this.stopTicks?.();
+    this.stopTicks = null;
   }
 
   fork(tracee: Tracee, isSibling = false): LinuxThread {
@@ -332,6 +343,7 @@ export class LinuxProcess implements Process {
     }
     leader.tracee.waitForEnd();
     this.threads.clear();
+    this.watchCpu(false);
     for (const timer of this.intervalTimers) timer.stop();
     this.stopTimers();
     machine.processes.delete(this.id);

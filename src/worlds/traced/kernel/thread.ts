@@ -9,7 +9,7 @@ import { CALL, CALL_NAMES } from '../trace/calls.ts';
 import { equip } from '../trace/launch.ts';
 import { signalThread } from '../trace/libc.ts';
 import { blockedBy, changeMask } from '../trace/signal-mask.ts';
-import { FEW_STEPS, followLoop, ROUNDS } from '../trace/spin-loop.ts';
+import { FEW_STEPS, followLoop, ROUNDS, stepsAfter } from '../trace/spin-loop.ts';
 import { endStepping, step } from '../trace/stepping.ts';
 import { SIGXCPU, type Stop } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
@@ -111,7 +111,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     }
     this.isInLoop = false;
     const instructions = isSignalled ? 0 : machine.scheduler.switchAfter();
-    const stop = instructions === 0 ? tracee.resume() : step(tracee, instructions);
+    const stop = instructions === 0 ? tracee.run() : step(tracee, instructions);
     if (stop !== null) this.follow(stop, began);
     else this.sleep(this.ranFor(began) + this.wakeTime() + machine.scheduler.awayFor(), () => this.go());
   }
@@ -183,7 +183,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     let rounds = 0;
     for (let stop = stopped; ; ) {
       if (stop === 'call' && this.look()) {
-        stop = tracee.resume();
+        stop = tracee.run();
         continue;
       }
       process.stretch.end();
@@ -203,7 +203,9 @@ export class LinuxThread extends WaitingThread implements Thread {
         this.waits = 0;
         this.looped &&= this.handlers > 0;
         this.isInCall = true;
-        this.after(this.ranFor(began, this.busy.perCall) + this.drawStall(), () => this.perform());
+        const { page, semantics } = process.machine;
+        const busy = this.busy.atCall(page.isInClockLoop && !semantics.unbrokenClockLoops);
+        this.after(this.ranFor(began, busy) + this.drawStall(), () => this.perform());
         return;
       }
       if (stop === 'ended') {
@@ -222,13 +224,19 @@ export class LinuxThread extends WaitingThread implements Thread {
           this.waits = 0;
           this.paused = new Registers().copy(tracee.registers);
         }
-        stop = tracee.resume();
+        stop = tracee.run();
         continue;
       }
       rounds = 0;
       if (stop === 'signal' && tracee.signal === this.delivery?.signal.number) {
         if (!this.deliver(this.delivery)) return;
-        stop = tracee.resume('call', tracee.signal);
+        stop = tracee.run(tracee.signal);
+        continue;
+      }
+      if (stop === 'stop') {
+        const found = this.lookForLoop(began, stepsAfter(tracee.ticks));
+        if (found === 'waits') return;
+        stop = found === 'computes' ? tracee.run() : found;
         continue;
       }
       if (stop === 'signal' && tracee.signal === SIGXCPU) {
@@ -247,7 +255,7 @@ export class LinuxThread extends WaitingThread implements Thread {
           this.spin(began);
           return;
         }
-        stop = tracee.resume();
+        stop = tracee.run();
         continue;
       }
       if (stop === 'signal' && changeMask(tracee)) {
@@ -260,14 +268,14 @@ export class LinuxThread extends WaitingThread implements Thread {
       // A fault that is blocked ends the process.
       const handles = (bitOf(signal || 1) & blockedBy(tracee)) === 0n;
       if (signal !== 0 && !this.survives(signal, handles)) return;
-      stop = tracee.resume('call', signal);
+      stop = tracee.run(signal);
     }
   }
 
   /** Lets it go on, first with its next signal, if there is one that it doesn't block any more. */
   private resume(): Stop {
     this.raise();
-    return this.tracee.resume();
+    return this.tracee.run();
   }
 
   /** Has the real kernel deliver its next signal as soon as it goes on. False: there is none. */
@@ -327,7 +335,7 @@ export class LinuxThread extends WaitingThread implements Thread {
   /** It was in a loop: looks whether it still is, which costs less than to wait until it has computed for a second. */
   private goRound(began: Nanos): void {
     const found = this.lookForLoop(began);
-    if (found !== 'waits') this.follow(found === 'computes' ? this.tracee.resume() : found, began);
+    if (found !== 'waits') this.follow(found === 'computes' ? this.tracee.run() : found, began);
   }
 
   /** Switches it away if it waits in a loop. A `Stop`: something else has stopped it meanwhile. */

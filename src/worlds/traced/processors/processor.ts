@@ -1,5 +1,6 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { MachineCode } from '../../local/clock/machine-code.ts';
+import type { ClockRules } from '../trace/shared-place.ts';
 import type { Registers } from './registers.ts';
 import type { CallName } from './x86-64/calls.ts';
 
@@ -24,7 +25,7 @@ export interface Processor {
   readonly instructions: Instructions;
   readonly stepping: Stepping;
   /** Routines that stand in for those of the vDSO, under their names, and a system call under `gadget`. `look`: the time that passes with each look at a clock. */
-  clockCode(look: Nanos): MachineCode;
+  clockCode(rules: ClockRules): MachineCode;
   /** Bytes that make a function which begins with `head` go on so far from its beginning. */
   jump(head: Uint8Array, distance: number): Uint8Array;
   /** Finds the system calls in code that a program could answer itself; null: there are none. `coversFiles`: also those about real files. */

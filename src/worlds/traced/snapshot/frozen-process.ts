@@ -70,6 +70,7 @@ export class FrozenProcess {
   }
 
   killOriginal(): void {
+    this.process.watchCpu(false);
     kill(this.process.realId, SIGKILL);
     // The kernel reports the end of the first thread last.
     for (const { thread } of this.threads.toReversed()) new Tracee(thread.tracee.tid).waitForEnd();
@@ -111,6 +112,7 @@ export class FrozenProcess {
       saved.thread.tracee.tid = copies[i]!.tid;
     }
     this.process.realId = leader.tid;
+    this.process.watchCpu(true);
   }
 
   private advise(process: Injector, change: 'clear' | 'set'): void {

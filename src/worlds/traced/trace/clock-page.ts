@@ -1,9 +1,8 @@
-import type { Nanos } from '../../../core/world/nanos.ts';
 import { parseVdso } from '../../local/clock/vdso.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { mapFile } from './libc.ts';
 import { PlainCalls } from './plain-calls.ts';
-import { FREE_LOOKS_AT, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
+import { type ClockRules, FREE_LOOKS_AT, READS_PER_YIELD, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
 import { StatCache } from './stat-cache.ts';
 import { SyscallFastPath } from './syscall-fast-path.ts';
 
@@ -21,10 +20,10 @@ export interface ClockPatch {
   readonly gadget: number;
 }
 
-/** Changes that make a vDSO read the shared memory. `look`: the time that passes with each look at a clock, so that a loop that waits for a time comes to its end. Throws an `Error` that names what is not as expected. */
-export function clockPatch(vdso: Uint8Array, look: Nanos): ClockPatch {
+/** Changes that make a vDSO read the shared memory. Throws an `Error` that names what is not as expected. */
+export function clockPatch(vdso: Uint8Array, rules: ClockRules): ClockPatch {
   const { tail, room, offsets } = parseVdso(vdso);
-  const { code, labels } = PROCESSOR.clockCode(look);
+  const { code, labels } = PROCESSOR.clockCode(rules);
   if (code.length > room) throw new Error(`the vDSO has ${room} free bytes, and ${code.length} are needed`);
   if (offsets.clock_gettime === undefined) throw new Error('the vDSO has no clock_gettime');
   const jumps = FUNCTIONS.flatMap((name) => {
@@ -44,7 +43,7 @@ export class SharedPage {
   readonly plainCalls: PlainCalls;
   private readonly mapped: ReturnType<typeof mapFile>;
   private readonly halves: Uint32Array;
-  private readonly free: Uint32Array;
+  private readonly free: Int32Array;
   private readonly text: Buffer;
 
   /** `path`: a file of `SHARED_BYTES` bytes. */
@@ -52,7 +51,7 @@ export class SharedPage {
     this.path = path;
     this.mapped = mapFile(path, SHARED_BYTES);
     this.halves = new Uint32Array(this.mapped.bytes, 0, 4);
-    this.free = new Uint32Array(this.mapped.bytes, FREE_LOOKS_AT, 2);
+    this.free = new Int32Array(this.mapped.bytes, FREE_LOOKS_AT, 2);
     this.ownCalls = new SyscallFastPath(this.mapped.bytes);
     this.lastQuestion = new StatCache(this.mapped.bytes);
     const { instructions } = PROCESSOR;
@@ -83,6 +82,11 @@ export class SharedPage {
   set freeLooks(count: number) {
     this.free[0] = count;
     this.free[1] = 0;
+  }
+
+  /** Whether the running thread has read clocks so often that the vDSO makes it yield. */
+  get isInClockLoop(): boolean {
+    return this.free[0]! < -READS_PER_YIELD;
   }
 
   /** Puts a text, with a zero behind it, where programs can read it; gives its address there. `slot`: 0 or 1, for calls that take two. */

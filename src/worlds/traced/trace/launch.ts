@@ -1,5 +1,4 @@
 import { readlinkSync } from 'node:fs';
-import type { Nanos } from '../../../core/world/nanos.ts';
 import { findVdso, ProcessMemory } from '../../local/clock/process-memory.ts';
 import { type Limits, RLIM_INFINITY } from '../kernel/resource-limits.ts';
 import type { Credentials } from '../kernel/users/credentials.ts';
@@ -11,7 +10,7 @@ import { answerOwnCalls, type MapCode } from './fast-path-code.ts';
 import { callFilter, type OptionalStops } from './filter.ts';
 import { codeOf, type KnownWaits, replaceInstructions } from './instructions.ts';
 import { limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
-import { SHARED_AT, SHARED_BYTES } from './shared-place.ts';
+import { type ClockRules, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
 import { Tracee } from './tracee.ts';
 
 export interface Command {
@@ -175,15 +174,14 @@ export interface Equipment {
   readonly answersCalls: boolean;
 }
 
-/** By the time that a look at a clock takes. All processes have the same vDSO. */
-const patches = new Map<Nanos, ClockPatch>();
+/** By their rules. All processes have the same vDSO. */
+const patches = new Map<string, ClockPatch>();
 
 /** The things that a machine gives each new program. */
 export interface Provision {
   /** The file behind the shared memory. */
   readonly page: string;
-  /** Time that passes with each look at a clock. */
-  readonly look: Nanos;
+  readonly clock: ClockRules;
   /** 16 bytes that the program takes for chance. */
   readonly random: Uint8Array;
   /** The name by which programs know a path of the real disk: the end of it. */
@@ -197,7 +195,7 @@ export interface Provision {
 
 /** Gives a new program, which stands before its first instruction, its clocks, its random numbers and its name. */
 export function equip(tracee: Tracee, provision: Provision): Equipment {
-  const { page, look, random, seen, credentials, coversFiles, open, waits } = provision;
+  const { page, clock, random, seen, credentials, coversFiles, open, waits } = provision;
   const pid = tracee.tid;
   const stack = tracee.look().get(PROCESSOR.registers.stack);
   const vector = auxiliaryVector(pid, stack);
@@ -209,9 +207,10 @@ export function equip(tracee: Tracee, provision: Provision): Equipment {
   const base = wordAt(pid, vdso);
   showName(pid, stack, vector, seen);
   if (credentials !== null) showUsers(pid, vector, credentials);
+  const key = JSON.stringify(clock);
   const patch =
-    patches.get(look) ?? clockPatch(Uint8Array.from(readMemory(pid, base, findVdso(pid)!.length)), look);
-  patches.set(look, patch);
+    patches.get(key) ?? clockPatch(Uint8Array.from(readMemory(pid, base, findVdso(pid)!.length)), clock);
+  patches.set(key, patch);
   const memory = new ProcessMemory(pid, null);
   // The first brings the routines, and the others lead to them.
   const writes = open.has('clocks in memory') ? patch.writes.slice(0, 1) : patch.writes;

@@ -18,6 +18,12 @@ export const ptraceWith: (request: number, tid: number, address: number, data: U
 export const waitpid: Waitpid = loadWaitpid();
 export const kill: (pid: number, signal: number) => number = libc.func('int kill(int pid, int signal)');
 
+/** Whether the last call failed with EINTR. */
+export function wasInterrupted(): boolean {
+  const EINTR = 4;
+  return koffi.errno() === EINTR;
+}
+
 const systemCall: (call: number, a: number, b: number, c: number, d: number) => number = libc.func(
   'int64_t syscall(int64_t call, int64_t a, int64_t b, int64_t c, int64_t d)',
 );

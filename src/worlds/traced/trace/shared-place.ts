@@ -7,3 +7,13 @@ export const AHEAD_AT = 8;
 
 /** Offset of the number of looks at a clock that still take no time. */
 export const FREE_LOOKS_AT = 2048;
+
+/** How the vDSO treats a thread that reads a clock again and again. */
+export interface ClockRules {
+  /** The time that each read takes once the free ones are used up, ns. */
+  readonly look: number;
+  /** Whether the thread calls `sched_yield` after `READS_PER_YIELD` such reads, so that a thread for which it waits can run. */
+  readonly yields: boolean;
+}
+
+export const READS_PER_YIELD = 4_000;

@@ -11,6 +11,11 @@ const MAX_STEPS = 4_096;
 /** Enough for the usual spin loops. A step is a ptrace stop, and most threads that are examined do not spin. */
 export const FEW_STEPS = 128;
 
+/** How far to follow a thread that has run for this many ticks of CPU time, so that a thread that computes is hardly slowed down. */
+export function stepsAfter(ticks: number): number {
+  return Math.min(MAX_STEPS, (1 + ticks) * 2 * FEW_STEPS);
+}
+
 /** Rounds with the same registers after which nothing is taken to change in a loop: a counter in memory would show in the flags by then. */
 export const ROUNDS = 8;
 

@@ -1,6 +1,6 @@
 import { Registers } from '../processors/registers.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
-import { addressOf, Iovec, kill, ptrace, ptraceWith, waitpid } from './libc.ts';
+import { addressOf, Iovec, kill, ptrace, ptraceWith, waitpid, wasInterrupted } from './libc.ts';
 
 // Requests and options of ptrace(2).
 const PTRACE_CONT = 7;
@@ -56,6 +56,9 @@ const EVENTS: Readonly<Record<number, Stop>> = {
   128: 'stop',
 };
 
+/** A thread that has run for this many ticks (`cpu-ticks.ts`) without a system call is stopped, since it may be spinning. */
+const CHECKED_AT: readonly number[] = [4, 24];
+
 const PLACES = PROCESSOR.registers;
 
 const status = new Int32Array(new ArrayBuffer(128));
@@ -80,6 +83,8 @@ export class Tracee {
   alsoBlocked = 0n;
   /** How it ended, as the kernel says it (wait(2)). */
   status = 0;
+  /** Ticks of CPU time since its last system call. */
+  ticks = 0;
   private changed = false;
   /** Whether `registers` were read since it stopped. */
   private isRead = false;
@@ -112,15 +117,25 @@ export class Tracee {
     return this.wait();
   }
 
+  /** Runs the program's own code, like `resume`. Returns `stop` if that takes long. */
+  run(signal = 0): Stop {
+    this.letGo('call', signal);
+    for (;;) {
+      const stop = this.waitForTick();
+      if (stop !== null) return stop;
+      if (CHECKED_AT.includes(++this.ticks)) ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);
+    }
+  }
+
   /** Lets it go on for one instruction. Gives null once that is done, or what stopped it before. */
   step(): Stop | null {
     this.putChanges();
     for (;;) {
       ptrace(PTRACE_SINGLESTEP, this.tid, 0, 0);
       const stop = this.wait();
-      // Where a second of processor time is over, the instruction is still to come.
-      if (stop !== 'signal' || this.signal !== SIGXCPU)
-        return stop === 'signal' && this.signal === SIGTRAP ? null : stop;
+      // After an interruption for its CPU time, the instruction is still to come.
+      if (stop === 'stop' || (stop === 'signal' && this.signal === SIGXCPU)) continue;
+      return stop === 'signal' && this.signal === SIGTRAP ? null : stop;
     }
   }
 
@@ -132,7 +147,16 @@ export class Tracee {
 
   /** Waits until it has stopped. */
   wait(): Stop {
-    return this.found(waitpid(this.tid, statusAt, __WALL))!;
+    for (;;) {
+      const stop = this.waitForTick();
+      if (stop !== null) return stop;
+    }
+  }
+
+  /** Waits until it has stopped, or until the next tick of CPU time: then null. */
+  private waitForTick(): Stop | null {
+    const tid = waitpid(this.tid, statusAt, __WALL);
+    return tid < 0 && wasInterrupted() ? null : this.found(tid);
   }
 
   /** Looks whether it has stopped: null while it runs. */
@@ -145,6 +169,7 @@ export class Tracee {
     this.isRead = false;
     const stop = tid === this.tid ? this.read(status[0]!) : 'ended';
     this.isOver = stop === 'ended';
+    if (stop === 'call') this.ticks = 0;
     return stop;
   }
 

@@ -25,19 +25,30 @@ const CALLS = 10_000;
 const DOUBLED = 5;
 const STEP: Nanos = 1_000;
 
+/** The second yield of a loop of clock reads takes this long, and each further one twice as long, at most `YIELD_DOUBLED` times. */
+const YIELD: Nanos = 250_000;
+const YIELD_DOUBLED = 4;
+
 /**
  * How much longer the calls of a thread take that never waits. Such a thread often works until some time has passed, and each call costs far more real time than virtual time. It
  * costs no less than what the call takes at most. A server that always finds the next request is not such a thread: it would answer ever later, and time-outs would expire.
  */
 export class BusyTime {
   private made = 0;
+  private yields = 0;
 
   /** Counts a call that it has made. */
   count(call: number, outcome: Outcome): void {
     this.made = outcome === WAITS || hasEvents(call, outcome) ? 0 : this.made + 1;
   }
 
-  get perCall(): Nanos {
+  /** The added time of the call at which it has stopped. `isClockLoop`: the vDSO has made it yield, after far more real time than virtual time. */
+  atCall(isClockLoop: boolean): Nanos {
+    this.yields = isClockLoop ? this.yields + 1 : 0;
+    return this.perCall + (this.yields < 2 ? 0 : YIELD << Math.min(YIELD_DOUBLED, this.yields - 2));
+  }
+
+  private get perCall(): Nanos {
     const { made } = this;
     return made < CALLS ? 0 : STEP << Math.min(DOUBLED, Math.floor(made / CALLS) - 1);
   }

@@ -8,8 +8,8 @@ const TIGHT_LOOP = 1_000_000;
 const MAX_READS = 50_000_000;
 
 /**
- * Decides when a thread that makes no system call is preempted. CPU time is real, so that point is not reproducible. A tight loop of clock reads advances
- * virtual time and usually ends by itself: it is measured in reads, so that the speed of the real machine does not decide.
+ * Decides when a thread that makes no system call is preempted. CPU time is real, so that point is not reproducible. Under `Semantics.unbrokenClockLoops`,
+ * a tight loop of clock reads advances virtual time and usually ends by itself: it is measured in reads, so that the speed of the real machine does not decide.
  */
 export class SpinWatch {
   private seconds = 0;

@@ -1,14 +1,31 @@
-import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import { SECOND } from '../../../../core/world/nanos.ts';
 import { assemble, load } from '../../../local/clock/arm64/assemble.ts';
 import type { MachineCode } from '../../../local/clock/machine-code.ts';
 import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
-import { AHEAD_AT, FREE_LOOKS_AT, SHARED_AT } from '../../trace/shared-place.ts';
+import {
+  AHEAD_AT,
+  type ClockRules,
+  FREE_LOOKS_AT,
+  READS_PER_YIELD,
+  SHARED_AT,
+} from '../../trace/shared-place.ts';
 import { CALL } from './calls.ts';
 
 const ENOSYS = 38;
 
+/** Goes on at `advance`, or yields and begins again. The stop refills the free reads. */
+const YIELDING = `
+  movn x6, #${READS_PER_YIELD - 1}
+  cmp x4, x6
+  b.ge advance
+  mov x3, x0
+  movz x8, #${CALL.sched_yield}
+  svc #0
+  mov x0, x3
+  b look`;
+
 /** Stands in for the kernel's own routines in the vDSO. Clocks of CPU time are read by a system call. */
-export const listing = (look: Nanos) => `
+export const listing = ({ look, yields }: ClockRules) => `
 clock_gettime:                      // int clock_gettime(clockid_t w0, struct timespec *x1)
   cmp w0, #11
   b.hi ask
@@ -24,6 +41,7 @@ look:
   movz x5, #0
   b.pl advance
   ${load('x5', look)}
+  ${yields ? YIELDING : ''}
 advance:                            // at once, since the thread may be switched away anywhere
   ldxr x3, [x2]
   add x4, x3, x5
@@ -61,6 +79,6 @@ getrandom:                          // refused, so that the system call is made
   ret
 `;
 
-export function clockCode(look: Nanos): MachineCode {
-  return assemble(listing(look));
+export function clockCode(rules: ClockRules): MachineCode {
+  return assemble(listing(rules));
 }

@@ -1,11 +1,19 @@
-import type { Nanos } from '../../../../core/world/nanos.ts';
 import type { MachineCode } from '../../../local/clock/machine-code.ts';
 import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../../../local/clock/skew.ts';
 import { assemble } from '../../../local/clock/x86-64/assemble.ts';
-import { FREE_LOOKS_AT, SHARED_AT } from '../../trace/shared-place.ts';
+import { type ClockRules, FREE_LOOKS_AT, READS_PER_YIELD, SHARED_AT } from '../../trace/shared-place.ts';
+import { CALL } from './calls.ts';
+
+/** Goes on at `read`, or yields and begins `again`. The stop refills the free reads. */
+const yielding = (read: string, again: string) => `
+  cmp qword ptr [rax+${FREE_LOOKS_AT}], ${-READS_PER_YIELD}
+  jge ${read}
+  mov eax, ${CALL.sched_yield}
+  syscall
+  jmp ${again}`;
 
 /** Stands in for the kernel's own routines in the vDSO (System V AMD64 ABI). Clocks of CPU time are read by a system call. */
-export const listing = (look: Nanos) => `
+export const listing = ({ look, yields }: ClockRules) => `
 clock_gettime:                      # int clock_gettime(clockid_t edi, struct timespec *rsi)
   cmp edi, 11
   ja ask
@@ -17,6 +25,7 @@ clock_gettime:                      # int clock_gettime(clockid_t edi, struct ti
   dec qword ptr [rax+${FREE_LOOKS_AT}]
   jns readClock
   mov ecx, ${look}
+  ${yields ? yielding('readClock', 'clock_gettime') : ''}
 readClock:
   lock xadd [rax], rcx
   mov edx, ${WALL_CLOCKS}
@@ -45,6 +54,7 @@ gettimeofday:                       # int gettimeofday(struct timeval *rdi, stru
   dec qword ptr [rax+${FREE_LOOKS_AT}]
   jns readTime
   mov ecx, ${look}
+  ${yields ? yielding('readTime', 'gettimeofday') : ''}
 readTime:
   lock xadd [rax], rcx
   add rcx, [rax+8]
@@ -97,6 +107,6 @@ gadget:                             # for calls of ours
   ret
 `;
 
-export function clockCode(look: Nanos): MachineCode {
-  return assemble(listing(look));
+export function clockCode(rules: ClockRules): MachineCode {
+  return assemble(listing(rules));
 }
