@@ -167,6 +167,8 @@ export class ServerCluster<Processes extends ServerProcesses = ServerProcesses> 
   }
 
   async stop(id: NodeId): Promise<void> {
+    // The supervisor must not restart a server that ended by itself shortly before.
+    this.node(id).exit = null;
     await this.node(id).processes.stop();
   }
 

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type {
   Cluster,
@@ -27,6 +28,10 @@ const WITHOUT_PRIMARY_COMPONENT: PermittedEnd = {
   because: 'a Galera node exits if it reaches no primary component while it starts',
 };
 
+/** How often the running servers are polled for a primary component after the faults, and the time between polls in ms. */
+const POLLS = 40;
+const POLL_EVERY = 500;
+
 export function galeraDeployment({ workload, parameters, legacyClients }: DeployOptions): ProcessDeployment {
   const settings = parameters as Settings;
   const ownFlags = ownSettings(parameters).map(([name, value]) => `--${name}=${value}`);
@@ -50,8 +55,11 @@ export function galeraDeployment({ workload, parameters, legacyClients }: Deploy
     processes: (node, nodes, start) => [
       { name: 'mariadb', command: ['mariadbd', ...flags(node, nodes, start), ...ownFlags] },
     ],
-    bootstrap: (cluster) => bootstrap(cluster, workload === 'sql' ? SQL_SCHEMA : TABLES),
-    recover: (cluster) => recover(cluster, ownFlags),
+    bootstrap: (cluster) => bootstrap(cluster, workload === 'sql' ? SQL_SCHEMA : TABLES, legacyClients),
+    async recover(cluster) {
+      if (!legacyClients) await stopIfStuck(cluster);
+      await recover(cluster, ownFlags);
+    },
     ...(!legacyClients && { mayEnd: [WITHOUT_PRIMARY_COMPONENT] }),
     ready: isPrepared,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
@@ -103,9 +111,15 @@ function flags(node: NodeSite, nodes: readonly NodeSite[], { bootstrap }: StartO
 }
 
 /** The first makes the cluster; the others join it and get all that it has. */
-async function bootstrap(cluster: Cluster, schema: readonly string[]): Promise<void> {
+async function bootstrap(cluster: Cluster, schema: readonly string[], installsAll = false): Promise<void> {
   const [first, ...others] = cluster.nodes;
-  await Promise.all(cluster.nodes.map((node) => makeDatabase(cluster, node)));
+  await Promise.all(
+    cluster.nodes.map((node) =>
+      node === first || installsAll
+        ? makeDatabase(cluster, node)
+        : cluster.run(node.id, ['mkdir', folderOf(node)]),
+    ),
+  );
   await cluster.start(first!.id, { bootstrap: true });
   await cluster.ready(first!.id);
   const connection = await connect(first!);
@@ -140,6 +154,19 @@ async function makeDatabase(cluster: Cluster, node: NodeSite): Promise<void> {
   // In this mode each line is a statement.
   const input = `FLUSH PRIVILEGES;\nCREATE USER momus@'%' IDENTIFIED BY 'momus';\nGRANT ALL ON *.* TO momus@'%';\n`;
   await cluster.run(node.id, ['mariadbd', ...where, '--bootstrap'], { input });
+}
+
+/** Servers that all lost the primary component may wait for it forever. As the manual advises, they are then stopped, and bootstrapped again. */
+async function stopIfStuck(cluster: Cluster): Promise<void> {
+  const { nodes } = cluster;
+  if (!nodes.some(({ id }) => cluster.running(id))) return;
+  await Promise.all(nodes.map(({ id }) => cluster.start(id)));
+  for (let poll = 0; poll < POLLS; poll++) {
+    const ready = await Promise.all(nodes.map((node) => isPrepared(node).catch(() => false)));
+    if (ready.includes(true)) return;
+    await sleep(POLL_EVERY);
+  }
+  await Promise.all(nodes.map(({ id }) => cluster.stop(id)));
 }
 
 /** A dead server joins the living; where none lives, the one that knows most makes the cluster anew. */
