@@ -1,3 +1,4 @@
+import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../histories/maintenance-events.ts';
 import type { Op } from '../histories/op.ts';
 import type { NodeId } from '../src/core/faults/fault.ts';
 import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
@@ -14,9 +15,6 @@ const POLL: Nanos = 5 * MILLISECOND;
 
 /** The probability that an operation whose retry has just succeeded is chosen again. Other operations may sync nothing. */
 const SAME_AGAIN = 2 / 3;
-
-const DONE = 'maintenance/done';
-const FAILED = 'maintenance/failed';
 
 /**
  * Runs maintenance operations while syncs fail, and retries those that failed on a healthy disk, as an operator would. A failed sync drops
@@ -38,7 +36,8 @@ export class Retries {
 
   observe({ f, node, value }: Op): void {
     const { last } = this;
-    if ((f !== DONE && f !== FAILED) || last === undefined || node !== last.node) return;
+    if ((f !== MAINTENANCE_DONE && f !== MAINTENANCE_FAILED) || last === undefined || node !== last.node)
+      return;
     if ((value as { readonly operation: string }).operation === last.operation) last.end = f;
   }
 
@@ -50,8 +49,8 @@ export class Retries {
     yield { kind: 'disk/eio', node, probability: 1, share: logScale(random, ...FAILING_FILES) / 1000 };
     const first = yield* this.run(node, operation, patience);
     yield { kind: 'disk/heal', node };
-    if (first !== FAILED) return;
-    if ((yield* this.run(node, operation, patience)) === DONE && this.processes.isUp(node)) {
+    if (first !== MAINTENANCE_FAILED) return;
+    if ((yield* this.run(node, operation, patience)) === MAINTENANCE_DONE && this.processes.isUp(node)) {
       this.failed = operation;
       yield { kind: 'disk/lose-unsynced', node, fate: 'lost' };
       yield { kind: 'process/start', node };

@@ -1,4 +1,5 @@
 import { idleNemeses } from '../../../checkers/any-run/idle-nemeses.ts';
+import { maintenanceReached } from '../../../checkers/any-run/maintenance.ts';
 import { scopeOf, uncheckedOperations } from '../../../checkers/any-run/unchecked.ts';
 import type { Checker } from '../../../checkers/checker.ts';
 import { healingOf } from '../../../checkers/history/final-reads.ts';
@@ -7,24 +8,31 @@ import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 
-/** Compares a spec test with its history, and reports as blind spots the operations that `checkers` ignore and the nemeses that stayed idle. */
-export function evidence({ spec, nemeses }: SystemTest, checkers: readonly Checker[]): Checker {
+/** Compares a spec test with its history, and reports as blind spots the operations that `checkers` ignore, the nemeses that stayed idle and the maintenance that never succeeded. */
+export function evidence({ spec, nemeses, servers }: SystemTest, checkers: readonly Checker[]): Checker {
   // A script replaces the nemeses.
   const declared = (spec.script === undefined ? nemeses : []).map(({ nemesis, parameters }) => ({
     name: nemesis.name,
     kinds: nemesis.uses(parameters, spec.model),
   }));
+  const retries = declared.some(({ name, kinds }) => name === 'maintenance' && kinds.has('disk/eio'));
   const scopes = checkers.map((checker) => scopeOf(checker));
   return {
     name: 'evidence',
     about: 'lists operations that no checker examined and nemeses that injected no fault; always valid',
-    check: (history) => ({
-      checker: 'evidence',
-      valid: true,
-      anomalies: [],
-      counts: {},
-      vacuous: [...uncheckedOperations(history, scopes), ...idleNemeses(history, declared)],
-    }),
+    check(history) {
+      const vacuous = [...uncheckedOperations(history, scopes), ...idleNemeses(history, declared)];
+      const reached = servers ? maintenanceReached(history, retries) : {};
+      const hasGoals = Object.keys(reached).length > 0;
+      return {
+        checker: 'evidence',
+        valid: true,
+        anomalies: [],
+        counts: {},
+        vacuous,
+        ...(hasGoals && { reached }),
+      };
+    },
   };
 }
 

@@ -1,3 +1,4 @@
+import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../../../histories/maintenance-events.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
 import type { MaintenanceFault, NodeId } from '../../core/faults/fault.ts';
 import { own } from '../../core/world/own.ts';
@@ -75,8 +76,8 @@ export class Maintainer {
       if (!cluster.hasEnded) report({ f, node, value });
     };
     const task = work().then(
-      () => end('maintenance/done', { operation }),
-      (error) => end('maintenance/failed', { operation, reason: thrownBy(error).error.split('\n')[0] }),
+      () => end(MAINTENANCE_DONE, { operation }),
+      (error) => end(MAINTENANCE_FAILED, { operation, reason: thrownBy(error).error.split('\n')[0] }),
     );
     this.tasks.set(name, task);
     return 'begun';
