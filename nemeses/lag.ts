@@ -1,3 +1,4 @@
+import type { Aim } from '../src/core/faults/aim.ts';
 import type { Fault, FaultKind, NodeId } from '../src/core/faults/fault.ts';
 import { MILLISECOND, type Nanos } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
@@ -8,6 +9,7 @@ import { isolate } from './shared/grudges.ts';
 import { logScale } from './shared/log-scale.ts';
 import { around, lasting, PACE } from './shared/pace.ts';
 import { trackProcesses } from './shared/processes.ts';
+import { untilAcknowledged } from './shared/progress.ts';
 import type { Move, Script } from './shared/script.ts';
 import { drawTargets, feasible } from './shared/targets.ts';
 
@@ -38,6 +40,12 @@ const parameters = {
     default: Object.keys(DELAYS),
     about: 'how a node is held back',
   },
+  behind: {
+    type: 'integer',
+    default: 20,
+    min: 1,
+    about: 'acknowledged changes that the node misses, on average',
+  },
   restart: {
     type: 'probability',
     default: 0.75,
@@ -58,8 +66,14 @@ const DOWNTIME: Nanos = 50 * MILLISECOND;
 /** The added time of a sync, so that catching up lasts long enough to overlap with maintenance. */
 const SLOW_SYNC = [10 * MILLISECOND, 80 * MILLISECOND] as const;
 
-/** Maintenance begins after one of the first syncs with which the node stores what it has missed. */
-const FIRST_SYNCS = 6;
+/** An interruption comes after one of the first syncs or renames with which the node stores what it has missed. */
+const FIRST = { 'after-sync': 6, rename: 2 } as const;
+
+/** A rename usually completes one of several steps, so it is the likelier place for a race. */
+const EVENTS = ['rename', 'rename', 'after-sync'] as const;
+
+/** Acknowledged changes that show that a majority works. */
+const FEW = 3;
 
 /**
  * Lets one node fall behind, and interrupts it while it catches up. Independent faults seldom line up in this order. After a restart the
@@ -88,7 +102,7 @@ export const lag = episodic({
 });
 
 function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof parameters>): Episodes {
-  const { nodes, mayFail, primaries, random, operations = [] } = options;
+  const { nodes, mayFail, primaries, random, operations = [], acknowledged = () => 0 } = options;
   const { duration } = values;
   const kinds = feasible(values.kinds, nodes.length, () => 2, 'nemesis lag: kinds');
   const interruptions = feasible(values.interruptions, nodes.length, () => 2, 'nemesis lag: interruptions');
@@ -96,13 +110,20 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
   const up = (): NodeId[] => mayFail.filter(processes.isUp);
   const upBesides = (node: NodeId): NodeId[] => up().filter((other) => other !== node);
   const upTo = (most: Nanos): Nanos => logScale(random, Math.ceil((most + 1) / 16), Math.ceil(most + 1));
+  const until = (changes: number): Script =>
+    untilAcknowledged(acknowledged, changes, 2 * lasting(random, values));
 
-  function* kill(chosen: readonly NodeId[]): Generator<Move, NodeId[], Nanos> {
+  function drawAim(): Aim {
+    const on = random.pick(EVENTS);
+    return { on, nth: random.between(1, FIRST[on]), within: duration, optional: true };
+  }
+
+  function* kill(chosen: readonly NodeId[], aim: Aim = {}): Generator<Move, NodeId[], Nanos> {
     const victims: NodeId[] = [];
     for (const node of chosen) {
       if (!processes.isUp(node)) continue;
       victims.push(node);
-      yield { kind: 'process/kill', node };
+      yield { kind: 'process/kill', node, ...aim };
     }
     return victims;
   }
@@ -111,64 +132,69 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
     for (const node of victims) yield { kind: 'process/start', node };
   }
 
-  function* restart(chosen: readonly NodeId[], downtime = DOWNTIME): Script {
-    const victims = yield* kill(chosen);
+  function* restart(chosen: readonly NodeId[], downtime = DOWNTIME, aim: Aim = {}): Script {
+    const victims = yield* kill(chosen, aim);
     yield { wait: around(random, downtime) };
     yield* start(victims);
   }
 
-  /** The node forms a majority with half of the others, and then with the other half. Only the node is in both majorities. */
+  /**
+   * The node forms a majority with half of the others, and then with the other half. Only the node is in both majorities, so whatever it
+   * forgets in a crash between the two is lost.
+   */
   function* rotate(node: NodeId, repair: Fault): Script {
     const others = random.shuffle(upBesides(node));
     const first = others.slice(0, Math.ceil(others.length / 2));
     const second = yield* kill(others.slice(first.length));
-    if (random.chance(values.restart)) yield* restart(first);
+    if (random.chance(values.restart / 2)) yield* restart(first);
     yield repair;
-    yield { wait: lasting(random, values) };
+    const crashed = random.chance(3 / 4) ? yield* kill([node], drawAim()) : [];
+    if (crashed.length === 0) yield* until(FEW);
     const victims = yield* kill(first);
-    yield* start(second);
-    yield { wait: lasting(random, values) };
+    yield* start([...crashed, ...second]);
+    yield* until(FEW);
     yield* start(victims);
   }
 
   function* maintain(node: NodeId): Script {
     yield { kind: 'disk/slow', node, fsync: logScale(random, ...SLOW_SYNC) };
-    const aim = { on: 'after-sync', nth: random.between(1, FIRST_SYNCS), within: 2 * duration } as const;
     for (const [i, operation] of random.shuffle(operations).entries())
-      yield { kind: 'maintenance/run', node, operation, ...(i === 0 && aim) };
+      yield { kind: 'maintenance/run', node, operation, ...(i === 0 && drawAim()) };
     yield { wait: around(random, duration / 2) };
     yield { kind: 'disk/heal', node };
     // Damage to its files shows only when the node reads them again.
     yield* restart([node]);
-    yield { wait: lasting(random, values) };
   }
 
   function* catchUp(node: NodeId, repair: Fault, interruption: string): Script {
     if (random.chance(values.restart)) {
       yield* restart(upBesides(node));
-      yield { wait: upTo(duration) };
+      yield* until(FEW);
     }
     yield repair;
-    if (interruption === 'maintenance') return yield* maintain(node);
-    yield { wait: interruption === 'none' ? lasting(random, values) : upTo(duration) };
-    if (interruption === 'kill-node') yield* restart([node]);
+    if (interruption === 'maintenance') yield* maintain(node);
+    if (interruption === 'kill-node') yield* restart([node], DOWNTIME, drawAim());
+    if (interruption !== 'kill-leader') return;
+    yield { wait: upTo(duration) };
     // The leader stays down for an election, which the node may win before it has caught up.
-    if (interruption === 'kill-leader')
-      yield* restart(drawTargets('leader', nodes.length, upBesides(node), primaries(), random), duration);
+    yield* restart(drawTargets('leader', nodes.length, upBesides(node), primaries(), random), duration);
   }
 
+  // A run has only a few episodes, so they take the interruptions in turn.
+  let unused: string[] = [];
   return {
     observe: processes.observe,
     *episode() {
-      const [node] = drawTargets(random.pick(['one', 'leader']), nodes.length, up(), primaries(), random);
+      const [node] = drawTargets('one', nodes.length, up(), primaries(), random);
       if (node === undefined) {
         yield { wait: duration };
         return;
       }
       const [fault, repair] = DELAYS[random.pick(kinds)]!(node, nodes);
       yield fault;
-      yield { wait: lasting(random, values) };
-      const interruption = random.pick(interruptions);
+      yield* until(random.between(Math.ceil(values.behind / 2), Math.ceil(1.5 * values.behind)));
+      if (unused.length === 0) unused = random.shuffle(interruptions);
+      const interruption = unused.pop()!;
       yield* interruption === 'rotate' ? rotate(node, repair) : catchUp(node, repair, interruption);
     },
   };

@@ -24,6 +24,8 @@ export interface NemesisOptions {
   readonly operations?: readonly string[] | undefined;
   /** Returns the current leaders. */
   readonly primaries: () => readonly NodeId[];
+  /** Returns the number of changes that the system has acknowledged to the workload's clients. */
+  readonly acknowledged?: (() => number) | undefined;
   /** This nemesis's own random stream. */
   readonly random: RandomStream;
   /** The model that faults must keep within. */

@@ -70,8 +70,8 @@ export const watch: Workload = {
 
 /** The state of one watching thread. */
 interface Watcher {
-  /** Whether it reconnects all the time, or keeps its streams through faults. */
-  readonly isBrief: boolean;
+  /** Even numbers reconnect all the time, to any node. Odd numbers keep their streams through faults, each on another node. */
+  readonly number: number;
   /** Its open stream, with the number of polls before it opens another. */
   stream?:
     | { readonly id: number; readonly node: string | undefined; readonly slow: boolean; pollsLeft: number }
@@ -113,10 +113,12 @@ function watchOperations(values: Values): Generator {
       from: random.pick([null, resume, oldest, past(random), newest + 1 + distance(random)]),
       key: random.chance(0.25) ? drawKey(random) : null,
     }));
-    const node = concurrency === 1 ? undefined : random.pick(nodes);
+    const isBrief = watcher.number % 2 === 0;
+    const preferred = isBrief ? random.pick(nodes) : nodes[(watcher.number >> 1) % nodes.length];
+    const node = concurrency === 1 ? undefined : preferred;
     const slow = random.chance(values.slow);
     // A slow stream lasts long enough to fill the server's buffers, but ends within the run.
-    const [least, most] = slow ? [3, 5] : watcher.isBrief ? [1, 2] : [5, 9];
+    const [least, most] = slow ? [3, 5] : isBrief ? [1, 2] : [5, 9];
     watcher.stream = { id: ++streams, node, slow, pollsLeft: 2 ** random.between(least, most) };
     const value: WatchRequest = { stream: streams, watches, slow };
     return { f: 'watch', node, value };
@@ -145,7 +147,7 @@ function watchOperations(values: Values): Generator {
     const writers = Math.max(1, Math.floor((2 * concurrency) / 3));
     const isWatcher = concurrency === 1 ? random.chance(1 / 3) : (thread as number) >= writers;
     if (!isWatcher) return write(random);
-    if (!watchers.has(thread as number)) watchers.set(thread as number, { isBrief: watchers.size % 2 === 0 });
+    if (!watchers.has(thread as number)) watchers.set(thread as number, { number: watchers.size });
     return follow(watchers.get(thread as number)!, context);
   });
   return { next, observe };

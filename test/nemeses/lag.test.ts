@@ -7,14 +7,14 @@ import { generatorOf, nodeIds, schedule, type TimedFault, together } from './sch
 
 const nodeOf = (fault: Fault | undefined) => (fault !== undefined && 'node' in fault ? fault.node : '');
 
-/** The sets of nodes that are up whenever time passes. */
-function nodesUp(faults: readonly TimedFault[], nodes: number): string[][] {
+/** The nodes that are up after these faults. */
+function nodesUp(faults: readonly TimedFault[], nodes: number): string[] {
   const up = new Set(nodeIds(nodes));
-  return faults.flatMap(({ time, fault }, i) => {
+  for (const { fault } of faults) {
     if (fault.kind === 'process/kill') up.delete(fault.node);
     if (fault.kind === 'process/start') up.add(fault.node);
-    return faults[i + 1]?.time === time ? [] : [[...up].sort()];
-  });
+  }
+  return [...up];
 }
 
 test('all other nodes restart while the lagging node is paused', () => {
@@ -34,13 +34,19 @@ test.each([3, 5])('rotate: two majorities of %i nodes share only the lagging nod
   for (let seed = 0; seed < 5; seed++) {
     const given = { kinds: 'pause', restart: 0, interruptions: 'rotate' };
     const faults = schedule('lag', { seed, nodes, given });
-    const [, first = [], second = [], last = []] = nodesUp(faults, nodes);
+    const kinds = faults.map(({ fault }) => fault.kind);
+    const started = faults[kinds.indexOf('process/start')]!.time;
+    const [first = [], second = [], last = []] = [
+      faults.slice(0, kinds.indexOf('process/resume')),
+      faults.filter(({ time }) => time <= started),
+      faults.slice(0, kinds.indexOf('process/pause', 1)),
+    ].map((some) => nodesUp(some, nodes));
     expect([first.length, second.length, last.length]).toEqual([(nodes + 1) / 2, (nodes + 1) / 2, nodes]);
     expect(first.filter((node) => second.includes(node))).toEqual([nodeOf(faults[0]?.fault)]);
   }
 });
 
-test('maintenance waits for a sync of the lagging node, which then restarts', () => {
+test('maintenance waits for a sync or a rename of the lagging node, which then restarts', () => {
   const given = { kinds: 'pause', restart: 0, interruptions: 'maintenance' };
   const faults = schedule('lag', { given }).map(({ fault }) => fault);
   const episode = faults.slice(0, 8);
@@ -48,7 +54,7 @@ test('maintenance waits for a sync of the lagging node, which then restarts', ()
     'process/pause process/resume disk/slow maintenance/run maintenance/run disk/heal process/kill process/start',
   );
   expect(new Set(episode.map(nodeOf)).size).toBe(1);
-  expect(episode[3]).toMatchObject({ on: 'after-sync' });
+  expect(episode[3]).toMatchObject({ on: expect.stringMatching(/^(after-sync|rename)$/), optional: true });
 });
 
 test('beside another nemesis, no node is killed twice', () => {
@@ -62,6 +68,19 @@ test('beside another nemesis, no node is killed twice', () => {
       down.add(fault.node);
     }
   }
+});
+
+test('the node is held back until it has missed enough changes', async () => {
+  const parameters = { kinds: 'pause', restart: 0, interruptions: 'none', behind: 10, duration: '1m' };
+  const spec = { system: 'raft', workload: 'register', seed: 1, nemeses: [{ name: 'lag', parameters }] };
+  const { history } = await runSpec(resolveSpec({ ...spec, timeLimit: 10e9 }, registry));
+  const events = Array.from({ length: history.length }, (_, i) => history.op(i));
+  const [from, to] = ['process/pause', 'process/resume'].map((kind) =>
+    events.findIndex(({ f }) => f === kind),
+  );
+  const missed = events.slice(from, to).filter(({ type, f }) => type === 'ok' && f !== 'read');
+  expect(missed.length).toBeGreaterThanOrEqual(5);
+  expect(missed.length).toBeLessThan(25);
 });
 
 test('a single node cannot lag', () => {

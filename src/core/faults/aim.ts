@@ -3,6 +3,7 @@ export const FAULT_EVENTS = {
   response: 'just after a response',
   'before-response': 'just before a response',
   write: 'just after a change of a file',
+  rename: 'just after a rename',
   'before-sync': 'during a sync',
   'after-sync': 'just after a sync',
   any: 'just after a response, a change of a file or a sync',
@@ -17,6 +18,8 @@ export type Aim = {
   readonly nth?: number | undefined;
   /** The fault strikes after this time (ns) if the event has not happened. Default: `USUAL_WAIT`. */
   readonly within?: number | undefined;
+  /** The nemesis has chosen the event itself, so it is no blind spot if the event never happens. */
+  readonly optional?: boolean | undefined;
 };
 
 /** 200 ms. */

@@ -29,6 +29,7 @@ const FIELDS: Readonly<Record<FieldType, z.ZodType>> = {
 
 const AIM = {
   on: z.enum(Object.keys(FAULT_EVENTS)).optional(),
+  optional: z.boolean().optional(),
   nth: FIELDS.count.optional(),
   within: time.min(0).optional(),
 };

@@ -1,5 +1,6 @@
 import { duringBursts } from '../../../nemeses/shared/during-bursts.ts';
 import { aimedAtEvents } from '../../../nemeses/shared/events.ts';
+import { countingChanges } from '../../../nemeses/shared/progress.ts';
 import type { TestPlan } from '../../core/controller/run-test.ts';
 import { type Steerer, steererOf } from '../../core/controller/steering/steerer.ts';
 import type { Cues } from '../../core/coverage/coverage.ts';
@@ -22,6 +23,12 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
   const { script, concurrency, timeLimit, recovery, settle, timeout } = spec;
   const operations = script?.operations;
   const steerer = steererOf(spec, world, cues, random);
+  const clients = countingChanges(
+    operations === undefined
+      ? workload.generator(workloadOptions)
+      : // Clients that have nothing more to do wait for the end.
+        any(timeline(operations), sleep(timeLimit + timeout + recovery)),
+  );
   return {
     world,
     concurrency,
@@ -30,15 +37,11 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
     settle,
     timeout,
     steerer,
-    workload:
-      operations === undefined
-        ? workload.generator(workloadOptions)
-        : // Clients that have nothing more to do wait for the end.
-          any(timeline(operations), sleep(timeLimit + timeout + recovery)),
+    workload: clients.workload,
     finale: workload.finale(workloadOptions),
     nemesis:
       script === undefined
-        ? drawnFaults(resolved, world, random.fork('nemeses'), steerer)
+        ? drawnFaults(resolved, world, random.fork('nemeses'), steerer, clients.acknowledged)
         : scriptedFaults(script),
     rate: operations === undefined ? spec.rate : null,
     bursts: burstsOf(spec),
@@ -58,6 +61,7 @@ function drawnFaults(
   world: World,
   random: RandomStream,
   steerer: Steerer | undefined,
+  acknowledged: () => number,
 ): Generator | null {
   if (nemeses.length === 0) return null;
   const faulty = faultyNodes(world.nodes, { bears, model: spec.model }, random.fork('faulty'));
@@ -74,6 +78,7 @@ function drawnFaults(
       operations,
       semantics: semanticsOf(spec),
       primaries: () => world.primaries(),
+      acknowledged,
       random: dice.fork(`${i}/${nemesis.name}`),
       model: spec.beyondModel ? wilder(spec.model, nemesis.permits(parameters)) : spec.model,
       parameters,

@@ -7,7 +7,7 @@ import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { scriptOf } from '../../../src/run/perform/script-of.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { EarlyResponses } from '../../../src/worlds/sim/faults/early-responses.ts';
-import type { MachineEvent } from '../../../src/worlds/sim/faults/machine-events.ts';
+import { isAimedAt, type MachineEvent } from '../../../src/worlds/sim/faults/machine-events.ts';
 
 const RAFT = { system: 'raft', nodes: 1, concurrency: 1, rate: 20, timeLimit: 3e9, recovery: 0, seed: 1 };
 
@@ -47,6 +47,15 @@ test('a power loss during a sync finds unsynced changes, and one just after it f
       .map(({ value }) => (value as { unsynced: number }).unsynced > 0);
   expect(new Set(await unsynced('before-sync'))).toEqual(new Set([true]));
   expect(new Set(await unsynced('after-sync'))).toEqual(new Set([false]));
+});
+
+test('a rename is an event of its own, and also a change of a file', () => {
+  const [rename, create] = [
+    { call: 'rename', file: 'epoch.tmp', to: 'epoch' },
+    { call: 'create', file: 'epoch.tmp' },
+  ] as const;
+  expect([isAimedAt('rename', rename), isAimedAt('write', rename)]).toEqual([true, true]);
+  expect(isAimedAt('rename', create)).toBe(false);
 });
 
 test('aimed faults strike at the same moments as a script', async () => {

@@ -1,5 +1,5 @@
 import { type Aim, FAULT_EVENTS, type FaultEvent, USUAL_WAIT } from '../../../core/faults/aim.ts';
-import { type Fault, isMaintenance, type NodeId } from '../../../core/faults/fault.ts';
+import type { Fault, NodeId } from '../../../core/faults/fault.ts';
 import type { Machine } from '../machine.ts';
 import type { Simulation } from '../simulation.ts';
 import { isAimedAt, observeMachine } from './machine-events.ts';
@@ -22,8 +22,8 @@ export function performAimed(
   return new Promise((resolve, reject) => {
     let left = nth;
     const strike = (machine?: Machine) => {
-      // A fault of a nemesis's defaults names no time, and may well miss. Maintenance does its work whenever it begins.
-      if (fault.within !== undefined && !isMaintenance(fault)) noteAim(sim, on, machine !== undefined);
+      // A fault of a nemesis's defaults names no time, and may well miss.
+      if (fault.within !== undefined && fault.optional !== true) noteAim(sim, on, machine !== undefined);
       if (machine !== undefined) machine.traffic.isHolding = false;
       try {
         const outcome = inject();

@@ -30,6 +30,8 @@ export function isAimedAt(on: FaultEvent, event: MachineEvent): boolean {
       return on === 'before-sync' || (on === 'any' && event.hasMappedWrites === true);
     case 'synced':
       return on === 'after-sync' || on === 'any';
+    case 'rename':
+      return on === 'rename' || on === 'write' || on === 'any';
     default:
       return on === 'write' || on === 'any';
   }

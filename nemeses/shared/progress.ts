@@ -1,0 +1,34 @@
+import type { Generator } from '../../src/core/generator/generator.ts';
+import { MILLISECOND, type Nanos } from '../../src/core/world/nanos.ts';
+import type { Script } from './script.ts';
+
+/** The functions of the built-in workloads that change nothing. */
+const READS: ReadonlySet<string> = new Set(['read', 'get', 'exists', 'watch', 'poll']);
+
+/** How often a waiting nemesis looks at the count. */
+const POLL: Nanos = 20 * MILLISECOND;
+
+/** Wraps a workload, and counts its changes that the system has acknowledged. */
+export function countingChanges(workload: Generator): {
+  readonly workload: Generator;
+  readonly acknowledged: () => number;
+} {
+  let changes = 0;
+  return {
+    acknowledged: () => changes,
+    workload: {
+      next: (context) => workload.next(context),
+      observe(event, context) {
+        if (event.type === 'ok' && !READS.has(event.f)) changes++;
+        workload.observe?.(event, context);
+      },
+    },
+  };
+}
+
+/** Waits until this many more changes are acknowledged, but no longer than `patience`. */
+export function* untilAcknowledged(acknowledged: () => number, changes: number, patience: Nanos): Script {
+  const goal = acknowledged() + changes;
+  for (let waited = 0; acknowledged() < goal && waited < patience; waited += POLL)
+    yield { wait: Math.min(POLL, patience - waited) };
+}
