@@ -47,13 +47,19 @@ test('seeds vary the nodes, the load, the tunables and the faults', () => {
   );
 });
 
-test('28 consecutive seeds of a workload have power losses, partitions, pauses, disk errors and a run without faults', () => {
-  for (const { draw } of campaignOf('etcd').cells) {
-    const runs = Array.from({ length: 28 }, (_, i) => JSON.stringify(draw!(100 + i).spec.nemeses));
+test('44 consecutive seeds of a workload have power losses, partitions, pauses, disk errors and a run without faults', () => {
+  for (const { draw } of campaignOf('etcd', {}, ['append', 'set', 'watch']).cells) {
+    const runs = Array.from({ length: 44 }, (_, i) => JSON.stringify(draw!(100 + i).spec.nemeses));
     for (const fault of ['lose-unsynced', '"partition"', '"pause"', '"kill"', '["eio"', '"lag"', '["retry"]'])
       expect(runs.join()).toContain(fault);
     expect(runs.some((run) => !/"name":"(disk|kill|partition|lag)"|retry/.test(run))).toBe(true);
   }
+});
+
+test('every other run of a set on a cluster cuts the power of all nodes', () => {
+  const { draw } = campaignOf('mariadb-galera', {}, ['set']).cells[0]!;
+  const isBlackout = (seed: number) => JSON.stringify(draw!(seed).spec.nemeses).includes('"targets":["all"]');
+  for (let seed = 1; seed < 12; seed++) expect(isBlackout(seed) || isBlackout(seed + 1)).toBe(true);
 });
 
 test('16 seeds of a slow system can share the snapshot of one boot, although their faults and rates differ', () => {
@@ -82,24 +88,26 @@ test('a parameter leaves out the variants that contradict it', () => {
   expect(levels('mysql', { 'judged-as': 'serializable' })).toEqual(['serializable as serializable']);
 });
 
-test('cells share the simulator events, and a cell that has found anomalies gets more', () => {
+test('cells share the simulator events, and a cell that has found anomalies gets more, unless it always fails', () => {
   const { cells } = generalCampaign(registry, {
     system: 'etcd',
     parameters: {},
-    workloads: ['register', 'set', 'lock'],
+    workloads: ['register', 'set', 'lock', 'lease'],
     seeds: seedRange(1, 1_000),
   });
   const planner = new Planner(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
-  const runs: Record<string, number> = { register: 0, set: 0, lock: 0 };
-  for (let i = 0; i < 130; i++) {
+  const runs: Record<string, number> = { register: 0, set: 0, lock: 0, lease: 0 };
+  for (let i = 0; i < 150; i++) {
     const { cell, seeds } = planner.next(1, 1)!;
-    const found = cell === 'lock' ? { valid: false, kinds: ['a', 'b'] } : { valid: true };
+    const fails = cell === 'lease' || (cell === 'lock' && runs.lock! % 2 === 0);
+    const found = fails ? { valid: false, kinds: ['a', 'b'] } : { valid: true };
     const events = cell === 'set' ? 200_000 : 50_000;
     planner.note({ cell, seed: seeds[0]!, operations: 0, faults: 0, events, nanos: 0, ...found });
     runs[cell]!++;
   }
   expect(runs.set! / runs.register!).toBeCloseTo(1 / 4, 1);
   expect(runs.lock! / runs.register!).toBeCloseTo(2, 0);
+  expect(runs.lease! / runs.register!).toBeCloseTo(1 / 2, 1);
 });
 
 test('a cell uses snapshots only while most of its runs have passed', () => {

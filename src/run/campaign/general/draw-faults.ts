@@ -57,6 +57,7 @@ const NEMESES: Readonly<Record<Exclude<Trouble, Sequence>, readonly [name: strin
         : aim(setting.random, 'response', 'response', 'before-sync', 'after-sync')),
     }),
   ],
+  blackout: ['disk', () => ({ kinds: ['lose-unsynced', 'torn-write'], targets: ['all'], on: ['response'] })],
   'disk errors': [
     'disk',
     ({ random }) => ({
@@ -129,15 +130,15 @@ function member(name: string, setting: FaultSetting, changes: PlainParameters): 
 function drawSequence(sequence: Sequence, setting: FaultSetting): NemesisSpec[] {
   const { random, operations, model, slowness } = setting;
   if (sequence === 'retry' && operations.length === 0) return [];
-  const maintained = operations.length > 0 ? ['maintenance', 'maintenance', 'maintenance'] : [];
+  const maintained = operations.length > 0 ? ['maintenance', 'maintenance'] : [];
   const [nemesis, parameters] =
     sequence === 'lag'
       ? [
           lag,
           {
             kinds: ['partition', 'partition', 'pause', 'kill'],
-            interruptions: ['none', 'kill-leader', 'kill-node', 'rotate', 'rotate', 'rotate', ...maintained],
-            ...pace(slowness * logScale(random, 1_200, 2_000), slowness * 1_200),
+            interruptions: ['none', 'kill-leader', 'kill-node', 'rotate', 'rotate', ...maintained],
+            ...pace(slowness * logScale(random, 1_200, 2_000), slowness * 800),
           },
         ]
       : [maintenance, { kinds: ['retry'], ...pace(slowness * 2_500, slowness * 400) }];

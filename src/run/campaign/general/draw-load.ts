@@ -16,6 +16,9 @@ const CLIENTS = [6, 6, 9, 12, 24];
 const FEW = 5;
 const FEW_CLIENTS = [3, 3, 3, 6, 12, 24];
 
+/** With a lagging node. Each node then has clients in every role of the workload. */
+const CLIENTS_PER_NODE = 6;
+
 /** For a system with `slowStart`. Its clients are drawn before the rate, so they must suit every rate. */
 const SHARED_CLIENTS = [6, 9, 12];
 
@@ -23,7 +26,7 @@ const SHARED_CLIENTS = [6, 9, 12];
 const DENSITY = 3;
 
 /** An episode of these troubles takes seconds, so their runs last this many times as long. */
-const LONGER: Readonly<Partial<Record<Trouble, number>>> = { lag: 1.5, retry: 3 };
+const LONGER: Readonly<Partial<Record<Trouble, number>>> = { retry: 3 };
 
 /** The time between the bursts of a run with retries, s. A later write to a lost page would repair it, so a whole episode must fit in between. */
 const RETRY_PERIOD = 4;
@@ -45,13 +48,15 @@ export function drawLoad(cell: SystemTest, shape: Shape, random: RandomStream, b
   // Only the clients of a lagging node can observe it, and that nemesis does not wait for bursts.
   const counts = usual.concurrency < FEW ? FEW_CLIENTS : CLIENTS;
   const suitable = theme.includes('lag')
-    ? counts.slice(-2)
+    ? [CLIENTS_PER_NODE * shape.nodes]
     : counts.filter((count, i) => i === 0 || count <= perBurst);
   const concurrency = system.slowStart ? boot.pick(SHARED_CLIENTS) : random.pick(suitable);
   const burst = theme.includes('retry')
     ? Math.ceil((RETRY_PERIOD * slowness * rate) / concurrency)
     : Math.min(Math.max(1, Math.floor(perBurst / concurrency)), random.pick([2, 4, 8]));
-  const patience = (system.slowStart ? boot : random).pick([1, 2, 5]) * slowness * SECOND;
+  // A lagging node falls behind only once the clients of the other nodes have given up on it.
+  const timeouts = theme.includes('lag') && !system.slowStart ? [1] : [1, 2, 5];
+  const patience = (system.slowStart ? boot : random).pick(timeouts) * slowness * SECOND;
   return {
     concurrency,
     rate,

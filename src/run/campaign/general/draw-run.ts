@@ -32,6 +32,7 @@ export function drawRun(cell: SystemTest, seed: Seed, registry: Registry): Syste
     nodes: deployment.nodes,
     isCorruptible: cell.system.checksummedFiles !== undefined,
     isTransactional: isTransactional(cell),
+    isCumulative: cell.system.serves[workload]!.includes('add'),
   });
   for (let attempt = 1; ; attempt++) {
     try {
@@ -65,9 +66,11 @@ function drawInput(
   const needsQuiet =
     workloadOptions.guarantees.includes('eventual') || deployment.defaults?.settle !== undefined;
   const machine = boot.fork('machine');
+  // With the default sizes of its logs, a server never needs a snapshot for a lagging node.
+  const tuned = theme.includes('lag') && !system.slowStart ? 1 : 3 / 4;
   return {
     system: spec.system,
-    systemParameters: { ...spec.systemParameters, ...drawTunables(cell, boot.fork('tunables')) },
+    systemParameters: { ...spec.systemParameters, ...drawTunables(cell, boot.fork('tunables'), tuned) },
     workload: spec.workload,
     workloadParameters: drawFrom(workload.shapes ?? {}, random.fork('shape'), 1),
     nemeses: drawFaults({
@@ -97,11 +100,15 @@ function drawNodes({ nodes }: ProcessDeployment, isCluster: boolean, random: Ran
   return Math.max(3, random.chance(1 / 16) ? nodes.default : nodes.min);
 }
 
-/** The parameter `settings`, with most of the tunables that it does not set yet. */
-function drawTunables({ system, systemParameters }: SystemTest, random: RandomStream): PlainParameters {
+/** The parameter `settings`, with this share of the tunables that it does not set yet. */
+function drawTunables(
+  { system, systemParameters }: SystemTest,
+  random: RandomStream,
+  share: number,
+): PlainParameters {
   if (system.tunables === undefined || !Object.hasOwn(system.parameters, 'settings')) return {};
   const given = ownSettings(systemParameters);
-  const drawn = Object.entries(drawFrom(system.tunables, random, 3 / 4)).filter(([name]) =>
+  const drawn = Object.entries(drawFrom(system.tunables, random, share)).filter(([name]) =>
     given.every(([other]) => other !== name),
   );
   return { settings: [...drawn, ...given].map(([name, value]) => `${name}=${value}`).join(';') };

@@ -4,6 +4,7 @@ import { randomOf, type Seed } from '../../../core/world/random.ts';
 /** The kinds of trouble from which the faults of a run are composed. */
 export type Trouble =
   | 'power loss'
+  | 'blackout'
   | 'disk errors'
   | 'retry'
   | 'slow disk'
@@ -30,6 +31,7 @@ const OF_CLUSTERS: readonly Theme[] = [
   ['lag'],
   ['partition', 'kill'],
   ['slow disk', 'pause'],
+  ['lag'],
   ['corruption'],
 ];
 
@@ -54,6 +56,8 @@ export interface ThemeChoice {
   readonly isCorruptible: boolean;
   /** Whether the workload checks the isolation of transactions. */
   readonly isTransactional: boolean;
+  /** Whether its final reads account for every acknowledged write. */
+  readonly isCumulative: boolean;
 }
 
 /** A theme, and whether it is meant for three or more nodes. */
@@ -68,8 +72,14 @@ function withQuietRuns(themes: readonly Theme[]): Theme[] {
   return faulty.flatMap((theme, i) => (i % 2 === 0 ? [[], theme] : [theme]));
 }
 
+/** Such a workload is the most direct test of durability, which replicas hide unless all fail at once. So every other run has a blackout. */
+function withBlackouts(themes: readonly Theme[]): Theme[] {
+  return themes.filter((theme) => theme.length > 0).flatMap((theme): Theme[] => [['blackout'], theme]);
+}
+
 /** Consecutive seeds take the themes in turn. Independent draws would leave out a third of them in as many runs as there are themes. */
-export function themeOf({ cell, seed, nodes, isCorruptible, isTransactional }: ThemeChoice): ChosenTheme {
+export function themeOf(choice: ThemeChoice): ChosenTheme {
+  const { cell, seed, nodes, isCorruptible, isTransactional, isCumulative } = choice;
   const first = createHash('sha256').update(cell).digest().readUInt16LE();
   const number = Number(seed);
   const turn = first + (Number.isSafeInteger(number) ? Math.abs(number) % 2 ** 32 : randomOf(seed).uint32());
@@ -79,6 +89,8 @@ export function themeOf({ cell, seed, nodes, isCorruptible, isTransactional }: T
   const possible = (isCluster ? OF_CLUSTERS : OF_SINGLE_SERVERS).filter(
     (theme) => isCorruptible || !theme.includes('corruption'),
   );
-  const themes = isCluster && isTransactional ? withQuietRuns(possible) : possible;
+  let themes = possible;
+  if (isCluster && isTransactional) themes = withQuietRuns(possible);
+  if (isCluster && isCumulative) themes = withBlackouts(possible);
   return { theme: themes[(alternates ? Math.floor(turn / 2) : turn) % themes.length]!, isCluster };
 }
