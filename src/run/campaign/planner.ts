@@ -13,7 +13,7 @@ const FIRST_RUNS = 4;
 /** Runs of a chunk whose cell ends at a failure: few, because the runs after the failure are wasted. */
 const RUNS_TO_A_FAILURE = 10;
 
-/** The most by which anomalies multiply or divide the share of their cell. */
+/** The most by which anomalies multiply the share of their cell. */
 const MAX_BOOST = 2;
 
 /** The estimate for a run of real servers, before any run of its cell is over. */
@@ -146,12 +146,12 @@ export class Planner {
 
 /**
  * The cell that has used least runs next. The cells of a general campaign differ in their cost, so they share the work and not the runs.
- * Bugs cluster, so such a cell gets a larger share once it has found one. If all its runs fail, more of them would add little.
+ * Bugs cluster, so such a cell gets a larger share once it has found one, unless it fails whatever the faults are.
  */
 function shareUsedBy({ cell, runs, failures, underWay, events, kinds }: CellState): number {
   const begun = (runs + underWay.size) / (cell.weight ?? 1);
   if (cell.draw === undefined) return begun;
-  const boost = runs > 0 && failures === runs ? 1 / MAX_BOOST : Math.min(MAX_BOOST, 1 + kinds.size / 2);
+  const boost = failures === runs ? 1 : Math.min(MAX_BOOST, 1 + kinds.size / 2);
   return (begun * (USUAL_EVENTS + events)) / (1 + runs) / boost;
 }
 

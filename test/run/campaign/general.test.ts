@@ -107,7 +107,7 @@ test('cells share the simulator events, and a cell that has found anomalies gets
   }
   expect(runs.set! / runs.register!).toBeCloseTo(1 / 4, 1);
   expect(runs.lock! / runs.register!).toBeCloseTo(2, 0);
-  expect(runs.lease! / runs.register!).toBeCloseTo(1 / 2, 1);
+  expect(runs.lease! / runs.register!).toBeCloseTo(1, 1);
 });
 
 test('a cell uses snapshots only while most of its runs have passed', () => {

@@ -16,6 +16,10 @@ const CLIENTS = [6, 6, 9, 12, 24];
 const FEW = 5;
 const FEW_CLIENTS = [3, 3, 3, 6, 12, 24];
 
+/** Operations per client and burst. Clients that wait for one lock overlap only as a burst begins, so they get many short bursts. */
+const BURSTS = [2, 4, 8];
+const SHORT_BURSTS = [1, 1, 1, 8];
+
 /** With a lagging node. Each node then has clients in every role of the workload. */
 const CLIENTS_PER_NODE = 6;
 
@@ -46,14 +50,14 @@ export function drawLoad(cell: SystemTest, shape: Shape, random: RandomStream, b
   const rate = Math.ceil(drawOperations(cell, shape, random) / seconds);
   const perBurst = MAX_PERIOD * slowness * rate;
   // Only the clients of a lagging node can observe it, and that nemesis does not wait for bursts.
-  const counts = usual.concurrency < FEW ? FEW_CLIENTS : CLIENTS;
+  const [counts, bursts] = usual.concurrency < FEW ? [FEW_CLIENTS, SHORT_BURSTS] : [CLIENTS, BURSTS];
   const suitable = theme.includes('lag')
     ? [CLIENTS_PER_NODE * shape.nodes]
     : counts.filter((count, i) => i === 0 || count <= perBurst);
   const concurrency = system.slowStart ? boot.pick(SHARED_CLIENTS) : random.pick(suitable);
   const burst = theme.includes('retry')
     ? Math.ceil((RETRY_PERIOD * slowness * rate) / concurrency)
-    : Math.min(Math.max(1, Math.floor(perBurst / concurrency)), random.pick([2, 4, 8]));
+    : Math.min(Math.max(1, Math.floor(perBurst / concurrency)), random.pick(bursts));
   // A lagging node falls behind only once the clients of the other nodes have given up on it.
   const timeouts = theme.includes('lag') && !system.slowStart ? [1] : [1, 2, 5];
   const patience = (system.slowStart ? boot : random).pick(timeouts) * slowness * SECOND;

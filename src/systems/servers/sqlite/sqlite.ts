@@ -21,7 +21,7 @@ export const sqlite: System = {
   serves: { sql: ['txn'] },
   parameters: PARAMETERS,
   tunables: {
-    wal_autocheckpoint: [1, 4, 32, 1000],
+    wal_autocheckpoint: [1, 1, 1, 32, 1000],
     page_size: [512, 4096, 16_384],
     cache_size: [4, 2000],
     mmap_size: [65_536, 16_777_216],
