@@ -7,10 +7,15 @@ export interface Failure {
   readonly seconds: number;
   readonly workload: string;
   readonly nodes: number;
-  /** The kinds of its faults, and the names of its maintenance operations. */
+  readonly anomalies: readonly Shown[];
+}
+
+/** An anomaly of a run. */
+export interface Shown {
+  /** `kind: message`. */
+  readonly text: string;
+  /** The kinds of the faults before it, and the names of the maintenance operations. */
   readonly faults: readonly string[];
-  /** Each as `kind: message`. */
-  readonly anomalies: readonly string[];
 }
 
 /** One general campaign. */
@@ -33,22 +38,25 @@ export interface Find {
 }
 
 export function findIn({ store, failures }: Search, signature: Signature, budget: number): Find | undefined {
-  const { anomaly, workload, nodes, faults = [], without } = signature;
-  for (const failure of failures) {
-    const matching = failure.anomalies.find((text) => anomaly.test(text));
-    const had = (fault: RegExp): boolean => failure.faults.some((name) => fault.test(name));
+  const { workload, nodes, unless } = signature;
+  for (const { run, seconds, anomalies, ...failure } of failures) {
+    const matching = anomalies.find((shown) => matches(shown, signature));
     const fits =
       (workload ?? failure.workload) === failure.workload && (nodes ?? failure.nodes) === failure.nodes;
-    if (
-      matching !== undefined &&
-      fits &&
-      failure.seconds <= budget &&
-      faults.every(had) &&
-      !(without && had(without))
-    )
-      return { store, run: failure.run, seconds: failure.seconds, kind: matching.split(':')[0]! };
+    const isOtherBug = anomalies.some(({ text }) => unless?.test(text));
+    if (matching !== undefined && fits && seconds <= budget && !isOtherBug)
+      return { store, run, seconds, kind: kindOf(matching) };
   }
   return undefined;
+}
+
+function matches(shown: Shown, { anomaly, faults = [], without }: Signature): boolean {
+  const had = (fault: RegExp): boolean => shown.faults.some((name) => fault.test(name));
+  return anomaly.test(shown.text) && faults.every(had) && !(without && had(without));
+}
+
+function kindOf({ text }: Shown): string {
+  return text.split(':')[0]!;
 }
 
 export interface RowOutcome {
@@ -74,6 +82,6 @@ export function controlOutcome(searches: readonly Search[], signature: Signature
   if (searches.some((search) => findIn(search, signature, budget) !== undefined)) return 'fails';
   if (searches.some(({ decided }) => decided === 0)) return 'inconclusive';
   const anomalies = searches.flatMap(({ failures }) => failures.flatMap((failure) => failure.anomalies));
-  const kinds = [...new Set(anomalies.map((text) => text.split(':')[0]!))];
+  const kinds = [...new Set(anomalies.map(kindOf))];
   return kinds.length === 0 ? 'holds' : `holds, but reports ${kinds.join(', ')}`;
 }

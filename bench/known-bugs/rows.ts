@@ -12,10 +12,12 @@ export interface Signature {
   readonly anomaly: RegExp;
   readonly workload?: string;
   readonly nodes?: number;
-  /** Each must match a fault of the run: its kind, or the name of a maintenance operation. */
+  /** Each must match a fault before the anomaly: its kind, or the name of a maintenance operation. */
   readonly faults?: readonly RegExp[];
-  /** Matches none of the run's faults. */
+  /** Matches none of these faults. */
   readonly without?: RegExp;
+  /** Matches no anomaly of the run. It would show another bug, which can have the same effect. */
+  readonly unless?: RegExp;
 }
 
 /** A published bug. */
@@ -76,6 +78,8 @@ const CRASH = /process\/kill|disk\/lose-unsynced/;
 const POWER_LOSS = /disk\/lose-unsynced/;
 const LOSS =
   /^(lost|stale-read|nonlinearizable|incompatible-order|revision-|corrupt-state|G-single-item-|G0|unconverged|missing)/;
+/** Members whose revisions differ also deliver different events. */
+const DIVERGED = /^(revision-|corrupt-state)/;
 const CYCLE =
   /^(G[-012]|lost-update|incompatible-order|internal|fractured-read|duplicate-elements|wrong-total)/;
 
@@ -125,7 +129,7 @@ const DATA: readonly Data[] = [
     'etcd',
     ETCD_3_4,
     ETCD_3_5,
-    { anomaly: /^watch-gap: .* skipped the write/, workload: 'watch', faults: [/compact/] },
+    { anomaly: /^watch-gap: .* skipped the write/, workload: 'watch', faults: [/compact/], unless: DIVERGED },
   ],
   [
     'etcd#18089: a deletion is not reported',
@@ -138,6 +142,7 @@ const DATA: readonly Data[] = [
       faults: [/compact/],
       // After a restart, etcd#19179 has the same effect, in the control too.
       without: new RegExp(`${CRASH.source}|disk/e|maintenance/restart`),
+      unless: DIVERGED,
     },
   ],
   [
@@ -145,7 +150,8 @@ const DATA: readonly Data[] = [
     'etcd',
     ETCD_3_4,
     ETCD_3_5,
-    { anomaly: /^(revision-|corrupt-state)/, faults: [/compact/, CRASH] },
+    // The bug of the next row has the same effect.
+    { anomaly: DIVERGED, faults: [/compact/, CRASH], without: /defragment|disk\/e/ },
   ],
   [
     'etcd#20271: defragmentation while a snapshot is applied',

@@ -98,13 +98,20 @@ function failureOf(store: string, run: string, seconds: number): Failure {
   const { verdicts } = JSON.parse(readFileSync(join(folder, 'verdict.json'), 'utf8')) as {
     readonly verdicts: readonly Verdict[];
   };
-  const faults = jsonLines<Op>(join(folder, 'history.jsonl'))
-    .filter(({ process, type }) => process === 'nemesis' && type === 'invoke')
-    .map(({ f, value }) => (value as { readonly operation?: string } | null)?.operation ?? f);
-  const anomalies = verdicts.flatMap((verdict) =>
-    verdict.anomalies.map(({ kind, message }) => `${kind}: ${message}`),
+  const faults = jsonLines<Op>(join(folder, 'history.jsonl')).filter(
+    ({ process, type }) => process === 'nemesis' && type === 'invoke',
   );
-  return { run, seconds, workload: workload!, nodes: nodes!, faults: [...new Set(faults)], anomalies };
+  const anomalies = verdicts.flatMap((verdict) =>
+    verdict.anomalies.map(({ kind, message, ops }) => {
+      // The anomaly of an integrity check has no events.
+      const before = faults.filter(({ index }) => ops.length === 0 || ops.some((op) => index < op));
+      const names = before.map(
+        ({ f, value }) => (value as { readonly operation?: string } | null)?.operation ?? f,
+      );
+      return { text: `${kind}: ${message}`, faults: [...new Set(names)] };
+    }),
+  );
+  return { run, seconds, workload: workload!, nodes: nodes!, anomalies };
 }
 
 /** CPU time of all descendants of this process, whether they have ended or not, s. */

@@ -14,7 +14,7 @@ function searchWith(seconds?: number, anomaly = 'lost: 7 is gone', faults = ['pr
   const failures =
     seconds === undefined
       ? []
-      : [{ run: 'r', seconds, workload: 'set', nodes: 3, faults, anomalies: [anomaly] }];
+      : [{ run: 'r', seconds, workload: 'set', nodes: 3, anomalies: [{ text: anomaly, faults }] }];
   return { store: '', seconds: 60, runs: 5, decided: 5, failures };
 }
 
@@ -29,6 +29,12 @@ test('a row is found if its median start finds the bug within the budget', () =>
   expect(of(searchWith(1, 'crashed: panic')).result).toBe('missed');
   expect(of(searchWith(1, undefined, ['network/cut'])).result).toBe('missed');
   expect(of({ ...searchWith(), decided: 0 }).result).toBe('inconclusive');
+});
+
+test('an anomaly does not count if another bug in the same run explains it', () => {
+  const search = searchWith(1);
+  const of = (unless: RegExp) => outcomeOf([search], { ...SIGNATURE, unless }, 60).result;
+  expect([of(/^crashed/), of(/is gone/)]).toEqual(['found', 'missed']);
 });
 
 test('a control fails with the same bug in any start, and other anomalies are listed', () => {
