@@ -46,7 +46,7 @@ export const watch: Workload = {
     skew: [0, 1],
     deletes: [0.1, 0.4],
     reads: [0.05, 0.2, 0.6],
-    watches: [2, 6, 16],
+    watches: [2, 8, 16],
     progress: [0.05, 0.3],
     slow: [0.1, 0.4],
     padding: [0, 1_000, 4_000],
@@ -109,15 +109,15 @@ function watchOperations(values: Values): Generator {
       const value: PollRequest = { stream: stream.id, wait, progress, ...(drain && { drain }) };
       return { f: 'poll', node: stream.node, value };
     }
-    const watches = Array.from({ length: random.between(1, values.watches) }, () => ({
+    const slow = random.chance(values.slow);
+    // A slow stream is meant to fill the server's buffers, so it has many watches and lasts long, but ends within the run.
+    const watches = Array.from({ length: slow ? values.watches : random.between(1, values.watches) }, () => ({
       from: random.pick([null, resume, oldest, past(random), newest + 1 + distance(random)]),
       key: random.chance(0.25) ? drawKey(random) : null,
     }));
     const isBrief = watcher.number % 2 === 0;
     const preferred = isBrief ? random.pick(nodes) : nodes[(watcher.number >> 1) % nodes.length];
     const node = concurrency === 1 ? undefined : preferred;
-    const slow = random.chance(values.slow);
-    // A slow stream lasts long enough to fill the server's buffers, but ends within the run.
     const [least, most] = slow ? [3, 5] : isBrief ? [1, 2] : [5, 9];
     watcher.stream = { id: ++streams, node, slow, pollsLeft: 2 ** random.between(least, most) };
     const value: WatchRequest = { stream: streams, watches, slow };

@@ -72,9 +72,14 @@ function withQuietRuns(themes: readonly Theme[]): Theme[] {
   return faulty.flatMap((theme, i) => (i % 2 === 0 ? [[], theme] : [theme]));
 }
 
-/** Such a workload is the most direct test of durability, which replicas hide unless all fail at once. So every other run has a blackout. */
-function withBlackouts(themes: readonly Theme[]): Theme[] {
-  return themes.filter((theme) => theme.length > 0).flatMap((theme): Theme[] => [['blackout'], theme]);
+/**
+ * A cumulative workload is the most direct test of durability, which replicas hide unless all fail at once. So each theme follows a
+ * blackout, and a run with corruption if the server claims to tolerate that.
+ */
+function withLossOfData(themes: readonly Theme[], isCorruptible: boolean): Theme[] {
+  const losses: Theme[] = isCorruptible ? [['blackout'], ['corruption']] : [['blackout']];
+  const others = themes.filter((theme) => theme.length > 0 && !theme.includes('corruption'));
+  return others.flatMap((theme) => [...losses, theme]);
 }
 
 /** Consecutive seeds take the themes in turn. Independent draws would leave out a third of them in as many runs as there are themes. */
@@ -91,6 +96,6 @@ export function themeOf(choice: ThemeChoice): ChosenTheme {
   );
   let themes = possible;
   if (isCluster && isTransactional) themes = withQuietRuns(possible);
-  if (isCluster && isCumulative) themes = withBlackouts(possible);
+  if (isCluster && isCumulative) themes = withLossOfData(possible, isCorruptible);
   return { theme: themes[(alternates ? Math.floor(turn / 2) : turn) % themes.length]!, isCluster };
 }
