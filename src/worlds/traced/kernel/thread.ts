@@ -186,7 +186,9 @@ export class LinuxThread extends WaitingThread implements Thread {
         stop = tracee.run();
         continue;
       }
-      process.stretch.end();
+      // Interruptions come at real times, so they must not flush the writes of the fast path.
+      const isSecond = stop === 'signal' && tracee.signal === SIGXCPU;
+      if (stop !== 'stop' && !isSecond) process.stretch.end();
       if (stop === 'call') {
         if (this.handlers > 0 && this.askedCall === CALL.rt_sigreturn) {
           this.handlers--;
@@ -239,7 +241,7 @@ export class LinuxThread extends WaitingThread implements Thread {
         stop = found === 'computes' ? tracee.run() : found;
         continue;
       }
-      if (stop === 'signal' && tracee.signal === SIGXCPU) {
+      if (isSecond) {
         // The signal comes after each second of the whole process, so the first one may hit a thread that has only just resumed.
         const found = this.lookForLoop(
           began,
@@ -323,13 +325,13 @@ export class LinuxThread extends WaitingThread implements Thread {
     const { machine } = process;
     if (this.spins === 0) machine.onSpin(process.name);
     if (this.spins === MAX_SPINS) throw endlessLoop(process);
-    this.pauseFor(this.ranFor(began), Math.min(SECOND, SPIN_PAUSE * SPIN_GROWTH ** this.spins++));
+    this.pauseFor(began, Math.min(SECOND, SPIN_PAUSE * SPIN_GROWTH ** this.spins++));
   }
 
   /** It does nothing until another thread has changed what it looks at, and stands where it does in each run. */
   private waitInLoop(began: Nanos, first: Nanos): void {
     if (this.isInLoop && this.waits === MAX_SPINS) throw endlessLoop(this.process);
-    this.pauseFor(this.ranFor(began), first * 2 ** Math.min(this.waits++, MAX_LONGER));
+    this.pauseFor(began, first * 2 ** Math.min(this.waits++, MAX_LONGER));
   }
 
   /** It was in a loop: looks whether it still is, which costs less than to wait until it has computed for a second. */
@@ -350,8 +352,10 @@ export class LinuxThread extends WaitingThread implements Thread {
     return 'waits';
   }
 
-  /** Lets it go on after a pause. */
-  private pauseFor(ran: Nanos, pause: Nanos): void {
+  /** Ends its time slice, and lets it go on after a pause. */
+  private pauseFor(began: Nanos, pause: Nanos): void {
+    this.process.stretch.end();
+    const ran = this.ranFor(began);
     this.computing = { since: this.process.machine.now + ran, most: pause };
     this.endPauseAfter(ran + pause, true);
   }

@@ -24,7 +24,7 @@ export interface Processor {
   readonly registers: RegisterPlaces;
   readonly instructions: Instructions;
   readonly stepping: Stepping;
-  /** Routines that stand in for those of the vDSO, under their names, and a system call under `gadget`. `look`: the time that passes with each look at a clock. */
+  /** Routines that stand in for those of the vDSO, under their names, and a system call under `gadget`. */
   clockCode(rules: ClockRules): MachineCode;
   /** Bytes that make a function which begins with `head` go on so far from its beginning. */
   jump(head: Uint8Array, distance: number): Uint8Array;

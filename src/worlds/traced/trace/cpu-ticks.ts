@@ -28,7 +28,7 @@ let hasHandler = false;
 
 /**
  * Interrupts this thread's `waitpid` whenever a traced process has used another 10 ms of CPU time. A tracee only runs while its tracer
- * waits for it, so no other call sees the signal. Returns the function that stops the ticks. If the kernel has no timer to spare, there are none.
+ * waits or polls for it, so no other blocking call sees the signal. Returns the function that stops the ticks. If the kernel has no timer to spare, there are none.
  */
 export function startCpuTicks(pid: number): () => void {
   hasHandler ||= installHandler();

@@ -45,6 +45,7 @@ export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Sto
   }
   const round: Registers[] = [];
   const pauses: Registers[] = [];
+  const { vectorRegisters } = tracee;
   for (let steps = 0; steps < ROUNDS * length; steps++) {
     const code = codeAt(tracee, instructions.pause.length);
     const isPause = code !== null && instructions.isPause(code);
@@ -59,6 +60,8 @@ export function followLoop(tracee: Tracee, maxSteps = MAX_STEPS): SpinLoop | Sto
     round.push(now);
     if (isPause) pauses.push(now);
   }
+  // A loop over floating-point numbers may change no other register.
+  if (!tracee.vectorRegisters.equals(vectorRegisters)) return null;
   const pause = pauses.length === 1 ? pauses[0]! : null;
   const place = pause ?? round.reduce((a, b) => (a.bytes.compare(b.bytes) < 0 ? a : b));
   for (let steps = 0; steps < length && !areAlike(tracee.look(), place); steps++) {

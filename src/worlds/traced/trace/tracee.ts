@@ -196,6 +196,15 @@ export class Tracee {
     return message.readUInt32LE(0);
   }
 
+  /** Its floating-point and vector registers, up to 128 bits of each. */
+  get vectorRegisters(): Buffer {
+    const NT_PRFPREG = 2;
+    const bytes = Buffer.allocUnsafeSlow(1024).fill(0);
+    const range = new Iovec(addressOf(bytes), bytes.length);
+    ptrace(PTRACE_GETREGSET, this.tid, NT_PRFPREG, range.address);
+    return bytes;
+  }
+
   /** Its registers, with what was changed there. */
   look(): Registers {
     if (!this.changed && !this.isRead) this.transfer(PTRACE_GETREGSET);

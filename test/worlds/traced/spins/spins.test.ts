@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { MILLISECOND } from '../../../../src/core/world/nanos.ts';
 import { virtualSupport } from '../../../../src/worlds/traced/support.ts';
+import { CALL } from '../../../../src/worlds/traced/trace/calls.ts';
 import { build, canBuild } from '../behaviours/build.ts';
 import { withMachine } from '../run-program.ts';
 
@@ -26,3 +27,20 @@ test.runIf(can).each(['long', 'clock_gettime', 'gettimeofday'])(
     expect(wait(loop)).toEqual(first);
   },
 );
+
+test.runIf(can)('a loop over floating-point numbers is not taken for a spin', () => {
+  expect(wait('sum')).toMatchObject({ code: 0, spun: [] });
+});
+
+test.runIf(can)('an interruption that is pending at a clone does not change the run', () => {
+  const callsWith = (interrupts: boolean) =>
+    withMachine(1, (machine, run) => {
+      const answer = machine.answer.bind(machine);
+      machine.answer = (thread) => {
+        if (interrupts && thread.call === CALL.clone) process.kill(thread.process.realId, 'SIGXCPU');
+        return answer(thread);
+      };
+      return run(program, 'gettimeofday').calls;
+    });
+  expect(callsWith(true)).toEqual(callsWith(false));
+});

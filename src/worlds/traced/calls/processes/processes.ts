@@ -10,7 +10,7 @@ import { Registers } from '../../processors/registers.ts';
 import { PROCESSOR } from '../../processors/this-processor.ts';
 import { CALL } from '../../trace/calls.ts';
 import { ADDR_NO_RANDOMIZE } from '../../trace/launch.ts';
-import { Tracee } from '../../trace/tracee.ts';
+import { type Stop, Tracee } from '../../trace/tracee.ts';
 import { controlCapabilities } from '../capabilities.ts';
 import { pathOf } from '../files/file-names.ts';
 import { realPaths, seenPath } from '../files/real-paths.ts';
@@ -27,6 +27,19 @@ const CLONE_CHILD_SETTID = 0x1000000;
 /** The child would not be traced. */
 const CLONE_UNTRACED = 0x800000;
 
+/** Runs the call up to its next stop. The kernel gives up if an interruption for CPU time is pending, which must not show in the run. */
+function beginClone({ tracee, call }: Thread): Stop {
+  const ERESTARTNOINTR = -513;
+  const asked = new Registers().copy(tracee.registers);
+  for (;;) {
+    let stop = tracee.resume('syscall');
+    if (stop !== 'syscall' || tracee.look().long(PROCESSOR.registers.result) !== ERESTARTNOINTR) return stop;
+    tracee.change().copy(asked);
+    tracee.rewind(call);
+    while (stop !== 'call' && stop !== 'ended') stop = tracee.resume();
+  }
+}
+
 const clone: Handler = (thread) => {
   const { process, tracee } = thread;
   const flags =
@@ -36,7 +49,7 @@ const clone: Handler = (thread) => {
   const before = new Registers().copy(tracee.registers);
   if ((flags & CLONE_UNTRACED) !== 0) tracee.change().set(registers.arguments[0]!, flags - CLONE_UNTRACED);
   process.machine.showClock();
-  const stop = tracee.resume('syscall');
+  const stop = beginClone(thread);
   const finish = (result: number): void => {
     tracee.look();
     tracee.registers.copy(before);

@@ -48,7 +48,7 @@ export class BusyTime {
     return this.perCall + (this.yields < 2 ? 0 : YIELD << Math.min(YIELD_DOUBLED, this.yields - 2));
   }
 
-  private get perCall(): Nanos {
+  get perCall(): Nanos {
     const { made } = this;
     return made < CALLS ? 0 : STEP << Math.min(DOUBLED, Math.floor(made / CALLS) - 1);
   }
