@@ -224,6 +224,8 @@ export interface Cluster {
   readonly nodes: readonly NodeSite[];
   /** Whether the node's processes run. */
   running(node: NodeId): boolean;
+  /** How often faults have killed the node or cut its power. Absent where there are no faults. */
+  killsOf?(node: NodeId): number;
   /** Starts the node's processes, if they don't run. */
   start(node: NodeId, options?: StartOptions): Promise<void>;
   /** Waits until the node is ready; rejects once `startsWithin` is over. */

@@ -40,7 +40,7 @@ export interface Semantics {
   readonly separateBoots: boolean;
   /** A run ends with its final reads, without the server's integrity checks. */
   readonly skipsIntegrity: boolean;
-  /** Built-in clients use `node:http`, and connect to PostgreSQL again after each conflict, for each poll for the leader, and without a pause. Every exit of Galera is a crash. */
+  /** Built-in clients use `node:http`, and connect to PostgreSQL again after each conflict, for each poll for the leader, and without a pause. Every exit of Galera is a crash, each of its nodes is installed, and it is bootstrapped again only if all are dead. */
   readonly legacyClients: boolean;
   /** A server that keeps crashing is restarted every second until the time limit, and traced programs have no budget of system calls. */
   readonly unlimitedWork: boolean;

@@ -114,7 +114,7 @@ export interface DeployOptions {
   readonly parameters: AnyParameterValues;
   /** Whether the test changes the cluster's membership, which some servers must be configured for. */
   readonly changesMembers?: boolean | undefined;
-  /** Set for built-in servers when a stored run replays with the clients of an earlier release. */
+  /** Set for built-in servers when a stored run replays with the clients and recipes of an earlier release. */
   readonly legacyClients?: boolean | undefined;
   /** Container images pinned by an earlier run, by name. */
   readonly images?: Readonly<Record<string, string>> | undefined;

@@ -28,8 +28,8 @@ const WITHOUT_PRIMARY_COMPONENT: PermittedEnd = {
   because: 'a Galera node exits if it reaches no primary component while it starts',
 };
 
-/** How often the running servers are polled for a primary component after the faults, and the time between polls in ms. */
-const POLLS = 40;
+/** How long servers get to form a primary component after the faults, and the time between two polls, ms. */
+const PATIENCE = 20_000;
 const POLL_EVERY = 500;
 
 export function galeraDeployment({ workload, parameters, legacyClients }: DeployOptions): ProcessDeployment {
@@ -111,11 +111,11 @@ function flags(node: NodeSite, nodes: readonly NodeSite[], { bootstrap }: StartO
 }
 
 /** The first makes the cluster; the others join it and get all that it has. */
-async function bootstrap(cluster: Cluster, schema: readonly string[], installsAll = false): Promise<void> {
+async function bootstrap(cluster: Cluster, schema: readonly string[], isLegacy = false): Promise<void> {
   const [first, ...others] = cluster.nodes;
   await Promise.all(
     cluster.nodes.map((node) =>
-      node === first || installsAll
+      node === first || isLegacy
         ? makeDatabase(cluster, node)
         : cluster.run(node.id, ['mkdir', folderOf(node)]),
     ),
@@ -133,7 +133,7 @@ async function bootstrap(cluster: Cluster, schema: readonly string[], installsAl
   for (const node of others) {
     await cluster.start(node.id);
     await cluster.ready(node.id);
-    await syncAll(cluster, node);
+    await syncAll(cluster, node, isLegacy);
   }
 }
 
@@ -141,9 +141,10 @@ async function bootstrap(cluster: Cluster, schema: readonly string[], installsAl
  * A server that joins gets its files by rsync, which doesn't sync them. The kernel would write them out within half a minute;
  * the disk of a node never does by itself, and a power loss much later would take them.
  */
-async function syncAll(cluster: Cluster, node: NodeSite): Promise<void> {
+async function syncAll(cluster: Cluster, node: NodeSite, onlyFiles: boolean): Promise<void> {
+  const which = onlyFiles ? `${folderOf(node)} -type f` : node.data;
   // Some files are gone again before their turn comes.
-  await cluster.run(node.id, ['sh', '-c', `find ${folderOf(node)} -type f -exec sync {} + || true`]);
+  await cluster.run(node.id, ['sh', '-c', `find ${which} -exec sync {} + || true`]);
 }
 
 async function makeDatabase(cluster: Cluster, node: NodeSite): Promise<void> {
@@ -156,17 +157,25 @@ async function makeDatabase(cluster: Cluster, node: NodeSite): Promise<void> {
   await cluster.run(node.id, ['mariadbd', ...where, '--bootstrap'], { input });
 }
 
-/** Servers that all lost the primary component may wait for it forever. As the manual advises, they are then stopped, and bootstrapped again. */
+/**
+ * After crashes of a majority, the servers may wait for a primary component forever. As the manual advises, they are then stopped, and
+ * bootstrapped again. After other faults they must recover by themselves.
+ */
 async function stopIfStuck(cluster: Cluster): Promise<void> {
   const { nodes } = cluster;
-  if (!nodes.some(({ id }) => cluster.running(id))) return;
+  const crashed = nodes.filter(({ id }) => (cluster.killsOf?.(id) ?? 0) > 0);
+  if (2 * crashed.length <= nodes.length || !nodes.some(({ id }) => cluster.running(id))) return;
   await Promise.all(nodes.map(({ id }) => cluster.start(id)));
-  for (let poll = 0; poll < POLLS; poll++) {
-    const ready = await Promise.all(nodes.map((node) => isPrepared(node).catch(() => false)));
-    if (ready.includes(true)) return;
+  let hasPrimary = false;
+  // A server may never respond, so the polls are not awaited.
+  const poll = async (node: NodeSite): Promise<void> => {
+    if (await isPrepared(node).catch(() => false)) hasPrimary = true;
+  };
+  for (let waited = 0; waited < PATIENCE && !hasPrimary; waited += POLL_EVERY) {
+    for (const node of nodes) void poll(node);
     await sleep(POLL_EVERY);
   }
-  await Promise.all(nodes.map(({ id }) => cluster.stop(id)));
+  if (!hasPrimary) await Promise.all(nodes.map(({ id }) => cluster.stop(id)));
 }
 
 /** A dead server joins the living; where none lives, the one that knows most makes the cluster anew. */
