@@ -2,7 +2,13 @@ import type { History } from '../../histories/history.ts';
 import { MAINTENANCE_DONE, MAINTENANCE_FAILED } from '../../histories/maintenance-events.ts';
 import { NEMESIS } from '../../histories/op.ts';
 
-const NO_RETRY = 'no maintenance operation failed and then succeeded, so no retry was tested';
+const NO_RETRY = 'no maintenance operation met a disk error and then succeeded, so no retry was tested';
+
+/** The fields of a fault or an observation that matter here. */
+interface Subject {
+  readonly operation?: string;
+  readonly node?: string;
+}
 
 /**
  * The goals that the maintenance of a run has reached, by the sentences that report a blind spot if no run does. Faults make many operations fail,
@@ -10,16 +16,23 @@ const NO_RETRY = 'no maintenance operation failed and then succeeded, so no retr
  */
 export function maintenanceReached(history: History, retries: boolean): Record<string, boolean> {
   const reached: Record<string, boolean> = retries ? { [NO_RETRY]: false } : {};
+  const failingDisks = new Set<unknown>();
   const failed = new Set<string>();
   for (let i = 0; i < history.length; i++) {
-    const f = history.process[i] === NEMESIS ? history.fName(i) : '';
-    if (f !== MAINTENANCE_DONE && f !== MAINTENANCE_FAILED) continue;
-    const { operation } = history.value(i) as { readonly operation: string };
-    const task = `${history.op(i).node} ${operation}`;
-    const never = `the maintenance operation "${operation}" never succeeded; its ${MAINTENANCE_FAILED} events say why`;
-    reached[never] ||= f === MAINTENANCE_DONE;
-    if (f === MAINTENANCE_FAILED) failed.add(task);
-    else if (retries && failed.has(task)) reached[NO_RETRY] = true;
+    if (history.process[i] !== NEMESIS) continue;
+    const { f, type, value, node: observed } = history.op(i);
+    const { operation, node = observed } = (value ?? {}) as Subject;
+    if (f === 'disk/eio' && type === 'invoke') failingDisks.add(node);
+    if (f === 'disk/heal' && type === 'invoke') failingDisks.delete(node);
+    if (operation === undefined) continue;
+    reached[neverSucceeded(operation)] ||= f === MAINTENANCE_DONE;
+    const task = `${node} ${operation}`;
+    if (f === MAINTENANCE_FAILED && failingDisks.has(node)) failed.add(task);
+    if (f === MAINTENANCE_DONE && retries && failed.has(task)) reached[NO_RETRY] = true;
   }
   return reached;
+}
+
+function neverSucceeded(operation: string): string {
+  return `the maintenance operation "${operation}" never succeeded; the history says why`;
 }
