@@ -113,7 +113,12 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
   const until = (changes: number): Script =>
     untilAcknowledged(acknowledged, changes, 2 * lasting(random, values));
 
-  function drawAim(): Aim {
+  /** Returns the aim of an interruption. Without events it lets some time pass instead. */
+  function* aimed(): Generator<Move, Aim, Nanos> {
+    if (options.hasEvents !== true) {
+      yield { wait: upTo(duration) };
+      return {};
+    }
     const on = random.pick(EVENTS);
     return { on, nth: random.between(1, FIRST[on]), within: duration, optional: true };
   }
@@ -148,7 +153,7 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
     const second = yield* kill(others.slice(first.length));
     if (random.chance(values.restart / 2)) yield* restart(first);
     yield repair;
-    const crashed = random.chance(3 / 4) ? yield* kill([node], drawAim()) : [];
+    const crashed = random.chance(3 / 4) ? yield* kill([node], yield* aimed()) : [];
     if (crashed.length === 0) yield* until(FEW);
     const victims = yield* kill(first);
     yield* start([...crashed, ...second]);
@@ -159,7 +164,7 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
   function* maintain(node: NodeId): Script {
     yield { kind: 'disk/slow', node, fsync: logScale(random, ...SLOW_SYNC) };
     for (const [i, operation] of random.shuffle(operations).entries())
-      yield { kind: 'maintenance/run', node, operation, ...(i === 0 && drawAim()) };
+      yield { kind: 'maintenance/run', node, operation, ...(i === 0 && (yield* aimed())) };
     yield { wait: around(random, duration / 2) };
     yield { kind: 'disk/heal', node };
     // Damage to its files shows only when the node reads them again.
@@ -173,7 +178,7 @@ function lagEpisodes(options: NemesisOptions, values: ParameterValues<typeof par
     }
     yield repair;
     if (interruption === 'maintenance') yield* maintain(node);
-    if (interruption === 'kill-node') yield* restart([node], DOWNTIME, drawAim());
+    if (interruption === 'kill-node') yield* restart([node], DOWNTIME, yield* aimed());
     if (interruption !== 'kill-leader') return;
     yield { wait: upTo(duration) };
     // The leader stays down for an election, which the node may win before it has caught up.

@@ -22,6 +22,8 @@ export interface NemesisOptions {
   readonly clients?: boolean | undefined;
   /** The names of the maintenance operations that the system declares. */
   readonly operations?: readonly string[] | undefined;
+  /** Whether faults can be aimed at events, as in virtual time. */
+  readonly hasEvents?: boolean | undefined;
   /** Returns the current leaders. */
   readonly primaries: () => readonly NodeId[];
   /** Returns the number of changes that the system has acknowledged to the workload's clients. */

@@ -63,7 +63,8 @@ export function aimedAtEvents(faults: Generator, options: EventOptions): Generat
       const { op } = step;
       if (!isFirst || Object.hasOwn(REPAIRS, op.f)) return step;
       isFirst = false;
-      const aim = draw();
+      // The nemesis may have aimed the fault itself.
+      const aim = (op.value as Aim | null)?.on === undefined ? draw() : undefined;
       return aim === undefined ? step : { op: { ...op, value: { ...(op.value as object), ...aim } } };
     },
     observe: faults.observe?.bind(faults),

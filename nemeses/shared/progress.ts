@@ -2,8 +2,8 @@ import type { Generator } from '../../src/core/generator/generator.ts';
 import { MILLISECOND, type Nanos } from '../../src/core/world/nanos.ts';
 import type { Script } from './script.ts';
 
-/** The functions of the built-in workloads that change nothing. */
-const READS: ReadonlySet<string> = new Set(['read', 'get', 'exists', 'watch', 'poll']);
+/** The functions of the built-in workloads that never change anything. A transaction counts as a change. */
+const READS: ReadonlySet<string> = new Set(['read', 'get', 'exists', 'contains', 'watch', 'poll']);
 
 /** How often a waiting nemesis looks at the count. */
 const POLL: Nanos = 20 * MILLISECOND;

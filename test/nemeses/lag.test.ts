@@ -57,6 +57,13 @@ test('maintenance waits for a sync or a rename of the lagging node, which then r
   expect(episode[3]).toMatchObject({ on: expect.stringMatching(/^(after-sync|rename)$/), optional: true });
 });
 
+test('in real time, the node has some time to catch up before it is killed', () => {
+  const given = { kinds: 'pause', restart: 0, interruptions: 'kill-node' };
+  const [, resumed, killed] = schedule('lag', { given, hasEvents: false });
+  expect(killed?.fault).toEqual({ kind: 'process/kill', node: nodeOf(resumed?.fault) });
+  expect(killed!.time).toBeGreaterThan(resumed!.time);
+});
+
 test('beside another nemesis, no node is killed twice', () => {
   for (let seed = 0; seed < 20; seed++) {
     const down = new Set<string>();

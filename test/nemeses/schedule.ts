@@ -23,6 +23,8 @@ export interface Setting {
   readonly aim?: readonly NodeId[];
   /** Default: yes. */
   readonly clients?: boolean;
+  /** Default: yes. */
+  readonly hasEvents?: boolean;
 }
 
 export interface TimedFault {
@@ -50,6 +52,7 @@ export function generatorOf(name: string, setting: Setting = {}): Generator {
     clients,
     operations: ['compact', 'snapshot'],
     primaries: () => primaries,
+    hasEvents: setting.hasEvents ?? true,
     random: new RandomStream(`${seed}/${name}`),
     model,
     parameters: setting.parameters ?? valuesOf(nemesis, given),

@@ -79,6 +79,7 @@ function drawnFaults(
       semantics: semanticsOf(spec),
       primaries: () => world.primaries(),
       acknowledged,
+      hasEvents: isSimulated(spec.world),
       random: dice.fork(`${i}/${nemesis.name}`),
       model: spec.beyondModel ? wilder(spec.model, nemesis.permits(parameters)) : spec.model,
       parameters,
