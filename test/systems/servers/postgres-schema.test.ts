@@ -13,7 +13,7 @@ test.each(Object.keys(postgres.serves))(
     const created = statements.flatMap(
       (one) => /^CREATE TABLE (\w+) .* WITH \(fillfactor = '10'\)$/.exec(one)?.[1] ?? [],
     );
-    expect(tablesUsedBy(workload)).toHaveLength(workload === 'sql' ? 3 : 1);
+    expect(tablesUsedBy(workload)).toHaveLength(workload === 'sql' ? 4 : 1);
     expect(created).toEqual(expect.arrayContaining([...tablesUsedBy(workload)]));
   },
 );
