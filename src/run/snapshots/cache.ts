@@ -2,7 +2,7 @@ import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
 import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
-import { checkedCall, systemCall } from '../../worlds/traced/snapshot/system-calls.ts';
+import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 import { Channel, type State } from './channel.ts';
 import type { Job } from './resumable-run.ts';
 import { canResume, type Snapshot } from './snapshot.ts';

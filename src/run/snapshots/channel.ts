@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { PARENT_PIPE } from '../../worlds/hosts/worker-process/protocol.ts';
 import { newRunFolder, removeRunFolder } from '../../worlds/traced/run-folder.ts';
-import { checkedCall, systemCall } from '../../worlds/traced/snapshot/system-calls.ts';
+import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 import { forkNode } from './fork.ts';
 
 const O_CLOEXEC = 0o2000000;

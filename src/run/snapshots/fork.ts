@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { openKoffi } from '../../core/runtime/koffi.ts';
-import { checkedCall, systemCall } from '../../worlds/traced/snapshot/system-calls.ts';
 import { CALL } from '../../worlds/traced/trace/calls.ts';
 import { readMemory, writeMemory } from '../../worlds/traced/trace/libc.ts';
+import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 
 const koffi = openKoffi();
 const libc = koffi.load('libc.so.6');

@@ -1,7 +1,7 @@
 import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
 import type { FrozenRun } from '../../worlds/traced/snapshot/frozen-run.ts';
-import { checkedCall, systemCall } from '../../worlds/traced/snapshot/system-calls.ts';
 import { markAsCopy } from '../../worlds/traced/snapshot/traced-run.ts';
+import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 import type { Channel } from './channel.ts';
 import { exitNow } from './fork.ts';
 

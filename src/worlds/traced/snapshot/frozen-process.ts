@@ -4,12 +4,12 @@ import { RLIMIT_CPU } from '../kernel/resource-limits.ts';
 import { SIGKILL } from '../kernel/signals.ts';
 import { gadgetIn } from '../trace/launch.ts';
 import { kill, limitOf, ptrace } from '../trace/libc.ts';
+import { checkedCall } from '../trace/system-calls.ts';
 import { Tracee } from '../trace/tracee.ts';
 import { Injector } from './injector.ts';
 import { type OpenFile, openFilesOf, releaseLocks, reopen, rewind, takeLocks } from './open-files.ts';
 import { disarm, SavedThread } from './saved-thread.ts';
 import { type Mapping, type Pages, restorePages, savePages, specialMappingsOf } from './shared-memory.ts';
-import { checkedCall } from './system-calls.ts';
 
 const PTRACE_DETACH = 17;
 const SIGCHLD = 17;

@@ -2,12 +2,12 @@ import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { forgetOpenStates } from '../disk/open-state.ts';
 import { stayOnCore } from '../trace/core.ts';
+import { checkedCall } from '../trace/system-calls.ts';
 import { FrozenProcess } from './frozen-process.ts';
 import { SCRATCH_BYTES } from './injector.ts';
 import { type OpenFile, openFilesOf, reopenHere, sharedAmong } from './open-files.ts';
 import { SavedContent } from './saved-content.ts';
 import { SavedFiles } from './saved-files.ts';
-import { checkedCall } from './system-calls.ts';
 import type { TracedRun } from './traced-run.ts';
 
 /** The size of a CPU affinity mask. */

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { AT_FDCWD } from '../trace/calls.ts';
+import { checkedCall, systemCall } from '../trace/system-calls.ts';
 import type { Injector } from './injector.ts';
-import { checkedCall, systemCall } from './system-calls.ts';
 
 const O_ACCMODE = 3;
 const O_NOFOLLOW = 0o400000;

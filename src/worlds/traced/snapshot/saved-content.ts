@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, ftruncateSync, readSync, writeSync } from 'node:fs';
 import { openAnyway } from '../../local/disk/open-anyway.ts';
-import { checkedCall, systemCall } from './system-calls.ts';
+import { checkedCall, systemCall } from '../trace/system-calls.ts';
 
 const SEEK_DATA = 3;
 const SEEK_HOLE = 4;

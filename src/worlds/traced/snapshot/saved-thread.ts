@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { LinuxThread } from '../kernel/thread.ts';
 import { ptraceWith, robustListOf } from '../trace/libc.ts';
+import { iovecOf } from '../trace/system-calls.ts';
 import type { Injector } from './injector.ts';
-import { iovecOf } from './system-calls.ts';
 
 const PTRACE_GETREGSET = 0x4204;
 const PTRACE_SETREGSET = 0x4205;

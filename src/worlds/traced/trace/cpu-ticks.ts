@@ -1,18 +1,8 @@
 import { openKoffi } from '../../../core/runtime/koffi.ts';
-import { CALL } from './calls.ts';
+import { actOnSignal } from './libc.ts';
+import { systemCall } from './system-calls.ts';
 
-const koffi = openKoffi();
-const libc = koffi.load('libc.so.6');
-type Argument = number | Uint8Array | Int32Array | null;
-const call = (types: string): ((...args: Argument[]) => number) =>
-  libc.func(`int64_t syscall(int64_t call, ${types})`);
-const createTimer = call('int64_t clock, void *event, void *id');
-const setTimer = call('int64_t id, int64_t flags, void *next, void *before');
-const plainCall = call('int64_t argument');
-const sigaction: (signal: number, action: Uint8Array, before: null) => number = libc.func(
-  'int sigaction(int signal, void *action, void *before)',
-);
-const dlsym: (library: null, name: string) => number | bigint = koffi
+const dlsym: (library: null, name: string) => number | bigint = openKoffi()
   .load(null as never)
   .func('uint64_t dlsym(void *library, const char *name)');
 
@@ -32,26 +22,27 @@ let hasHandler = false;
  */
 export function startCpuTicks(pid: number): () => void {
   hasHandler ||= installHandler();
-  const event = Buffer.alloc(64);
+  // The kernel gets their addresses, so they must lie outside V8's heap.
+  const [event, id, times] = [0, 1, 2].map(() => Buffer.allocUnsafeSlow(128).fill(0)) as [
+    Buffer,
+    Buffer,
+    Buffer,
+  ];
   event.writeInt32LE(SIGURG, 8);
   event.writeInt32LE(SIGEV_THREAD_ID, 12);
-  event.writeInt32LE(Number(plainCall(CALL.gettid, 0)), 16);
-  const id = new Int32Array(1);
+  event.writeInt32LE(systemCall('gettid'), 16);
   const clock = (~pid << 3) | CPUCLOCK_SCHED;
-  if (!hasHandler || Number(createTimer(CALL.timer_create, clock, event, id)) !== 0) return () => {};
-  setTimer(
-    CALL.timer_settime,
-    id[0]!,
-    0,
-    new Uint8Array(BigInt64Array.of(0n, PERIOD, 0n, PERIOD).buffer),
-    null,
-  );
-  return () => void plainCall(CALL.timer_delete, id[0]!);
+  if (!hasHandler || systemCall('timer_create', clock, event, id) !== 0) return () => {};
+  const timer = id.readInt32LE(0);
+  times.writeBigInt64LE(PERIOD, 8);
+  times.writeBigInt64LE(PERIOD, 24);
+  systemCall('timer_settime', timer, 0, times);
+  return () => void systemCall('timer_delete', timer);
 }
 
 /** Only a signal with a handler, and without `SA_RESTART`, interrupts a call. `getpid` serves as a handler that does nothing. */
 function installHandler(): boolean {
   const action = Buffer.alloc(152);
   action.writeBigUInt64LE(BigInt(dlsym(null, 'getpid')));
-  return sigaction(SIGURG, action, null) === 0;
+  return actOnSignal(SIGURG, action, null) === 0;
 }

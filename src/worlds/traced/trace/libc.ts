@@ -84,7 +84,8 @@ export function giveWay(): void {
   systemCall(CALL.sched_yield, 0, 0, 0, 0);
 }
 
-const actOnSignal: (signal: number, action: Uint8Array | null, before: Uint8Array | null) => number =
+/** sigaction(2), with glibc's `struct sigaction`. */
+export const actOnSignal: (signal: number, action: Uint8Array | null, before: Uint8Array | null) => number =
   libc.func('int sigaction(int signal, void *action, void *before)');
 
 /**

@@ -1,5 +1,5 @@
 import { openKoffi } from '../../../core/runtime/koffi.ts';
-import { CALL, type CallName } from '../trace/calls.ts';
+import { CALL, type CallName } from './calls.ts';
 
 const koffi = openKoffi();
 const libc = koffi.load('libc.so.6');
