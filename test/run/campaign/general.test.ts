@@ -47,9 +47,10 @@ test('seeds vary the nodes, the load, the tunables and the faults', () => {
   );
 });
 
-test('44 consecutive seeds of a workload have power losses, partitions, pauses, disk errors and a run without faults', () => {
-  for (const { draw } of campaignOf('etcd', {}, ['append', 'set', 'watch']).cells) {
-    const runs = Array.from({ length: 44 }, (_, i) => JSON.stringify(draw!(100 + i).spec.nemeses));
+test('28 consecutive seeds of a workload, or 44 of a set, have power losses, partitions, pauses, disk errors and a run without faults', () => {
+  for (const { draw, resolved } of campaignOf('etcd').cells) {
+    const length = resolved.spec.workload === 'set' ? 44 : 28;
+    const runs = Array.from({ length }, (_, i) => JSON.stringify(draw!(100 + i).spec.nemeses));
     for (const fault of ['lose-unsynced', '"partition"', '"pause"', '"kill"', '["eio"', '"lag"', '["retry"]'])
       expect(runs.join()).toContain(fault);
     expect(runs.some((run) => !/"name":"(disk|kill|partition|lag)"|retry/.test(run))).toBe(true);
