@@ -25,7 +25,6 @@ import { MessageNode } from './message-node.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import { stayOnCore } from './trace/core.ts';
-import { ignoreStops } from './trace/libc.ts';
 
 export interface MessagesOptions {
   readonly deployment: MessageDeployment;
@@ -49,7 +48,6 @@ const LOOK_EVERY = 10 * MILLISECOND;
 export function virtualMessagesWorld(options: MessagesOptions): World {
   const { deployment, random, semantics, fileSystem, steady = false, onHappening } = options;
   const folder = newRunFolder();
-  ignoreStops();
   const leaveCore = stayOnCore();
   const sim = new Simulation({ random, steady, semantics, fileSystem, ...(onHappening && { onHappening }) });
   haltIn({ sim }, options.halt);

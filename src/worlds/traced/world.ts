@@ -10,7 +10,6 @@ import { newRunFolder, removeRunFolder } from './run-folder.ts';
 import type { Scheduling } from './schedule/scheduling.ts';
 import type { TracedRun } from './snapshot/traced-run.ts';
 import { stayOnCore } from './trace/core.ts';
-import { ignoreStops } from './trace/libc.ts';
 import { adoptOrphans } from './trace/subreaper.ts';
 import { TracedServers } from './traced-servers.ts';
 
@@ -25,7 +24,6 @@ export function virtualWorld({ scheduling, onTraced, ...options }: VirtualOption
   refuseOutOfSight(options.deployment.requires);
   const folder = newRunFolder();
   const findCommand = commandsWith(options.deployment.requires);
-  ignoreStops();
   const leaveCore = stayOnCore();
   let stopAdopting = () => {};
   let state: RunState | undefined;

@@ -3,7 +3,7 @@ import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import { Registers } from '../processors/registers.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
 import { BEHIND_PLAIN } from '../trace/filter.ts';
-import { readMemory, readWords, writeMemory } from '../trace/libc.ts';
+import { readMemory, readShortText, readWords, writeMemory } from '../trace/libc.ts';
 import type { Tracee } from '../trace/tracee.ts';
 import { badAddress, CallError } from './call-error.ts';
 import { ERRNO } from './errno.ts';
@@ -88,6 +88,8 @@ export class TracedThread {
   }
 
   text(address: number): string {
+    const short = readShortText(this.tracee.tid, address);
+    if (short !== null) return short;
     let text = NOTHING;
     for (let at = address; text.length < PAGE_SIZE; ) {
       const bytes = this.read(at, PAGE_SIZE - (at % PAGE_SIZE));
@@ -112,8 +114,7 @@ export class TracedThread {
     const before = saved.copy(tracee.registers);
     if (this.isMade) return this.askAgain(before, changed, call);
     this.prepare(changed, call);
-    let stop = tracee.resume('syscall');
-    while (stop !== 'syscall' && stop !== 'ended') stop = tracee.resume('syscall');
+    tracee.runToSyscall();
     return this.endCall(before);
   }
 
@@ -137,7 +138,10 @@ export class TracedThread {
   /** The call that is made when it goes on. */
   protected prepare(changed: Readonly<Record<number, number>>, call: number): void {
     const registers = this.tracee.change();
-    for (const [i, value] of Object.entries(changed)) registers.set(ARGUMENTS[Number(i)]!, value);
+    for (let i = 0; i < ARGUMENTS.length; i++) {
+      const value = changed[i];
+      if (value !== undefined) registers.set(ARGUMENTS[i]!, value);
+    }
     registers.set(PLACES.call, call);
   }
 

@@ -30,6 +30,8 @@ export interface Processor {
   jump(head: Uint8Array, distance: number): Uint8Array;
   /** Finds the system calls in code that a program could answer itself; null: there are none. `coversFiles`: also those about real files. */
   ownCalls(code: Buffer, coversFiles: boolean): OwnCallPatcher | null;
+  /** The routine that performs a `CallBatch` in the tracer. */
+  readonly batchCode?: () => Uint8Array;
 }
 
 /** The structures, flags and arguments of system calls that differ. */

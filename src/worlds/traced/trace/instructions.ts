@@ -83,7 +83,7 @@ export function replaceInstructions(
   };
   const { path, address, offset, length } = mapping;
   for (const [at, instruction] of codeIn(mapping, 'instructions', find)) take(address + at, instruction);
-  for (const at of waits.get(versionOf(path)) ?? [])
+  for (const at of waits.size === 0 ? [] : (waits.get(versionOf(path)) ?? []))
     if (at >= offset && at < offset + length) take(address + at - offset, pause);
   return taken;
 }

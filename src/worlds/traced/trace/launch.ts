@@ -9,7 +9,7 @@ import { type ClockPatch, clockPatch } from './clock-page.ts';
 import { answerOwnCalls, type MapCode } from './fast-path-code.ts';
 import { callFilter, type OptionalStops } from './filter.ts';
 import { codeOf, type KnownWaits, replaceInstructions } from './instructions.ts';
-import { limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
+import { ignoreStops, limitOf, readMemory, spawnWaiting, writeMemory } from './libc.ts';
 import { type ClockRules, SHARED_AT, SHARED_BYTES } from './shared-place.ts';
 import { Tracee } from './tracee.ts';
 
@@ -64,6 +64,7 @@ const SECCOMP_FILTER_FLAG_SPEC_ALLOW = 4;
  * differ from run to run. What it writes to its real output goes nowhere.
  */
 export function launch(command: Command, open = ALL_CLOSED): Tracee {
+  ignoreStops();
   const shell = spawnWaiting();
   const tracee = new Tracee(shell.pid);
   try {

@@ -89,8 +89,8 @@ export const actOnSignal: (signal: number, action: Uint8Array | null, before: Ui
   libc.func('int sigaction(int signal, void *action, void *before)');
 
 /**
- * No signal comes for the stops of traced programs any more, as it does where Node waits for children of its own: its handler would run at each. Ends of children are still
- * reported. To be called after the first child of Node's was started.
+ * Suppresses SIGCHLD for ptrace stops, since Node's handler would run at each. Exits are still signalled. Node undoes this when it
+ * installs that handler for a child of its own.
  */
 export function ignoreStops(): void {
   const SIGCHLD = 17;
@@ -200,6 +200,13 @@ export function readMemory(pid: number, address: number, length: number): Buffer
 /** Reads up to four 32-bit words without an allocation; null for a bad address. The next call overwrites them. */
 export function readWords(pid: number, address: number, count: 1 | 4): Int32Array | null {
   return transfer(vmRead, pid, address, 4 * count) === 4 * count ? roomWords : null;
+}
+
+/** Reads a C string of fewer than 256 ASCII characters, as most paths are; null for anything else. */
+export function readShortText(pid: number, address: number): string | null {
+  const length = transfer(vmRead, pid, address, 256);
+  for (let i = 0; i < length && room[i]! < 0x80; i++) if (room[i] === 0) return room.toString('latin1', 0, i);
+  return null;
 }
 
 /** Writes to memory that the process itself may write; false where it may not. */

@@ -4,7 +4,7 @@ import { CALL, type CallName } from './calls.ts';
 const koffi = openKoffi();
 const libc = koffi.load('libc.so.6');
 const syscall: (...numbers: number[]) => number = libc.func(
-  'int64_t syscall(int64_t call, int64_t a, int64_t b, int64_t c, int64_t d, int64_t e)',
+  'int64_t syscall(int64_t call, int64_t a, int64_t b, int64_t c, int64_t d, int64_t e, int64_t f)',
 );
 
 /** A `struct iovec` for the beginning of a buffer that lies outside V8's heap. */
@@ -17,11 +17,13 @@ export function iovecOf(buffer: Buffer, length: number): Buffer {
 
 /** Makes a system call in this process. Returns its result, or a negative error number. A buffer must lie outside V8's heap. */
 export function systemCall(name: CallName, ...args: readonly (number | Buffer)[]): number {
-  const numbers = [0, 1, 2, 3, 4].map((i) => {
-    const value = args[i] ?? 0;
-    return typeof value === 'number' ? value : Number(koffi.address(value));
-  });
-  const result = Number(syscall(CALL[name], ...numbers));
+  const numbers = args.map((value) => (typeof value === 'number' ? value : Number(koffi.address(value))));
+  return numberedCall(CALL[name], ...numbers);
+}
+
+/** As `systemCall`, by the number of the call. */
+export function numberedCall(call: number, a = 0, b = 0, c = 0, d = 0, e = 0): number {
+  const result = Number(syscall(call, a, b, c, d, e, 0));
   return result < 0 ? -koffi.errno() : result;
 }
 

@@ -1,5 +1,7 @@
 import { Registers } from '../processors/registers.ts';
 import { PROCESSOR } from '../processors/this-processor.ts';
+import { CallBatch } from './call-batch.ts';
+import { CALL } from './calls.ts';
 import { addressOf, Iovec, kill, ptrace, ptraceWith, waitpid, wasInterrupted } from './libc.ts';
 
 // Requests and options of ptrace(2).
@@ -26,6 +28,7 @@ const PTRACE_O_EXITKILL = 0x100000;
 export const __WALL = 0x40000000;
 
 const WNOHANG = 1;
+const EINTR = 4;
 
 const SIGKILL = 9;
 export const SIGTRAP = 5;
@@ -63,7 +66,11 @@ const PLACES = PROCESSOR.registers;
 
 const status = new Int32Array(new ArrayBuffer(128));
 const statusAt = addressOf(status);
+const batch = new CallBatch();
 const message = Buffer.allocUnsafeSlow(128);
+
+/** The registers of the thread into which a call is being injected. */
+const injected = new Registers();
 
 /** One thread of a traced program. Unless it runs within a call of `resume`, it is stopped. */
 export class Tracee {
@@ -119,12 +126,33 @@ export class Tracee {
 
   /** Runs the program's own code, like `resume`. Returns `stop` if that takes long. */
   run(signal = 0): Stop {
-    this.letGo('call', signal);
-    for (;;) {
-      const stop = this.waitForTick();
+    for (let stop = this.advance(PTRACE_CONT, signal); ; stop = this.waitForTick()) {
       if (stop !== null) return stop;
       if (CHECKED_AT.includes(++this.ticks)) ptrace(PTRACE_INTERRUPT, this.tid, 0, 0);
     }
+  }
+
+  /** Lets it run to the next entry or exit of a system call, past all other stops. Returns false if it has ended. */
+  runToSyscall(): boolean {
+    for (;;) {
+      const stop = this.advance(PTRACE_SYSCALL, 0) ?? this.wait();
+      if (stop === 'syscall' || stop === 'ended') return stop === 'syscall';
+    }
+  }
+
+  /** Does the work of `letGo`, `waitForTick` and `look` in one batch. */
+  private advance(request: number, signal: number): Stop | null {
+    if (this.changed) this.addTransfer(PTRACE_SETREGSET);
+    this.changed = false;
+    batch.add(CALL.ptrace, request, this.tid, 0, signal);
+    const wait = batch.add(CALL.wait4, this.tid, statusAt, __WALL, 0);
+    this.addTransfer(PTRACE_GETREGSET);
+    batch.run();
+    const tid = batch.result(wait);
+    if (tid === -EINTR) return null;
+    const stop = this.found(tid);
+    this.isRead = true;
+    return stop;
   }
 
   /** Lets it go on for one instruction. Gives null once that is done, or what stopped it before. */
@@ -244,13 +272,11 @@ export class Tracee {
    * beginning of a call of its own.
    */
   inject(gadget: number, call: number, ...args: readonly number[]): number {
-    const before = new Registers().copy(this.look());
+    const before = injected.copy(this.look());
     this.aim(gadget, call, ...PLACES.arguments.map((_, i) => args[i] ?? 0));
-    for (let ends = 0; ends < 2; ) {
-      const stop = this.resume('syscall');
-      if (stop === 'ended') throw new Error('the program ended while it was prepared');
-      if (stop === 'syscall') ends++;
-    }
+    // It stops at the entry of the call, and at its exit.
+    if (!this.runToSyscall() || !this.runToSyscall())
+      throw new Error('the program ended while it was prepared');
     const result = this.look().long(PLACES.result);
     this.change().copy(before);
     return result;
@@ -262,8 +288,14 @@ export class Tracee {
   }
 
   private transfer(request: number): void {
+    this.addTransfer(request);
+    batch.run();
+  }
+
+  private addTransfer(request: number): void {
     const { sets } = this;
-    for (let i = 0; i < sets.length; i++) ptrace(request, this.tid, sets[i]!.kind, sets[i]!.range.address);
+    for (let i = 0; i < sets.length; i++)
+      batch.add(CALL.ptrace, request, this.tid, sets[i]!.kind, sets[i]!.range.address);
   }
 
   private read(state: number): Stop {

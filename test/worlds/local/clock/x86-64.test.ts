@@ -13,6 +13,7 @@ import {
   X86_64_SKEW,
 } from '../../../../src/worlds/local/clock/x86-64/skew-code.ts';
 
+import { LISTING as BATCH } from '../../../../src/worlds/traced/processors/x86-64/batch-code.ts';
 import type { CallSite } from '../../../../src/worlds/traced/processors/x86-64/call-site.ts';
 import { listing as clockListing } from '../../../../src/worlds/traced/processors/x86-64/clock-code.ts';
 import { PASSING, STOPPING } from '../../../../src/worlds/traced/processors/x86-64/fast-path-code.ts';
@@ -51,6 +52,7 @@ test.skipIf(!hasAssembler).each([
   ['cached openat', atSite(OPEN, 'cmp rax, -4096')],
   ['cached newfstatat', atSite(ATTRIBUTES, 'cmp eax, -4096')],
   ['close and dup', atSite(plainListing, 'xor eax, eax')],
+  ['batches of system calls', BATCH],
   ['addresses', ADDRESSES.join('\n')],
 ])('the listing for %s gives the code that the GNU assembler makes of it', (_, text) => {
   expect(Buffer.from(assemble(text).code).toString('hex')).toBe(byGnu(text).toString('hex'));

@@ -1,6 +1,7 @@
 import { ELF_PROCESSORS } from '../../../local/clock/vdso.ts';
 import { jump } from '../../../local/clock/x86-64/assemble.ts';
 import type { Processor } from '../processor.ts';
+import { batchCode } from './batch-code.ts';
 import { CALL } from './calls.ts';
 import { clockCode } from './clock-code.ts';
 import { ownCalls } from './fast-path-code.ts';
@@ -32,4 +33,5 @@ export const X86_64: Processor = {
   clockCode,
   jump: (_, distance) => jump(distance),
   ownCalls,
+  batchCode,
 };

@@ -1,0 +1,75 @@
+import { openKoffi } from '../../../core/runtime/koffi.ts';
+import { PROCESSOR } from '../processors/this-processor.ts';
+import { addressOf } from './libc.ts';
+import { numberedCall, systemCall } from './system-calls.ts';
+
+/** An entry has six 64-bit words: the number of the call, four arguments, and the result. A negative number ends the batch. */
+const WORDS = 6;
+const RESULT = 5;
+
+const MAX_CALLS = 8;
+
+const PAGE_SIZE = 4096;
+const [PROT_READ, PROT_WRITE, PROT_EXEC] = [1, 2, 4];
+const MAP_PRIVATE_ANONYMOUS = 0x22;
+
+/**
+ * System calls of this process that are made in one crossing into native code. A ptrace stop needs four, and each crossing costs
+ * about as much as its call.
+ */
+export class CallBatch {
+  private readonly halves = new Int32Array(new ArrayBuffer(8 * WORDS * (MAX_CALLS + 1)));
+  private readonly address = addressOf(this.halves);
+  private readonly routine: ((entries: number) => void) | null;
+  private length = 0;
+
+  /** Without `code`, or where memory cannot be made executable, each call crosses separately. */
+  constructor(code: Uint8Array | null = PROCESSOR.batchCode?.() ?? null) {
+    this.routine = code && load(code);
+  }
+
+  /** Appends a call, and returns its index. Arguments must not be negative. */
+  add(call: number, a: number, b: number, c: number, d: number): number {
+    const at = WORDS * this.length;
+    this.set(at, call);
+    this.set(at + 1, a);
+    this.set(at + 2, b);
+    this.set(at + 3, c);
+    this.set(at + 4, d);
+    return this.length++;
+  }
+
+  /** Makes all calls in order, even after one has failed, and empties the batch. There must be at least one. */
+  run(): void {
+    const end = WORDS * this.length;
+    this.length = 0;
+    this.halves[2 * end + 1] = -1;
+    if (this.routine !== null) this.routine(this.address);
+    else for (let at = 0; at < end; at += WORDS) this.runEntry(at);
+  }
+
+  /** The 32-bit result of a call of the last run, or its negative error number. */
+  result(index: number): number {
+    return this.halves[2 * (WORDS * index + RESULT)]!;
+  }
+
+  private runEntry(at: number): void {
+    const word = (i: number) => (this.halves[2 * (at + i)]! >>> 0) + this.halves[2 * (at + i) + 1]! * 2 ** 32;
+    this.set(at + RESULT, numberedCall(word(0), word(1), word(2), word(3), word(4)));
+  }
+
+  private set(word: number, value: number): void {
+    this.halves[2 * word] = value;
+    this.halves[2 * word + 1] = value / 2 ** 32;
+  }
+}
+
+/** Turns machine code into a function with one address as its argument. */
+function load(code: Uint8Array): ((address: number) => void) | null {
+  const koffi = openKoffi();
+  const page = systemCall('mmap', 0, PAGE_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE_ANONYMOUS, -1);
+  if (page < 0) return null;
+  new Uint8Array(koffi.view(BigInt(page), code.length)).set(code);
+  if (systemCall('mprotect', page, PAGE_SIZE, PROT_READ | PROT_EXEC) !== 0) return null;
+  return koffi.decode(BigInt(page), koffi.proto('void', ['uint64_t']));
+}
