@@ -296,7 +296,9 @@ export class UnsyncedChanges<File> {
     const nextCommit = isForgiving || !Number.isFinite(journalEvery) ? Infinity : committed + journalEvery;
     this.nextWriteBack = Math.min(flushed + FLUSHER_EVERY, nextCommit);
     this.journal.commit(({ time }) => time <= committed);
-    for (const file of [...this.files.keys()]) this.settle(file, ({ time }) => time <= flushed - dataAfter);
+    const isExpired = ({ time }: Stamp) => time <= flushed - dataAfter;
+    for (const [file, { changes }] of this.files)
+      if (changes.length === 0 || isExpired(changes[0]!)) this.settle(file, isExpired);
   }
 
   private plan(

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { ServerBinary } from '../../core/world/process-deployment.ts';
 import { placeOf } from '../local/programs/required.ts';
-import { isOwn } from './kernel/files/machine-files.ts';
+import { isOwn } from './kernel/files/own-directories.ts';
 
 /** Throws a `UsageError` if a server is installed where each node has files of its own in place of the real ones: it would miss its libraries. */
 export function refuseOutOfSight(requires: readonly ServerBinary[] = []): void {

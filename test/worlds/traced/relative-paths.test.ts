@@ -2,7 +2,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { runCode } from './code/run-code.ts';
-import { runProgram } from './run-program.ts';
+import { runProgram, withMachine } from './run-program.ts';
 
 const can = (await virtualSupport()) === true;
 
@@ -58,4 +58,28 @@ test.runIf(can)('each way to write a path leads to the same file, and none to th
     'cat: /node/releases/file/: Not a directory',
     '',
   ]);
+});
+
+/** The files that the disk sees a script create or write. */
+function changedBy(script: string, call: 'create' | 'write'): string[] {
+  return withMachine(1, ({ disk }, run) => {
+    const files: string[] = [];
+    disk.observers.add((event) => event.call === call && files.push(event.file));
+    expect(run('/bin/sh', '-ec', script)).toMatchObject({ code: 0, output: '' });
+    return files;
+  });
+}
+
+test.runIf(can)('the disk follows a working directory that is changed or renamed', () => {
+  const script = 'mkdir a b; cd a; : > 1; cd ../b; : > 2; mv /node/b /node/c; : > 3';
+  expect(changedBy(script, 'create').slice(2)).toEqual(['/node/a/1', '/node/b/2', '/node/c/3']);
+});
+
+test.runIf(can)('the disk follows a descriptor that is reused, or whose file is renamed', () => {
+  const script = [
+    'echo > a; echo > b; echo > /dev/shm/memory',
+    'exec > c; echo; mv c d; echo',
+    'ln a e; echo >> a; echo >> e',
+  ].join('\n');
+  expect(changedBy(script, 'write')).toEqual([...'abcdae'].map((name) => `/node/${name}`));
 });

@@ -4,7 +4,7 @@ import type { Answers } from './handler.ts';
 
 /** The real kernel makes these as they are: none of them waits, and what they do concerns their process alone. */
 const REAL = [
-  ...(['mincore', 'fchdir', 'memfd_create', 'lseek', 'munmap'] as const),
+  ...(['mincore', 'memfd_create', 'lseek', 'munmap'] as const),
   ...(['mlock', 'mlock2', 'munlock', 'mlockall', 'munlockall', 'seccomp'] as const),
   ...(['modify_ldt', 'set_thread_area', 'get_thread_area', 'restart_syscall'] as const),
   ...(['sched_get_priority_max', 'sched_get_priority_min'] as const),

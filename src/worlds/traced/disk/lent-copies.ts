@@ -25,6 +25,8 @@ interface Entry {
   /** From the original on; that itself is ''. */
   readonly path: string;
   readonly about: Stats;
+  /** The names in a directory. */
+  readonly names?: ReadonlySet<string>;
   /** The bytes up to the last that is not zero, of a large file that is mostly zeros. */
   readonly filled?: Uint8Array | undefined;
 }
@@ -70,16 +72,14 @@ export function lendCopy(original: string, place: string): () => void {
 
 /** Returns whether anything had to be copied. */
 function makeEqual({ place, equal }: Copy, original: string, entries: readonly Entry[]): boolean {
-  const known = new Set(entries.map(({ path }) => path));
   let hasCopied = false;
   for (const entry of entries) {
-    const to = join(place, entry.path);
+    const to = entry.path === '' ? place : `${place}/${entry.path}`;
     const there = lookAt(to);
     if (entry.about.isDirectory()) {
       if (!there?.isDirectory()) makeFolder(to, there);
       if (there?.mode !== entry.about.mode) chmodSync(to, entry.about.mode);
-      for (const name of readdirSync(to))
-        if (!known.has(join(entry.path, name))) removeRunFolder(join(to, name));
+      for (const name of readdirSync(to)) if (!entry.names!.has(name)) removeRunFolder(join(to, name));
       continue;
     }
     if (there !== null && equal.get(entry.path) === stampOf(there)) continue;
@@ -123,14 +123,19 @@ function copyFile(from: string, to: string, { about, filled }: Entry, there: Sta
 function entriesOf(original: string, path = ''): Entry[] {
   const place = join(original, path);
   const about = lstatSync(place);
-  if (about.isDirectory())
-    return [{ path, about }, ...readdirSync(place).flatMap((name) => entriesOf(original, join(path, name)))];
+  if (about.isDirectory()) {
+    const names = readdirSync(place);
+    const below = names.flatMap((name) => entriesOf(original, join(path, name)));
+    return [{ path, about, names: new Set(names) }, ...below];
+  }
   return [{ path, about, filled: about.isFile() && about.size >= LARGE ? filledPart(place) : undefined }];
 }
 
 function filledPart(file: string): Uint8Array | undefined {
   const bytes = readFileSync(file);
   let end = bytes.length;
+  const zeros = Buffer.alloc(4096);
+  while (end >= zeros.length && zeros.equals(bytes.subarray(end - zeros.length, end))) end -= zeros.length;
   while (end > 0 && bytes[end - 1] === 0) end--;
   return end < bytes.length / 2 ? Uint8Array.from(bytes.subarray(0, end)) : undefined;
 }

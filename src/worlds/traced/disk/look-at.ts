@@ -22,8 +22,8 @@ export function lookBehind(path: string): Stats | null {
 }
 
 /** The path without symbolic links. Throws if it leads nowhere. For a descriptor in /proc, one readlink(2) replaces one for each component. */
-export function resolvedPath(path: string): string {
-  const target = /^\/proc\/\d+\/fd\/\d+$/.test(path) ? readlinkSync(path) : '';
+export function resolvedPath(path: string, readLink: (link: string) => string = readlinkSync): string {
+  const target = /^\/proc\/\d+\/fd\/\d+$/.test(path) ? readLink(path) : '';
   return target.startsWith('/') && !target.endsWith(' (deleted)') ? target : realpathSync.native(path);
 }
 

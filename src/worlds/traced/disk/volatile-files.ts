@@ -21,6 +21,7 @@ import type { RandomStream } from '../../../core/world/random.ts';
 import type { MachineDisk } from '../../sim/machine.ts';
 import { filesIn } from './files-in.ts';
 import { lookAt, lookBehind, resolvedPath } from './look-at.ts';
+import type { ProcLinks } from './proc-links.ts';
 import { TrackedFile } from './tracked-file.ts';
 import { idOf, inodeOf, VolatileNames, type VolatileNamesOptions } from './volatile-names.ts';
 
@@ -44,6 +45,7 @@ export interface VolatileFilesOptions extends VolatileNamesOptions {
   /** Null under `Semantics.forgivingDisk`, which had one model for traced programs. */
   readonly fileSystem: FileSystemKind | null;
   readonly random: RandomStream;
+  readonly links: ProcLinks;
   readonly observers?: DiskObservers | undefined;
   now(): Nanos;
   /** The inode numbers of the files that processes have mapped. */
@@ -76,7 +78,7 @@ export class VolatileFiles implements MachineDisk {
     const { folder, others = [], fileSystem, random, observers = new Set() } = options;
     this.options = options;
     this.observers = observers;
-    this.folders = [folder, ...others];
+    this.folders = [folder, ...others].map((path) => `${path}/`);
     this.isForgiving = fileSystem === null;
     this.unsynced = new UnsyncedChanges({
       rules: fileSystem === null ? JOURNAL_ON_SYNC : DURABILITY[fileSystem],
@@ -96,7 +98,7 @@ export class VolatileFiles implements MachineDisk {
   }
 
   holds(path: string): boolean {
-    return this.folders.some((folder) => path.startsWith(`${folder}/`));
+    return this.folders.some((folder) => path.startsWith(folder));
   }
 
   /** `about`: the attributes of the file, if they are known. */
@@ -107,7 +109,7 @@ export class VolatileFiles implements MachineDisk {
     this.unsynced.addData(this.stamp(), id, writeBytes(file, bytes, at));
     // The close that starts the flush often makes no stop, so any write counts as the last.
     if (this.rewritten.has(id)) this.unsynced.flushWithJournal(id, this.options.now());
-    notify(this.observers, () => ({ call: 'write', file: this.shown(path), at, bytes }));
+    notify(this.observers, () => ({ call: 'write', file: this.shown(path, about), at, bytes }));
   }
 
   resize(path: string, size: number): void {
@@ -120,7 +122,7 @@ export class VolatileFiles implements MachineDisk {
     this.unsynced.addData(stamp, id, resizeBytes(file, size));
     if (!this.isForgiving && size < about.size) this.unsynced.journalTruncation(id, stamp);
     if (size === 0 && this.unsynced.rules.flushOnRewrite) this.rewritten.add(id);
-    notify(this.observers, () => ({ call: 'truncate', file: this.shown(path), size }));
+    notify(this.observers, () => ({ call: 'truncate', file: this.shown(path, about), size }));
   }
 
   /** A program is about to close this file. */
@@ -232,7 +234,7 @@ export class VolatileFiles implements MachineDisk {
     this.collect(idOf(about), range);
     const { latest } = this.unsynced;
     const found = latest > before && { hasMappedWrites: true as const };
-    notify(this.observers, () => ({ call: 'sync', file: this.shown(path), ...found }));
+    notify(this.observers, () => ({ call: 'sync', file: this.shown(path, about), ...found }));
     return latest;
   }
 
@@ -255,7 +257,7 @@ export class VolatileFiles implements MachineDisk {
       );
     }
     this.closeClean();
-    notify(this.observers, () => ({ call: 'synced', file: this.shown(path), failed }));
+    notify(this.observers, () => ({ call: 'synced', file: this.shown(path, about), failed }));
   }
 
   syncNames(): void {
@@ -355,9 +357,9 @@ export class VolatileFiles implements MachineDisk {
     return this.unsynced.stamp(this.options.now());
   }
 
-  private shown(path: string): string {
+  private shown(path: string, about: Stats): string {
     try {
-      return this.options.shown(resolvedPath(path));
+      return this.options.shown(resolvedPath(path, (link) => this.options.links.target(link, about)));
     } catch {
       return '(a removed file)';
     }

@@ -27,6 +27,7 @@ export function diskOf(
     observers: host?.observers,
     now: () => sim.now,
     seen,
+    links: files.links,
     shown: (real) => host?.shown(seen(real)) ?? seen(real),
     mappedInodes() {
       const threads = [...processes()].flatMap(({ threads }) => [...threads].slice(0, 1));

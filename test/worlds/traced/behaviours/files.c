@@ -530,6 +530,28 @@ static void back_in_a_folder(void) {
   system("rm -r shelf");
 }
 
+static void entries_before_a_bad_address(void) {
+  system("mkdir list && touch list/a list/b list/c");
+  char *memory = mmap(0, 8192, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  munmap(memory + 4096, 4096);
+  int f = open("list", O_RDONLY);
+  res("none", syscall(SYS_getdents64, f, memory + 4096, 999));
+  res("two", syscall(SYS_getdents64, f, memory + 4096 - 56, 999));
+  res("rest", syscall(SYS_getdents64, f, memory, 999));
+  system("rm -r list");
+}
+
+static void paths_after_fchdir(void) {
+  system("mkdir inner && touch inner/only-here");
+  struct stat s;
+  int outer = open(".", O_RDONLY), inner = open("inner", O_RDONLY);
+  res("before", stat("only-here", &s));
+  fchdir(inner);
+  res("after", stat("only-here", &s));
+  fchdir(outer);
+  system("rm -r inner");
+}
+
 static void watched_changes(void) {
   int w = inotify_init1(IN_NONBLOCK), f = open("seen", O_CREAT | O_RDWR, 0600);
   inotify_add_watch(w, "seen", IN_ALL_EVENTS);
@@ -611,6 +633,8 @@ static const Behaviour BEHAVIOURS[] = {T(modified_later),
                                        T(emptied_on_open),
                                        T(names_of_links),
                                        T(back_in_a_folder),
+                                       T(entries_before_a_bad_address),
+                                       T(paths_after_fchdir),
                                        T(watched_changes),
                                        T(names_that_end_with_dots),
                                        T(proc_of_itself),

@@ -27,6 +27,15 @@ const withPaths =
     return Object.keys(changed).length === 0 ? PASS_THROUGH : thread.native(changed);
   };
 
+/** A call that changes the working directory. */
+const changingDirectory =
+  (handler: Handler): Handler =>
+  (thread) => {
+    const outcome = handler(thread);
+    thread.process.machine.files.links.clear();
+    return outcome;
+  };
+
 /** A call that makes or changes a file at a path. */
 const changing =
   (place: number, how?: ChangeOfFile): Handler =>
@@ -126,7 +135,8 @@ export const ATTRIBUTE_CALLS: Answers = {
   access: byUsers(withPaths(0), askAccess(0, 1)),
   faccessat: byUsers(withPaths(1), askAccess(1, 2)),
   faccessat2: refusing('unknown', byUsers(unknown, askAccess(1, 2, 3))),
-  chdir: withPaths(0),
+  chdir: changingDirectory(withPaths(0)),
+  fchdir: changingDirectory(() => PASS_THROUGH),
   chroot: changeRoot,
   chmod: byUsers(changing(0), changeMode(0, 1)),
   fchmodat: byUsers(changing(1), changeMode(1, 2)),

@@ -1,4 +1,4 @@
-import { closeSync, readlinkSync, type Stats, statSync, writeSync } from 'node:fs';
+import { closeSync, type Stats, statSync, writeSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { openAnyway } from '../../../local/disk/open-anyway.ts';
 import { openState } from '../../disk/open-state.ts';
@@ -31,8 +31,9 @@ function openFile(thread: Thread, fd: number): OpenFile | null {
   const { tid } = thread.tracee;
   const path = `/proc/${tid}/fd/${fd}`;
   try {
-    if (!thread.process.machine.disk.holds(readlinkSync(path))) return null;
+    const { disk, files } = thread.process.machine;
     const about = statSync(path);
+    if (!disk.holds(files.links.target(path, about))) return null;
     const { position, flags } = openState(thread, fd);
     const isWritten = [O_WRONLY, O_RDWR].includes(flags & O_ACCMODE);
     if (!about.isFile() || !isWritten) return null;

@@ -24,8 +24,8 @@ interface Listing {
 interface Entry {
   /** As a `struct linux_dirent64` has it. */
   readonly type: number;
-  /** With a zero at its end. */
-  readonly name: Buffer;
+  /** One character for each byte. */
+  readonly name: string;
 }
 
 const FIRST_PLACE = 2 ** 30;
@@ -52,20 +52,17 @@ export function list(thread: Thread): number {
   if (listing === undefined) return 0;
   if (room < 0) return ERRNO.EINVAL;
   const first = place < FIRST_PLACE ? 0 : place - listing.begin;
-  let [next, size] = [first, 0];
-  for (; next < listing.entries.length; next++) {
-    const entry = entryFor(thread, listing, next);
-    if (size + entry.length > room) break;
-    if (!thread.write(into + size, entry)) {
-      if (size === 0) return ERRNO.EFAULT;
-      break;
-    }
-    size += entry.length;
-  }
-  if (size === 0 && next < listing.entries.length) return ERRNO.EINVAL;
-  thread.native({ 1: listing.begin + next, 2: SEEK_SET }, CALL.lseek);
+  const ends = entryEnds(listing, first, room);
+  const bytes = encodeEntries(thread, listing, first, ends);
+  // Linux returns the entries that precede a bad address.
+  const count = thread.write(into, bytes)
+    ? ends.length
+    : ends.findIndex((end, i) => !thread.write(into + (ends[i - 1] ?? 0), bytes.subarray(ends[i - 1], end)));
+  const next = first + count;
+  if (listing.begin + next !== place) thread.native({ 1: listing.begin + next, 2: SEEK_SET }, CALL.lseek);
+  if (count === 0 && first < listing.entries.length) return ends.length === 0 ? ERRNO.EINVAL : ERRNO.EFAULT;
   if (next === listing.entries.length) end(machine, listing);
-  return size;
+  return ends[count - 1] ?? 0;
 }
 
 function listingAt(machine: Kernel, place: number): Listing | undefined {
@@ -85,9 +82,7 @@ function makeListing(thread: Thread): Listing | number {
   }
   const folder = outside(() => readlinkSync(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`));
   const hidden = machine.files.hiddenIn(folder);
-  const entries = all
-    .filter(({ name }) => hidden === null || name.toString() !== `${hidden}\0`)
-    .sort((a, b) => a.name.compare(b.name));
+  const entries = all.filter(({ name }) => name !== hidden).sort((a, b) => (a.name < b.name ? -1 : 1));
   const last = listings.at(-1);
   const begin = last === undefined ? FIRST_PLACE : last.begin + last.entries.length + 1;
   const listing = { begin, entries, isRead: false };
@@ -97,21 +92,40 @@ function makeListing(thread: Thread): Listing | number {
 
 function entriesIn(bytes: Buffer): Entry[] {
   const entries: Entry[] = [];
+  const text = bytes.toString('latin1');
   for (let at = 0; at < bytes.length; at += bytes.readUInt16LE(at + 16))
-    entries.push({ type: bytes[at + 18]!, name: bytes.subarray(at + 19, bytes.indexOf(0, at + 19) + 1) });
+    entries.push({ type: bytes[at + 18]!, name: text.slice(at + 19, text.indexOf('\0', at + 19)) });
   return entries;
 }
 
-/** An entry as a `struct linux_dirent` or `linux_dirent64`; the older one has its type at the end. */
-function entryFor({ call }: Thread, { begin, entries }: Listing, i: number): Buffer {
-  const { type, name } = entries[i]!;
+/** The offsets at which the entries from `first` on end, as far as they fit into `room` bytes. */
+function entryEnds({ entries }: Listing, first: number, room: number): number[] {
+  const ends: number[] = [];
+  for (let i = first, end = 0; i < entries.length; i++) {
+    end += Math.ceil((20 + entries[i]!.name.length) / 8) * 8;
+    if (end > room) break;
+    ends.push(end);
+  }
+  return ends;
+}
+
+/** Entries as an array of `struct linux_dirent` or `linux_dirent64`; the older one has its type at the end. */
+function encodeEntries(
+  { call }: Thread,
+  { begin, entries }: Listing,
+  first: number,
+  ends: readonly number[],
+): Buffer {
   const isOld = call === CALL.getdents;
-  const bytes = Buffer.alloc(Math.ceil((19 + name.length) / 8) * 8);
-  bytes.writeBigUInt64LE(BigInt(i + 1), 0);
-  bytes.writeBigInt64LE(BigInt(begin + i + 1), 8);
-  bytes.writeUInt16LE(bytes.length, 16);
-  name.copy(bytes, isOld ? 18 : 19);
-  bytes[isOld ? bytes.length - 1 : 18] = type;
+  const bytes = Buffer.alloc(ends.at(-1) ?? 0);
+  for (let i = 0, at = 0; i < ends.length; at = ends[i++]!) {
+    const { type, name } = entries[first + i]!;
+    bytes.writeUInt32LE(first + i + 1, at);
+    bytes.writeUIntLE(begin + first + i + 1, at + 8, 6);
+    bytes.writeUInt16LE(ends[i]! - at, at + 16);
+    bytes.write(name, at + (isOld ? 18 : 19), 'latin1');
+    bytes[isOld ? ends[i]! - 1 : at + 18] = type;
+  }
   return bytes;
 }
 

@@ -10,7 +10,7 @@ import { CAP_SYS_PTRACE } from '../../kernel/users/capabilities.ts';
 import { has } from '../../kernel/users/credentials.ts';
 import type { RealFile } from '../../kernel/users/file-owners.ts';
 import { mayAccess, mayRemove, type Ownership, owns, W_OK, X_OK } from '../../kernel/users/permissions.ts';
-import { foundPath } from './real-paths.ts';
+import { depthOfBase, foundPath } from './real-paths.ts';
 
 /** A file to which a path leads; `about`: null where there is none. */
 export interface Target {
@@ -63,7 +63,7 @@ export class Permissions {
   /** Follows an argument that is a path: all folders on its way must be open to the program. */
   follow(place: number): FoundPath {
     const found = foundPath(this.thread, place);
-    this.search(found.searched.slice(found.begun));
+    this.search(found.searched.slice(depthOfBase(this.thread, place)));
     return found;
   }
 

@@ -64,9 +64,13 @@ export function isContent({ call }: Thread, place: number): boolean {
 /** The folder from which an argument leads that is a relative path, on the real disk. Null where the program has no such descriptor: the real kernel will refuse it. */
 function folderOf(thread: Thread, place: number): string | null {
   const from = FROM_FOLDERS.has(thread.call) && place > 0 ? thread.int(place - 1) : AT_FDCWD;
-  const link = `/proc/${thread.tracee.tid}/${from === AT_FDCWD ? 'cwd' : `fd/${from}`}`;
+  const { tracee, process } = thread;
   try {
-    return outside(() => readlinkSync(link));
+    return outside(() =>
+      from === AT_FDCWD
+        ? process.machine.files.links.workingDirectory(tracee)
+        : readlinkSync(`/proc/${tracee.tid}/fd/${from}`),
+    );
   } catch {
     return null;
   }
@@ -76,15 +80,16 @@ function folderOf(thread: Thread, place: number): string | null {
 interface GivenPaths {
   /** The number of the call. */
   readonly of: number;
-  readonly paths: Map<number, GivenPath>;
-  /** Where paths lead, as long as the call has changed nothing. */
-  readonly found: Map<string, FoundPath>;
+  /** By the index of the argument. */
+  readonly paths: (GivenPath | undefined)[];
 }
 
 interface GivenPath {
   readonly text: string;
   /** The folder from which a relative path leads; null: there is none. */
   readonly folder: string | null;
+  /** Where it leads, as long as the call has changed nothing. */
+  found: FoundPath | undefined;
 }
 
 const GIVEN = new WeakMap<Thread, GivenPaths>();
@@ -92,7 +97,7 @@ const GIVEN = new WeakMap<Thread, GivenPaths>();
 function givenPaths(thread: Thread): GivenPaths {
   const { calls } = thread.process.machine;
   let given = GIVEN.get(thread);
-  if (given?.of !== calls) GIVEN.set(thread, (given = { of: calls, paths: new Map(), found: new Map() }));
+  if (given?.of !== calls) GIVEN.set(thread, (given = { of: calls, paths: [] }));
   return given;
 }
 
@@ -103,11 +108,12 @@ export function forgetPaths(thread: Thread): void {
 
 function givenPath(thread: Thread, place: number): GivenPath {
   const given = givenPaths(thread);
-  const known = given.paths.get(place);
+  const known = given.paths[place];
   if (known !== undefined) return known;
   const text = thread.text(thread.argument(place));
-  const path = { text, folder: text === '' || text.startsWith('/') ? '' : folderOf(thread, place) };
-  given.paths.set(place, path);
+  const folder = text === '' || text.startsWith('/') ? '' : folderOf(thread, place);
+  const path = { text, folder, found: undefined };
+  given.paths[place] = path;
   return path;
 }
 
@@ -138,31 +144,34 @@ const LOOKING = numbersOf(
   'execve',
 );
 
-function find(thread: Thread, path: string): FoundPath {
-  const { machine, id } = thread.process;
-  const isSteady = LOOKING.has(thread.call) && !thread.isMade;
-  const { found } = givenPaths(thread);
-  const known = isSteady ? found.get(path) : undefined;
-  if (known !== undefined) return known;
-  const now = machine.files.find(path, { last: followsLast(thread, path), by: id });
-  if (isSteady) found.set(path, now);
-  return now;
-}
-
 /** An argument that is a path, from the beginning of the disk as the program sees that, without symbolic links. */
 export function seenPath(thread: Thread, place: number): string {
   return foundPath(thread, place).path;
 }
 
-/** As `seenPath`, with what was found on the way. `begun`: how many folders above the one from which a relative path leads: nobody looks into these. */
-export function foundPath(thread: Thread, place: number): FoundPath & { readonly begun: number } {
-  const { text: path, folder: from } = givenPath(thread, place);
-  if (path.startsWith('/')) return { ...find(thread, path), begun: 0 };
-  const folder = thread.process.machine.files.seen(
-    (path === '' ? folderOf(thread, place) : from) ?? NO_FOLDER,
-  );
-  const begun = folder.split('/').filter((name) => name !== '').length;
-  return { ...find(thread, `${folder}/${path}`), begun };
+/** As `seenPath`, with what was found on the way. */
+export function foundPath(thread: Thread, place: number): FoundPath {
+  const { machine, id } = thread.process;
+  const given = givenPath(thread, place);
+  const isSteady = LOOKING.has(thread.call) && !thread.isMade;
+  if (isSteady && given.found !== undefined) return given.found;
+  const base = baseOf(thread, place);
+  const path = base === null ? given.text : `${base}/${given.text}`;
+  const found = machine.files.find(path, { last: followsLast(thread, path), by: id });
+  if (isSteady) given.found = found;
+  return found;
+}
+
+/** The number of directories above the one at which a relative path starts. They need no search permission. */
+export function depthOfBase(thread: Thread, place: number): number {
+  return (baseOf(thread, place) ?? '').split('/').filter((name) => name !== '').length;
+}
+
+/** The directory at which a relative path starts, as the program sees it; null for an absolute path. */
+function baseOf(thread: Thread, place: number): string | null {
+  const { text, folder } = givenPath(thread, place);
+  if (text.startsWith('/')) return null;
+  return thread.process.machine.files.seen((text === '' ? folderOf(thread, place) : folder) ?? NO_FOLDER);
 }
 
 /** The arguments of a call that are paths, as they are on the real disk, where they are others there. */
@@ -178,7 +187,7 @@ export function realPaths(thread: Thread, ...places: readonly number[]): Record<
     }
     const isWhole = path.startsWith('/');
     if (folder === null || path === '') continue;
-    const { real, isSame } = find(thread, isWhole ? path : `${files.seen(folder)}/${path}`);
+    const { real, isSame } = foundPath(thread, place);
     const whole = withEnd(real, path);
     // Without links on its way, the real kernel gets there by itself.
     const isThere = whole === `${folder}${isWhole ? '' : '/'}${path}`;
@@ -205,6 +214,7 @@ export function meantFile(
 
 /** Where a path ends with a slash, it must be a folder, and one that ends with dots can't be removed by that name. */
 function withEnd(real: string, path: string): string {
+  if (!path.endsWith('/') && !path.endsWith('.')) return real;
   const [end = ''] = /\/$|(?<=^|\/)\.\.?$/.exec(path) ?? [];
   if (end === '') return real;
   return `${real.endsWith('/') ? real : `${real}/`}${end === '/' ? '' : '.'}`;
@@ -213,6 +223,10 @@ function withEnd(real: string, path: string): string {
 /** To be called before a call changes something at this path: copies it, so that the real disk stays as it is. */
 export function change(thread: Thread, place: number, how?: ChangeOfFile): void {
   if (isContent(thread, place)) return;
-  thread.process.machine.files.change(seenPath(thread, place), how);
-  givenPaths(thread).found.clear();
+  const { files } = thread.process.machine;
+  const path = seenPath(thread, place);
+  // The machine's own disk needs no copies.
+  if (!files.hasRoot && path.startsWith('/node/')) return;
+  files.change(path, how);
+  for (const given of givenPaths(thread).paths) if (given !== undefined) given.found = undefined;
 }

@@ -45,7 +45,11 @@ export function openSpecial(thread: Thread, place: number, how: number): Outcome
     return standFor(thread, new LineSink((line) => process.says(line)), how, machine.files.real(path));
   }
   if (CHANCE.includes(path)) return standFor(thread, new Chance(machine.random), how);
-  const about = path.startsWith('/proc/') ? null : (known ?? outside(() => lookAt(machine.files.real(path))));
+  const about = path.startsWith('/proc/')
+    ? null
+    : known !== undefined
+      ? known
+      : outside(() => lookAt(machine.files.real(path)));
   if (about?.isFIFO()) return openPipe(thread, machine.files.real(path), `${about.dev}/${about.ino}`, how);
   // Where root runs Momus, the real disks would open.
   const isDevice = about?.isCharacterDevice() || about?.isBlockDevice();

@@ -4,7 +4,7 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import { LINES_FILE } from '../../../../core/world/program-lines.ts';
 import { type ChangeOfFile, Copies } from '../../disk/copies.ts';
 import { type Executable, Executables } from '../../disk/executables.ts';
-import { lookBehind } from '../../disk/look-at.ts';
+import { ProcLinks } from '../../disk/proc-links.ts';
 import { CallError } from '../call-error.ts';
 import { ERRNO } from '../errno.ts';
 import { credentialsOf } from '../users/credentials.ts';
@@ -13,22 +13,19 @@ import type { Ownership } from '../users/permissions.ts';
 import { type FileTime, type FileTimes, TimesOfFiles } from './file-times.ts';
 import type { MachineRoot } from './machine-root.ts';
 import { mountTables, REAL_MOUNTS } from './mount-tables.ts';
+import {
+  FOLDERS_OF_SIMULATED,
+  isKernels,
+  isOfRealDisk,
+  isOwn,
+  OWN_FOLDERS,
+  onDisk,
+} from './own-directories.ts';
 import { filesInRoot, NEW_NAME, ownFiles, SHARED_MEMORY } from './own-files.ts';
 import { type Following, type FoundPath, isBelow, Paths } from './paths.ts';
 import { MADE_UP_INIT, ProcessFiles, type ShownProcess } from './process-files.ts';
 import { RootFiles } from './root-files.ts';
 import { SOCKET_TABLES, type SocketHolder, socketTable } from './socket-tables.ts';
-
-/** Folders that each machine has for itself, by the paths that its programs see. The first is for everything that belongs to its node. */
-const OWN_FOLDERS = ['/node', '/dev/shm', '/tmp', '/var/tmp'] as const;
-
-/** Own folders in which programs also see the folders of the real disk: a server under test may be in one. */
-const SHARED_FOLDERS = ['/tmp', '/var/tmp'] as const;
-
-const FOLDERS_OF_SIMULATED = ['/data', '/home'] as const;
-
-/** Folders whose content is made by the kernel and lies on no disk. */
-const NO_FILES = ['/proc', '/dev', '/sys'] as const;
 
 /** Subfolder for the files whose content Momus makes up for a machine, such as `/proc/meminfo`. */
 const OWN = 'own';
@@ -72,6 +69,8 @@ export interface MachineFilesOptions {
 export class MachineFiles {
   readonly folder: string;
   private readonly copies: Copies;
+  /** The real directories that correspond to the root directory, the most specific first. */
+  private readonly prefixes: readonly string[];
   private readonly isShared: boolean;
   private readonly own: ReadonlyMap<string, string>;
   private readonly inodes = new Map<string, number>();
@@ -80,6 +79,7 @@ export class MachineFiles {
   private readonly date: bigint;
   readonly processes: ProcessFiles;
   private readonly paths: Paths;
+  readonly links: ProcLinks;
   private readonly root: RootFiles | null;
   private readonly executables: Executables;
   /** The owners of its files. Null: there is one user, as which all programs run, and the real kernel alone decides what that may do. */
@@ -104,6 +104,7 @@ export class MachineFiles {
     this.times = new TimesOfFiles(now, (written) => this.timeBefore(written));
     // On the machine's simulated disk, so that its faults hit the copies, too.
     this.copies = new Copies(join(folder, 'node/.copies'));
+    this.prefixes = [this.copies.folder, join(folder, OWN), folder];
     this.processes = new ProcessFiles(join(folder, OWN, PROCESSES), processes, (path) => this.seen(path));
     this.holders = processes;
     this.date = BigInt(date) / 1_000n;
@@ -132,6 +133,7 @@ export class MachineFiles {
     const isOfMachine = (real: string) => isBelow(real, folder);
     this.executables = new Executables(join(folder, 'programs'), isOfMachine);
     const disk = join(folder, 'node');
+    this.links = new ProcLinks((real) => !root && isBelow(real, disk) && !isBelow(real, this.copies.folder));
     const follow = (path: string) => this.find(path, { last: true }).path;
     const owners = root === undefined ? null : outside(() => new FileOwners(root));
     this.owners = owners;
@@ -234,6 +236,7 @@ export class MachineFiles {
 
   /** To be called when the names of files have changed: those at these paths, or any. */
   renamed(...paths: readonly string[]): void {
+    this.links.clear();
     if (paths.length === 0) this.paths.forgetAll();
     for (const path of paths) this.paths.forget(path);
   }
@@ -322,8 +325,7 @@ export class MachineFiles {
       if (isBelow(path, own)) return path.slice(own.length) || '/';
       return this.executables.nameOf(path) ?? this.root.seen(path) ?? path;
     }
-    const folders = [this.copies.folder, `${this.folder}/${OWN}`, this.folder];
-    const folder = folders.find((one) => isBelow(path, one)) ?? '';
+    const folder = this.prefixes.find((one) => isBelow(path, one)) ?? '';
     const found = path.slice(folder.length) || '/';
     // Where simulated programs have a shorter name for it, all use that.
     const short = this.isShared ? found.replace(/^\/node(?=\/)/, '') : found;
@@ -368,27 +370,4 @@ export class MachineFiles {
     this.inodes.delete(`${copy.dev}/${copy.ino}`);
     this.times.copied(original, copy);
   }
-}
-
-/** Whether each machine has something of its own there, and does not see what the real disk has. */
-export function isOwn(path: string): boolean {
-  if (!OWN_FOLDERS.some((folder) => isBelow(path, folder))) return false;
-  const shared = SHARED_FOLDERS.find((folder) => path.startsWith(`${folder}/`));
-  return shared === undefined || !isOfRealDisk(path, shared);
-}
-
-/** Whether a path leads through a folder that the real disk has in `folder`. */
-function isOfRealDisk(path: string, folder: string): boolean {
-  const [first = ''] = path.slice(folder.length + 1).split('/');
-  if (first === '') return false;
-  const there = outside(() => lookBehind(join(folder, first)));
-  return there?.isDirectory() ?? false;
-}
-
-function onDisk(path: string): string {
-  return `/node${path}`;
-}
-
-function isKernels(path: string): boolean {
-  return NO_FILES.some((folder) => isBelow(path, folder));
 }

@@ -83,7 +83,7 @@ export class Paths {
   }
 
   find(given: string, { last = false, by = 0 }: Following): FoundPath {
-    const path = given.replace(/\/+$/, '');
+    const path = given.endsWith('/') ? given.replace(/\/+$/, '') : given;
     const end = path.lastIndexOf('/');
     const name = path.slice(end + 1);
     if (name === '' || name === '.' || name === '..') return this.walk(path, { last: true, by });
