@@ -36,7 +36,8 @@ export abstract class Description {
   /** Decides who may open it anew by its descriptor's name in /proc; null: everybody, as there is one user. */
   ownership: Ownership | null = null;
   private descriptors = 0;
-  private readonly watchers = new Set<() => void>();
+  /** Replaced on each change, so that listeners may unwatch while they are called. */
+  private watchers: readonly (() => void)[] = [];
   private readonly exclusive = new Set<() => boolean>();
 
   /** Events for which it is ready. */
@@ -65,7 +66,7 @@ export abstract class Description {
   release(): void {
     if (--this.descriptors > 0) return;
     this.close();
-    this.watchers.clear();
+    this.watchers = [];
     this.exclusive.clear();
   }
 
@@ -75,7 +76,9 @@ export abstract class Description {
 
   /** Calls `listener` whenever it may have become ready for more. */
   watch(listener: () => void): void {
-    this.watchers.add(listener);
+    const { watchers } = this;
+    if (watchers.length === 0) this.watchers = [listener];
+    else if (!watchers.includes(listener)) this.watchers = [...watchers, listener];
   }
 
   /** Calls such listeners only until one gives true, since somebody waits there (EPOLLEXCLUSIVE in epoll_ctl(2)). */
@@ -84,16 +87,16 @@ export abstract class Description {
   }
 
   unwatch(listener: () => unknown): void {
-    this.watchers.delete(listener as () => void);
-    this.exclusive.delete(listener as () => boolean);
+    this.watchers = this.watchers.filter((other) => other !== listener);
+    if (this.exclusive.size > 0) this.exclusive.delete(listener as () => boolean);
   }
 
   protected get isWatched(): boolean {
-    return this.watchers.size > 0;
+    return this.watchers.length > 0;
   }
 
   protected readonly changed = (): void => {
-    if (this.watchers.size > 0) for (const listener of [...this.watchers]) listener();
+    for (const listener of this.watchers) listener();
     if (this.exclusive.size > 0) [...this.exclusive].some((listener) => listener());
   };
 }

@@ -14,6 +14,9 @@ export const EVENT_DATA = EVENT_BYTES - 8;
 
 const NO_EVENTS = new Uint8Array(0);
 
+/** The result of most waits, which report one event. */
+const oneEvent = Buffer.alloc(EVENT_BYTES);
+
 interface Interest {
   readonly fd: number;
   readonly description: Description;
@@ -32,6 +35,7 @@ export class Epoll extends Description {
   private readonly active = new Set<Interest>();
 
   get ready(): number {
+    if (this.active.size === 0) return 0;
     for (const interest of this.active) if (eventsOf(interest) !== 0) return POLLIN;
     return 0;
   }
@@ -89,11 +93,12 @@ export class Epoll extends Description {
     return 0;
   }
 
-  /** Ready descriptors, as an array of `struct epoll_event`; empty where nothing is. */
+  /** Ready descriptors, as an array of `struct epoll_event`; empty where nothing is. The next call may overwrite it. */
   take(most: number): Uint8Array {
     if (this.active.size === 0) return NO_EVENTS;
     const interests = [...this.active];
-    const events = Buffer.allocUnsafe(EVENT_BYTES * Math.min(most, interests.length)).fill(0);
+    const count = Math.min(most, interests.length);
+    const events = count === 1 ? oneEvent : Buffer.allocUnsafe(EVENT_BYTES * count).fill(0);
     let end = 0;
     for (const interest of interests) {
       if (end === events.length) break;
@@ -108,6 +113,7 @@ export class Epoll extends Description {
       // What is still ready the next time comes behind all others.
       else if ((interest.events & EPOLLET) === 0) this.active.add(interest);
     }
+    if (end === 0) return NO_EVENTS;
     return end === events.length ? events : events.subarray(0, end);
   }
 

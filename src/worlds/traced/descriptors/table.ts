@@ -34,10 +34,11 @@ export class DescriptorTable {
 
   close(fd: number): void {
     const entry = this.entries.get(fd);
+    if (entry === undefined) return;
     this.entries.delete(fd);
     this.generation++;
-    if (fd >= 0 && fd < FIRST_DESCRIPTORS) this.first[fd >> 5]! &= ~(1 << (fd & 31));
-    entry?.description.release();
+    if (fd < FIRST_DESCRIPTORS) this.first[fd >> 5]! &= ~(1 << (fd & 31));
+    entry.description.release();
   }
 
   closeOnExec(fd: number, closes: boolean): void {

@@ -38,12 +38,14 @@ export class Futexes implements FutexCalls {
   }
 
   wake(thread: Thread, address: number, most: number, { isPrivate = false, bits = -1 } = {}): number {
-    const woken = this.at(thread, address, isPrivate)
-      .filter((waiter) => (waiter.bits & bits) !== 0)
+    let woken = 0;
+    for (const waiter of this.at(thread, address, isPrivate)) {
+      if ((waiter.bits & bits) === 0) continue;
+      this.end(waiter);
       // One in any case, as the kernel does.
-      .slice(0, Math.max(1, most));
-    for (const waiter of woken) this.end(waiter);
-    return woken.length;
+      if (++woken >= most) break;
+    }
+    return woken;
   }
 
   waitingAt(thread: Thread, address: number, isPrivate: boolean): readonly Thread[] {

@@ -60,7 +60,7 @@ export class LinuxThread extends WaitingThread implements Thread {
 
   /** A new thread begins a little later. */
   begin(): void {
-    this.after(this.wakeTime(), () => this.go());
+    this.after(this.wakeTime(), this.goStep);
   }
 
   /** Makes the call at which it stands, or goes on with one that waited. */
@@ -96,7 +96,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     process.signals.next(this);
     if (process.signals.stoppedBy !== 0) {
       process.stretch.forget();
-      this.after(0, () => this.go());
+      this.after(0, this.goStep);
       return;
     }
     const isSignalled = this.raise();
@@ -113,7 +113,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     const instructions = isSignalled ? 0 : machine.scheduler.switchAfter();
     const stop = instructions === 0 ? tracee.run() : step(tracee, instructions);
     if (stop !== null) this.follow(stop, began);
-    else this.sleep(this.ranFor(began) + this.wakeTime() + machine.scheduler.awayFor(), () => this.go());
+    else this.sleep(this.ranFor(began) + this.wakeTime() + machine.scheduler.awayFor(), this.goStep);
   }
 
   native(changed: Readonly<Record<number, number>> = {}, call = this.call): number {
@@ -207,7 +207,7 @@ export class LinuxThread extends WaitingThread implements Thread {
         this.isInCall = true;
         const { page, semantics } = process.machine;
         const busy = this.busy.atCall(page.isInClockLoop && !semantics.unbrokenClockLoops);
-        this.after(this.ranFor(began, busy) + this.drawStall(), () => this.perform());
+        this.after(this.ranFor(began, busy) + this.drawStall(), this.performStep);
         return;
       }
       if (stop === 'ended') {
@@ -361,7 +361,8 @@ export class LinuxThread extends WaitingThread implements Thread {
   }
 
   private endPauseAfter(delay: Nanos, sleeps: boolean): void {
-    const pause = this.after(delay, () => this.pause === pause && this.endPause(), sleeps);
+    const end = this.stepOf(() => this.pause === pause && this.endPause());
+    const pause: Alarm = this.after(delay, end, sleeps);
     this.pause = pause;
   }
 

@@ -76,8 +76,9 @@ export class TimeSlice {
   begin(thread: number, plain: boolean, isWatched: boolean): void {
     const { page, table, used, connections } = this;
     const calls = page.ownCalls;
-    const reads = !(table.get(this.read)?.blocks ?? true) && this.isIdle(this.read);
-    calls.begin(thread, reads ? this.read : NONE, this.isIdle(this.poll) ? this.poll : NONE);
+    const lastRead = table.get(this.read);
+    const reads = lastRead?.blocks === false && isIdle(lastRead);
+    calls.begin(thread, reads ? this.read : NONE, isIdle(table.get(this.poll)) ? this.poll : NONE);
     this.brought = -1;
     if (this.coversFiles) {
       page.lastQuestion.show(plain ? null : this.asked);
@@ -121,9 +122,8 @@ export class TimeSlice {
   }
 
   private readonly write = (fd: number, bytes: Buffer): void => void this.table.get(fd)!.write(bytes);
+}
 
-  private isIdle(fd: number): boolean {
-    const description = this.table.get(fd);
-    return description !== undefined && (description.ready & ~POLLOUT) === 0;
-  }
+function isIdle(description: Description | undefined): boolean {
+  return description !== undefined && (description.ready & ~POLLOUT) === 0;
 }

@@ -27,6 +27,13 @@ const PASSING = numbersOf('lseek', 'munmap');
 /** Bytes of a mask of signals. */
 export const MASK_BYTES = 8;
 
+/** An action of a thread that is postponed while the thread may not run. `stepOf` makes one. */
+export interface Step {
+  readonly run: () => void;
+}
+
+const NO_DESCRIPTIONS: readonly Description[] = [];
+
 /** A thread that may wait in its call: for what, until when, and which signals may end that. */
 export abstract class WaitingThread extends TracedThread {
   readonly process: Process;
@@ -57,6 +64,8 @@ export abstract class WaitingThread extends TracedThread {
   private target: Description | undefined;
   /** How long it will stall when its call is over. */
   private stall: Nanos = 0;
+  protected readonly goStep = this.stepOf(() => this.go());
+  protected readonly performStep = this.stepOf(() => this.perform());
 
   constructor(process: Process, id: number, tracee: Tracee) {
     super(tracee);
@@ -78,7 +87,7 @@ export abstract class WaitingThread extends TracedThread {
     if (this.stall > 0 || machine.scheduler.priorities?.isOutranked(this)) {
       this.settle();
       stretch.forget();
-      this.after(this.takeStall(), () => this.go());
+      this.after(this.takeStall(), this.goStep);
     } else this.go();
   }
 
@@ -110,12 +119,12 @@ export abstract class WaitingThread extends TracedThread {
   finish(result: number): void {
     this.settle();
     this.result(result);
-    this.after(this.wakeTime() + this.takeStall(), () => this.go());
+    this.after(this.wakeTime() + this.takeStall(), this.goStep);
   }
 
   again(delay: Nanos): typeof TAKEN {
     this.tracee.rewind(this.call);
-    this.sleep(delay, () => this.go());
+    this.sleep(delay, this.goStep);
     return TAKEN;
   }
 
@@ -146,7 +155,7 @@ export abstract class WaitingThread extends TracedThread {
     this.settle();
     if (meanwhile !== null) {
       this.meanwhile = meanwhile;
-      this.after(this.wakeTime(), () => this.go());
+      this.after(this.wakeTime(), this.goStep);
     } else if (partial !== null) this.finish(partial);
     else if (kind === 'restarts' || (restarts && kind === 'restartable')) this.again(WAKE);
     else this.finish(hasRoom ? ERRNO.EINTR : ERRNO.EFAULT);
@@ -161,7 +170,7 @@ export abstract class WaitingThread extends TracedThread {
 
   waitFor(descriptions: readonly Description[], deadline: Deadline | null = null): typeof WAITS {
     this.unwatch();
-    const { description } = this;
+    const description = descriptions.length === 0 ? undefined : this.description;
     if (description !== undefined && descriptions.includes(description)) this.target = description;
     this.keep(descriptions);
     this.watched = descriptions;
@@ -196,7 +205,7 @@ export abstract class WaitingThread extends TracedThread {
     if (!this.isWaiting || this.waking !== null) return;
     // The next event is for another thread, where one is enough (EPOLLEXCLUSIVE).
     this.unwatch();
-    this.waking = this.after(this.wakeTime(), () => this.perform());
+    this.waking = this.after(this.wakeTime(), this.performStep);
   };
 
   blockMeanwhile(mask: number): void {
@@ -230,25 +239,29 @@ export abstract class WaitingThread extends TracedThread {
     this.onInterrupt = null;
     this.wanted = 0n;
     this.target = undefined;
-    if (this.kept.length > 0) this.keep([]);
+    if (this.kept.length > 0) this.keep(NO_DESCRIPTIONS);
   }
 
-  /** Calls `act` after a `delay` in which it leaves the processor to others. */
-  protected sleep(delay: Nanos, act: () => void): Alarm {
-    return this.after(delay, act, true);
+  /** Takes a step after a `delay` in which it leaves the CPU to others. */
+  protected sleep(delay: Nanos, step: Step): Alarm {
+    return this.after(delay, step, true);
   }
 
-  /** Calls `act` after `delay` when it is its turn, or once its machine is resumed and its process continued. */
-  protected after(delay: Nanos, act: () => void, sleeps = false): Alarm {
-    const { process } = this;
-    const { machine } = process;
-    const goOn = (): void => {
+  /** Takes a step after `delay`, when it is its turn. */
+  protected after(delay: Nanos, { run }: Step, sleeps = false): Alarm {
+    return this.process.machine.scheduler.after(this, delay, sleeps, run);
+  }
+
+  /** The step that calls `act` once its machine is resumed and its process continued. */
+  protected stepOf(act: () => void): Step {
+    const run = (): void => {
       if (this.hasEnded) return;
-      if (machine.paused) machine.postponed.push(goOn);
-      else if (process.signals.stoppedBy !== 0) process.signals.postponed.push(goOn);
+      const { machine, signals } = this.process;
+      if (machine.paused) machine.postponed.push(run);
+      else if (signals.stoppedBy !== 0) signals.postponed.push(run);
       else act();
     };
-    return machine.scheduler.after(this, delay, sleeps, goOn);
+    return { run };
   }
 
   protected wakeTime(): Nanos {
@@ -260,12 +273,15 @@ export abstract class WaitingThread extends TracedThread {
     this.alarm = null;
     if (deadline === null) return;
     const { machine } = this.process;
-    const alarm = this.sleep(machine.trueTimeUntil(deadline) + TIMER_SLACK, () => {
-      if (this.alarm !== alarm) return;
-      this.alarm = null;
-      this.isLate = true;
-      this.perform();
-    });
+    const alarm = this.sleep(
+      machine.trueTimeUntil(deadline) + TIMER_SLACK,
+      this.stepOf(() => {
+        if (this.alarm !== alarm) return;
+        this.alarm = null;
+        this.isLate = true;
+        this.perform();
+      }),
+    );
     this.alarm = alarm;
   }
 
@@ -284,6 +300,6 @@ export abstract class WaitingThread extends TracedThread {
   private unwatch(): void {
     if (this.watched.length === 0) return;
     for (const description of this.watched) description.unwatch(this.wake);
-    this.watched = [];
+    this.watched = NO_DESCRIPTIONS;
   }
 }
