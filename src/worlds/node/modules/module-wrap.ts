@@ -9,19 +9,23 @@ import { withScope } from './scopes.ts';
 import { javascriptIn } from './source-maps.ts';
 import { isTypeScript } from './typescript.ts';
 
+/**
+ * Marks modules of programs. For Node's own mark, newer versions fill in `import.meta` themselves, from the host's loader. The mark
+ * is part of the key of V8's compilation cache, so with one mark all realms share the compiled code of a module.
+ */
+const MARK = Symbol('module');
+
 /** `internalBinding('module_wrap')`: V8's ES modules, in the realm of the process. */
 export function moduleWrap(owner: Owner, real: Binding): Binding {
   const { realm } = owner;
   const { source_text_module_default_hdo: ORDINARY } = internals().binding('symbols');
-  /** Marks modules of the program. For Node's own mark newer versions fill in `import.meta` themselves, from the host's loader. */
-  const own = Symbol('module');
   let importDynamically: Untyped;
   let initializeMeta: Untyped;
   let resolverFor: Untyped;
 
   class ModuleWrap extends real.ModuleWrap {
     constructor(url: string, context: unknown, ...rest: unknown[]) {
-      const marked = rest.map((value) => (value === ORDINARY && ORDINARY !== undefined ? own : value));
+      const marked = rest.map((value) => (value === ORDINARY && ORDINARY !== undefined ? MARK : value));
       if (typeof rest[0] === 'string' && isTypeScript(url))
         marked[0] = javascriptIn(owner, fileURLToPath(url), rest[0]);
       if (typeof marked[0] === 'string' && url.startsWith('file:'))
@@ -43,10 +47,10 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
 
   owner.modules.hooks = {
     importDynamically: (referrer, ...request) =>
-      importDynamically(referrer === own ? ORDINARY : referrer, ...request),
+      importDynamically(referrer === MARK ? ORDINARY : referrer, ...request),
     initializeMeta(module, meta, wrap) {
-      if (module !== own || resolverFor === undefined)
-        return initializeMeta(module === own ? ORDINARY : module, meta, wrap);
+      if (module !== MARK || resolverFor === undefined)
+        return initializeMeta(module === MARK ? ORDINARY : module, meta, wrap);
       if (wrap.url.startsWith('file:')) {
         meta.dirname = dirname(fileURLToPath(wrap.url));
         meta.filename = fileURLToPath(wrap.url);

@@ -8,6 +8,9 @@ import { linksByName } from './link.ts';
 /** Modules of Momus's own that each realm has loaded, by their URLs. */
 const loaded = new WeakMap<Realm, Map<string, Untyped>>();
 
+/** With the same mark in each realm, V8 finds the compiled module in its cache. */
+const MARK = Symbol('own module');
+
 const textOf = memoize((url) => readFileSync(new URL(url), 'utf8'));
 
 /**
@@ -27,7 +30,7 @@ function linked(realm: Realm, url: URL): Untyped {
   const known = all.get(url.href);
   if (known !== undefined) return known;
   const { ModuleWrap } = internals().binding('module_wrap');
-  const wrap = new ModuleWrap(url.href, realm.context, textOf(url.href), 0, 0);
+  const wrap = new ModuleWrap(url.href, realm.context, textOf(url.href), 0, 0, MARK);
   all.set(url.href, wrap);
   const names: string[] = wrap.getModuleRequests().map((request: Untyped) => request.specifier);
   const modules = names.map((name) =>

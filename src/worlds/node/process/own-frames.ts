@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { USUAL_DEPTH, WHOLE_STACK } from '../realm/globals.ts';
+import { memoize } from '../realm/memoize.ts';
 
 /** Folder of Momus's own modules. */
 const MOMUS = fileURLToPath(new URL('../../..', import.meta.url));
@@ -46,7 +47,9 @@ interface AsyncCallSite extends NodeJS.CallSite {
   isAsync(): boolean;
 }
 
+const pathOf = memoize((url) => fileURLToPath(url));
+
 function fileOf(frame: NodeJS.CallSite | undefined): string {
   const file = frame?.getFileName() ?? '';
-  return file.startsWith('file:') ? fileURLToPath(file) : file;
+  return file.startsWith('file:') ? pathOf(file) : file;
 }

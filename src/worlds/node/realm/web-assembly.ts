@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Untyped } from './internals.ts';
 
-/** Size from which compiled modules are shared; smaller ones are compiled each time. */
-const LEAST_BYTES = 50_000;
+/** Size from which compiled modules are shared; smaller ones are compiled each time. The HTTP parser of `fetch` has 48 kB. */
+const LEAST_BYTES = 30_000;
 
 const { WebAssembly } = globalThis as Untyped;
 
