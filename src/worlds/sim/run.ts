@@ -101,6 +101,8 @@ function letTimePass(sim: Simulation, watch: Watch): Promise<void> {
             if (sim.now === lastTurn) throw new UsageError(standsStill(sim.now));
             lastTurn = sim.now;
           }
+          sim.unsettled ||= sim.needsMainLoop;
+          sim.needsMainLoop = false;
           if (isHostsTurn || sim.needsHost) {
             sim.needsHost = false;
             sim.unsettled = false;

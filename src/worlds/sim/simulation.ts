@@ -52,6 +52,8 @@ export class Simulation {
   readonly left = new Set<NodeId>();
   /** Whether native code has left work to the event loop of the real Node process, which must turn before the next event. */
   needsHost = false;
+  /** Whether the next event must come from the main loop, and not from within a program's file call. */
+  needsMainLoop = false;
   /** Work of the host that takes real time, such as to fetch an image. Once `needsHost` is set, no event happens until it is done. */
   readonly hostWork: (() => Promise<void>)[] = [];
   /** Whether nothing waits any more for what is still to happen. */
@@ -144,7 +146,7 @@ export class Simulation {
 
   /** Time of the next event that may be performed within the present one; infinite if the host's microtasks must run first. */
   get upcoming(): Nanos {
-    return this.unsettled || this.needsHost ? Number.POSITIVE_INFINITY : this.queue.firstTime;
+    return this.unsettled || this.needsHost || this.needsMainLoop ? Infinity : this.queue.firstTime;
   }
 
   /** Adds a machine to the network, with links to all others. Returns its number there. */

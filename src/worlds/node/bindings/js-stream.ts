@@ -1,3 +1,4 @@
+import { noteNativeStream } from '../machine/host-turns.ts';
 import type { Binding, Untyped } from '../realm/internals.ts';
 import { entering } from './entering.ts';
 import { changed } from './lent.ts';
@@ -11,7 +12,12 @@ const OF_SOCKET = ['getpeername', 'getsockname', 'ref', 'setKeepAlive', 'setNoDe
 
 /** `internalBinding('js_stream')`: the real code, through which TLS and HTTP/2 reach the sockets of the simulation. */
 export function jsStream(owner: Owner, real: Binding): Binding {
-  class JSStream extends real.JSStream {}
+  class JSStream extends real.JSStream {
+    constructor() {
+      super();
+      noteNativeStream(owner.kernel.turns);
+    }
+  }
   entering(owner, JSStream, CALLBACKS);
   const { owner_symbol: socket } = owner.realm.internalBinding!('symbols');
   for (const name of OF_SOCKET)

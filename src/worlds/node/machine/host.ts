@@ -20,6 +20,7 @@ import type { ProcessEnd, ProcessObserver } from '../process/process-end.ts';
 import type { ProgramToRun } from '../process/program.ts';
 import { type ChildProcess, Children } from './children.ts';
 import { drawFileCalls, drawFileSystem } from './drawn-disk.ts';
+import type { HostTurns } from './host-turns.ts';
 import type { Child, ChildListener, Kernel } from './kernel.ts';
 import { lineDevice } from './line-device.ts';
 import type { Neighbours } from './neighbours.ts';
@@ -39,13 +40,12 @@ const LAST_CALLS: Nanos = 20_000_000;
 const DOUBLINGS = 6;
 
 /** The part of a simulation that a machine uses. */
-export interface HostSurroundings extends Steps {
+export interface HostSurroundings extends Steps, HostTurns {
   readonly now: Nanos;
   /** True time 0 by wall clocks. */
   readonly epoch: Nanos;
   at(time: Nanos, act: () => void): Alarm;
   readonly upcoming: Nanos;
-  needsHost: boolean;
   readonly semantics: Semantics;
   /** The file system of all machines; absent: each draws its own. */
   readonly fileSystem?: FileSystemKind | undefined;
@@ -234,8 +234,8 @@ export class Host implements Machine, Kernel {
     return wanted.length > 0;
   }
 
-  turnHost(): void {
-    this.sim.needsHost = true;
+  get turns(): HostTurns {
+    return this.sim;
   }
 
   spawn(program: ProgramToRun, listener: ChildListener): Child {

@@ -7,6 +7,7 @@ import type { Alarm } from '../../sim/event-queue.ts';
 import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import type { ProgramToRun } from '../process/program.ts';
+import type { HostTurns } from './host-turns.ts';
 
 /** Operating system of a simulated machine, as its processes use it. */
 export interface Kernel {
@@ -43,8 +44,7 @@ export interface Kernel {
   signal(pid: number, signal: number): boolean;
   /** Starts a program on behalf of one of its processes. */
   spawn(program: ProgramToRun, listener: ChildListener): Child;
-  /** Lets the event loop of the real Node process turn before the next event. */
-  turnHost(): void;
+  readonly turns: HostTurns;
 }
 
 /** A process that another one has started. */

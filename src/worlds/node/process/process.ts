@@ -5,6 +5,7 @@ import { filesForWebAssembly } from '../bindings/fs/for-web-assembly.ts';
 import { bindingFor } from '../bindings/index.ts';
 import type { Handle, OutputStream, Owner } from '../bindings/owner.ts';
 import { refusal } from '../bindings/refused.ts';
+import { turnHost } from '../machine/host-turns.ts';
 import type { Kernel } from '../machine/kernel.ts';
 import { type ModuleHooks, Modules } from '../modules/modules.ts';
 import type { Binding, Untyped } from '../realm/internals.ts';
@@ -169,7 +170,7 @@ export class Process implements Owner, Runner {
     runAs(this, () => this.interruption.run(work));
     this.waits.settle();
     this.clock.endEvent();
-    if (this.defersToHost) this.kernel.turnHost();
+    if (this.defersToHost) turnHost(this.kernel.turns);
     if (this.alive && this.clock.busyUntil > this.kernel.now + BUSY) this.workUntil(this.clock.busyUntil);
     else if (this.backlog.length > 0) this.goOn();
     return answer;
