@@ -48,6 +48,8 @@ export interface Semantics {
   readonly stopsForFiles: boolean;
   /** A traced thread that reads a clock in a loop does not yield, so it is preempted at a point that is not reproducible. */
   readonly unbrokenClockLoops: boolean;
+  /** The built-in PostgreSQL keeps its default `max_files_per_process`. */
+  readonly defaultFileLimit: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -80,6 +82,7 @@ export const NEWEST: Semantics = {
   unlimitedWork: false,
   stopsForFiles: false,
   unbrokenClockLoops: false,
+  defaultFileLimit: false,
   wording: [],
 };
 
@@ -130,6 +133,8 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   }),
   // Version 3.
   () => ({ unbrokenClockLoops: true }),
+  // Version 4.
+  () => ({ defaultFileLimit: true }),
 ];
 
 /** The version of stored specs that record none. */

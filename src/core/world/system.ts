@@ -116,6 +116,8 @@ export interface DeployOptions {
   readonly changesMembers?: boolean | undefined;
   /** Set for built-in servers when a stored run replays with the clients and recipes of an earlier release. */
   readonly legacyClients?: boolean | undefined;
+  /** Set when a stored run replays in which PostgreSQL had its default limit of open files. */
+  readonly defaultFileLimit?: boolean | undefined;
   /** Container images pinned by an earlier run, by name. */
   readonly images?: Readonly<Record<string, string>> | undefined;
 }

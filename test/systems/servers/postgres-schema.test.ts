@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { semanticsOf } from '../../../src/core/world/semantics.ts';
+import { postgresDeployment } from '../../../src/systems/servers/postgres/deployment.ts';
 import type { ClusterOptions } from '../../../src/systems/servers/postgres/options.ts';
 import { postgres } from '../../../src/systems/servers/postgres/postgres.ts';
 import { schemaFor, tablesUsedBy } from '../../../src/systems/servers/postgres/server.ts';
@@ -15,5 +17,24 @@ test.each(Object.keys(postgres.serves))(
     );
     expect(tablesUsedBy(workload)).toHaveLength(workload === 'sql' ? 4 : 1);
     expect(created).toEqual(expect.arrayContaining([...tablesUsedBy(workload)]));
+  },
+);
+
+test.each([
+  [4, '', []],
+  [undefined, '', ['max_files_per_process=128']],
+  [undefined, 'max_files_per_process=500', ['max_files_per_process=500']],
+])(
+  'under semantics %s with the settings "%s", the limit of open files is %j',
+  (semantics, settings, flags) => {
+    const node = { id: 'n1', number: 1, address: '127.0.0.1', data: '/node/data', home: '/node/home' };
+    const deployment = postgresDeployment({
+      workload: 'append',
+      bugs: new Set(),
+      parameters: { settings },
+      defaultFileLimit: semanticsOf({ semantics }).defaultFileLimit,
+    });
+    const [server] = deployment.processes(node, [node], { bootstrap: true });
+    expect(server!.command.filter((flag) => flag.startsWith('max_files'))).toEqual(flags);
   },
 );

@@ -3,7 +3,7 @@ import type { ClientOptions } from './client.ts';
 
 /** Options that all topologies share. */
 export interface ClusterOptions extends ClientOptions {
-  /** The user's settings of postgresql.conf. */
+  /** Settings of postgresql.conf, including the user's. */
   readonly settings: Readonly<Record<string, string>>;
   /** The user's storage parameters of every table, such as `fillfactor`. */
   readonly storage: Readonly<Record<string, string>>;

@@ -10,13 +10,14 @@ export async function deployedFor(task: ControlTask): Promise<ProcessDeployment>
   const exports: Exports = await import(pathToFileURL(task.module).href);
   const system = systemIn(exports, task.system) ?? systemIn((exports.default ?? {}) as Exports, task.system);
   if (system === undefined) throw new Error(`${task.module} exports no system "${task.system}"`);
-  const { workload, bugs, parameters, changesMembers, legacyClients } = task;
+  const { workload, bugs, parameters, changesMembers, legacyClients, defaultFileLimit } = task;
   return system.deploy({
     workload,
     bugs: new Set(bugs),
     parameters,
     changesMembers,
     legacyClients,
+    defaultFileLimit,
   } as never) as ProcessDeployment;
 }
 
