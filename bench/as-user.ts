@@ -5,8 +5,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { durationOf } from '../src/worlds/traced/kernel/time/clock.ts';
 import { waitpid } from '../src/worlds/traced/trace/libc.ts';
 import { adoptOrphans } from '../src/worlds/traced/trace/subreaper.ts';
+import { checkedCall } from '../src/worlds/traced/trace/system-calls.ts';
 import { __WALL } from '../src/worlds/traced/trace/tracee.ts';
 
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -65,9 +67,10 @@ export function statOf(pid: string): string[] {
 
 /** CPU time of all processes that have ended and were waited for, s. */
 export function ofChildren(): number {
-  const TICKS = 100;
-  const [user, system] = statOf('self').slice(13, 15);
-  return (Number(user) + Number(system)) / TICKS;
+  const RUSAGE_CHILDREN = -1;
+  const usage = Buffer.allocUnsafeSlow(144);
+  checkedCall('getrusage', RUSAGE_CHILDREN, usage);
+  return (durationOf(usage, 1_000) + durationOf(usage.subarray(16), 1_000)) / 1e9;
 }
 
 /** Waits for the processes that end after their parent, so that their CPU time counts. */

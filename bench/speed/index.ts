@@ -4,6 +4,7 @@ import { cpus, loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT } from '../as-user.ts';
+import { bareStop } from './bare-stop.ts';
 import { median, ROWS, type Row } from './rows.ts';
 import { measureTree, type TreeCpu } from './tree-cpu.ts';
 
@@ -21,7 +22,9 @@ if (other !== undefined && !existsSync(join(other, 'dist/src/cli/main.js')))
 const bare: TreeCpu[] = [];
 for (let i = 0; i < 9; i++) bare.push(await measureTree(['-e', '0'], ROOT));
 console.log(`${cpus()[0]?.model}, Node.js ${process.version}, load ${loadavg()[0]!.toFixed(1)}`);
-console.log(`node -e 0: ${median(bare).total.toFixed(2)} s\n`);
+console.log(
+  `node -e 0: ${median(bare).total.toFixed(3)} s; a bare ptrace stop: ${(bareStop() * 1e6).toFixed(1)} µs\n`,
+);
 console.log(
   `| command | CPU time | in the servers | tracer thread per stop |${other ? ' other checkout | speedup |' : ''}`,
 );
@@ -46,7 +49,7 @@ async function cellsOf(row: Row): Promise<string[]> {
 }
 
 function seconds({ total }: TreeCpu): string {
-  return `${total.toFixed(total < 1 ? 2 : 1)} s`;
+  return `${total.toFixed(total < 1 ? 3 : 1)} s`;
 }
 
 function split({ total, momus, perStop }: TreeCpu): string[] {

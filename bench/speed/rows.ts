@@ -56,7 +56,11 @@ export const ROWS: readonly Row[] = [
     name: 'postgres',
     about: 'PostgreSQL, list-append at 500 transactions/s, 10 s, per run of 4',
     isTraced: true,
-    measure: (project) => perRun(project, 'postgres --workload append --rate 500 --time-limit 10s', 4),
+    async measure(project) {
+      // The first run on a machine fills the cache with the files of `initdb`.
+      await perRun(project, 'postgres --nemesis none --rate 1 --time-limit 1s', 1);
+      return perRun(project, 'postgres --workload append --rate 500 --time-limit 10s', 4);
+    },
   },
   {
     name: 'zookeeper',
