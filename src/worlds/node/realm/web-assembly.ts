@@ -87,11 +87,26 @@ export function virtualiseWebAssembly({ compiledModule, files }: WebAssemblySour
       return Reflect.construct(target, [module, imports && given], target);
     },
   });
+  /** V8's streaming compiler would finish on the real event loop, and accept the responses of only one realm. */
+  const compileStreaming = async (source: unknown) => {
+    const response = await source;
+    if (!(response instanceof Response)) throw new TypeError('the source of WebAssembly must be a Response');
+    const type = response.headers.get('content-type');
+    if (type !== 'application/wasm')
+      throw new TypeError(`WebAssembly response has unsupported MIME type '${type}'`);
+    if (!response.ok) throw new TypeError(`WebAssembly response has status code ${response.status}`);
+    return new Module(await response.arrayBuffer());
+  };
   RealModule.prototype.constructor = Module;
   Object.assign(WebAssembly, {
     Module,
     Instance,
     compile: async (bytes: unknown) => new Module(bytes),
+    compileStreaming,
+    async instantiateStreaming(source: unknown, imports: unknown) {
+      const module = await compileStreaming(source);
+      return { module, instance: new Instance(module, imports) };
+    },
     async instantiate(source: unknown, imports: unknown) {
       if (source instanceof Module) return new Instance(source, imports);
       const module = new Module(source);

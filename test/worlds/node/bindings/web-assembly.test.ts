@@ -41,3 +41,14 @@ test('WebAssembly hears when a sync fails', () => {
   const text = PROGRAM.replace(/for \(const file of files\).*/, '');
   expect(runFiles({ 'main.js': text }, { disk: { eio: 1 } }).stdout).toBe('29\n');
 });
+
+test('WebAssembly is compiled from a response without the real event loop', () => {
+  const text = `
+const response = (type) => new Response(new Uint8Array(${moduleThatSyncs()}), { headers: { 'content-type': type } });
+const imports = { env: { __syscall_openat: () => 7 }, wasi_snapshot_preview1: { fd_sync() {} } };
+const { instance } = await WebAssembly.instantiateStreaming(response('application/wasm'), imports);
+console.log(instance.exports.open(0), await WebAssembly.compileStreaming(response('text/html')).catch(String));`;
+  expect(runFiles({ 'main.js': `(async () => {${text}})()` }).stdout).toBe(
+    "7 TypeError: WebAssembly response has unsupported MIME type 'text/html'\n",
+  );
+});
