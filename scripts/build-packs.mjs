@@ -13,8 +13,10 @@ const MAIN = [
   'src/cli/commands/test/test.ts',
   'src/cli/commands/check/check.ts',
   'src/run/pool/run-seeds.ts',
+  'src/run/worlds/simulator.ts',
   'src/test-api/index.ts',
   'src/worlds/hosts/worker-process/serve.ts',
+  'src/worlds/hosts/worker-process/watch-thread.ts',
   // Those that `provide-modules.ts` loads in simulated processes.
   'src/core/function-test/tools/create-tools.ts',
   'src/core/function-test/tools/promises.ts',
@@ -34,6 +36,9 @@ const PACKAGES = ['yaml', 'zod'];
 /** Characters of code below which others should load nothing else. */
 const SMALL = 200_000;
 
+/** Characters of unused code that cost about as much to load as one more file. */
+const SPARE = 40_000;
+
 /** Stacks are read by the places of these modules (`own-frames.ts`), so each stays a file. */
 const IN_STACKS = ['src/worlds/node/process/current-process.ts', 'src/worlds/node/realm/realm.ts'].map(
   absolute,
@@ -43,6 +48,9 @@ const IN_STACKS = ['src/worlds/node/process/current-process.ts', 'src/worlds/nod
 const SYSTEMS = absolute('src/systems/');
 
 const sources = ['src', 'checkers', 'histories', 'nemeses', 'workloads'].flatMap(modulesIn);
+
+/** The modules that declare servers. In each run, the control process loads one of them into a new realm. */
+const SERVERS = sources.filter((id) => /^src\/systems\/servers\/([^/]+)\/\1\.ts$/.test(pathOf(id)));
 
 const build = await rolldown({
   cwd: ROOT,
@@ -62,6 +70,9 @@ await build.write({
   dir: 'dist',
   format: 'esm',
   sourcemap: true,
+  // V8 scans every comment, and one character outside ASCII makes it decode the file and store two bytes per character.
+  comments: { legal: true, annotation: false, jsdoc: false },
+  minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
   banner: ({ name }) => licenseOf(name),
   // Only functions that run elsewhere, by their text, call `require`.
   polyfillRequire: false,
@@ -73,7 +84,7 @@ await build.write({
       {
         debugName: 'packs',
         name(id, context) {
-          packOf ??= packs((of) => context.getModuleInfo(of));
+          packOf ??= packs(moduleInfos(context));
           return packOf(id);
         },
       },
@@ -124,29 +135,43 @@ function ownPlaces() {
   };
 }
 
+/** Looks up the code and the imports of modules. Each lookup in rolldown itself copies them from native memory. */
+function moduleInfos(context) {
+  const infos = new Map();
+  return (id) => {
+    if (!infos.has(id)) {
+      const { code, importedIds, importers, dynamicImporters } = context.getModuleInfo(id);
+      infos.set(id, { code, importedIds, importers, dynamicImporters });
+    }
+    return infos.get(id);
+  };
+}
+
 /**
  * Gives the pack of each module: those that the same beginnings load share one. So threads load little that they don't need, and packs never import each
  * other in a circle.
  */
 function packs(infoOf) {
   const packed = new Map();
-  const reachedFrom = (beginnings) => {
-    const reached = new Set(beginnings);
-    for (const id of reached) for (const next of infoOf(id).importedIds) if (isOurs(next)) reached.add(next);
-    return [...reached];
-  };
-  const mark = (beginnings) => {
-    const reached = reachedFrom(beginnings);
-    const size = reached.reduce((sum, id) => sum + infoOf(id).code.length, 0);
-    const isMain = beginnings.some((id) => MAIN.includes(id)) || size < SMALL;
+  const mark = (beginning, reached, how) => {
     for (const id of reached) {
       if (!packed.has(id)) packed.set(id, { always: [], rarely: [] });
-      packed.get(id)[isMain ? 'always' : 'rarely'].push(beginnings[0]);
+      packed.get(id)[how].push(beginning);
     }
   };
-  for (const id of sources) if (MAIN.includes(id) || isBeginning(id, infoOf)) mark([id]);
-  for (const id of IN_STACKS) mark([id]);
-  mark(sources.filter((id) => id.startsWith(SYSTEMS)));
+  for (const id of [...MAIN, ...IN_STACKS]) mark(id, reachedFrom([id], infoOf), 'always');
+  const systems = sources.filter((id) => id.startsWith(SYSTEMS));
+  mark(SYSTEMS, reachedFrom(systems, infoOf), 'always');
+  // Servers share a pack without the algorithms. A server that imports a package must not make the others load it.
+  const plainServers = SERVERS.filter((id) => packagesOf(reachedFrom([id], infoOf), infoOf).size === 0);
+  mark('servers', reachedFrom(SERVERS, infoOf), 'always');
+  mark('plain servers', reachedFrom(plainServers, infoOf), 'always');
+  for (const id of sources) {
+    if (MAIN.includes(id) || !isBeginning(id, infoOf)) continue;
+    const reached = reachedFrom([id], infoOf);
+    if (sizeOf(reached, infoOf) >= SMALL) mark(id, reached, 'rarely');
+    else mark(id, withWholePacks(reached, packed, infoOf), 'always');
+  }
   const names = new Map();
   return (id) => {
     if (!isOurs(id)) return `package-${PACKAGES.find((name) => id.includes(join(sep, name, sep)))}`;
@@ -157,6 +182,35 @@ function packs(infoOf) {
     if (!names.has(key)) names.set(key, `${kind}-${names.size}`);
     return names.get(key);
   };
+}
+
+/** These modules and all of ours that they import, directly or indirectly. */
+function reachedFrom(modules, infoOf) {
+  const reached = new Set(modules);
+  for (const id of reached) for (const next of infoOf(id).importedIds) if (isOurs(next)) reached.add(next);
+  return [...reached];
+}
+
+function packagesOf(modules, infoOf) {
+  const imported = modules.flatMap((id) => infoOf(id).importedIds);
+  return new Set(imported.filter((id) => !isOurs(id) && !id.startsWith('node:')));
+}
+
+function sizeOf(modules, infoOf) {
+  return modules.reduce((sum, id) => sum + infoOf(id).code.length, 0);
+}
+
+/** Adds the rest of each pack that `needed` would split, if that rest is small and imports no further package. */
+function withWholePacks(needed, packed, infoOf) {
+  const keys = new Map([...packed].map(([id, { always }]) => [id, always.join()]));
+  let loaded = needed;
+  for (const key of new Set(needed.map((id) => keys.get(id)).filter(Boolean))) {
+    const pack = [...keys.keys()].filter((id) => keys.get(id) === key && infoOf(id).importers.length > 0);
+    const more = reachedFrom([...loaded, ...pack], infoOf);
+    const isSmall = sizeOf(more, infoOf) - sizeOf(loaded, infoOf) <= SPARE;
+    if (isSmall && packagesOf(more, infoOf).size === packagesOf(loaded, infoOf).size) loaded = more;
+  }
+  return loaded;
 }
 
 /** Whether a module is loaded by itself: by `import()`, or as a thread or process. */
