@@ -1,7 +1,8 @@
+import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { deserialize } from 'node:v8';
-import { Piscina } from 'piscina';
+import type { Piscina } from 'piscina';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
@@ -131,7 +132,9 @@ export class RunPool {
 
   /** The threads. They start with the first run, so that a command which is refused before it has none to end. */
   private workers(): Piscina<RunTask, Uint8Array[]> {
-    this.piscina ??= new Piscina({
+    // Function tests need no threads, so they do not load the package.
+    const piscina = createRequire(import.meta.url)('piscina') as typeof import('piscina');
+    this.piscina ??= new piscina.Piscina({
       filename: POOL_THREAD,
       workerData: { module: this.worker.href },
       maxThreads: this.threads,

@@ -1,3 +1,7 @@
+import { DatagramSocket } from '../sockets/datagram-socket.ts';
+import { Listener } from '../sockets/listener.ts';
+import type { NetworkStack } from '../sockets/network-stack.ts';
+import type { StreamSocket } from '../sockets/stream-socket.ts';
 import {
   type Answer,
   decode,
@@ -6,11 +10,7 @@ import {
   RECURSION_AVAILABLE,
   RECURSION_DESIRED,
   TRUNCATED_RESPONSE,
-} from 'dns-packet';
-import { DatagramSocket } from '../sockets/datagram-socket.ts';
-import { Listener } from '../sockets/listener.ts';
-import type { NetworkStack } from '../sockets/network-stack.ts';
-import type { StreamSocket } from '../sockets/stream-socket.ts';
+} from './dns-packet.ts';
 import { LIFETIME, type NameRecord, recordsOf } from './records.ts';
 
 /** Address of the name server that each machine has for itself, as with Docker. Nobody else needs the port there. */
