@@ -1,3 +1,4 @@
+import { MILLISECOND } from '../../../../core/world/nanos.ts';
 import {
   type Answer,
   decode,
@@ -8,8 +9,7 @@ import {
   streamDecode,
   streamEncode,
   TRUNCATED_RESPONSE,
-} from 'dns-packet';
-import { MILLISECOND } from '../../../../core/world/nanos.ts';
+} from '../../../sim/names/dns-packet.ts';
 import { ANY, type Endpoint } from '../../../sim/sockets/address.ts';
 import type { Kernel } from '../../machine/kernel.ts';
 import type { Handle, Owner } from '../owner.ts';
