@@ -11,7 +11,6 @@ import {
   type DiskObservers,
   type FileRanges,
   mergeFiles,
-  notify,
 } from '../../core/faults/storage/disk-event.ts';
 import type { PowerLoss } from '../../core/faults/unsynced-changes.ts';
 import { type Disk, DiskError } from '../../core/world/node-program.ts';
@@ -19,7 +18,7 @@ import type { RandomStream } from '../../core/world/random.ts';
 import { type Chance, streamOfChance } from './chance.ts';
 import { type DiskSync, DiskSyncs } from './disk-syncs.ts';
 import type { MachineDisk } from './machine.ts';
-import { type Change, type Files, modelOf, perform, TextBytes } from './text-files.ts';
+import { type Change, type Files, modelOf, perform, TextBytes, TextWrite } from './text-files.ts';
 
 /** A sync in progress, with the actor's tag. */
 export interface Sync extends DiskSync {
@@ -96,7 +95,7 @@ export class SimDisk implements MachineDisk {
     this.unsynced.push(change);
     if (this.policy.sabotage === undefined) this.spared = this.settled + this.unsynced.length;
     if (this.unreadable.size > 0) this.moveUnreadable(change);
-    if (this.observers.size > 0) notify(this.observers, () => this.eventOf(change));
+    if (this.observers.size > 0) this.notify(this.eventOf(change));
   }
 
   /** Begins a sync; the caller calls `finishSync` at its time. */
@@ -111,8 +110,7 @@ export class SimDisk implements MachineDisk {
       fails,
       era,
     };
-    if (this.observers.size > 0)
-      notify(this.observers, () => ({ call: 'sync', file: this.syncedFile(sync) }));
+    if (this.observers.size > 0) this.notify({ call: 'sync', file: this.syncedFile(sync) });
     return sync;
   }
 
@@ -131,7 +129,7 @@ export class SimDisk implements MachineDisk {
       this.ignoredUpTo = sync.upTo;
       sabotage.onIgnored();
     } else if (sync.upTo > this.settled) this.settle(sync.upTo - this.settled);
-    if (file !== null) notify(this.observers, () => ({ call: 'synced', file, failed: sync.fails }));
+    if (file !== null) this.notify({ call: 'synced', file, failed: sync.fails });
     return true;
   }
 
@@ -168,7 +166,7 @@ export class SimDisk implements MachineDisk {
     const at = this.random.int(text.length);
     this.replace(file, flipBit(text, at, this.random));
     if (this.options.isForgiving) return { file, at };
-    notify(this.observers, () => ({ call: 'lost', file, ranges: [[at, at + 1]] }));
+    this.notify({ call: 'lost', file, ranges: [[at, at + 1]] });
     return { file, at, ranges: [[at, at + 1]] };
   }
 
@@ -192,7 +190,7 @@ export class SimDisk implements MachineDisk {
     const damage = corrupt(how, victims, this.random);
     if (damage === null) return null;
     this.replace(damage.file, contents.get(damage.file)!.text);
-    notify(this.observers, () => ({ call: 'lost', file: damage.file, ranges: damage.ranges }));
+    this.notify({ call: 'lost', file: damage.file, ranges: damage.ranges });
     return damage;
   }
 
@@ -246,7 +244,7 @@ export class SimDisk implements MachineDisk {
     this.cache = new Map(this.platter);
     this.settled += this.unsynced.length;
     this.unsynced = [];
-    for (const one of lost) notify(this.observers, () => ({ call: 'lost', ...one }));
+    for (const one of lost) this.notify({ call: 'lost', ...one });
     return lost;
   }
 
@@ -280,16 +278,15 @@ export class SimDisk implements MachineDisk {
     if (change.do === 'rename') this.unreadable[wasUnreadable ? 'add' : 'delete'](change.to);
   }
 
+  private notify(event: DiskEvent): void {
+    for (const observer of this.observers) observer(event);
+  }
+
   private eventOf(change: Change): DiskEvent {
     const { file } = change;
     if (change.do === 'rename') return { call: 'rename', file, to: change.to };
     if (change.do === 'remove') return { call: 'remove', file };
-    return {
-      call: 'write',
-      file,
-      at: this.cache.get(file)!.length - change.data.length,
-      bytes: Buffer.from(change.data),
-    };
+    return new TextWrite(file, this.cache.get(file)!.length - change.data.length, change.data);
   }
 
   /** A sync covers the whole disk. Events name the file of its latest change, or else its tag. */

@@ -109,3 +109,21 @@ export function modelOf(
   }
   return { model, files: () => new Map([...names].map(([name, { text }]) => [name, text])) };
 }
+
+/** The disk event for a write of text. Few observers read its bytes, so they are encoded on demand. */
+export class TextWrite {
+  readonly call = 'write';
+  readonly file: string;
+  readonly at: number;
+  private readonly text: string;
+
+  constructor(file: string, at: number, text: string) {
+    this.file = file;
+    this.at = at;
+    this.text = text;
+  }
+
+  get bytes(): Uint8Array {
+    return Buffer.from(this.text);
+  }
+}

@@ -93,6 +93,7 @@ export class EarlyResponses {
 
   /** On most file systems any sync makes all names durable. */
   private sync(synced: string): void {
+    if (this.open.size === 0 && this.early.size === 0) return;
     const isCovered = (file: string, unsynced: Unsynced) =>
       this.syncsAll || file === synced || unsynced === 'name';
     for (const [id, { files }] of this.open) {
