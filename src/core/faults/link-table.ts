@@ -141,6 +141,11 @@ export class LinkTable {
     const cut = this.cuts[link]!;
     let ofShape = this.made.get(shape);
     if (ofShape === undefined) this.made.set(shape, (ofShape = {}));
-    this.policies[link] = ofShape[cut] ??= { ...this.healthy, ...shape, cut };
+    this.policies[link] = ofShape[cut] ??= uniform({ ...this.healthy, ...shape, cut });
   }
+}
+
+/** Gives every policy the same hidden class. Spreading creates new ones, and each deoptimizes the code that sends packets. */
+function uniform({ latency, loss, duplicate, reorder, corrupt, bandwidth, cut }: LinkPolicy): LinkPolicy {
+  return { latency, loss, duplicate, reorder, corrupt, bandwidth, cut };
 }

@@ -174,7 +174,8 @@ function kill(machine: Machine): boolean {
 }
 
 function changeDisk({ disk }: Machine, change: Partial<DiskPolicy>): void {
-  disk.policy = { ...disk.policy, ...change };
+  // Unlike a spread, this gives all changed policies one hidden class.
+  disk.policy = Object.assign({}, disk.policy, change);
 }
 
 function setTrueClock(sim: Simulation, machine: Machine): void {

@@ -48,9 +48,15 @@ export function quorumRound(node: RaftNode): number {
 }
 
 /** When the leader last heard a majority of the members, or of these nodes. */
-export function quorumHeardAt(node: RaftNode, now: Nanos, voters?: readonly NodeId[]): Nanos {
-  const members = voters === undefined ? membersOf(node) : membersAmong(node, voters);
-  return quorumReached(members, new Ranking([...members.followers].map(({ heardAt }) => heardAt)), now);
+export function quorumHeardAt(node: RaftNode, now: Nanos, voters = node.voters): Nanos {
+  const { context, leadership } = node;
+  // No `Ranking` here: times outgrow V8's small integers, and would turn its log indexes into floats too.
+  const times = new Float64Array(voters.length);
+  for (let i = 0; i < voters.length; i++) {
+    const heardAt = voters[i] === context.id ? now : leadership!.progress.get(voters[i]!)?.heardAt;
+    times[i] = heardAt ?? Number.NEGATIVE_INFINITY;
+  }
+  return times.sort()[voters.length - quorum(voters)] ?? Number.NEGATIVE_INFINITY;
 }
 
 /** The greatest number that a majority has reached: of followers alone, or of the leader, which has `own`, and one follower less. */
