@@ -166,12 +166,14 @@ export class Interpreter {
     this.alarm?.cancel();
     this.alarm = null;
     if (time === undefined) return;
-    const wake = () =>
-      this.act(() => {
-        this.alarm = null;
-      });
-    this.alarm = { time, cancel: this.world.after(Math.max(0, time - this.world.now()), wake) };
+    this.alarm = { time, cancel: this.world.after(Math.max(0, time - this.world.now()), this.onAlarm) };
   }
+
+  private readonly onAlarm = (): void => this.act(this.forgetAlarm);
+
+  private readonly forgetAlarm = (): void => {
+    this.alarm = null;
+  };
 
   private start(op: Planned): void {
     const { thread } = op;

@@ -92,7 +92,16 @@ export function outside<T>(act: () => T): T {
 
 /** Makes a listener of a simulation run as code of the host: it may write a record to the real disk, say. */
 export function outsider<A extends unknown[], R>(listener: (...news: A) => R): (...news: A) => R {
-  return (...news) => outside(() => listener(...news));
+  // Listeners run for every event, so this avoids the closure that `outside` needs.
+  return (...news) => {
+    const before = THREAD.watch;
+    THREAD.watch = null;
+    try {
+      return listener(...news);
+    } finally {
+      THREAD.watch = before;
+    }
+  };
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Generator } from './generator.ts';
+import type { Generator, GeneratorContext } from './generator.ts';
 import { observeAll } from './observe.ts';
 import { askInTurn } from './step.ts';
 
@@ -32,10 +32,11 @@ export function mix(...generators: readonly Generator[]): Generator {
  * generators are exhausted.
  */
 export function any(...generators: readonly Generator[]): Generator {
+  const ask = (i: number, context: GeneratorContext) => generators[i]!.next(context);
   return {
     next(context) {
       const start = generators.length > 1 ? context.random.int(generators.length) : 0;
-      return askInTurn(generators.length, start, (i) => generators[i]!.next(context));
+      return askInTurn(generators.length, start, context, ask);
     },
     observe: observeAll(generators),
   };

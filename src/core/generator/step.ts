@@ -1,4 +1,4 @@
-import type { Pending, Step } from './generator.ts';
+import type { GeneratorContext, Pending, Step } from './generator.ts';
 
 /** Nothing now; ask again after the next event. */
 export const WAIT: Step = { pending: {} };
@@ -14,10 +14,15 @@ export function sooner(a: Pending, b: Pending): Pending {
  * Asks `count` sources one after another, round from number `start`: the first operation that one gives; else the
  * soonest time at which one wants to be asked again; done when all are.
  */
-export function askInTurn(count: number, start: number, ask: (i: number) => Step): Step {
+export function askInTurn(
+  count: number,
+  start: number,
+  context: GeneratorContext,
+  ask: (i: number, context: GeneratorContext) => Step,
+): Step {
   let pending: Pending | undefined;
   for (let i = 0; i < count; i++) {
-    const step = ask((start + i) % count);
+    const step = ask((start + i) % count, context);
     if (step === 'done') continue;
     if ('op' in step) return step;
     pending = pending === undefined ? step.pending : sooner(pending, step.pending);

@@ -74,7 +74,7 @@ export function teams(divide: (threads: readonly Thread[]) => readonly Team[]): 
       for (const thread of context.free) free[numberOf.get(thread)!]!.push(thread);
       const drawn = context.free.length > 0 ? context.random.pick(context.free) : context.threads[0];
       const start = drawn === undefined ? 0 : numberOf.get(drawn)!;
-      return askInTurn(those.length, start, (i) => {
+      return askInTurn(those.length, start, context, (i) => {
         const { threads, generator } = those[i]!;
         return generator.next({ ...context, threads, free: free[i]! });
       });

@@ -109,21 +109,22 @@ function letTimePass(sim: Simulation, watch: Watch): Promise<void> {
             leave();
             yieldToHost(watch)
               .then(() => workOfHost(sim))
-              .then(() => afterMicrotasks(go), reject);
+              .then(resume, reject);
             return;
           }
           if (sim.unsettled) {
             sim.unsettled = false;
-            afterMicrotasks(go);
+            resume();
             return;
           }
         }
-        afterMicrotasks(resolve);
+        afterMicrotasks(resolve)();
       } catch (error) {
         reject(error);
       }
     };
-    afterMicrotasks(go);
+    const resume = afterMicrotasks(go);
+    resume();
   });
 }
 
@@ -140,10 +141,12 @@ function standsStill(now: Nanos): string {
 }
 
 /**
- * Calls back once no microtask is left: Node runs a tick only when that queue is empty, and lets no timer or I/O of the
+ * Returns a function that calls back once no microtask is left: Node runs a tick only when that queue is empty, and lets no timer or I/O of the
  * host come between. Much cheaper than `setImmediate`.
  */
-function afterMicrotasks(callback: () => void): void {
+function afterMicrotasks(callback: () => void): () => void {
   // A tick that is asked for in a tick comes before the microtasks, one that a microtask asks for after all of them.
-  void Promise.resolve().then(() => nextTick(callback));
+  const settled = Promise.resolve();
+  const tick = () => nextTick(callback);
+  return () => void settled.then(tick);
 }
