@@ -2,6 +2,7 @@ import { serialize } from 'node:v8';
 import { threadId } from 'node:worker_threads';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { THREAD } from '../../core/determinism/thread-state.ts';
+import { limitOptimizer } from '../../core/runtime/optimizer.ts';
 import { threadNumber } from '../../core/watchdog/cpu-time.ts';
 import { Store } from '../../store/store.ts';
 import { showProgramOutput } from '../perform/program-output.ts';
@@ -26,6 +27,7 @@ export async function runSeeds(task: RunTask): Promise<Uint8Array[]> {
   const { signs, untilInvalid } = task;
   const store = new Store(task.store);
   const results: Uint8Array[] = [];
+  if (task.isShortBatch) limitOptimizer();
   showProgramOutput();
   const endProgress = showProgress(signs);
   try {

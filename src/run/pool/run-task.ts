@@ -24,6 +24,8 @@ export interface SeedRuns {
   readonly keep: Keep;
   /** Whether to leave out the seeds after the first that isn't valid. */
   readonly untilInvalid: boolean;
+  /** Whether the process ends after these runs, before V8 has finished optimizing. This changes V8's flags for all threads. */
+  readonly isShortBatch?: boolean | undefined;
   /**
    * Whether these are trials of a search, which resemble its other runs and share snapshots with them. A trial that fails is not repeated from
    * time zero, so the search must do that before it reports the failure.

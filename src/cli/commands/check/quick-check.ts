@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import type { Budget } from '../../../../checkers/checker.ts';
+import { withoutOptimizer } from '../../../core/runtime/optimizer.ts';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
-import { withoutOptimizer } from '../../optimizer.ts';
 import type { CheckNews, CheckTask } from './check-task.ts';
 
 /** Bytes of a history that is too short for any checker to run out of memory. */

@@ -10,7 +10,6 @@ import { Store } from '../../../store/store.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
 import { poolFor } from '../../flags/threads.ts';
-import { limitInlining } from '../../optimizer.ts';
 import { failuresOf, writeFailurePages } from '../../reports/failure-pages.ts';
 import type { RunDescriptions } from '../../reports/many-runs.ts';
 import { descriptionsOf } from '../../reports/run-descriptions.ts';
@@ -77,9 +76,6 @@ export async function runTests(
     untilInvalid: false,
   } as const;
   const tasks = flags.threads === undefined ? threadsForShortBatch(tests, pool.threads) : undefined;
-  // Searches perform many more runs than they have seeds.
-  const isBrief = !flags.explore && limits.every((limit) => limit === undefined);
-  if (tasks !== undefined && isBrief) limitInlining();
   let crashStates = 0;
   const onPlan = (states: number) => void (crashStates += states);
   const perform = async (above: PrintAbove = (print) => print()): Promise<FinishedTest[]> => {
@@ -89,7 +85,7 @@ export async function runTests(
         return searchSeeds({ resolved, seeds }, { pool, store: store.folder, limit, onPlan }, flags.bail);
       return flags.explore
         ? explore(resolved, { pool, runs: seeds.length, ...shared })
-        : pool.run({ spec: resolved.spec, seeds, ...shared }, tasks);
+        : pool.run({ spec: resolved.spec, seeds, ...shared, isShortBatch: tasks !== undefined }, tasks);
     });
     const finished: FinishedTest[] = [];
     for (const [i, { resolved, seeds }] of tests.entries()) {

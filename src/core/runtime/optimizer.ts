@@ -3,8 +3,14 @@ import { setFlagsFromString } from 'node:v8';
 /** Newer versions of V8 have other compiler tiers, and the flags were measured only on this one. */
 const IS_MEASURED = process.versions.node.startsWith('20.');
 
-/** Bytes of bytecode that V8 may inline into one function during a short batch; its default is 920. */
-const SHORT_INLINING_BUDGET = 200;
+const SHORT_BATCH_FLAGS = [
+  // Bytes of bytecode that may be inlined into one function; the default is 920.
+  '--max-inlined-bytecode-size-cumulative=200',
+  // Bytes of bytecode that a function executes between two checks of whether it is hot; the default is 67,584.
+  '--interrupt-budget=150000',
+  // Peeling compiles the body of each loop twice.
+  '--no-turbo-loop-peeling',
+];
 
 /** Runs a short task without V8's optimizing compiler, whose results would come too late but cost as much CPU time as the task. */
 export async function withoutOptimizer<T>(task: () => Promise<T>): Promise<T> {
@@ -20,9 +26,11 @@ export async function withoutOptimizer<T>(task: () => Promise<T>): Promise<T> {
 /**
  * Makes optimization cheaper in all threads, for a command that ends before they are warm. The first fault of each kind
  * deoptimizes every function into which the affected code was inlined, so large compilations are repeated several times.
+ *
+ * Call it after the thread has loaded its modules: with other flags, V8 rejects the code cache of Node's library.
  */
-export function limitInlining(): void {
-  if (maySetFlags()) setFlagsFromString(`--max-inlined-bytecode-size-cumulative=${SHORT_INLINING_BUDGET}`);
+export function limitOptimizer(): void {
+  if (maySetFlags()) setFlagsFromString(SHORT_BATCH_FLAGS.join(' '));
 }
 
 /** V8 is left alone if the user has set flags for it. */
