@@ -12,10 +12,12 @@ const QUIET: Nanos = 2 * SECOND;
  * it, so other chance alone would still inject them. What was injected before is repaired as planned.
  */
 export function branching(branch: BranchPoints | null, faults: Generator): Generator {
-  const at = branch?.future;
-  if (at === undefined) return faults;
-  const isLeftOut = (time: Nanos, { f }: Planned) =>
-    time >= at && time < at + QUIET && REPAIRS[f as FaultKind] === undefined;
+  if (branch === null) return faults;
+  const isLeftOut = (time: Nanos, { f }: Planned) => {
+    // The copy of a snapshot may have changed the branch point.
+    const at = branch.future;
+    return at !== undefined && time >= at && time < at + QUIET && REPAIRS[f as FaultKind] === undefined;
+  };
   return {
     next(context) {
       for (;;) {

@@ -22,7 +22,12 @@ interface Recent {
 
 /** The coverage of a run that is steered so; undefined for one that is not. */
 export function coverageOf(steering: Steering | undefined): Coverage | undefined {
-  return steering && new Coverage(steering.branches.at(-1)?.at);
+  return steering && new Coverage(coverageStartOf(steering));
+}
+
+/** The time from which a run collects coverage: its last branch point. */
+export function coverageStartOf(steering: Steering | undefined): Nanos {
+  return steering?.branches.at(-1)?.at ?? 0;
 }
 
 /**
@@ -34,7 +39,7 @@ export class Coverage implements Cues {
   readonly moments = new Map<number, Nanos>();
   private readonly recent = new Map<NodeId, Recent>();
   private readonly listeners = new Set<CueListener>();
-  private readonly from: Nanos;
+  private from: Nanos;
 
   /** `from`: time before which nothing is noted, since the run repeats another until then. */
   constructor(from: Nanos = 0) {
@@ -44,6 +49,13 @@ export class Coverage implements Cues {
   listen(listener: CueListener): () => void {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
+  }
+
+  /** Continues as the coverage of another run, whose last branch point is the same or still to come. */
+  continueAs(steering: Steering | undefined): void {
+    const from = coverageStartOf(steering);
+    if (from !== this.from) this.moments.clear();
+    this.from = from;
   }
 
   /** Whether features of this time are noted. */

@@ -15,15 +15,20 @@ export interface Branch {
 /** The branches of a run under way. The simulation calls `reach` at the moment of each; then all streams of this run are seeded anew. */
 export class BranchPoints {
   /** In the order of their times. */
-  readonly moments: readonly Branch[];
+  moments!: readonly Branch[];
   /** Time from which on the run is a future of another, which must not have that run's next faults; undefined: it is none. */
-  readonly future: Nanos | undefined;
-  private reached = 0;
+  future: Nanos | undefined;
+  protected reached = 0;
   /** Seeds of the branches that were reached. */
   private seeds = '';
-  private readonly listeners: (() => void)[] = [];
+  protected readonly listeners: (() => void)[] = [];
 
   constructor(future: Branch | undefined, others: readonly Branch[]) {
+    this.exchange(future, others);
+  }
+
+  /** Replaces the branch points. Those that the run has reached must stay the same. */
+  exchange(future: Branch | undefined, others: readonly Branch[]): void {
     this.future = future?.at;
     this.moments = [...others, ...(future === undefined ? [] : [future])].sort((a, b) => a.at - b.at);
   }

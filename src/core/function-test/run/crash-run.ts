@@ -21,12 +21,20 @@ export interface CrashRunOptions {
   hasFailed(): boolean;
 }
 
+/** The counters by which a run finds its crash point. Plain data. */
+export interface CrashProgress {
+  readonly steps: ReadonlyMap<NodeId, number>;
+  readonly powerLosses: number;
+}
+
 /** The part of a function test's run that serves a search of crash points: it lists them, or crashes a host at one. */
 export class CrashRun {
-  readonly crash: Crash;
+  crash: Crash;
   /** Whether the early crash made a call of `run` or `start` throw, or return nothing. */
   hitCall = false;
   restartFailed = false;
+  /** When the run reached its crash point. */
+  struckAt: Nanos | undefined;
   /** Says where the host crashed, in case the run fails. */
   readonly hints: string[] = [];
   /** The number of functions of the test that run on hosts. */
@@ -63,6 +71,10 @@ export class CrashRun {
       restartFailed,
       wasInterrupted,
     };
+  }
+
+  get progress(): CrashProgress {
+    return { steps: new Map(this.steps), powerLosses: this.powerLosses };
   }
 
   /** Whether a host has crashed early, and the test has not reached its `losePower()` yet. */
@@ -105,6 +117,7 @@ export class CrashRun {
     const { hosts, hasFailed } = this.options;
     const { powerLoss, state = 0 } = this.crash;
     const round = ++this.powerLosses;
+    if (round === powerLoss) this.struckAt = hosts.now();
     this.lostPower.set(node, Number.POSITIVE_INFINITY);
     return {
       fault: round === powerLoss ? { ...fault, fate: 'subset', state } : fault,
@@ -134,10 +147,11 @@ export class CrashRun {
     if (host === this.crash.host && number === this.crash.step) this.strike(step);
   }
 
-  private strike({ host, what }: Step): void {
+  private strike({ host, what, time }: Step): void {
     const { recording } = this.options;
     const { state = 0 } = this.crash;
     this.isDown = true;
+    this.struckAt = time;
     this.hints.push(`${host} crashed after ${what}, and stayed down until the test called losePower()`);
     const record = recording.inject({ kind: 'disk/lose-unsynced', node: host, fate: 'subset', state });
     record(this.sites.crash(host, state));

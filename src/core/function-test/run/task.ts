@@ -53,6 +53,9 @@ export interface TestTask extends Optional<Pick<TestSpec, Setting>> {
   readonly sabotage?: Sabotage | undefined;
 }
 
+/** The settings in which the runs of a search differ, and which take effect only at some time during a run. */
+export type Variant = Pick<TestTask, 'branch' | 'steering' | 'script' | 'crash'>;
+
 type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 
 export interface TestListeners {

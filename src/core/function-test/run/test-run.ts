@@ -37,7 +37,7 @@ import { awaitPendingWork } from './pending-work.ts';
 import { recordedAtStrike } from './recorded-at-strike.ts';
 import { Recording } from './recording.ts';
 import { sabotagedBackend } from './sabotaged-backend.ts';
-import type { TestListeners, TestResult, TestTask } from './task.ts';
+import type { TestListeners, TestResult, TestTask, Variant } from './task.ts';
 import { TESTER } from './tester.ts';
 import { createBackend } from './tool-backend.ts';
 
@@ -55,7 +55,7 @@ interface AtReturn {
 
 /** One run of a test that is a function, on hosts of any kind: its history, its faults, and how it ends. */
 export class TestRun {
-  readonly task: TestTask & TestListeners;
+  task: TestTask & TestListeners;
   readonly random: RandomStream;
   readonly recording: Recording;
   readonly ledger = new Ledger(() => this.hosts.now());
@@ -91,10 +91,15 @@ export class TestRun {
   private readonly drawn: ScriptedFault[] = [];
 
   /** `outputs`: where the test's own output is kept already. */
-  constructor(task: TestTask & TestListeners, hostsOf: (run: TestRun) => Hosts, outputs = new Outputs()) {
+  constructor(
+    task: TestTask & TestListeners,
+    hostsOf: (run: TestRun) => Hosts,
+    outputs = new Outputs(),
+    random = randomOf(task.seed, task.branch, task.steering?.branches),
+  ) {
     this.task = task;
     this.outputs = outputs;
-    this.random = randomOf(task.seed, task.branch, task.steering?.branches);
+    this.random = random;
     this.coverage = coverageOf(task.steering);
     this.failFast = failFastOf(task);
     this.saboteur = task.sabotage && new Saboteur(task.sabotage, () => this.hosts.now());
@@ -120,6 +125,19 @@ export class TestRun {
       ledger.addBlindSpot(
         'the test asks for crash points, but this run does not search them; use momus test',
       );
+  }
+
+  /** Whether the test has called `faults(...)`, which reads the script. */
+  get hasBegunFaults(): boolean {
+    return this.plans.length > 0;
+  }
+
+  /** Turns the copy of a snapshot into another run, which is identical so far. */
+  continueAs({ branch, steering, script, crash }: Variant): void {
+    this.task = { ...this.task, branch, steering, script, crash };
+    this.random.branch!.exchange(branch, steering?.branches ?? []);
+    this.coverage?.continueAs(steering);
+    if (this.crashRun !== undefined) this.crashRun.crash = crash!;
   }
 
   async perform(): Promise<TestResult> {
