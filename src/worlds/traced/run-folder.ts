@@ -2,12 +2,14 @@ import { chmodSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree } from '../../core/runtime/remove.ts';
 import { temporaryDirectory } from '../../core/runtime/temporary-directory.ts';
+import { requireOriginalProcess } from './snapshot/traced-run.ts';
 
 let root: string | null = null;
 let runs = 0;
 
 /** A new folder for the files of one run. Nothing of it stays behind, even if this process is killed. */
 export function newRunFolder(): string {
+  requireOriginalProcess();
   root ??= temporaryDirectory('momus-').path;
   // All names have the same length, since programs may see their paths.
   const folder = join(root, String(++runs).padStart(6, '0'));

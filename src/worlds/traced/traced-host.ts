@@ -81,7 +81,7 @@ export class TracedHost implements Machine {
   readonly disk: MachineDisk;
   readonly linux: VirtualKernel;
   /** That machine, and containers which share its network (`addContainer`). */
-  private readonly machines: VirtualKernel[];
+  readonly machines: VirtualKernel[];
   private readonly own: OwnOptions;
   private readonly sim: Simulation;
   private readonly host: Host;
