@@ -40,8 +40,9 @@ export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOp
     parallel: pool.threads,
     async perform(spec) {
       const trial = await run(spec, 'brought', true);
-      if (trial.state !== 'judged') return undefined;
-      if (!trial.isFromSnapshot || trial.outcome.valid !== false) return trial;
+      return trial.state === 'judged' ? trial : undefined;
+    },
+    async confirm(spec, trial) {
       const repeated = await run(spec, 'brought');
       if (repeated.state !== 'judged') return undefined;
       return { ...repeated, outcome: confirmedOutcome(repeated.outcome, trial.outcome) };

@@ -22,11 +22,14 @@ export const USUAL_LIMIT = 1_000;
 export interface Trial {
   readonly outcome: Outcome;
   readonly crash?: CrashReport | undefined;
+  readonly isFromSnapshot?: boolean | undefined;
 }
 
 export interface SearchOptions<T extends Trial> {
   /** Performs and judges a run. Undefined: it has no verdict, which ends the search. */
   perform(spec: TestSpec): Promise<T | undefined>;
+  /** Repeats a run from time zero that continued from a snapshot, before the search reports it. */
+  confirm?(spec: TestSpec, trial: T): Promise<T | undefined>;
   readonly limit: number;
   /** Whether the seed would draw the file system, unless the spec names one. The search then tries each. */
   readonly drawsFileSystem: boolean;
@@ -181,22 +184,36 @@ class Search<T extends Trial> {
     const spec = specOf(point, task.state, skips);
     const running = this.begin(task);
     this.beginAhead(task, following);
-    const trial = await running;
+    let trial = await running;
     this.ahead.delete(this.idOf(task));
-    const stop = () => void (this.failure = { spec, trial, point });
-    if (trial?.crash === undefined) return stop();
+    let result = this.classify(task, trial, skips);
+    const isReported = result === 'failed' || (result === 'undecided' && this.undecided === undefined);
+    if (isReported && trial?.isFromSnapshot && this.options.confirm !== undefined) {
+      trial = await this.options.confirm(spec, trial);
+      result = this.classify(task, trial, skips);
+    }
+    if (result === 'failed') {
+      this.failure = { spec, trial, point };
+      return undefined;
+    }
+    if (result === 'undecided') this.undecided ??= { spec, trial, point };
+    if (result !== 'uncaught') return result;
+    this.uncaught.add(`${round}/${point.calls}`);
+    return this.tryOne(task, following);
+  }
+
+  /** The result of a run; a pass is also recorded. `uncaught`: the test did not catch the error of a call to the crashed host. */
+  private classify(task: Task, trial: T | undefined, skips: boolean): StateResult | 'failed' | 'uncaught' {
+    const { point } = task.planned;
+    if (trial?.crash === undefined) return 'failed';
     const { valid, verdicts } = trial.outcome;
     const { wasInterrupted, hitCall, restartFailed } = trial.crash;
     const failed = verdicts.filter((verdict) => verdict.valid === false).map(({ checker }) => checker);
-    if (valid === 'unknown' && verdicts.some(({ checker }) => checker === SNAPSHOT_CHECKER)) {
-      this.undecided ??= { spec, trial, point };
+    if (valid === 'unknown' && verdicts.some(({ checker }) => checker === SNAPSHOT_CHECKER))
       return 'undecided';
-    }
     if (wasInterrupted) {
-      if (failed.some((checker) => !['failures', 'crashes', 'ledger'].includes(checker))) return stop();
-      if (!hitCall || skips) return 'interrupted';
-      this.uncaught.add(`${round}/${point.calls}`);
-      return this.tryOne(task, following);
+      if (failed.some((checker) => !['failures', 'crashes', 'ledger'].includes(checker))) return 'failed';
+      return !hitCall || skips ? 'interrupted' : 'uncaught';
     }
     const calls = !hitCall ? 'unaffected' : skips ? 'skipped' : 'thrown';
     if (valid === true) {
@@ -207,14 +224,10 @@ class Search<T extends Trial> {
       return 'recovered';
     }
     const mustHold = (point.stage === 'complete' && !hitCall) || this.hasRecoveredBefore(task.planned, calls);
-    if (valid === 'unknown') {
-      if (!mustHold) return 'premature';
-      this.undecided ??= { spec, trial, point };
-      return 'undecided';
-    }
+    if (valid === 'unknown') return mustHold ? 'undecided' : 'premature';
     // Checkers and invariants know which operations were interrupted, and no test expects a program to crash.
     const isOwnCheck = !restartFailed && failed.every((checker) => checker === 'failures');
-    return mustHold || (!isOwnCheck && point.stage !== 'first') ? stop() : 'premature';
+    return mustHold || (!isOwnCheck && point.stage !== 'first') ? 'failed' : 'premature';
   }
 
   private hasRecoveredBefore(planned: PlannedPoint, calls: Calls): boolean {

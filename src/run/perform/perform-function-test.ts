@@ -3,14 +3,17 @@ import type { FunctionTest } from '../../core/spec/resolve-function-test.ts';
 import type { Counts, TestWorld } from '../../core/world/function-tests.ts';
 import { isReal } from '../../worlds/hosts/real-time/providers.ts';
 import { runInRealTime } from '../../worlds/hosts/real-time/run-in-real-time.ts';
+import type { SnapshotUse } from '../../worlds/hosts/worker-process/protocol.ts';
 import { runInWorker, type WorkerListeners } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import type { Performed } from '../judging/judge.ts';
 import { sabotageOf } from '../mutate/sabotage-of.ts';
 
+const TRIALS = new URL('../snapshots/function-tests/perform-trial.js', import.meta.url);
+
 /** Performs a function test in a process of its own, as its spec says. */
 export async function performFunctionTest(
   { spec, declared, file }: FunctionTest,
-  listeners: WorkerListeners,
+  listeners: WorkerListeners & { readonly snapshots?: SnapshotUse | undefined },
 ): Promise<Performed> {
   const { name: test, date, timeZone, fileSystem } = declared;
   const world = spec.world as TestWorld;
@@ -26,9 +29,10 @@ export async function performFunctionTest(
     wantsCrashPoints: declared.crashPoints !== undefined,
     sabotage: sabotageOf(spec),
   };
+  const isTrial = listeners.snapshots !== undefined && listeners.snapshots !== 'none';
   const result = await (isReal(world)
     ? runInRealTime(task, world, listeners, timeZone)
-    : runInWorker(task, listeners, timeZone));
+    : runInWorker(task, listeners, timeZone, isTrial ? TRIALS.href : undefined));
   if (result.mistake !== undefined) throw new UsageError(result.mistake);
   return result;
 }

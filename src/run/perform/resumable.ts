@@ -1,6 +1,6 @@
 import type { Op } from '../../../histories/op.ts';
 import type { TestPlan } from '../../core/controller/run-test.ts';
-import type { Cues } from '../../core/coverage/coverage.ts';
+import type { Coverage } from '../../core/coverage/coverage.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 import type { Boot } from '../snapshots/boot.ts';
@@ -9,7 +9,7 @@ import type { Boot } from '../snapshots/boot.ts';
 export interface RunParts {
   readonly plan: TestPlan;
   readonly boot: Boot;
-  readonly cues: Cues | undefined;
+  readonly cues: Coverage | undefined;
   /** Whether a fail-fast checker has stopped the run. */
   isStopped(): boolean;
   /** Replaces the fail-fast checkers by those of another test, and gives them the events so far. */

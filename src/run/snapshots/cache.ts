@@ -1,11 +1,9 @@
 import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
-import type { SystemTest } from '../../core/spec/resolve.ts';
 import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
 import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 import { Channel, type State } from './channel.ts';
-import type { Job } from './resumable-run.ts';
-import { canResume, type Snapshot } from './snapshot.ts';
+import type { Held } from './held.ts';
 
 const PR_SET_CHILD_SUBREAPER = 36;
 const WNOHANG = 1;
@@ -22,7 +20,7 @@ const MAX_SILENT_LOOKS = 60;
 export class SnapshotCache {
   readonly channel = new Channel(SLOTS);
   /** The least recently used snapshot comes first. */
-  private snapshots: Snapshot[] = [];
+  private snapshots: Held[] = [];
   /** The processes of these snapshots that have not been reaped, so that their IDs are still theirs. */
   private readonly children = new Set<number>();
 
@@ -30,9 +28,10 @@ export class SnapshotCache {
     checkedCall('prctl', PR_SET_CHILD_SUBREAPER, 1);
   }
 
-  /** The latest snapshot from which a test can continue. */
-  find(resolved: SystemTest): Snapshot | undefined {
-    const found = this.snapshots.toSorted((a, b) => b.time - a.time).find((one) => canResume(resolved, one));
+  /** The latest snapshot with this key that fits. The key determines its type. */
+  find<S extends Held>(key: string, fits: (snapshot: S) => boolean): S | undefined {
+    const candidates = this.snapshots.filter((one): one is S => one.key === key);
+    const found = candidates.sort((a, b) => b.time - a.time).find(fits);
     if (found !== undefined) this.snapshots = [...this.snapshots.filter((one) => one !== found), found];
     return found;
   }
@@ -42,20 +41,22 @@ export class SnapshotCache {
     while (this.snapshots.length > SLOTS - count) {
       // A snapshot of a boot serves every run of its world, so it goes last.
       const { key } = this.snapshots.at(-1)!;
-      this.remove(this.snapshots.find((one) => one.seed !== null || one.key !== key)!);
+      this.remove(
+        this.snapshots.slice(0, -1).find((one) => !one.isBase || one.key !== key) ?? this.snapshots[0]!,
+      );
     }
     const used = new Set(this.snapshots.map(({ slot }) => slot));
     return [...Array(SLOTS).keys()].filter((slot) => !used.has(slot)).slice(0, count);
   }
 
-  add(snapshots: readonly Snapshot[]): void {
+  add(snapshots: readonly Held[]): void {
     this.snapshots.push(...snapshots);
     for (const pid of snapshots.flatMap(processesOf)) this.children.add(pid);
     this.reap();
   }
 
   /** Performs a job in a copy of a snapshot, and blocks until that has ended. After `done`, the channel has the result. */
-  perform(snapshot: Snapshot, job: Job): Exclude<State, 'alive'> | 'failed' {
+  perform(snapshot: Held, job: unknown): Exclude<State, 'alive'> | 'failed' {
     this.channel.put(job);
     this.channel.wake(snapshot.slot);
     let copy: number | undefined;
@@ -82,14 +83,19 @@ export class SnapshotCache {
     return 'failed';
   }
 
-  remove(snapshot: Snapshot): void {
+  remove(snapshot: Held): void {
     this.snapshots = this.snapshots.filter((one) => one !== snapshot);
     this.end(processesOf(snapshot));
-    if (!this.snapshots.some(({ folder }) => folder === snapshot.folder)) removeRunFolder(snapshot.folder);
+    const { folder } = snapshot;
+    if (folder !== undefined && !this.snapshots.some((one) => one.folder === folder)) removeRunFolder(folder);
+  }
+
+  clear(): void {
+    for (const snapshot of this.snapshots) this.remove(snapshot);
   }
 
   close(): void {
-    for (const snapshot of this.snapshots) this.remove(snapshot);
+    this.clear();
     this.channel.close();
   }
 
@@ -109,6 +115,6 @@ export class SnapshotCache {
   }
 }
 
-function processesOf({ holder, templates }: Snapshot): number[] {
+function processesOf({ holder, templates }: Held): number[] {
   return [holder, ...templates];
 }

@@ -1,9 +1,12 @@
+import { freemem } from 'node:os';
+import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
 import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
-import type { FrozenRun } from '../../worlds/traced/snapshot/frozen-run.ts';
-import { markAsCopy } from '../../worlds/traced/snapshot/traced-run.ts';
+import { FrozenRun } from '../../worlds/traced/snapshot/frozen-run.ts';
+import { markAsCopy, type TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 import type { Channel } from './channel.ts';
 import { exitNow } from './fork.ts';
+import type { Place } from './held.ts';
 
 const PR_SET_PDEATHSIG = 1;
 
@@ -13,11 +16,56 @@ const HEARTBEAT = 1_000;
 /** How often a new copy waits a millisecond for its adoption. */
 const MAX_WAITS = 10_000;
 
+/** No snapshot is taken with less free memory than this, in bytes. */
+const MIN_FREE_MEMORY = 2 ** 30;
+
+export interface SnapshotListener<Job> {
+  /** The snapshot is about to be taken. An error from now on may be the snapshot's fault. */
+  onBegin(): void;
+  /** Called in the run that has taken it. */
+  onTaken(place: Place): void;
+  /** Called in each copy, which continues with this job. */
+  onCopy(job: Job): void;
+}
+
+/** Takes a snapshot, unless this moment cannot be restored. Like `fork`, this function also returns in each copy. */
+export function takeSnapshot<Job>(
+  channel: Channel,
+  slot: number,
+  traced: TracedRun | undefined,
+  listener: SnapshotListener<Job>,
+): void {
+  const frozen = freemem() < MIN_FREE_MEMORY ? null : traced && read(traced);
+  if (frozen === null) return;
+  listener.onBegin();
+  try {
+    frozen?.freeze(channel.owner);
+    const holder = channel.fork();
+    if (holder === 0) {
+      holdSnapshot(frozen, channel, slot);
+      listener.onCopy(channel.take());
+    } else listener.onTaken({ slot, holder, templates: frozen?.templates ?? [], folder: traced?.folder });
+    frozen?.thaw();
+  } catch (error) {
+    if (channel.isInFork) exitNow(1);
+    throw error;
+  }
+}
+
+/** Reads the state of a run; null at a moment that cannot be restored. */
+function read(traced: TracedRun): FrozenRun | null {
+  try {
+    return new FrozenRun(traced);
+  } catch {
+    return null;
+  }
+}
+
 /**
  * The life of the process that holds a snapshot: it forks a copy for each request. This function returns only in the copies, with the files
  * restored. The worker process adopts each copy, so that its CPU time counts as that of the command.
  */
-export function holdSnapshot(frozen: FrozenRun, channel: Channel, slot: number): void {
+function holdSnapshot(frozen: FrozenRun | undefined, channel: Channel, slot: number): void {
   try {
     while (channel.sleep(slot)) {
       const child = channel.fork(true);
@@ -33,7 +81,7 @@ export function holdSnapshot(frozen: FrozenRun, channel: Channel, slot: number):
   exitNow(0);
 }
 
-function beginCopy(frozen: FrozenRun, channel: Channel): void {
+function beginCopy(frozen: FrozenRun | undefined, channel: Channel): void {
   for (let waits = 0; checkedCall('getppid') !== channel.owner; waits++) {
     if (waits === MAX_WAITS) exitNow(1);
     systemCall('poll', 0, 0, 1);
@@ -42,9 +90,14 @@ function beginCopy(frozen: FrozenRun, channel: Channel): void {
   // This throws if the worker process has died in the meantime.
   channel.report('alive');
   markAsCopy(() => exitNow(1));
-  setInterval(() => channel.report('alive'), HEARTBEAT);
+  let events = THREAD.signs[EVENTS];
+  setInterval(() => {
+    // A copy that waits for a thread of the worker process waits forever, although its event loop turns.
+    if (events !== THREAD.signs[EVENTS]) channel.report('alive');
+    events = THREAD.signs[EVENTS];
+  }, HEARTBEAT);
   try {
-    frozen.restoreFiles();
+    frozen?.restoreFiles();
   } catch {
     channel.report('unusable');
     exitNow(1);

@@ -5,18 +5,25 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Happening, HappeningListener } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import type { SnapshotUse, SpecResult } from '../../worlds/hosts/worker-process/protocol.ts';
-import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import type { Resumable } from '../perform/resumable.ts';
-import { SnapshotCache } from './cache.ts';
-import { exitNow } from './fork.ts';
+import type { Channel } from './channel.ts';
 import { type Job, ResumableRun } from './resumable-run.ts';
-import { agreedCalls, firstBranchOf, type Prefix, type Snapshot } from './snapshot.ts';
+import {
+  agreedCalls,
+  branchPointOf,
+  canResume,
+  firstBranchOf,
+  type Prefix,
+  type Snapshot,
+  worldKeyOf,
+} from './snapshot.ts';
+import { withCache } from './with-cache.ts';
 
 /** The snapshots that one run takes after its boot, at equal distances. */
 const STEPS = 4;
 
-/** After this many failed runs, a worker process stops using snapshots. */
-const MAX_FAILURES = 2;
+/** The branch points of an exploration that a worker process remembers. */
+const MAX_BRANCH_POINTS = 64;
 
 interface RunListeners {
   readonly onEvent?: EventListener | undefined;
@@ -39,57 +46,51 @@ interface CachedRun {
   readonly events: readonly Op[];
   readonly happenings: readonly Happening[];
   readonly prefix: Prefix;
-  readonly taken: readonly Snapshot[];
 }
 
-/** A run that has thrown before it took any snapshot. */
-interface FailedRun {
-  readonly error: unknown;
-}
-
-let cache: SnapshotCache | undefined;
 let previous: Prefix | undefined;
-let failures = 0;
+let branchPoints: readonly string[] = [];
 
 /** Performs a spec from the latest snapshot that fits, and leaves snapshots for similar specs. Returns null if it must run without snapshots. */
 export async function performCached(task: CachedTask): Promise<SpecResult | null> {
-  if (failures >= MAX_FAILURES) return null;
-  const run = await performWithCache(task).catch(() => {
-    // If the error belongs to the test, the run without snapshots reports it.
-    failures++;
-    cache?.close();
-    cache = undefined;
-    return null;
+  const { spec, use } = task;
+  const resolved = task.resolve(spec);
+  const revisited = use === 'branch' ? revisitedMoments(spec) : [];
+  // Most branch points are entered only once.
+  const takesBoot = use !== 'branch' || resolved.system.slowStart === true;
+  const run = await withCache<Snapshot, Job, CachedRun>({
+    key: worldKeyOf(resolved),
+    fits: (snapshot) => typeof use !== 'object' && canResume(resolved, snapshot),
+    jobFrom(snapshot, freeSlots) {
+      const from = snapshot?.time ?? 0;
+      const wanted = !logsPlan(task)
+        ? revisited
+        : typeof use === 'object'
+          ? use.at
+          : momentsFor(resolved, from);
+      const moments = wanted.filter((moment) => moment >= from);
+      return { spec, moments, slots: freeSlots(moments.length + (snapshot || !takesBoot ? 0 : 1)) };
+    },
+    start: (job, channel) => start(task, job, channel, takesBoot),
   });
   if (run === null) return null;
-  if ('error' in run) throw run.error;
-  cache!.add(run.taken);
   previous = run.prefix;
   for (const event of run.events) task.listeners.onEvent?.(event);
   for (const happening of run.happenings) task.listeners.onHappening?.(happening);
   return run.result;
 }
 
-async function performWithCache(task: CachedTask): Promise<CachedRun | FailedRun> {
-  const { spec, use } = task;
-  const resolved = task.resolve(spec);
-  cache ??= new SnapshotCache();
-  for (;;) {
-    const snapshot = typeof use === 'object' ? undefined : cache.find(resolved);
-    const from = snapshot?.time ?? 0;
-    const moments = !logsPlan(task) ? [] : typeof use === 'object' ? use.at : momentsFor(resolved, from);
-    const job = { spec, moments, slots: cache.freeSlots(moments.length + (snapshot ? 0 : 1)) };
-    if (snapshot === undefined) return performFromZero(cache, job, task);
-    const report = cache.perform(snapshot, job);
-    if (report === 'done') return cache.channel.take<CachedRun>();
-    if (report === 'failed') throw new Error('the copy of a snapshot has failed');
-    cache.remove(snapshot);
-  }
+/** The moment just before the last branch point of a spec, if a recent run has branched there too. */
+function revisitedMoments(spec: TestSpec): Nanos[] {
+  const point = branchPointOf(spec);
+  if (branchPoints.includes(point)) return [spec.steering!.branches.at(-1)!.at - 1];
+  branchPoints = [...branchPoints, point].slice(-MAX_BRANCH_POINTS);
+  return [];
 }
 
 /** The plan of a steered run also reacts to coverage, which a log of its calls cannot replay. */
 function logsPlan({ use, spec }: CachedTask): boolean {
-  return use !== 'boot' && (spec.steering === undefined || spec.script !== undefined);
+  return use !== 'boot' && use !== 'branch' && (spec.steering === undefined || spec.script !== undefined);
 }
 
 /**
@@ -105,31 +106,22 @@ function momentsFor(resolved: SystemTest, from: Nanos): Nanos[] {
   return Array.from({ length: STEPS }, (_, i) => end - Math.round(((end - from) * (STEPS - 1 - i)) / STEPS));
 }
 
-/** Starts a run in this process. Every copy of its snapshots also ends in this function, and exits there. */
-async function performFromZero(
-  cache: SnapshotCache,
-  job: Job,
-  task: CachedTask,
-): Promise<CachedRun | FailedRun> {
-  const { channel } = cache;
-  const run = new ResumableRun(job, { channel, logsPlan: logsPlan(task), resolve: task.resolve });
+function start(task: CachedTask, job: Job, channel: Channel, takesBoot: boolean) {
+  const run = new ResumableRun(job, { channel, takesBoot, logsPlan: logsPlan(task), resolve: task.resolve });
   const happenings: Happening[] = [];
-  try {
-    const result = await task.perform(run, {
-      onEvent: (event) => void run.events.push(event),
-      onHappening: task.listeners.onHappening && ((happening) => void happenings.push(happening)),
-    });
-    const { events, prefix, taken, isFromSnapshot } = run;
-    const completed = { result: { ...result, isFromSnapshot }, events, prefix, taken };
-    if (!channel.isInFork) return { ...completed, happenings };
-    channel.put({ ...completed, happenings: [] } satisfies CachedRun);
-    channel.report('done');
-    return exitNow(0);
-  } catch (error) {
-    if (channel.isInFork) exitNow(1);
-    if (!run.isFromSnapshot) return { error };
-    cache.add(run.taken);
-    if (run.taken.length === 0 && run.keptFolder !== undefined) removeRunFolder(run.keptFolder);
-    throw error;
-  }
+  const performed = task.perform(run, {
+    onEvent: (event) => void run.events.push(event),
+    onHappening:
+      task.listeners.onHappening && ((happening) => void (channel.isInFork || happenings.push(happening))),
+  });
+  const result = performed.then((result): CachedRun => {
+    const { events, prefix, isFromSnapshot } = run;
+    return {
+      result: { ...result, isFromSnapshot },
+      events,
+      prefix,
+      happenings: channel.isInFork ? [] : happenings,
+    };
+  });
+  return { run, result };
 }

@@ -1,26 +1,21 @@
-import { freemem } from 'node:os';
 import type { Op } from '../../../histories/op.ts';
 import type { TestPlan } from '../../core/controller/run-test.ts';
+import { coverageStartOf } from '../../core/coverage/coverage.ts';
 import { outside } from '../../core/determinism/thread-state.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
-import { FrozenRun } from '../../worlds/traced/snapshot/frozen-run.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 import { refuseUnsupportedFaults } from '../perform/fault-kinds.ts';
 import type { Resumable, RunParts } from '../perform/resumable.ts';
 import type { Channel } from './channel.ts';
-import { exitNow } from './fork.ts';
-import { holdSnapshot } from './holder.ts';
+import { takeSnapshot } from './holder.ts';
 import { PlanLog, replayPlan } from './plan-log.ts';
-import { firstBranchOf, type Prefix, type Snapshot, worldKeyOf } from './snapshot.ts';
+import { branchPointOf, firstBranchOf, type Prefix, type Snapshot, worldKeyOf } from './snapshot.ts';
 
 /** The simulator events that a snapshot must save, compared with the previous one. Taking it costs about as much. */
 const MIN_EVENTS = 2_500;
-
-/** No snapshot is taken with less free memory than this, in bytes. */
-const MIN_FREE_MEMORY = 2 ** 30;
 
 /** A run to perform, with the snapshots that it may take. Plain data. */
 export interface Job {
@@ -35,6 +30,8 @@ export interface ResumableOptions {
   readonly channel: Channel;
   /** Whether snapshots after the boot are wanted, for which the plan's calls must be logged. */
   readonly logsPlan: boolean;
+  /** Whether to take a snapshot when the servers are ready. */
+  readonly takesBoot: boolean;
   resolve(spec: TestSpec): SystemTest;
 }
 
@@ -78,7 +75,7 @@ export class ResumableRun implements Resumable {
     this.log = new PlanLog(parts.plan, this.options.logsPlan);
     if (this.traced === undefined) return parts.plan;
     const { sim } = this.traced;
-    parts.boot.onReady = () => this.snapshot({ seed: null, time: sim.now + 1 });
+    if (this.options.takesBoot) parts.boot.onReady = () => this.snapshot({ seed: null, time: sim.now + 1 });
     this.scheduleSnapshots();
     return { ...parts.plan, generator: (wake) => this.log.generator(wake) };
   }
@@ -89,38 +86,48 @@ export class ResumableRun implements Resumable {
       sim.halts.add(at, () => {
         // Events of this very time may have happened, unless a branch point that is still to come precedes them.
         const time = sim.now === firstBranchOf(this.job.spec) ? sim.now : sim.now + 1;
-        if (this.log.calls.length > 0) this.snapshot({ seed: String(this.job.spec.seed), time });
+        const { spec } = this.job;
+        const seed = String(spec.seed);
+        if (this.log.calls.length > 0) this.snapshot({ seed, time });
+        else if (sim.now < coverageStartOf(spec.steering))
+          this.snapshot({ seed, time, branchPoint: branchPointOf(spec) });
       });
   }
 
-  private snapshot(moment: Pick<Snapshot, 'seed' | 'time'>): void {
-    const { channel } = this.options;
+  private snapshot(moment: Pick<Snapshot, 'seed' | 'time' | 'branchPoint'>): void {
     const traced = this.traced!;
     const slot = this.job.slots[this.taken.length];
-    if (slot === undefined || this.parts.boot.passed > 0 || this.parts.isStopped()) return;
+    const keepsPlan = moment.branchPoint !== undefined;
+    if (slot === undefined || (this.parts.boot.passed > 0 && !keepsPlan) || this.parts.isStopped()) return;
     if (traced.sim.events - this.eventsAtSnapshot < MIN_EVENTS) return;
-    outside(() => {
-      const frozen = freemem() < MIN_FREE_MEMORY ? null : read(traced);
-      if (frozen === null) return;
-      this.isFromSnapshot = true;
-      this.eventsAtSnapshot = traced.sim.events;
-      try {
-        frozen.freeze(channel.owner);
-        const holder = channel.fork();
-        if (holder === 0) {
-          holdSnapshot(frozen, channel, slot);
-          this.resume(channel.take());
-        } else {
+    outside(() =>
+      takeSnapshot<Job>(this.options.channel, slot, traced, {
+        onBegin: () => {
+          this.isFromSnapshot = true;
+          this.eventsAtSnapshot = traced.sim.events;
+        },
+        onTaken: (place) => {
           const { prefix } = this;
-          const place = { slot, holder, templates: frozen.templates, folder: traced.folder };
-          this.taken.push({ ...prefix, calls: [...prefix.calls], ...moment, ...place });
-        }
-        frozen.thaw();
-      } catch (error) {
-        if (channel.isInFork) exitNow(1);
-        throw error;
-      }
-    });
+          const coverageStart = coverageStartOf(this.job.spec.steering);
+          const isBase = moment.seed === null;
+          this.taken.push({
+            ...prefix,
+            calls: [...prefix.calls],
+            coverageStart,
+            isBase,
+            ...moment,
+            ...place,
+          });
+        },
+        onCopy: (job) => {
+          this.job = job;
+          this.taken = [];
+          if (keepsPlan)
+            this.log.current.plan.random.branch!.exchange(job.spec.branch, job.spec.steering!.branches);
+          else this.resume(job);
+        },
+      }),
+    );
   }
 
   /** Turns the run into that of another job, which is identical so far. */
@@ -130,8 +137,7 @@ export class ResumableRun implements Resumable {
     const { world } = parts.plan;
     const resolved = this.options.resolve(job.spec);
     const { seed, branch, steering } = resolved.spec;
-    this.job = job;
-    this.taken = [];
+    parts.cues?.continueAs(steering);
     refuseUnsupportedFaults(resolved, world);
     const random = randomOf(seed, branch, steering?.branches);
     const replayed = replayPlan(resolved, random, log.calls, world, parts.cues);
@@ -143,14 +149,5 @@ export class ResumableRun implements Resumable {
     for (const { at } of random.branch?.moments ?? []) sim.branches.add(at, () => parts.boot.reach());
     sim.halts.clear();
     this.scheduleSnapshots();
-  }
-}
-
-/** Reads the state of a run; null at a moment that cannot be restored. */
-function read(traced: TracedRun): FrozenRun | null {
-  try {
-    return new FrozenRun(traced);
-  } catch {
-    return null;
   }
 }

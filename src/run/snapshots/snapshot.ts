@@ -1,3 +1,4 @@
+import { coverageStartOf } from '../../core/coverage/coverage.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
@@ -6,6 +7,7 @@ import { randomOf } from '../../core/world/random.ts';
 import type { World } from '../../core/world/world.ts';
 import { faultKindsOf } from '../perform/fault-kinds.ts';
 import { bootSeedOf } from './boot.ts';
+import type { Held } from './held.ts';
 import { type PlanCall, replayPlan } from './plan-log.ts';
 
 /** The beginning of a run. Plain data. */
@@ -19,15 +21,17 @@ export interface Prefix {
 }
 
 /** A snapshot, as the worker process knows it. Plain data. */
-export interface Snapshot extends Prefix {
-  /** The earliest virtual time at which a run from this snapshot can branch. */
-  readonly time: Nanos;
-  readonly slot: number;
-  /** The IDs of the process that holds it, and of the templates of its traced processes. */
-  readonly holder: number;
-  readonly templates: readonly number[];
-  /** The directory with its files, which it shares with all snapshots that descend from the same boot. */
-  readonly folder: string;
+export interface Snapshot extends Prefix, Held {
+  /** The time from which its run collects coverage. */
+  readonly coverageStart: Nanos;
+  /** Set if its plan cannot be exchanged. It then fits only the specs with this `branchPointOf`. */
+  readonly branchPoint?: string;
+}
+
+/** Identifies a steered spec, except for the seed of its last branch. */
+export function branchPointOf({ steering, ...spec }: TestSpec): string {
+  const { branches = [], ...rest } = steering ?? {};
+  return JSON.stringify([spec, rest, branches.slice(0, -1), branches.at(-1)?.at]);
 }
 
 /** Identifies everything in a test that affects its world directly. The settings left out here affect it only through the plan, or by ending the run. */
@@ -38,8 +42,8 @@ export function worldKeyOf(resolved: SystemTest): string {
   const pollsLeaders = nemeses.length > 0;
   // The versions of an upgrade are checked when the world is made.
   const upgrades = faults.has('maintenance/upgrade') && nemeses;
-  // Coverage is collected from the last branch point on, and a script switches the steerer off.
-  const steered = steering && [steering.branches.at(-1)?.at, script === undefined];
+  // A script switches the steerer off.
+  const steered = steering && script === undefined;
   const derived = [bootSeedOf(resolved), script?.steady === true, steered];
   return JSON.stringify([rest, ...derived, faults.has('members/leave'), upgrades, pollsLeaders]);
 }
@@ -51,6 +55,9 @@ export function firstBranchOf({ branch, steering }: TestSpec): Nanos {
 
 /** Whether a test has the same run as the snapshot up to its moment. */
 export function canResume(resolved: SystemTest, snapshot: Snapshot): boolean {
+  if (snapshot.branchPoint !== undefined) return snapshot.branchPoint === branchPointOf(resolved.spec);
+  const coverageStart = coverageStartOf(resolved.spec.steering);
+  if (coverageStart < snapshot.time && coverageStart !== snapshot.coverageStart) return false;
   return (
     firstBranchOf(resolved.spec) >= snapshot.time && agreedCalls(resolved, snapshot) === snapshot.calls.length
   );

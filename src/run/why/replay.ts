@@ -43,6 +43,7 @@ export async function replay(resolved: ResolvedSpec, recorded: RecordedRun | und
       (await compareRuns(recorded, run.history, run.outcome.fingerprint)).same;
     return { ...run, turns, trail: () => following?.trail(), repeats };
   };
+  if (resolved.kind === 'function') return attempt(snapshotUseOf(resolved, true));
   const isFailure = recorded?.record !== undefined && failureOf(recorded) !== undefined;
   if (!isFailure || snapshotUseOf(resolved, true) === undefined) return attempt();
   const partial = await replayUntilViolation(resolved, recorded, stored!);

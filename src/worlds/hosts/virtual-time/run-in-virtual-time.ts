@@ -6,10 +6,11 @@ import type { DeclaredTest } from '../../../core/world/function-tests.ts';
 import type { Happening } from '../../../core/world/happening.ts';
 import { refuseWithoutSupport, virtualSupport } from '../../traced/support.ts';
 import { MachineInputs } from './machine-inputs.ts';
+import type { SnapshotHooks } from './snapshot-hooks.ts';
 import { Tracing, type TracingOptions } from './tracing.ts';
 import { VirtualHosts } from './virtual-hosts.ts';
 
-type Task = TestTask & TestListeners;
+type Task = TestTask & TestListeners & { readonly hooks?: SnapshotHooks | undefined };
 
 /** The tracer, or why this machine has none. Undefined until a run needs it, since loading it takes longer than a small run. */
 let tracer: Pick<TracingOptions, 'launcher' | 'unsupported'> | undefined;
@@ -43,11 +44,12 @@ export async function runInVirtualTime(task: Task): Promise<TestResult> {
 async function runTracingAsNeeded(task: Task): Promise<TestResult> {
   const { onHappening } = task;
   const rejected = new Set<string>();
-  for (;;) {
+  for (let { hooks } = task; ; hooks = undefined) {
     let run: TestRun | undefined;
     let isDiscarded = false;
     const onNeeded = (name: string) => {
       if (isDiscarded) return;
+      hooks?.onRepeat();
       rejected.add(name);
       isDiscarded = true;
       run?.end();
@@ -55,7 +57,7 @@ async function runTracingAsNeeded(task: Task): Promise<TestResult> {
     // Trace events are passed on once it is certain that this attempt counts.
     const held: Happening[] = [];
     const result = await attempt(
-      { ...task, ...(onHappening && { onHappening: (happening) => void held.push(happening) }) },
+      { ...task, hooks, ...(onHappening && { onHappening: (happening) => void held.push(happening) }) },
       new Tracing({ asked: 'as needed', rejected, onNeeded, ...tracer }),
       (begun) => {
         run = begun;
@@ -71,8 +73,13 @@ async function runTracingAsNeeded(task: Task): Promise<TestResult> {
 }
 
 /** Performs the run once. `onBegin` receives the run before it starts. */
-async function attempt(task: Task, tracing: Tracing, onBegin?: (run: TestRun) => void): Promise<TestResult> {
+async function attempt(
+  { hooks, ...task }: Task,
+  tracing: Tracing,
+  onBegin?: (run: TestRun) => void,
+): Promise<TestResult> {
   const findPlace = async (): Promise<Place> => {
+    hooks?.onRepeat();
     const { onEvent: _, onHappening: __, halt: ___, ...same } = task;
     const options = { inputs: new MachineInputs(task), tracing, isWatched: true };
     const again = new TestRun(same, (run) => new VirtualHosts(run, options));
@@ -81,7 +88,13 @@ async function attempt(task: Task, tracing: Tracing, onBegin?: (run: TestRun) =>
     return { at, stack };
   };
   const inputs = new MachineInputs(task);
-  const run = new TestRun(task, (of) => new VirtualHosts(of, { inputs, tracing, findPlace }));
+  const onNewHost = hooks?.onTracedHost.bind(hooks);
+  const hostsOf = (of: TestRun) => {
+    const hosts = new VirtualHosts(of, { inputs, tracing, findPlace, onNewHost });
+    hooks?.attach(of, hosts.sim);
+    return hosts;
+  };
+  const run = new TestRun(task, hostsOf, undefined, hooks?.random);
   onBegin?.(run);
   const result = inputs.addTo(await run.perform(), run.failure?.error);
   return tracing.isOff || task.world === 'virtual'

@@ -44,10 +44,10 @@ import { recordPrograms } from './record-programs.ts';
 import { NodeLauncher } from './simulated/node-launcher.ts';
 import { DatabaseWatch } from './simulated/services/transactions/database-watch.ts';
 import { TesterProcess } from './tester-process.ts';
-import type { HostRoot, TracedLauncher } from './traced/traced-launcher.ts';
+import type { HostRoot, TracedLauncher, TracedOptions } from './traced/traced-launcher.ts';
 import { nameOf, type Tracing } from './tracing.ts';
 
-export interface VirtualHostsOptions {
+export interface VirtualHostsOptions extends Pick<TracedOptions, 'onNewHost'> {
   readonly inputs: MachineInputs;
   readonly tracing: Tracing;
   /** Whether the file of the test is loaded, to know its tests, and none is run. */
@@ -69,7 +69,7 @@ export class VirtualHosts implements Hosts {
   suite: Hosts['suite'];
   private readonly run: TestRun;
   private readonly options: VirtualHostsOptions;
-  private readonly sim: Simulation;
+  readonly sim: Simulation;
   private readonly lan: Lan;
   private readonly date: number;
   private readonly folders: readonly HostFolder[];
@@ -338,18 +338,11 @@ export class VirtualHosts implements Hosts {
     const { sim, run, date, listener, roots } = this;
     const { launcher: Launcher, onNeeded } = this.options.tracing.options;
     const { path, started } = this.options.inputs;
+    const { onNewHost } = this.options;
+    const shared = { path, started, date, listener, roots };
     const scheduling = schedulingOf(run.task);
     if (Launcher === undefined) onNeeded?.(name());
-    else
-      this.traced ??= new Launcher(sim, {
-        path,
-        started,
-        date,
-        listener,
-        roots,
-        scheduling,
-        recording: run.recording,
-      });
+    else this.traced ??= new Launcher(sim, { ...shared, scheduling, recording: run.recording, onNewHost });
     return this.traced;
   }
 

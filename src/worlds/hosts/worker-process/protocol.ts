@@ -38,6 +38,8 @@ export interface RunOptions {
 export interface RunTestRequest extends RunOptions {
   readonly type: 'runTest';
   readonly task: TestTask;
+  /** For a run of a search: the URL of the module whose `performTrial` runs it, with snapshots where they pay. */
+  readonly module?: string | undefined;
 }
 
 export interface RunSpecRequest extends RunOptions {
@@ -53,15 +55,16 @@ export interface RunSpecRequest extends RunOptions {
 /**
  * The snapshots that a run may use and take: only the one after the boot of its servers, or also later ones, as the runs of a search need
  * them. With `at`, the run starts at time zero, reports its happenings, and leaves snapshots of these moments for a search. With `none`, it
- * starts at time zero and takes none, but in a worker process that a search has warmed up.
+ * starts at time zero and takes none, but in a worker process that a search has warmed up. `branch` is for a branch of an
+ * exploration, which takes a snapshot only at a branch point that the worker has seen before.
  */
-export type SnapshotUse = 'none' | 'boot' | 'search' | { readonly at: readonly Nanos[] };
+export type SnapshotUse = 'none' | 'boot' | 'branch' | 'search' | { readonly at: readonly Nanos[] };
 
 /** The result of each type of request. */
 interface Results {
   readonly isOutdated: boolean;
   readonly listTests: readonly DeclaredTest[];
-  readonly runTest: Omit<TestResult, 'history'>;
+  readonly runTest: Omit<TestResult, 'history'> & Pick<SpecResult, 'isFromSnapshot'>;
   readonly runSpec: SpecResult;
   readonly repeat: { readonly fingerprint: string };
 }

@@ -42,8 +42,11 @@ const LANGUAGE = 'en_US.UTF-8';
 /** The time zone of tests that name none. */
 const UTC = 'UTC';
 
-/** Stands for the time zone of processes that take snapshots. They use UTC, and can fork because V8 has no work in other threads. */
-const FORKING = 'forking';
+/** Precedes the time zone of processes that take snapshots. They can fork because V8 has no work in other threads. */
+const FORKING = 'forking:';
+
+/** Whether all new processes of this thread can fork. */
+let prefersForking = false;
 
 /** Idle processes of this thread, by their time zones. */
 const idle = new Map<string, TestProcess[]>();
@@ -67,9 +70,15 @@ export async function withProjectAsItIs<T>(search: () => Promise<T>): Promise<T>
   }
 }
 
+/** Announces a search with snapshots, so that the process which lists and replays the test can also perform its trials. */
+export function preferForkingProcesses(): void {
+  prefersForking = true;
+}
+
 /** Starts the process that the first request will need, so that it loads its modules while this thread does. */
 export function prepareProcess(): void {
-  if (!idle.has(UTC)) idle.set(UTC, [newProcess(UTC)]);
+  const kind = kindFor(UTC);
+  if (!idle.has(kind)) idle.set(kind, [newProcess(kind)]);
 }
 
 /** Lends the processes of this thread to another one, which calls `borrowProcesses`. */
@@ -82,13 +91,15 @@ export function borrowProcesses(loan: string): void {
   inProcess = borrow(loan);
 }
 
-/** Runs one test with one seed in a process of its own, or in one that has done so before. */
+/** Runs one test with one seed in a process of its own, or in one that has done so before. `module`: see `RunTestRequest`. */
 export async function runInWorker(
   task: TestTask,
   listeners: WorkerListeners = {},
-  timeZone?: string,
+  timeZone = UTC,
+  module?: string,
 ): Promise<TestResult> {
-  const { history, result } = await follow({ type: 'runTest', task }, listeners, timeZone);
+  const kind = module === undefined ? timeZone : FORKING + timeZone;
+  const { history, result } = await follow({ type: 'runTest', task, module }, listeners, kind);
   return { ...(result ?? { verdicts: [], counts: {}, faults: [], faultsBegan: [], output: {} }), history };
 }
 
@@ -97,7 +108,7 @@ export async function performInWorker(
   request: Pick<RunSpecRequest, 'module' | 'spec' | 'folder' | 'snapshots'>,
   listeners: WorkerListeners,
 ): Promise<SpecResult & { readonly history: History }> {
-  const timeZone = request.snapshots === undefined ? UTC : FORKING;
+  const timeZone = request.snapshots === undefined ? UTC : FORKING + UTC;
   const { history, result } = await follow({ type: 'runSpec', ...request }, listeners, timeZone);
   return { ...(result ?? { counts: {}, endedBy: undefined }), history };
 }
@@ -159,15 +170,22 @@ export function declaredInWorker(
   return inProcess(UTC, (process) => process.request({ type: 'listTests', file, variables }));
 }
 
+/** The kind of process for a request. A process that can fork serves any request, so an idle one saves starting another. */
+function kindFor(timeZone: string): string {
+  if (timeZone.startsWith(FORKING)) return timeZone;
+  const isOnlyIdle = !idle.get(timeZone)?.length && idle.get(FORKING + timeZone)?.length;
+  return prefersForking || isOnlyIdle ? FORKING + timeZone : timeZone;
+}
+
 async function inIdleProcess<T>(timeZone: string, act: (process: TestProcess) => Promise<T>): Promise<T> {
-  const process = (await idleProcess(timeZone)) ?? newProcess(timeZone);
+  const kind = kindFor(timeZone);
+  const process = (await idleProcess(kind)) ?? newProcess(kind);
   trusted?.add(process);
   try {
     return await act(process);
   } finally {
-    // A run of servers makes one realm, and a new process has no snapshots.
-    if (process.runs >= (timeZone === FORKING ? 10 : 1) * MAX_RUNS) process.kill();
-    if (!process.isOver) idle.set(timeZone, [...(idle.get(timeZone) ?? []), process]);
+    if (process.wear >= MAX_RUNS) process.kill();
+    if (!process.isOver) idle.set(kind, [...(idle.get(kind) ?? []), process]);
   }
 }
 
@@ -182,7 +200,9 @@ async function inOwnProcess<T>(
 
 function newProcess(timeZone: string, flags: readonly string[] = []): TestProcess {
   const language = { LANG: LANGUAGE, LC_ALL: LANGUAGE, LANGUAGE };
-  const [TZ, ...own] = timeZone === FORKING ? [UTC, '--single-threaded'] : [timeZone];
+  const [TZ, ...own] = timeZone.startsWith(FORKING)
+    ? [timeZone.slice(FORKING.length), '--single-threaded']
+    : [timeZone];
   return new TestProcess(PROGRAM, [...FLAGS, ...own, ...flags], { TZ: TZ!, ...language });
 }
 

@@ -53,11 +53,18 @@ async function handle(request: Request): Promise<ResultOf> {
 
 async function run(request: RunTestRequest | RunSpecRequest, listeners: TestListeners): Promise<ResultOf> {
   if (request.type === 'runTest') {
+    if (request.module !== undefined)
+      return ((await import(request.module)) as TrialPerformer).performTrial(request.task, listeners);
     const { history: _, ...result } = await runInVirtualTime({ ...request.task, ...listeners });
     return result;
   }
   const { perform } = (await import(request.module)) as SpecPerformer;
   return perform(request, listeners);
+}
+
+/** A module that performs the runs of a search in a function test. */
+interface TrialPerformer {
+  performTrial(task: RunTestRequest['task'], listeners: TestListeners): Promise<ResultOf<RunTestRequest>>;
 }
 
 /** A module that performs specs. */

@@ -24,6 +24,16 @@ const FAILURES: ReadonlySet<string> = new Set(['SIGSEGV', 'SIGBUS', 'SIGILL', 'S
 /** V8 has failed in a process that had handled other requests before, so the run need not be the cause. */
 export class WorkerCrashedError extends Error {}
 
+const LIGHT_RUN = 0.1;
+
+/** A run of traced servers creates one realm, and a run from a snapshot creates its realms in a copy. */
+function wearOf(request: Request, response: Response): number {
+  if (request.type === 'isOutdated') return 0;
+  if (request.type === 'runSpec') return request.snapshots === undefined ? 1 : LIGHT_RUN;
+  const isTrial = request.type === 'runTest' && request.module !== undefined && response.type === 'result';
+  return isTrial && resultOf<typeof request>(response).isFromSnapshot ? LIGHT_RUN : 1;
+}
+
 export type NotificationListener = (notification: Notification) => void;
 
 /** A worker process, which belongs to this thread or is borrowed from another (`lending.ts`). */
@@ -52,6 +62,8 @@ export class TestProcess implements WorkerHandle {
   isOver = false;
   /** The number of requests so far that ran the user's code. */
   runs = 0;
+  /** The same, but runs that create few realms in this process count as `LIGHT_RUN`. */
+  wear = 0;
 
   /** `flags` are for Node, `env` comes besides the environment of this process. */
   constructor(program: URL, flags: readonly string[], env: Readonly<Record<string, string>>) {
@@ -82,16 +94,18 @@ export class TestProcess implements WorkerHandle {
     this.keepAlive(false);
   }
 
-  request<R extends Request>(
+  async request<R extends Request>(
     request: R,
     onNotification: NotificationListener = () => {},
   ): Promise<ResultOf<R>> {
     if (request.type !== 'isOutdated') this.runs++;
-    return new Promise<Response>((resolve, reject) => {
+    const response = await new Promise<Response>((resolve, reject) => {
       this.pending = { onNotification, resolve, reject };
       this.keepAlive(true);
       this.child.send(request, (error) => error && this.end(error));
-    }).then(resultOf<R>);
+    });
+    this.wear += wearOf(request, response);
+    return resultOf<R>(response);
   }
 
   reply(value: unknown): void {

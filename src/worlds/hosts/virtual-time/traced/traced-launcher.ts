@@ -11,6 +11,7 @@ import type { MachineRoot } from '../../../traced/kernel/files/machine-root.ts';
 import { reportOddities } from '../../../traced/report-oddities.ts';
 import { newRunFolder, removeRunFolder } from '../../../traced/run-folder.ts';
 import type { Scheduling } from '../../../traced/schedule/scheduling.ts';
+import type { TracedRun } from '../../../traced/snapshot/traced-run.ts';
 import { stayOnCore } from '../../../traced/trace/core.ts';
 import { TracedHost } from '../../../traced/traced-host.ts';
 import { SERVER_PROGRAMS } from '../../installed-programs/servers.ts';
@@ -37,22 +38,29 @@ export interface TracedOptions extends LauncherOptions {
   readonly recording: Recording;
   readonly scheduling: Scheduling;
   readonly roots: ReadonlyMap<Host, HostRoot>;
+  /** Called before a host gets its kernel. */
+  readonly onNewHost?: ((run: TracedRun) => void) | undefined;
 }
 
 /** Starts any program of this machine under ptrace, in virtual time. A host gets its kernel when its first traced program starts. */
-export class TracedLauncher implements Launcher {
-  private readonly sim: Simulation;
+export class TracedLauncher implements Launcher, TracedRun {
+  readonly sim: Simulation;
+  readonly folder = newRunFolder();
+  keepsFolder = false;
+  leaveCore = stayOnCore();
   private readonly options: TracedOptions;
   private readonly tracedHosts = new Map<Host, TracedHost>();
   /** Roots of containers, and roots that have received the files of a first start. They take precedence over `options.roots`. */
   private readonly roots = new Map<Host, MachineRoot>();
   private readonly surroundings = new Map<Host, Surroundings>();
-  private readonly folder = newRunFolder();
-  private readonly leaveCore = stayOnCore();
 
   constructor(sim: Simulation, options: TracedOptions) {
     this.sim = sim;
     this.options = options;
+  }
+
+  get kernels(): TracedRun['kernels'] {
+    return [...this.tracedHosts.values()].flatMap(({ machines }) => machines);
   }
 
   /** Lets traced programs resolve the names of all hosts. To be called after a host was added. */
@@ -134,7 +142,7 @@ export class TracedLauncher implements Launcher {
   close(): void {
     for (const traced of this.tracedHosts.values()) traced.close();
     this.leaveCore();
-    removeRunFolder(this.folder);
+    if (!this.keepsFolder) removeRunFolder(this.folder);
   }
 
   private rootOf(host: Host): MachineRoot | undefined {
@@ -153,6 +161,7 @@ export class TracedLauncher implements Launcher {
   private tracedHostOf(host: Host): TracedHost {
     const known = this.tracedHosts.get(host);
     if (known !== undefined) return known;
+    this.options.onNewHost?.(this);
     const folder = join(this.folder, String(this.tracedHosts.size));
     const { sim, options } = this;
     const { listener, recording } = options;

@@ -1,0 +1,50 @@
+import type { TestListeners, TestTask } from '../../../core/function-test/run/task.ts';
+import { runInVirtualTime } from '../../../worlds/hosts/virtual-time/run-in-virtual-time.ts';
+import type { ResultOf, RunTestRequest } from '../../../worlds/hosts/worker-process/protocol.ts';
+import { keyOf } from './position.ts';
+import { MIN_SAVING, type Profile, Profiler } from './profile.ts';
+
+/** The keys that a worker process remembers. */
+const MAX_KEYS = 64;
+
+/** The last run with each key, the oldest first. `isCached`: the key may have snapshots. */
+const previous = new Map<string, Profile & { readonly isCached: boolean }>();
+
+/** Performs a run of a search in the worker process. It uses snapshots only once a run with the same key has been slow. */
+export async function performTrial(
+  task: TestTask,
+  listeners: TestListeners,
+): Promise<ResultOf<RunTestRequest>> {
+  const key = keyOf(task);
+  const last = previous.get(key);
+  let firstMessage = last?.firstMessage;
+  const needsWholeRun =
+    task.crash?.survey || listeners.onHappening !== undefined || listeners.halt !== undefined;
+  if (last !== undefined && !needsWholeRun && (last.isCached || last.cost >= MIN_SAVING)) {
+    // Forking needs a native library that simulated programs can do without.
+    const resumable = await import('./resumable-test.ts').catch(() => undefined);
+    const run = await resumable?.performResumable(task, last);
+    if (run) {
+      remember(key, { ...run.profile, firstMessage }, last.isCached || run.result.isFromSnapshot === true);
+      for (const event of run.events) listeners.onEvent?.(event);
+      return run.result;
+    }
+  }
+  const hooks = new Profiler();
+  const onHappening: TestListeners['onHappening'] =
+    listeners.onHappening &&
+    ((happening) => {
+      if (happening.what === 'sent') firstMessage ??= happening.time;
+      listeners.onHappening!(happening);
+    });
+  const whole = await runInVirtualTime({ ...task, ...listeners, onHappening, hooks });
+  remember(key, { ...hooks.profileOf(whole), firstMessage }, false);
+  const { history: _, ...result } = whole;
+  return result;
+}
+
+function remember(key: string, profile: Profile, isCached: boolean): void {
+  previous.delete(key);
+  previous.set(key, { ...profile, isCached });
+  if (previous.size > MAX_KEYS) previous.delete(previous.keys().next().value!);
+}

@@ -1,0 +1,74 @@
+import { INVOKE } from '../../../../histories/op.ts';
+import type { TestResult, Variant } from '../../../core/function-test/run/task.ts';
+import type { TestRun } from '../../../core/function-test/run/test-run.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import type { SnapshotHooks } from '../../../worlds/hosts/virtual-time/snapshot-hooks.ts';
+import type { Simulation } from '../../../worlds/sim/simulation.ts';
+import { requireOriginalProcess, type TracedRun } from '../../../worlds/traced/snapshot/traced-run.ts';
+
+/** The CPU time that a snapshot must save, in ms. A copy spends up to half as much on its fork, page faults and files. */
+export const MIN_SAVING = 250;
+
+/** The facts about a run from which the next similar run chooses its snapshots. Plain data. */
+export interface Profile {
+  /** The CPU time of Node.js since the run's start or its last snapshot, in ms. */
+  readonly cost: number;
+  /** The time of the last work that a copy cannot do; infinite if the run had to be repeated. */
+  readonly setupEnd: Nanos;
+  /** The times of its first operation, its first call of `faults(...)`, and its crash point. */
+  readonly landmarks: readonly Nanos[];
+  /** The time of the first message, if a replay has reported it. No branch of `why` begins earlier, except at a fault. */
+  readonly firstMessage?: Nanos | undefined;
+}
+
+/** The moments at which a run may take snapshots: just before the landmarks of its predecessor, and before its own branch point. */
+export function momentsOf(
+  { branch, steering }: Variant,
+  { setupEnd, landmarks, firstMessage = 0 }: Profile,
+): Nanos[] {
+  const own = (branch ?? steering?.branches.at(-1))?.at;
+  // The next branch of `why` may begin earlier.
+  const earlier = branch === undefined ? [] : [firstMessage, Math.round(branch.at / 2)];
+  const times = own === undefined ? landmarks : [...landmarks, ...earlier, own].filter((at) => at <= own);
+  return [...new Set(times)].map((at) => at - 1).filter((at) => at > setupEnd);
+}
+
+/** Measures a run. */
+export class Profiler implements SnapshotHooks {
+  protected run!: TestRun;
+  protected sim!: Simulation;
+  protected traced: TracedRun | undefined;
+  private setupEnd: Nanos = 0;
+  private began = process.cpuUsage();
+
+  attach(run: TestRun, sim: Simulation): void {
+    this.run = run;
+    this.sim = sim;
+  }
+
+  onTracedHost(traced: TracedRun): void {
+    requireOriginalProcess();
+    this.traced = traced;
+    this.setupEnd = Math.max(this.setupEnd, this.sim.now);
+  }
+
+  onRepeat(): void {
+    requireOriginalProcess();
+    this.setupEnd = Number.POSITIVE_INFINITY;
+  }
+
+  profileOf({ history, faultsBegan }: TestResult): Profile {
+    const first = history.time[history.type.indexOf(INVOKE)];
+    const landmarks = [first, faultsBegan[0], this.run.crashRun?.struckAt].filter((at) => at !== undefined);
+    return { cost: this.cost, setupEnd: this.setupEnd, landmarks };
+  }
+
+  protected get cost(): number {
+    const { user, system } = process.cpuUsage(this.began);
+    return (user + system) / 1_000;
+  }
+
+  protected resetCost(): void {
+    this.began = process.cpuUsage();
+  }
+}

@@ -1,0 +1,167 @@
+import type { Op } from '../../../../histories/op.ts';
+import { outside } from '../../../core/determinism/thread-state.ts';
+import type { TestTask } from '../../../core/function-test/run/task.ts';
+import type { TestRun } from '../../../core/function-test/run/test-run.ts';
+import type { Nanos } from '../../../core/world/nanos.ts';
+import { type Branch, BranchPoints, RandomStream } from '../../../core/world/random.ts';
+import { runInVirtualTime } from '../../../worlds/hosts/virtual-time/run-in-virtual-time.ts';
+import type { ResultOf, RunTestRequest } from '../../../worlds/hosts/worker-process/protocol.ts';
+import type { Simulation } from '../../../worlds/sim/simulation.ts';
+import type { Channel } from '../channel.ts';
+import type { Held } from '../held.ts';
+import { takeSnapshot } from '../holder.ts';
+import { dropSnapshots, type TakingRun, withCache } from '../with-cache.ts';
+import { hasCrashed, keyOf, type Position, pastOf } from './position.ts';
+import { MIN_SAVING, momentsOf, type Profile, Profiler } from './profile.ts';
+
+/** The share of a run that a snapshot must save. The rest runs more slowly in a copy, which compiles its own code. */
+const MIN_SHARE = 1 / 5;
+
+/** The most snapshots that one run takes. */
+const MAX_TAKEN = 2;
+
+interface TestSnapshot extends Held, Position {
+  /** The `pastOf` its run. */
+  readonly past: string;
+}
+
+interface Job {
+  readonly task: TestTask;
+  readonly moments: readonly Nanos[];
+  readonly slots: readonly number[];
+  /** The CPU time that a snapshot must save, in ms. */
+  readonly minSaving: number;
+}
+
+/** A completed run. Plain data. */
+export interface CachedTest {
+  readonly result: ResultOf<RunTestRequest>;
+  readonly events: readonly Op[];
+  readonly profile: Profile;
+}
+
+/**
+ * A copy has only the compiled code of its snapshot, and a start that was slow in a new worker may be fast in a warm one. So snapshots
+ * are dropped after this many runs, and again whenever that number has doubled.
+ */
+let renewal = 16;
+let runs = 0;
+
+/** Performs a function test from the latest snapshot that fits. Returns null if it must run without snapshots. */
+export function performResumable(task: TestTask, previous: Profile): Promise<CachedTest | null> {
+  if (++runs === renewal) {
+    renewal *= 2;
+    dropSnapshots();
+  }
+  return withCache<TestSnapshot, Job, CachedTest>({
+    key: keyOf(task),
+    fits: (snapshot) => pastOf(task, snapshot) === snapshot.past,
+    jobFrom(snapshot, freeSlots) {
+      const moments = momentsOf(task, previous).filter((at) => at >= (snapshot?.time ?? 0));
+      const minSaving = Math.max(MIN_SAVING, MIN_SHARE * previous.cost);
+      return { task, moments, minSaving, slots: freeSlots(Math.min(MAX_TAKEN, moments.length)) };
+    },
+    start(job, channel) {
+      const run = new ResumableTest(job, channel);
+      return { run, result: run.perform() };
+    },
+  });
+}
+
+/** Branch points that keep all their streams, because a copy may add further points. */
+class OpenBranchPoints extends BranchPoints {
+  get remaining(): readonly Branch[] {
+    return this.moments.slice(this.reached);
+  }
+
+  override onReached(listener: () => void): void {
+    this.listeners.push(listener);
+  }
+}
+
+/** A run of a function test that leaves snapshots behind. In each copy of a snapshot, this object continues with another job. */
+class ResumableTest extends Profiler implements TakingRun {
+  readonly random: RandomStream;
+  taken: TestSnapshot[] = [];
+  isFromSnapshot = false;
+  private readonly branches: OpenBranchPoints;
+  private readonly channel: Channel;
+  private job: Job;
+
+  constructor(job: Job, channel: Channel) {
+    super();
+    const { seed, branch, steering } = job.task;
+    this.job = job;
+    this.channel = channel;
+    this.branches = new OpenBranchPoints(branch, steering?.branches ?? []);
+    this.random = new RandomStream(String(seed), this.branches);
+  }
+
+  get keptFolder(): string | undefined {
+    return this.traced?.keepsFolder ? this.traced.folder : undefined;
+  }
+
+  async perform(): Promise<CachedTest> {
+    const events: Op[] = [];
+    const whole = await runInVirtualTime({
+      ...this.job.task,
+      hooks: this,
+      onEvent: (event) => void events.push(event),
+      onRestart: () => void events.splice(0),
+    });
+    const { history: _, ...result } = whole;
+    return {
+      result: { ...result, isFromSnapshot: this.isFromSnapshot },
+      events,
+      profile: this.profileOf(whole),
+    };
+  }
+
+  override attach(run: TestRun, sim: Simulation): void {
+    super.attach(run, sim);
+    this.scheduleSnapshots();
+  }
+
+  override onRepeat(): void {
+    super.onRepeat();
+    this.sim.halts.clear();
+  }
+
+  private scheduleSnapshots(): void {
+    const { sim } = this;
+    sim.halts.clear();
+    for (const at of this.job.moments) sim.halts.add(at, () => outside(() => this.snapshot()));
+  }
+
+  private snapshot(): void {
+    const { run, sim } = this;
+    const { task, slots, minSaving } = this.job;
+    // The simulator makes a halt first, even if a branch point precedes it and no event lies between them.
+    while (sim.branches.next <= sim.now) sim.branches.reach(sim);
+    const slot = slots[this.taken.length];
+    const position = { time: sim.now + 1, hasBegunFaults: run.hasBegunFaults, crash: run.crashRun?.progress };
+    // No other run has the same crash or the same branch.
+    const isUnique = hasCrashed(task, position) || (task.branch !== undefined && task.branch.at <= sim.now);
+    if (slot === undefined || isUnique || this.cost < minSaving) return;
+    const isBase = !this.isFromSnapshot;
+    takeSnapshot<Job>(this.channel, slot, this.traced, {
+      onBegin: () => {
+        this.isFromSnapshot = true;
+      },
+      onTaken: (place) =>
+        this.taken.push({ ...place, ...position, isBase, key: keyOf(task), past: pastOf(task, position) }),
+      onCopy: (job) => this.resume(job),
+    });
+    this.resetCost();
+  }
+
+  private resume(job: Job): void {
+    const { sim, branches } = this;
+    this.job = job;
+    this.taken = [];
+    this.run.continueAs(job.task);
+    sim.branches.clear();
+    for (const { at } of branches.remaining) sim.branches.add(at, () => branches.reach());
+    this.scheduleSnapshots();
+  }
+}

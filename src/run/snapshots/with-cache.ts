@@ -1,0 +1,95 @@
+import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
+import { SnapshotCache } from './cache.ts';
+import type { Channel } from './channel.ts';
+import { exitNow } from './fork.ts';
+import type { Held } from './held.ts';
+
+/** After this many failed runs, a worker process stops using snapshots. */
+const MAX_FAILURES = 2;
+
+/** A run that may take snapshots. */
+export interface TakingRun {
+  /** The snapshots that its current job has taken. */
+  readonly taken: readonly Held[];
+  /** Whether it has taken a snapshot or is a copy. */
+  readonly isFromSnapshot: boolean;
+  /** The directory that it has left in place for its snapshots. */
+  readonly keptFolder: string | undefined;
+}
+
+/** A run of one kind of test. `Job` and `Result` are plain data. */
+export interface CacheUser<S extends Held, Job, Result> {
+  readonly key: string;
+  fits(snapshot: S): boolean;
+  /** The job for a run from this snapshot, or from time zero. */
+  jobFrom(snapshot: S | undefined, freeSlots: (count: number) => number[]): Job;
+  /** Starts a run at time zero. In a copy, `result` is that of the copy's job. */
+  start(job: Job, channel: Channel): { readonly run: TakingRun; readonly result: Promise<Result> };
+}
+
+/** A completed run, or one that has thrown before it took any snapshot. */
+type End<Result> = { readonly result: Result; readonly taken: readonly Held[] } | { readonly error: unknown };
+
+let cache: SnapshotCache | undefined;
+let failures = 0;
+
+/** Performs a run from the latest snapshot that fits, and keeps the snapshots that it takes. Returns null if it must run without snapshots. */
+export async function withCache<S extends Held, Job, Result>(
+  user: CacheUser<S, Job, Result>,
+): Promise<Result | null> {
+  if (failures >= MAX_FAILURES) return null;
+  const end = await perform(user).catch(() => {
+    // If the error belongs to the test, the run without snapshots reports it.
+    failures++;
+    cache?.close();
+    cache = undefined;
+    return null;
+  });
+  if (end === null) return null;
+  if ('error' in end) throw end.error;
+  cache!.add(end.taken);
+  return end.result;
+}
+
+/** Drops all snapshots of this worker process. */
+export function dropSnapshots(): void {
+  cache?.clear();
+}
+
+async function perform<S extends Held, Job, Result>(user: CacheUser<S, Job, Result>): Promise<End<Result>> {
+  cache ??= new SnapshotCache();
+  for (;;) {
+    const snapshot = cache.find(user.key, user.fits);
+    const job = user.jobFrom(snapshot, cache.freeSlots.bind(cache));
+    if (snapshot === undefined) {
+      const { run, result } = user.start(job, cache.channel);
+      return finish(cache, run, result);
+    }
+    const report = cache.perform(snapshot, job);
+    if (report === 'done') return cache.channel.take();
+    if (report === 'failed') throw new Error('the copy of a snapshot has failed');
+    cache.remove(snapshot);
+  }
+}
+
+/** Awaits a run of this process. Every copy of its snapshots also ends in this function, and exits there. */
+async function finish<Result>(
+  cache: SnapshotCache,
+  run: TakingRun,
+  result: Promise<Result>,
+): Promise<End<Result>> {
+  const { channel } = cache;
+  try {
+    const end = { result: await result, taken: run.taken };
+    if (!channel.isInFork) return end;
+    channel.put(end);
+    channel.report('done');
+    return exitNow(0);
+  } catch (error) {
+    if (channel.isInFork) exitNow(1);
+    if (!run.isFromSnapshot) return { error };
+    cache.add(run.taken);
+    if (run.taken.length === 0 && run.keptFolder !== undefined) removeRunFolder(run.keptFolder);
+    throw error;
+  }
+}

@@ -1,0 +1,16 @@
+import type { TestRun } from '../../../core/function-test/run/test-run.ts';
+import type { RandomStream } from '../../../core/world/random.ts';
+import type { Simulation } from '../../sim/simulation.ts';
+import type { TracedRun } from '../../traced/snapshot/traced-run.ts';
+
+/** Gives snapshots access to the first attempt at a run of a function test. */
+export interface SnapshotHooks {
+  /** Replaces the run's root stream. */
+  readonly random?: RandomStream;
+  /** Called before the run starts. */
+  attach(run: TestRun, sim: Simulation): void;
+  /** Called before a host gets its kernel and files. That changes caches on disk, so the copy of a snapshot cannot do it. */
+  onTracedHost(traced: TracedRun): void;
+  /** Called before the run is repeated from time zero in the same process, which a copy cannot do either. */
+  onRepeat(): void;
+}
