@@ -7,6 +7,7 @@ import { ofRun } from '../../report/record/commands.ts';
 import { trailText } from '../../report/trail/trail-text.ts';
 import { writePage } from '../../run/page/write-page.ts';
 import { RunBudget } from '../../run/pool/run-budget.ts';
+import { expectSearch } from '../../run/snapshots/use.ts';
 import { findCause } from '../../run/why/find-cause.ts';
 import { replay } from '../../run/why/replay.ts';
 import { REPORT_FILE, writeInevitability, writeTrail } from '../../store/run-folder.ts';
@@ -29,6 +30,7 @@ const USUAL_RUNS = 20;
 export async function why(run: string, flags: WhyFlags, terminal: Terminal): Promise<number> {
   const { momus, out, paint } = terminal;
   const time = readBudget(flags.budget);
+  expectSearch();
   const store = new Store(flags.store);
   const { resolved, recorded } = await openSimulated(run, store);
   warnOfNewerRun(store, run, terminal);

@@ -17,7 +17,7 @@ import { RunBudget } from '../../../run/pool/run-budget.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { shrinkFunctionTest } from '../../../run/shrink/shrink-function-test.ts';
 import { shrinkRun } from '../../../run/shrink/shrink-run.ts';
-import { snapshotUseOf } from '../../../run/snapshots/use.ts';
+import { expectSearch, snapshotUseOf } from '../../../run/snapshots/use.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { Store } from '../../../store/store.ts';
 import { withProjectAsItIs } from '../../../worlds/hosts/worker-process/run-in-worker.ts';
@@ -41,6 +41,7 @@ import { SmallestFile } from './smallest-file.ts';
 export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal): Promise<number> {
   const { momus, paint, out } = terminal;
   const time = readBudget(flags.budget);
+  expectSearch();
   const { resolved, recorded } = await openRunOrFile(run, new Store(flags.store));
   if (!isSimulated(resolved.spec.world))
     throw new UsageError(

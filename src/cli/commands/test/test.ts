@@ -2,6 +2,7 @@ import { UsageError } from '../../../core/errors/usage-error.ts';
 import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
 import { seedsFrom } from '../../../core/world/random.ts';
 import type { RunResult } from '../../../run/pool/run-task.ts';
+import { expectSearch } from '../../../run/snapshots/use.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readCount } from '../../flags/read-count.ts';
 import type { TestFlags } from '../../flags/test-flags.ts';
@@ -25,6 +26,7 @@ export async function test(
   // Runs take place in other threads and processes, which get the environment.
   if (flags.production) process.env.MOMUS_PRODUCTION = 'yes';
   if (flags.dryRun) process.env.MOMUS_DRY_RUN = 'yes';
+  if (flags.crashPoints !== undefined || flags.explore) expectSearch();
   const resolved = await readTest(system, flags);
   if (flags.dryRun && resolved.kind === 'system' && !flags.mutate) {
     const { rehearse } = await import('../../../run/worlds/rehearse.ts');
