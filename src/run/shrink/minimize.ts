@@ -7,12 +7,15 @@ export type FirstThatShows<T> = (candidates: readonly T[]) => Promise<number>;
 /**
  * A smallest part of a list that still shows a failure, by delta debugging (Zeller and Hildebrandt, Simplifying and isolating failure-inducing input,
  * 2002, figure 4, complements only): removes halves, quarters ... single items, as long as that helps. No single item can be removed from the result.
+ * `needsSome`: the empty list is unlikely to show the failure, so it is tried last instead of first.
  */
 export async function minimize<T>(
   items: readonly T[],
   firstThatShows: FirstThatShows<readonly T[]>,
+  needsSome = false,
 ): Promise<readonly T[]> {
-  if (items.length === 0 || (await firstThatShows([[]])) === 0) return [];
+  const needsNone = async () => (await firstThatShows([[]])) === 0;
+  if (items.length === 0 || (!needsSome && (await needsNone()))) return [];
   let left = items;
   let parts = 2;
   while (left.length > 1) {
@@ -28,7 +31,7 @@ export async function minimize<T>(
       parts = Math.min(left.length, parts * 2);
     }
   }
-  return left;
+  return needsSome && (await needsNone()) ? [] : left;
 }
 
 /** The bounds of `parts` pieces of about the same size, the last first, because late items are more often needless. */

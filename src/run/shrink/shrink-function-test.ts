@@ -47,7 +47,7 @@ export async function shrinkFunctionTest(
     runs += tried;
     events += spent;
     if (found === undefined) return -1;
-    best = found;
+    best = { spec: found.spec, counts: found.outcome.counts };
     onSmaller?.(found.spec, failure.kind);
     return candidates.indexOf(found.spec);
   };

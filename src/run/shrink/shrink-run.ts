@@ -65,6 +65,12 @@ export interface ShrinkRunOptions {
   readonly onSmaller?: ((spec: TestSpec, kind: string) => void) | undefined;
 }
 
+/** A run of the smallest test from time zero, which needs no repetition. */
+export interface ConfirmedRun {
+  readonly outcome: Outcome;
+  readonly history: History;
+}
+
 /**
  * A smallest test that fails as this run did, and the number of runs that the search took. It must be a run of the simulator: only a test
  * with the same result each time shows whether a part is needed.
@@ -73,7 +79,11 @@ export async function shrinkRun(
   outcome: Pick<Outcome, 'spec' | 'verdicts'>,
   history: History,
   options: ShrinkRunOptions,
-): Promise<{ readonly spec: ScriptedSpec; readonly runs: number }> {
+): Promise<{
+  readonly spec: ScriptedSpec;
+  readonly runs: number;
+  readonly confirmed?: ConfirmedRun | undefined;
+}> {
   const { pool, replay, onStep, onSmaller } = options;
   const first = failureOf(outcome);
   if (first === undefined) throw new Error('a run in which nothing is wrong has nothing to shrink to');
@@ -105,11 +115,21 @@ export async function shrinkRun(
     : { ...steady.found, history: historyOf(steady.found) };
   onStep?.('steady', spec, runs);
   if (steady.found !== undefined) onSmaller?.(spec, failure.kind);
+  let last: FailedRun<ScriptedSpec> | undefined;
   const firstThatFails: FirstThatShows<ScriptedSpec> = async (candidates) => {
-    const { found, tried, spent } = await firstFailing(candidates, failure, pool, MAX_EVENTS - events);
+    // A slow search ends with fewer clients. No snapshot fits that run, and no later run would use its snapshots.
+    const isLast = isSlow && candidates.every(({ concurrency }) => concurrency !== spec.concurrency);
+    const { found, tried, spent } = await firstFailing(
+      candidates,
+      failure,
+      pool,
+      MAX_EVENTS - events,
+      isLast,
+    );
     runs += tried;
     events += spent;
     if (found === undefined) return -1;
+    if (isLast) last = found;
     onSmaller?.(found.spec, failure.kind);
     return candidates.indexOf(found.spec);
   };
@@ -119,14 +139,15 @@ export async function shrinkRun(
     readyAt,
     onStep: (what, now) => onStep?.(what, now, runs),
   });
-  return { spec: small, runs };
+  const confirmed = last?.spec === small ? { outcome: last.outcome, history: historyOf(last) } : undefined;
+  return { spec: small, runs, confirmed };
 }
 
 /** A run with the failure that is looked for, and its verdict. */
 interface FailedRun<S> {
   readonly spec: S;
   readonly verdict: Verdict;
-  readonly counts: Outcome['counts'];
+  readonly outcome: Outcome;
   /** As JSON Lines. */
   readonly history: string;
 }
@@ -178,12 +199,15 @@ export async function firstFailing<S extends TestSpec>(
   failure: Failure,
   pool: RunPool,
   most = Number.POSITIVE_INFINITY,
+  skipsSnapshots = false,
 ): Promise<Found<S>> {
   let spent = 0;
   let tried = 0;
   while (tried < specs.length) {
     const some = specs.slice(tried, tried + pool.threads);
-    for (const result of await Promise.all(some.map((spec) => performOne(spec, pool, true)))) {
+    for (const result of await Promise.all(
+      some.map((spec) => performOne(spec, pool, true, skipsSnapshots)),
+    )) {
       // There are no results once the pool was stopped.
       if (result === undefined || spent >= most) return { found: undefined, tried, spent };
       spent += EVENTS_OF_A_START + eventsOf(result);
@@ -200,9 +224,10 @@ export async function performOne(
   spec: TestSpec,
   pool: RunPool,
   isTrial = false,
+  skipsSnapshots = false,
 ): Promise<RunResult | undefined> {
   const runs = { seeds: [spec.seed], store: '', keep: 'brought', untilInvalid: false, isTrial } as const;
-  return (await pool.runInOneThread({ spec, ...runs }))[0];
+  return (await pool.runInOneThread({ spec, ...runs, skipsSnapshots }))[0];
 }
 
 function eventsOf(result: RunResult): number {
@@ -216,8 +241,8 @@ function failing<S>(spec: S, result: RunResult, failure: Failure): FailedRun<S> 
   const anomaly = verdict?.anomalies.find((one) => isLike(failure, one));
   if (verdict === undefined || anomaly === undefined) return undefined;
   // Only this anomaly stays, since the proof is taken from the first.
-  const { counts } = result.outcome;
-  return { spec, verdict: { ...verdict, anomalies: [anomaly] }, counts, history: result.history };
+  const { outcome } = result;
+  return { spec, verdict: { ...verdict, anomalies: [anomaly] }, outcome, history: result.history };
 }
 
 /** Whether an anomaly of this kind is an error of a test or a program, which stands in its message. */

@@ -56,7 +56,12 @@ export async function shrink(
       ...spec,
       script: { ...spec.script, [part]: moves },
     });
-    const left = await minimize<unknown>(spec.script[part], (lists) => firstThatFails(lists.map(withPart)));
+    const needsSome = isSlow && part === 'operations' && violation.operations.size > 0;
+    const left = await minimize<unknown>(
+      spec.script[part],
+      (lists) => firstThatFails(lists.map(withPart)),
+      needsSome,
+    );
     spec = withPart(left);
     onStep(part, spec);
   };

@@ -16,7 +16,7 @@ import type { PageRun } from '../../../run/page/page-task.ts';
 import { RunBudget } from '../../../run/pool/run-budget.ts';
 import type { RunPool } from '../../../run/pool/run-pool.ts';
 import { shrinkFunctionTest } from '../../../run/shrink/shrink-function-test.ts';
-import { shrinkRun } from '../../../run/shrink/shrink-run.ts';
+import { type ConfirmedRun, shrinkRun } from '../../../run/shrink/shrink-run.ts';
 import { expectSearch, snapshotUseOf } from '../../../run/snapshots/use.ts';
 import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { Store } from '../../../store/store.ts';
@@ -58,7 +58,8 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
   const search = await searchWatched(failed, { pool, smallest, time }, terminal).finally(() => pool.close());
   const { spec, runs, rows, interrupted, isLate } = search;
   const again = resolveSpec(spec, await registryWith(spec));
-  const { outcome: found, history: shown } = await runJudgedInThread(again, { snapshots });
+  const { outcome: found, history: shown } =
+    search.confirmed ?? (await runJudgedInThread(again, { snapshots }));
   smallest.keep(spec, anomalyKinds(found), !interrupted && !isLate);
   const replay = ofRun('replay', { momus, run: file });
   const record = recordOf(found, judgedOf(found.verdicts, shown), { momus, replay });
@@ -84,6 +85,7 @@ export async function shrink(run: string, flags: ShrinkFlags, terminal: Terminal
 interface Smallest {
   readonly spec: TestSpec;
   readonly runs: number;
+  readonly confirmed?: ConfirmedRun | undefined;
 }
 
 /** Result of a search, with a line for each of its steps below their header. */
