@@ -6,11 +6,13 @@ import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { randomOf } from '../../core/world/random.ts';
+import { Lan } from '../../worlds/sim/sockets/lan.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 import { refuseUnsupportedFaults } from '../perform/fault-kinds.ts';
 import type { Resumable, RunParts } from '../perform/resumable.ts';
 import type { Channel } from './channel.ts';
 import { takeSnapshot } from './holder.ts';
+import { delayOptimizer } from './optimizer.ts';
 import { PlanLog, replayPlan } from './plan-log.ts';
 import { branchPointOf, firstBranchOf, type Prefix, type Snapshot, worldKeyOf } from './snapshot.ts';
 
@@ -120,6 +122,10 @@ export class ResumableRun implements Resumable {
           });
         },
         onCopy: (job) => {
+          delayOptimizer();
+          // A copy reports no happenings, so only coverage needs the packets.
+          const { connections } = traced.sim.network;
+          if (this.parts.cues === undefined && connections instanceof Lan) connections.listener = null;
           this.job = job;
           this.taken = [];
           if (keepsPlan)

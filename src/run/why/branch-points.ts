@@ -9,11 +9,11 @@ const FAULTS = 3;
 /** A snapshot precedes its fault by this much, so that it also fits the runs without that fault. */
 const AHEAD: Nanos = 100 * MILLISECOND;
 
-/** The moments from which the branches of a search are likely to start: its last faults, and the quarters of the time until the violation. */
+/** The moments from which the branches of a search are likely to start: its last faults, or else the quarters of the time until the violation. */
 export function likelyBranchPoints({ shown }: Violation, history: History): Nanos[] {
   const faults = [...new Set(faultsOf(history).spans.map(({ begin }) => begin))].filter(
     (time) => time <= shown,
   );
-  const quarters = [1, 2, 3].map((quarter) => Math.round((shown * quarter) / 4));
-  return [...faults.slice(-FAULTS).map((time) => time - AHEAD), ...quarters].sort((a, b) => a - b);
+  if (faults.length > 0) return faults.slice(-FAULTS).map((time) => time - AHEAD);
+  return [1, 2, 3].map((quarter) => Math.round((shown * quarter) / 4));
 }

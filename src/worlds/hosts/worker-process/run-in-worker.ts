@@ -34,6 +34,16 @@ const DEFAULT_FLAGS = fileURLToPath(new URL('./default-flags.cjs', import.meta.u
 /** Node's flags: with room for what a run makes and drops (MB), V8 moves less of it. */
 const FLAGS = [...INTERNALS_FLAGS, '--max-semi-space-size=64', '--require', DEFAULT_FLAGS];
 
+/**
+ * Further flags of a process that forks. Each copy pays a page fault for every page of the young generation, and repeats the
+ * compilations that its faults cause, so both are kept small.
+ */
+const FORKING_FLAGS = [
+  '--single-threaded',
+  '--max-semi-space-size=8',
+  '--max-inlined-bytecode-size-cumulative=200',
+];
+
 const PROGRAM = new URL('./serve.js', import.meta.url);
 
 /** The language of all runs, whatever the machine has. */
@@ -201,7 +211,7 @@ async function inOwnProcess<T>(
 function newProcess(timeZone: string, flags: readonly string[] = []): TestProcess {
   const language = { LANG: LANGUAGE, LC_ALL: LANGUAGE, LANGUAGE };
   const [TZ, ...own] = timeZone.startsWith(FORKING)
-    ? [timeZone.slice(FORKING.length), '--single-threaded']
+    ? [timeZone.slice(FORKING.length), ...FORKING_FLAGS]
     : [timeZone];
   return new TestProcess(PROGRAM, [...FLAGS, ...own, ...flags], { TZ: TZ!, ...language });
 }
