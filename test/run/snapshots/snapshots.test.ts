@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
+import { NO_STEERING } from '../../../src/core/world/steering.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import type { JudgedRun, SeedRuns } from '../../../src/run/pool/run-task.ts';
 import { registryWith } from '../../../src/run/user-files/registry-with.ts';
@@ -12,6 +13,7 @@ import { Store } from '../../../src/store/store.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { ETCD } from '../../skips/requirements.ts';
+import { descendantsOf, statusOf, templatesOf } from './processes.ts';
 
 const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
 const STORE = join(import.meta.dirname, 'slow-store.mjs');
@@ -46,11 +48,12 @@ function runner() {
     const runs = { spec, seeds: [spec.seed], store: temporary('store'), untilInvalid: false, ...how };
     const [result] = await pool.runInOneThread(runs);
     expect(result).toMatchObject({ state: 'judged' });
-    const { outcome, isFromSnapshot = false } = result as JudgedRun;
+    const { outcome, seen, isFromSnapshot = false } = result as JudgedRun;
     return {
       fingerprint: outcome.fingerprint,
       events: outcome.counts.events,
       valid: outcome.valid,
+      seen,
       isFromSnapshot,
     };
   };
@@ -59,32 +62,6 @@ function runner() {
     seed: (spec: TestSpec) => run(spec, { keep: 'failures' }),
     trial: (spec: TestSpec) => run(spec, { keep: 'brought', isTrial: true }),
   };
-}
-
-/** The live processes that descend from one, with their states (proc(5)). */
-function descendantsOf(ancestor: number): { readonly pid: number; readonly state: string }[] {
-  const all = readdirSync('/proc').flatMap((name) =>
-    /^\d+$/.test(name) ? (statusOf(Number(name)) ?? []) : [],
-  );
-  const below = (pid: number): typeof all =>
-    all.filter(({ parent }) => parent === pid).flatMap((child) => [child, ...below(child.pid)]);
-  return below(ancestor);
-}
-
-function statusOf(pid: number) {
-  try {
-    const [state, parent] = readFileSync(`/proc/${pid}/stat`, 'latin1')
-      .replace(/^.*\) /s, '')
-      .split(' ');
-    return state === 'Z' ? null : { pid, state: state!, parent: Number(parent) };
-  } catch {
-    return null;
-  }
-}
-
-/** Templates are stopped, and not traced. */
-function templatesOf(ancestor: number): number[] {
-  return descendantsOf(ancestor).flatMap(({ pid, state }) => (state === 'T' ? [pid] : []));
 }
 
 describe.runIf(hasSnapshots)('snapshots', () => {
@@ -157,6 +134,27 @@ describe.runIf(hasSnapshots)('snapshots', () => {
       expect(tried).toMatchObject(Array(2).fill({ isFromSnapshot: true }));
       const expected = [await fromZero(branch), await fromZero(earlier)];
       expect(tried).toEqual(expected.map((run) => ({ ...run, isFromSnapshot: true })));
+    },
+  );
+
+  test.runIf(ETCD.isMet())(
+    'an exploration takes a snapshot when it enters a branch point again',
+    LONG,
+    async () => {
+      const { seed } = runner();
+      const nemeses = [{ name: 'pause', parameters: { interval: '100ms', duration: '10ms' } }];
+      const spec = await specOf({ system: 'etcd', nodes: 1, timeLimit: 2 * SECOND, rate: 100, nemeses });
+      const branch = (n: number): TestSpec => {
+        const branches = [
+          { at: SECOND, seed: 9 },
+          { at: 2 * SECOND, seed: n },
+        ];
+        return { ...spec, steering: { ...NO_STEERING, cues: 0.3, branches } };
+      };
+      const runs = [await seed(branch(1)), await seed(branch(2)), await seed(branch(1))];
+      expect(runs.map(({ isFromSnapshot }) => isFromSnapshot)).toEqual([false, true, true]);
+      expect(runs[2]).toEqual({ ...runs[0], isFromSnapshot: true });
+      expect(runs[1]!.fingerprint).not.toBe(runs[0]!.fingerprint);
     },
   );
 

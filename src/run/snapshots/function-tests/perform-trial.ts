@@ -2,13 +2,13 @@ import type { TestListeners, TestTask } from '../../../core/function-test/run/ta
 import { runInVirtualTime } from '../../../worlds/hosts/virtual-time/run-in-virtual-time.ts';
 import type { ResultOf, RunTestRequest } from '../../../worlds/hosts/worker-process/protocol.ts';
 import { keyOf } from './position.ts';
-import { MIN_SAVING, type Profile, Profiler } from './profile.ts';
+import { type Profile, Profiler, pays } from './profile.ts';
 
 /** The keys that a worker process remembers. */
 const MAX_KEYS = 64;
 
-/** The last run with each key, the oldest first. `isCached`: the key may have snapshots. */
-const previous = new Map<string, Profile & { readonly isCached: boolean }>();
+/** The last run with each key, the oldest first. */
+const previous = new Map<string, Profile>();
 
 /** Performs a run of a search in the worker process. It uses snapshots only once a run with the same key has been slow. */
 export async function performTrial(
@@ -20,12 +20,12 @@ export async function performTrial(
   let firstMessage = last?.firstMessage;
   const needsWholeRun =
     task.crash?.survey || listeners.onHappening !== undefined || listeners.halt !== undefined;
-  if (last !== undefined && !needsWholeRun && (last.isCached || last.cost >= MIN_SAVING)) {
+  if (last !== undefined && !needsWholeRun && pays(last, last.cost)) {
     // Forking needs a native library that simulated programs can do without.
     const resumable = await import('./resumable-test.ts').catch(() => undefined);
     const run = await resumable?.performResumable(task, last);
     if (run) {
-      remember(key, { ...run.profile, firstMessage }, last.isCached || run.result.isFromSnapshot === true);
+      remember(key, { ...run.profile, firstMessage });
       for (const event of run.events) listeners.onEvent?.(event);
       return run.result;
     }
@@ -38,13 +38,13 @@ export async function performTrial(
       listeners.onHappening!(happening);
     });
   const whole = await runInVirtualTime({ ...task, ...listeners, onHappening, hooks });
-  remember(key, { ...hooks.profileOf(whole), firstMessage }, false);
+  remember(key, { ...hooks.profileOf(whole), firstMessage });
   const { history: _, ...result } = whole;
   return result;
 }
 
-function remember(key: string, profile: Profile, isCached: boolean): void {
+function remember(key: string, profile: Profile): void {
   previous.delete(key);
-  previous.set(key, { ...profile, isCached });
+  previous.set(key, profile);
   if (previous.size > MAX_KEYS) previous.delete(previous.keys().next().value!);
 }

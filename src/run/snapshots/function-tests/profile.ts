@@ -7,11 +7,23 @@ import type { Simulation } from '../../../worlds/sim/simulation.ts';
 import { requireOriginalProcess, type TracedRun } from '../../../worlds/traced/snapshot/traced-run.ts';
 
 /** The CPU time that a snapshot must save, in ms. A copy spends up to half as much on its fork, page faults and files. */
-export const MIN_SAVING = 250;
+const MIN_SAVING = 250;
+
+/** The share of a run that a snapshot must skip. The rest takes up to twice as long in a copy, which compiles its own code. */
+const MIN_SHARE = 1 / 2;
+
+/**
+ * Whether a snapshot pays in a run like `previous`. `skipped` is the CPU time from time zero to the snapshot, and `gained` the part of
+ * it since the preceding snapshot, in ms. `MOMUS_SNAPSHOTS=always` is for tests of snapshots.
+ */
+export function pays(previous: Pick<Profile, 'cost'>, skipped: number, gained = skipped): boolean {
+  if (process.env.MOMUS_SNAPSHOTS === 'always') return true;
+  return gained >= MIN_SAVING && skipped >= MIN_SHARE * previous.cost;
+}
 
 /** The facts about a run from which the next similar run chooses its snapshots. Plain data. */
 export interface Profile {
-  /** The CPU time of Node.js since the run's start or its last snapshot, in ms. */
+  /** The CPU time of Node.js in ms, including the part that a snapshot has skipped. */
   readonly cost: number;
   /** The time of the last work that a copy cannot do; infinite if the run had to be repeated. */
   readonly setupEnd: Nanos;
@@ -38,6 +50,8 @@ export class Profiler implements SnapshotHooks {
   protected run!: TestRun;
   protected sim!: Simulation;
   protected traced: TracedRun | undefined;
+  /** The cost of the run at its last snapshot. */
+  protected skipped = 0;
   private setupEnd: Nanos = 0;
   private began = process.cpuUsage();
 
@@ -65,10 +79,12 @@ export class Profiler implements SnapshotHooks {
 
   protected get cost(): number {
     const { user, system } = process.cpuUsage(this.began);
-    return (user + system) / 1_000;
+    return this.skipped + (user + system) / 1_000;
   }
 
-  protected resetCost(): void {
+  /** Continues to measure after a snapshot, whose own cost does not count. */
+  protected resumeAt(cost: number): void {
+    this.skipped = cost;
     this.began = process.cpuUsage();
   }
 }

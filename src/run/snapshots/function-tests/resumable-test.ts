@@ -12,10 +12,7 @@ import type { Held } from '../held.ts';
 import { takeSnapshot } from '../holder.ts';
 import { dropSnapshots, type TakingRun, withCache } from '../with-cache.ts';
 import { hasCrashed, keyOf, type Position, pastOf } from './position.ts';
-import { MIN_SAVING, momentsOf, type Profile, Profiler } from './profile.ts';
-
-/** The share of a run that a snapshot must save. The rest runs more slowly in a copy, which compiles its own code. */
-const MIN_SHARE = 1 / 5;
+import { momentsOf, type Profile, Profiler, pays } from './profile.ts';
 
 /** The most snapshots that one run takes. */
 const MAX_TAKEN = 2;
@@ -23,14 +20,15 @@ const MAX_TAKEN = 2;
 interface TestSnapshot extends Held, Position {
   /** The `pastOf` its run. */
   readonly past: string;
+  /** The CPU time of its run so far, in ms. */
+  readonly cost: number;
 }
 
 interface Job {
   readonly task: TestTask;
   readonly moments: readonly Nanos[];
   readonly slots: readonly number[];
-  /** The CPU time that a snapshot must save, in ms. */
-  readonly minSaving: number;
+  readonly previous: Profile;
 }
 
 /** A completed run. Plain data. */
@@ -55,11 +53,10 @@ export function performResumable(task: TestTask, previous: Profile): Promise<Cac
   }
   return withCache<TestSnapshot, Job, CachedTest>({
     key: keyOf(task),
-    fits: (snapshot) => pastOf(task, snapshot) === snapshot.past,
+    fits: (snapshot) => pays(previous, snapshot.cost) && pastOf(task, snapshot) === snapshot.past,
     jobFrom(snapshot, freeSlots) {
       const moments = momentsOf(task, previous).filter((at) => at >= (snapshot?.time ?? 0));
-      const minSaving = Math.max(MIN_SAVING, MIN_SHARE * previous.cost);
-      return { task, moments, minSaving, slots: freeSlots(Math.min(MAX_TAKEN, moments.length)) };
+      return { task, moments, previous, slots: freeSlots(Math.min(MAX_TAKEN, moments.length)) };
     },
     start(job, channel) {
       const run = new ResumableTest(job, channel);
@@ -134,25 +131,32 @@ class ResumableTest extends Profiler implements TakingRun {
   }
 
   private snapshot(): void {
-    const { run, sim } = this;
-    const { task, slots, minSaving } = this.job;
+    const { run, sim, cost } = this;
+    const { task, slots, previous } = this.job;
     // The simulator makes a halt first, even if a branch point precedes it and no event lies between them.
     while (sim.branches.next <= sim.now) sim.branches.reach(sim);
     const slot = slots[this.taken.length];
     const position = { time: sim.now + 1, hasBegunFaults: run.hasBegunFaults, crash: run.crashRun?.progress };
     // No other run has the same crash or the same branch.
     const isUnique = hasCrashed(task, position) || (task.branch !== undefined && task.branch.at <= sim.now);
-    if (slot === undefined || isUnique || this.cost < minSaving) return;
+    if (slot === undefined || isUnique || !pays(previous, cost, cost - this.skipped)) return;
     const isBase = !this.isFromSnapshot;
     takeSnapshot<Job>(this.channel, slot, this.traced, {
       onBegin: () => {
         this.isFromSnapshot = true;
       },
       onTaken: (place) =>
-        this.taken.push({ ...place, ...position, isBase, key: keyOf(task), past: pastOf(task, position) }),
+        this.taken.push({
+          ...place,
+          ...position,
+          isBase,
+          cost,
+          key: keyOf(task),
+          past: pastOf(task, position),
+        }),
       onCopy: (job) => this.resume(job),
     });
-    this.resetCost();
+    this.resumeAt(cost);
   }
 
   private resume(job: Job): void {

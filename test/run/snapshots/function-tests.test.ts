@@ -1,0 +1,124 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test, vi } from 'vitest';
+import { fingerprint } from '../../../histories/fingerprint.ts';
+import { resolveSpec } from '../../../src/core/spec/resolve.ts';
+import type { TestSpec } from '../../../src/core/spec/test-spec.ts';
+import { MILLISECOND } from '../../../src/core/world/nanos.ts';
+import { NO_STEERING } from '../../../src/core/world/steering.ts';
+import { performTest } from '../../../src/run/perform/perform-test.ts';
+import { expectSearch } from '../../../src/run/snapshots/use.ts';
+import { registryWith } from '../../../src/run/user-files/registry-with.ts';
+import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+import { descendantsOf, statusOf, templatesOf } from './processes.ts';
+
+const FILES = {
+  'log.mjs': `
+import { appendFileSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+
+createServer((socket) => {
+  appendFileSync('log', Math.random() + ' ');
+  socket.on('error', () => {}).end(readFileSync('log'));
+}).listen(80);`,
+  'log.test.mjs': `
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { test } from 'momus/test';
+
+for (const name of ['simulated', 'traced'])
+  test(name, async ({ host, record, sleep, random, faults }) => {
+    const db = host('db');
+    await db.start('log.mjs');
+    if (name === 'traced') db.run('/bin/bash', '-c', 'while sleep 0.2; do echo $RANDOM >> log; done').catch(() => {});
+    const append = async (times) => {
+      for (let i = 0; i < times; i++) {
+        await sleep(90 + random(20));
+        await record('append', null, () => text(connect(80, 'db'))).catch(() => {});
+      }
+    };
+    await append(3);
+    await Promise.all([faults({ for: '600 ms', 'pause:interval=100ms,duration=50ms': 'db' }), append(5)]);
+    await db.losePower();
+    await db.restart();
+    await append(1);
+  });`,
+};
+
+const hasSnapshots = (await virtualSupport()) === true && process.arch === 'x64';
+const temporary = temporaryFolder();
+const PATIENT = { timeout: 60_000 };
+
+vi.stubEnv('MOMUS_SNAPSHOTS', 'always');
+expectSearch();
+
+let file: string | undefined;
+
+async function run(workload: string, variant: Partial<TestSpec>, snapshots?: 'search') {
+  if (file === undefined) {
+    const project = temporary('project');
+    mkdirSync(project);
+    for (const [name, text] of Object.entries(FILES)) writeFileSync(join(project, name), text);
+    file = join(project, 'log.test.mjs');
+  }
+  const input = { system: file, workload, seed: 1, ...variant };
+  const performed = await performTest(resolveSpec(input, await registryWith(input)), { snapshots });
+  const { history, isFromSnapshot = false, ...result } = performed;
+  return { ...result, fingerprint: fingerprint(history), isFromSnapshot };
+}
+
+/** Runs the variants from time zero and as a search, and compares their whole results. */
+async function expectSameRuns(workload: string, variants: readonly Partial<TestSpec>[]): Promise<void> {
+  const expected = [];
+  for (const variant of variants) expected.push(await run(workload, variant));
+  expect(new Set(expected.map((one) => one.fingerprint)).size).toBe(variants.length);
+  // The first run of a search only measures the test.
+  await run(workload, variants[0]!, 'search');
+  for (const [i, variant] of variants.entries())
+    expect(await run(workload, variant, 'search')).toEqual({ ...expected[i], isFromSnapshot: true });
+}
+
+/** Programs take about a second to start. */
+const sinceStart = (ms: number) => (1_000 + ms) * MILLISECOND;
+const at = (ms: number, seed: number) => ({ at: sinceStart(ms), seed });
+const pausing = (ms: number): Partial<TestSpec> => ({
+  script: { faults: [{ at: sinceStart(ms), kind: 'process/pause', node: 'db' }] },
+});
+
+describe.runIf(hasSnapshots)('snapshots of function tests', { timeout: 300_000 }, () => {
+  test('branches and scripts give the same runs as from time zero', async () => {
+    const branches = [at(700, 1), at(700, 2), at(700, 3), at(250, 1)].map((branch) => ({ branch }));
+    await expectSameRuns('simulated', [...branches, pausing(500), pausing(650)]);
+  });
+
+  test('explored branches have the same coverage as from time zero', async () => {
+    const paths = [[at(600, 1)], [at(600, 1), at(800, 2)], [at(600, 1), at(800, 3)], [at(600, 4)]];
+    await expectSameRuns(
+      'simulated',
+      paths.map((branches) => ({ steering: { ...NO_STEERING, cues: 0.3, branches } })),
+    );
+  });
+
+  test('crash points give the same runs as from time zero, in any order', async () => {
+    const early = [9, 12, 5].map((step) => ({ host: 'db', step, state: 0 }));
+    await expectSameRuns(
+      'simulated',
+      [{ powerLoss: 1, state: 0 }, ...early].map((crash) => ({ crash })),
+    );
+  });
+
+  test('traced programs are restored with their files, and a destroyed snapshot means a full run', async () => {
+    await expectSameRuns('traced', [{ branch: at(700, 1) }, { branch: at(700, 2) }, pausing(500)]);
+    for (const template of templatesOf(process.pid)) process.kill(template, 'SIGKILL');
+    expect(await run('traced', pausing(500), 'search')).toEqual(await run('traced', pausing(500)));
+  });
+
+  test('no process outlives a worker that is killed', async () => {
+    for (const seed of [1, 2, 3]) await run('traced', { branch: at(700, seed) }, 'search');
+    const worker = statusOf(templatesOf(process.pid)[0]!)!.parent;
+    const started = descendantsOf(worker);
+    process.kill(worker, 'SIGKILL');
+    await expect.poll(() => started.filter(({ pid }) => statusOf(pid) !== null), PATIENT).toEqual([]);
+  });
+});
