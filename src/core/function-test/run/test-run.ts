@@ -66,6 +66,8 @@ export class TestRun {
   failure: TestFailure | undefined;
   /** Undefined unless the run belongs to a search of crash points. */
   readonly crashRun: CrashRun | undefined;
+  /** Called when the test calls `faults(...)`, which begins in a later event of the same virtual time. */
+  beforeFaults: (() => void) | undefined;
   private thrown: ThrownInside | undefined;
   private readonly hosts: Hosts;
   private readonly failFast: FailFast;
@@ -275,7 +277,10 @@ export class TestRun {
       folder: dirname(this.task.file),
       random: drawsFrom(this.random.fork('test')),
       inject: (fault, done) => this.inject(fault, caller, done),
-      faults: (plan, ms, done) => void this.hosts.after(0, () => this.playFaults(plan, ms, done)),
+      faults: (plan, ms, done) => {
+        this.beforeFaults?.();
+        this.hosts.after(0, () => this.playFaults(plan, ms, done));
+      },
       playTemplates: (plan, done) => void this.hosts.after(0, () => this.playTemplates(plan, done)),
       misuse: (error) => {
         const { at } = thrownBy(error);
