@@ -32,8 +32,17 @@ export function pastOf(variant: Variant, position: Position): string {
   ]);
 }
 
+/** Whether a position lies after the point at which a variant differs from all other runs of its search. */
+export function isUnique(variant: Variant, position: Position): boolean {
+  const { branch, steering, script, crash } = variant;
+  if (branch !== undefined) return branch.at < position.time;
+  if (script === undefined && steering?.branches.length) return coverageStartOf(steering) < position.time;
+  if (crash?.step !== undefined || crash?.powerLoss !== undefined) return hasCrashed(variant, position);
+  return position.hasBegunFaults;
+}
+
 /** Whether the crash point of a variant lies before a position. */
-export function hasCrashed({ crash }: Variant, { crash: progress }: Position): boolean {
+function hasCrashed({ crash }: Variant, { crash: progress }: Position): boolean {
   if (crash === undefined || progress === undefined) return false;
   const { host = '', step = Number.POSITIVE_INFINITY, powerLoss = Number.POSITIVE_INFINITY } = crash;
   return step <= (progress.steps.get(host) ?? 0) || powerLoss <= progress.powerLosses;

@@ -27,7 +27,7 @@ export interface Profile {
   readonly cost: number;
   /** The time of the last work that a copy cannot do; infinite if the run had to be repeated. */
   readonly setupEnd: Nanos;
-  /** The times of its first operation, its first call of `faults(...)`, and its crash point. */
+  /** The times of its first operation and its crash point. */
   readonly landmarks: readonly Nanos[];
   /** The time of the first message, if a replay has reported it. No branch of `why` begins earlier, except at a fault. */
   readonly firstMessage?: Nanos | undefined;
@@ -71,9 +71,9 @@ export class Profiler implements SnapshotHooks {
     this.setupEnd = Number.POSITIVE_INFINITY;
   }
 
-  profileOf({ history, faultsBegan }: TestResult): Profile {
+  profileOf({ history }: TestResult): Profile {
     const first = history.time[history.type.indexOf(INVOKE)];
-    const landmarks = [first, faultsBegan[0], this.run.crashRun?.struckAt].filter((at) => at !== undefined);
+    const landmarks = [first, this.run.crashRun?.struckAt].filter((at) => at !== undefined);
     return { cost: this.cost, setupEnd: this.setupEnd, landmarks };
   }
 

@@ -11,7 +11,7 @@ import type { Channel } from '../channel.ts';
 import type { Held } from '../held.ts';
 import { takeSnapshot } from '../holder.ts';
 import { dropSnapshots, type TakingRun, withCache } from '../with-cache.ts';
-import { hasCrashed, keyOf, type Position, pastOf } from './position.ts';
+import { isUnique, keyOf, type Position, pastOf } from './position.ts';
 import { momentsOf, type Profile, Profiler, pays } from './profile.ts';
 
 /** The most snapshots that one run takes. */
@@ -56,7 +56,7 @@ export function performResumable(task: TestTask, previous: Profile): Promise<Cac
     fits: (snapshot) => pays(previous, snapshot.cost) && pastOf(task, snapshot) === snapshot.past,
     jobFrom(snapshot, freeSlots) {
       const moments = momentsOf(task, previous).filter((at) => at >= (snapshot?.time ?? 0));
-      return { task, moments, previous, slots: freeSlots(Math.min(MAX_TAKEN, moments.length)) };
+      return { task, moments, previous, slots: freeSlots(Math.min(MAX_TAKEN, moments.length + 1)) };
     },
     start(job, channel) {
       const run = new ResumableTest(job, channel);
@@ -116,11 +116,16 @@ class ResumableTest extends Profiler implements TakingRun {
 
   override attach(run: TestRun, sim: Simulation): void {
     super.attach(run, sim);
+    // The last program often loads its modules at this very time, so an earlier moment would miss that work.
+    run.beforeFaults = () => {
+      if (sim.now > this.job.previous.setupEnd) sim.halts.add(sim.now, () => outside(() => this.snapshot()));
+    };
     this.scheduleSnapshots();
   }
 
   override onRepeat(): void {
     super.onRepeat();
+    this.run.beforeFaults = undefined;
     this.sim.halts.clear();
   }
 
@@ -137,9 +142,7 @@ class ResumableTest extends Profiler implements TakingRun {
     while (sim.branches.next <= sim.now) sim.branches.reach(sim);
     const slot = slots[this.taken.length];
     const position = { time: sim.now + 1, hasBegunFaults: run.hasBegunFaults, crash: run.crashRun?.progress };
-    // No other run has the same crash or the same branch.
-    const isUnique = hasCrashed(task, position) || (task.branch !== undefined && task.branch.at <= sim.now);
-    if (slot === undefined || isUnique || !pays(previous, cost, cost - this.skipped)) return;
+    if (slot === undefined || isUnique(task, position) || !pays(previous, cost, cost - this.skipped)) return;
     const isBase = !this.isFromSnapshot;
     takeSnapshot<Job>(this.channel, slot, this.traced, {
       onBegin: () => {
