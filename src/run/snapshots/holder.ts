@@ -1,8 +1,9 @@
 import { freemem } from 'node:os';
 import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
 import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
+import { markAsCopy } from '../../worlds/traced/snapshot/copy.ts';
 import { FrozenRun } from '../../worlds/traced/snapshot/frozen-run.ts';
-import { markAsCopy, type TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
+import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
 import type { Channel } from './channel.ts';
 import { exitNow } from './fork.ts';

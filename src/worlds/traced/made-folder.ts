@@ -16,7 +16,7 @@ import type { MachineFiles } from './kernel/files/machine-files.ts';
 import type { MachineRoot } from './kernel/files/machine-root.ts';
 import { VirtualKernel } from './kernel/machine.ts';
 import { newRunFolder, removeRunFolder } from './run-folder.ts';
-import { requireOriginalProcess } from './snapshot/traced-run.ts';
+import { requireOriginalProcess } from './snapshot/copy.ts';
 import type { Command } from './trace/launch.ts';
 
 /**

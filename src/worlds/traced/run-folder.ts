@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree } from '../../core/runtime/remove.ts';
 import { temporaryDirectory } from '../../core/runtime/temporary-directory.ts';
-import { requireOriginalProcess } from './snapshot/traced-run.ts';
+import { requireOriginalProcess } from './snapshot/copy.ts';
 
 let root: string | null = null;
 let runs = 0;

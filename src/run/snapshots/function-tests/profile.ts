@@ -4,7 +4,8 @@ import type { TestRun } from '../../../core/function-test/run/test-run.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { SnapshotHooks } from '../../../worlds/hosts/virtual-time/snapshot-hooks.ts';
 import type { Simulation } from '../../../worlds/sim/simulation.ts';
-import { requireOriginalProcess, type TracedRun } from '../../../worlds/traced/snapshot/traced-run.ts';
+import { requireOriginalProcess } from '../../../worlds/traced/snapshot/copy.ts';
+import type { TracedRun } from '../../../worlds/traced/snapshot/traced-run.ts';
 
 /** The CPU time that a snapshot must save, in ms. A copy spends up to half as much on its fork, page faults and files. */
 const MIN_SAVING = 250;

@@ -62,7 +62,7 @@ export class TestProcess implements WorkerHandle {
   isOver = false;
   /** The number of requests so far that ran the user's code. */
   runs = 0;
-  /** The same, but runs that create few realms in this process count as `LIGHT_RUN`. */
+  /** A weighted count of these requests: a run that creates few realms in this process counts as `LIGHT_RUN`. */
   wear = 0;
 
   /** `flags` are for Node, `env` comes besides the environment of this process. */
