@@ -26,7 +26,7 @@ export function pays(previous: Pick<Profile, 'cost'>, skipped: number, gained = 
 export interface Profile {
   /** The CPU time of Node.js in ms, including the part that a snapshot has skipped. */
   readonly cost: number;
-  /** The time of the last work that a copy cannot do; infinite if the run had to be repeated. */
+  /** The time of the last work that a copy cannot do; infinite if the run cannot use snapshots. */
   readonly setupEnd: Nanos;
   /** The times of its first operation and its crash point. */
   readonly landmarks: readonly Nanos[];
@@ -61,13 +61,15 @@ export class Profiler implements SnapshotHooks {
     this.sim = sim;
   }
 
-  onTracedHost(traced: TracedRun): void {
+  onTracedHost(traced: TracedRun, hasImage: boolean): void {
+    // Each program of an image is patched when it first runs, into a directory that the worker process manages.
+    if (hasImage) this.onUnsupported();
     requireOriginalProcess();
     this.traced = traced;
     this.setupEnd = Math.max(this.setupEnd, this.sim.now);
   }
 
-  onRepeat(): void {
+  onUnsupported(): void {
     requireOriginalProcess();
     this.setupEnd = Number.POSITIVE_INFINITY;
   }

@@ -123,8 +123,8 @@ class ResumableTest extends Profiler implements TakingRun {
     this.scheduleSnapshots();
   }
 
-  override onRepeat(): void {
-    super.onRepeat();
+  override onUnsupported(): void {
+    super.onUnsupported();
     this.run.beforeFaults = undefined;
     this.sim.halts.clear();
   }

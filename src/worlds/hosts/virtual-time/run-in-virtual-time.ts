@@ -49,7 +49,7 @@ async function runTracingAsNeeded(task: Task): Promise<TestResult> {
     let isDiscarded = false;
     const onNeeded = (name: string) => {
       if (isDiscarded) return;
-      hooks?.onRepeat();
+      hooks?.onUnsupported();
       rejected.add(name);
       isDiscarded = true;
       run?.end();
@@ -79,7 +79,7 @@ async function attempt(
   onBegin?: (run: TestRun) => void,
 ): Promise<TestResult> {
   const findPlace = async (): Promise<Place> => {
-    hooks?.onRepeat();
+    hooks?.onUnsupported();
     const { onEvent: _, onHappening: __, halt: ___, ...same } = task;
     const options = { inputs: new MachineInputs(task), tracing, isWatched: true };
     const again = new TestRun(same, (run) => new VirtualHosts(run, options));

@@ -10,7 +10,7 @@ export interface SnapshotHooks {
   /** Called before the run starts. */
   attach(run: TestRun, sim: Simulation): void;
   /** Called before a host gets its kernel and files. That changes caches on disk, so the copy of a snapshot cannot do it. */
-  onTracedHost(traced: TracedRun): void;
-  /** Called before the run is repeated from time zero in the same process, which a copy cannot do either. */
-  onRepeat(): void;
+  onTracedHost(traced: TracedRun, hasImage: boolean): void;
+  /** Called before work that rules out snapshots, such as a repetition of the run from time zero. */
+  onUnsupported(): void;
 }

@@ -39,7 +39,7 @@ export interface TracedOptions extends LauncherOptions {
   readonly scheduling: Scheduling;
   readonly roots: ReadonlyMap<Host, HostRoot>;
   /** Called before a host gets its kernel. */
-  readonly onNewHost?: ((run: TracedRun) => void) | undefined;
+  readonly onNewHost?: ((run: TracedRun, hasImage: boolean) => void) | undefined;
 }
 
 /** Starts any program of this machine under ptrace, in virtual time. A host gets its kernel when its first traced program starts. */
@@ -161,7 +161,7 @@ export class TracedLauncher implements Launcher, TracedRun {
   private tracedHostOf(host: Host): TracedHost {
     const known = this.tracedHosts.get(host);
     if (known !== undefined) return known;
-    this.options.onNewHost?.(this);
+    this.options.onNewHost?.(this, this.rootOf(host) !== undefined);
     const folder = join(this.folder, String(this.tracedHosts.size));
     const { sim, options } = this;
     const { listener, recording } = options;
