@@ -31,8 +31,10 @@ const MAX_RUNS = 30;
 
 const DEFAULT_FLAGS = fileURLToPath(new URL('./default-flags.cjs', import.meta.url));
 
-/** Node's flags: with room for what a run makes and drops (MB), V8 moves less of it. */
-const FLAGS = [...INTERNALS_FLAGS, '--max-semi-space-size=64', '--require', DEFAULT_FLAGS];
+const FLAGS = [...INTERNALS_FLAGS, '--require', DEFAULT_FLAGS];
+
+/** The heap of a process that does not fork, in MB. With room for the garbage of a run from the start, V8 collects less often. */
+const HEAP_FLAGS = ['--min-semi-space-size=32', '--max-semi-space-size=64', '--initial-old-space-size=256'];
 
 /**
  * Further flags of a process that forks. Each copy pays a page fault for every page of the young generation, and repeats the
@@ -212,7 +214,7 @@ function newProcess(timeZone: string, flags: readonly string[] = []): TestProces
   const language = { LANG: LANGUAGE, LC_ALL: LANGUAGE, LANGUAGE };
   const [TZ, ...own] = timeZone.startsWith(FORKING)
     ? [timeZone.slice(FORKING.length), ...FORKING_FLAGS]
-    : [timeZone];
+    : [timeZone, ...HEAP_FLAGS];
   return new TestProcess(PROGRAM, [...FLAGS, ...own, ...flags], { TZ: TZ!, ...language });
 }
 
