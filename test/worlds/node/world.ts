@@ -104,7 +104,7 @@ export function runPrograms<Name extends string>(
         if (signal !== 0) process.receive(signal);
         return true;
       },
-      turns: { needsHost: false, needsMainLoop: false },
+      turns: { events: 0, needsHost: false, needsMainLoop: false },
       upcoming: Number.POSITIVE_INFINITY,
       step() {},
       isOver: false,
