@@ -1,4 +1,4 @@
-// `npm run bench -- speed [ROW ...] [--against CHECKOUT]`: the CPU time of whole commands, and its ratio to that of another built checkout.
+// `npm run bench -- speed [ROW ...] [--against CHECKOUT] [--passes N]`: the CPU time of whole commands, and its ratio to that of another built checkout.
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -9,10 +9,13 @@ import { median, ROWS, type Row } from './rows.ts';
 import { measureTree, type TreeCpu } from './tree-cpu.ts';
 
 const { values, positionals } = parseArgs({
-  options: { against: { type: 'string' } },
+  options: { against: { type: 'string' }, passes: { type: 'string', default: '1' } },
   allowPositionals: true,
 });
 const other = values.against === undefined ? undefined : resolve(process.env.INIT_CWD ?? '.', values.against);
+const passes = Number(values.passes);
+if (!Number.isInteger(passes) || passes < 1)
+  fail(`--passes: expected a positive integer, got ${values.passes}`);
 const unknown = positionals.filter((name) => !ROWS.some((row) => row.name === name));
 if (unknown.length > 0)
   fail(`unknown row ${unknown[0]}; the rows are ${ROWS.map(({ name }) => name).join(', ')}`);
@@ -40,10 +43,17 @@ for (const row of ROWS) {
 }
 
 async function cellsOf(row: Row): Promise<string[]> {
-  const own = await measure(row, ROOT);
+  const ownPasses: TreeCpu[] = [];
+  const theirPasses: TreeCpu[] = [];
+  // The checkouts alternate, because the speed of a shared machine drifts.
+  for (let i = 0; i < passes; i++) {
+    ownPasses.push(await measure(row, ROOT));
+    if (other !== undefined) theirPasses.push(await measure(row, other));
+  }
+  const own = median(ownPasses);
   const cells = [seconds(own), ...(row.isTraced ? split(own) : ['', ''])];
   if (other === undefined) return cells;
-  const theirs = await measure(row, other);
+  const theirs = median(theirPasses);
   const details = row.isTraced ? ` (${split(theirs).join(', ')})` : '';
   return [...cells, seconds(theirs) + details, `${(theirs.total / own.total).toFixed(1)}×`];
 }
