@@ -33,19 +33,6 @@ export function limitOptimizer(): void {
   if (maySetFlags()) setFlagsFromString(SHORT_BATCH_FLAGS.join(' '));
 }
 
-/** The time for which the copy of a snapshot runs without V8's optimizing compiler, in ms. */
-const DELAY = 2_000;
-
-let timer: NodeJS.Timeout | undefined;
-
-/** For the copy of a snapshot, which mostly exits before newly optimized code has paid for its compilation. Code that is optimized already stays in use. */
-export function delayOptimizer(): void {
-  if (!IS_MEASURED) return;
-  setFlagsFromString('--no-opt');
-  clearTimeout(timer);
-  timer = setTimeout(() => setFlagsFromString('--opt'), DELAY);
-}
-
 /** V8 is left alone if the user has set flags for it. */
 function maySetFlags(): boolean {
   return IS_MEASURED && process.execArgv.length === 0 && !process.env.NODE_OPTIONS;

@@ -2,7 +2,6 @@ import type { Op } from '../../../histories/op.ts';
 import type { TestPlan } from '../../core/controller/run-test.ts';
 import { coverageStartOf } from '../../core/coverage/coverage.ts';
 import { outside } from '../../core/determinism/thread-state.ts';
-import { delayOptimizer } from '../../core/runtime/optimizer.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -13,6 +12,7 @@ import { refuseUnsupportedFaults } from '../perform/fault-kinds.ts';
 import type { Resumable, RunParts } from '../perform/resumable.ts';
 import type { Channel } from './channel.ts';
 import { takeSnapshot } from './holder.ts';
+import { delayOptimizer } from './optimizer.ts';
 import { PlanLog, replayPlan } from './plan-log.ts';
 import { branchPointOf, firstBranchOf, type Prefix, type Snapshot, worldKeyOf } from './snapshot.ts';
 
