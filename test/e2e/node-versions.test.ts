@@ -15,6 +15,7 @@ const COMPARISONS = [
   'test/worlds/node/as-real',
 ];
 const REMOVAL = ['test/core/runtime/remove.test.ts', 'test/worlds/traced/disk.test.ts'];
+const FORKING = ['test/run/snapshots/function-tests.test.ts'];
 
 describe.runIf(MICROMAMBA.isMet())('other versions of Node', () => {
   test(`Node ${TESTED_NODES.oldest} runs a test of a service`, async () => {
@@ -31,6 +32,7 @@ describe.runIf(MICROMAMBA.isMet())('other versions of Node', () => {
       '--maxWorkers=1',
       ...COMPARISONS,
       ...(version === '24.3' ? REMOVAL : []),
+      ...(version === '26' ? FORKING : []),
     ]);
   });
 

@@ -35,7 +35,7 @@ export function exitNow(code: number): never {
  * a subreaper adopts the process in which this function returns 0.
  */
 export function forkNode(silenced: readonly number[], orphans: boolean): number {
-  const ranges = rangesAroundVdso();
+  const ranges = ordinaryRanges();
   const futexes = waitForOtherThreads();
   // V8 marks each of its pages MADV_DONTFORK, so nothing may allocate between this loop and the fork.
   for (let i = 0; i < ranges.length; i += 2) madvise(ranges[i]!, ranges[i + 1]! - ranges[i]!, MADV_DOFORK);
@@ -55,10 +55,10 @@ export function forkNode(silenced: readonly number[], orphans: boolean): number 
   return exitNow(1);
 }
 
-/** The start and end of each address range between the kernel's own pages, at which `madvise` would stop. */
-function rangesAroundVdso(): number[] {
+/** The start and end of each address range between the pages of the vDSO and of libuv's io_uring, at which `madvise` would stop. */
+function ordinaryRanges(): number[] {
   const special = readFileSync('/proc/self/maps', 'latin1').matchAll(
-    /^(\w+)-(\w+) .*\[(?:vvar\w*|vdso)\]$/gm,
+    /^(\w+)-(\w+) .*\[(?:vvar\w*|vdso|io_uring)\]$/gm,
   );
   const bounds = [...special].flatMap(([, start, end]) => [start!, end!]);
   return [0, ...bounds.map((digits) => Number.parseInt(digits, 16)), END_OF_MEMORY];
