@@ -1,114 +1,84 @@
+// Tags in the test files decide what runs when: see test/suite/tags.ts and CONTRIBUTING.md.
 import { execFileSync } from 'node:child_process';
-import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { compiledModules } from './test/compiled-modules.ts';
-import { CountReporter } from './test/skips/count-reporter.ts';
-import { NIGHTLY_TAG } from './test/skips/nightly-tier.ts';
-import { SkipReporter } from './test/skips/skip-reporter.ts';
-import { LeftOut, quickTests, slowTests } from './test/slow-tests.ts';
+import { SummaryReporter } from './test/suite/summary-reporter.ts';
+import { isInMode, projectOf, TAGS, testFiles } from './test/suite/tags.ts';
 
-/** Real servers, processes and browsers, and what dead runs have left: one at a time, so that they have the machine to themselves. */
-const REAL = [
-  ...['local', 'remote', 'stdio', 'traced', 'conformance', 'hosts/real-time'].map(
-    (world) => `test/worlds/${world}/**/*.test.ts`,
-  ),
-  'test/report/browser/chromium/*.test.ts',
-  'test/cli/doctor.test.ts',
-  'test/docs/pages-as-root.test.ts',
-];
+type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
-/** Unmodified programs: their threads must see Node's inside. */
-const PROGRAMS = ['test/worlds/node/**/*.test.ts'];
+const PARALLEL = { maxWorkers: '100%', sequence: { groupOrder: 0 } } satisfies Options;
+const SERIAL = { maxWorkers: 1, sequence: { groupOrder: 1 } } satisfies Options;
+const E2E = {
+  pool: 'forks',
+  isolate: true,
+  globalSetup: 'test/e2e/pack.ts',
+  testTimeout: 900_000,
+  hookTimeout: 900_000,
+} satisfies Options;
 
-/** Small files that take minutes. vitest starts large files first, so these would run last, beside an idle core. */
-const LONGEST = ['test/docs/pages.test.ts', 'test/core/verdicts/matrix.test.ts'];
-
-class LongestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const isLong = ({ moduleId }: TestSpecification) => LONGEST.some((path) => moduleId.endsWith(path));
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
-  }
-}
-
-const SHARED = {
-  ...NIGHTLY_TAG,
-  // V8 writes the coverage of a process, but not that of a terminated thread.
-  pool: process.env.NODE_V8_COVERAGE ? 'forks' : 'threads',
-  isolate: false,
-  // Only what hangs is to be ended: on a busy machine a test takes many times as long as on a quiet one.
-  testTimeout: 180_000,
-  hookTimeout: 180_000,
-  expect: { poll: { timeout: 120_000 } },
-  env: {
-    // Tests name a registry on this machine; nothing else is pulled by mistake.
-    MOMUS_PULL: 'never',
-    // Node parses this file at every start, which takes longer than the rest of its start. These tests download nothing.
-    NODE_EXTRA_CA_CERTS: '',
-    // Only this run adds to CI's counts, not the runs of vitest that tests start.
-    MOMUS_CI_COUNTS: '',
-  },
-  server: { deps: { external: [/\/dist\//] } },
-} as const;
-
-/** `--mode quick` leaves out the slow tests, but not those that are asked for by name. */
-const isQuick =
-  process.argv.includes('quick') && !process.argv.slice(2).some((arg) => /^(\.\/)?test\//.test(arg));
-/** `--mode slow` runs exactly the files that `--mode quick` leaves out. */
-const isSlow = process.argv.includes('slow') && process.argv.includes('--mode');
-const LEFT_OUT = isQuick ? slowTests() : isSlow ? quickTests() : [];
+const PROJECTS: Readonly<Record<string, Options>> = {
+  default: PARALLEL,
+  // Interrupting the code of a killed program would also interrupt other threads of the process.
+  'node-internals': { ...PARALLEL, pool: 'forks', execArgv: ['--expose-internals', '--no-warnings'] },
+  serial: SERIAL,
+  e2e: { ...PARALLEL, ...E2E },
+  'e2e-serial': { ...SERIAL, ...E2E },
+};
 
 // Tests run what is built: see compiledModules.
 execFileSync(process.execPath, ['scripts/setup.mjs'], { cwd: import.meta.dirname, stdio: 'inherit' });
 
-export default defineConfig({
-  test: {
-    tags: NIGHTLY_TAG.tags,
-    sequence: { sequencer: LongestFirst },
-    reporters: [
-      'default',
-      new SkipReporter(),
-      new CountReporter(),
-      ...(isQuick ? [new LeftOut(LEFT_OUT)] : []),
-    ],
-    projects: [
-      {
-        plugins: [compiledModules],
-        test: {
-          ...SHARED,
-          name: 'simulated',
-          include: ['test/**/*.test.ts'],
-          exclude: ['test/e2e/**', ...REAL, ...PROGRAMS, ...LEFT_OUT],
-          maxWorkers: '100%',
-          sequence: { groupOrder: 0 },
-        },
+export default defineConfig(({ mode }) => {
+  const isNightly = mode === 'nightly';
+  const effort = Number(process.env.MOMUS_FUZZ ?? (isNightly ? 10 : 1));
+  if (!Number.isInteger(effort) || effort < 1) throw new Error('MOMUS_FUZZ must be a positive integer');
+  // `npm test -- test/cli` runs the named files, even if they are slow.
+  const isNamed = mode === 'quick' && process.argv.slice(2).some((arg) => /^(\.\/)?test\//.test(arg));
+  const all = testFiles();
+  const files = isNamed ? all : all.filter((file) => isInMode(mode, file));
+  const slowFiles = mode === 'quick' ? all.length - files.length : 0;
+  const skipped: Readonly<Record<string, boolean>> = { nightly: !isNightly, arm64: process.arch !== 'arm64' };
+  const tags = Object.entries(TAGS).map(([name, description]) => ({
+    name,
+    description,
+    ...(skipped[name] && { skip: true }),
+  }));
+
+  const project = (name: string, options: Options): TestProjectInlineConfiguration => ({
+    plugins: [compiledModules],
+    test: {
+      name,
+      tags,
+      include: files.filter((file) => projectOf(file) === name).map(({ path }) => path),
+      // V8 writes the coverage of a process, but not that of a terminated thread.
+      pool: process.env.NODE_V8_COVERAGE ? 'forks' : 'threads',
+      isolate: false,
+      // Timeouts only end tests that hang: a busy machine is many times slower than an idle one.
+      testTimeout: 180_000 * effort,
+      hookTimeout: 180_000,
+      expect: { poll: { timeout: 120_000 } },
+      env: {
+        MOMUS_FUZZ: String(effort),
+        // Tests build their images locally, or name a registry on this machine.
+        MOMUS_PULL: 'never',
+        // Only this run adds to CI's counts, not the runs of vitest that tests start.
+        MOMUS_CI_COUNTS: '',
+        // Parsing this file takes longer than the rest of Node's startup. Only the end-to-end tests download anything.
+        ...(options.globalSetup === undefined && { NODE_EXTRA_CA_CERTS: '' }),
       },
-      {
-        plugins: [compiledModules],
-        test: {
-          ...SHARED,
-          // What interrupts code of a killed program would reach other threads of the process.
-          pool: 'forks',
-          name: 'programs',
-          include: PROGRAMS,
-          exclude: LEFT_OUT,
-          // As in INTERNALS_FLAGS of src/worlds/node/realm/internals.ts.
-          execArgv: ['--expose-internals', '--no-warnings'],
-          maxWorkers: '100%',
-          sequence: { groupOrder: 0 },
-        },
-      },
-      {
-        plugins: [compiledModules],
-        test: {
-          ...SHARED,
-          name: 'real',
-          include: REAL,
-          exclude: LEFT_OUT,
-          maxWorkers: 1,
-          sequence: { groupOrder: 1 },
-        },
-      },
-    ],
-  },
+      server: { deps: { external: [/\/dist\//] } },
+      ...options,
+    },
+  });
+
+  return {
+    test: {
+      tags,
+      // A test that depends on an earlier one fails. The seed is fixed; `--sequence.seed=N` tries another order.
+      sequence: { shuffle: { tests: true }, seed: 1 },
+      reporters: ['default', new SummaryReporter({ slowFiles, isNightly })],
+      projects: Object.entries(PROJECTS).map(([name, options]) => project(name, options)),
+    },
+  };
 });

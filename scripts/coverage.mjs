@@ -9,7 +9,9 @@ const run = execaSync({ cwd: ROOT, preferLocal: true, stdio: 'inherit', reject: 
 try {
   // c8 attributes the lines of bundled modules wrongly.
   const built = run('node', ['scripts/setup.mjs', '--build', '--unbundled']);
-  const { exitCode } = built.failed ? built : run('c8', ['vitest', 'run', ...process.argv.slice(2)]);
+  const { exitCode } = built.failed
+    ? built
+    : run('c8', ['vitest', 'run', '--project=!e2e*', ...process.argv.slice(2)]);
   process.exitCode = exitCode ?? 1;
 } finally {
   // The next command builds the bundles again.

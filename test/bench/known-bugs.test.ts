@@ -1,3 +1,4 @@
+// @module-tag slow
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +7,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { controlOutcome, outcomeOf, type Search } from '../../bench/known-bugs/outcome.ts';
 import { ROWS } from '../../bench/known-bugs/rows.ts';
-import { ETCD, TRACING } from '../skips/requirements.ts';
+import { ETCD, TRACING } from '../suite/requirements.ts';
 
 const SIGNATURE = { anomaly: /^lost/, faults: [/kill/] };
 

@@ -1,7 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type BankOptions, bank } from '../../checkers/bank.ts';
-import { EFFORT, fuzz } from './effort.ts';
+import { EFFORT, fuzz } from '../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from './story.ts';
 
 const transfer = (from: string, to: string, amount: number, more: Partial<StoryOp> = {}): StoryOp => ({

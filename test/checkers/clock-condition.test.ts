@@ -1,7 +1,9 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clockCondition } from '../../checkers/clock-condition/clock-condition.ts';
-import { fuzz } from './effort.ts';
+import { fuzz } from '../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from './story.ts';
 
 type Entry = readonly [what: 'local' | 'send' | 'receive', message: string | null, stamp: unknown];

@@ -1,7 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clock } from '../../checkers/clock/clock.ts';
-import { fuzz } from './effort.ts';
+import { fuzz } from '../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from './story.ts';
 
 const MS = 1_000_000;

@@ -1,8 +1,10 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Checker, Validity, Verdict } from '../../checkers/checker.ts';
 import { compose, runChecker, runCheckers, together } from '../../checkers/compose.ts';
 import { historyOf } from '../../histories/builder.ts';
+import { fuzz } from '../effort.ts';
 import { check } from './story.ts';
 
 const history = historyOf([{ time: 0, process: 0, type: 'invoke', f: 'read', value: null }]);
@@ -36,6 +38,7 @@ test('the order of verdicts does not matter, and one more never makes the whole 
       expect(together(some.toReversed())).toBe(together(some));
       expect(rank(together([...some, one]))).toBe(Math.max(rank(together(some)), rank(one)));
     }),
+    fuzz(100, 1),
   );
 });
 

@@ -1,9 +1,10 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ConsensusOptions, consensus } from '../../checkers/consensus.ts';
 import { operationsOf } from '../../checkers/history/operations.ts';
 import type { History } from '../../histories/history.ts';
-import { fuzz } from './effort.ts';
+import { fuzz } from '../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from './story.ts';
 
 const propose = (node: string, value: unknown, decided: unknown, more: Partial<StoryOp> = {}): StoryOp => ({

@@ -1,3 +1,4 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CATALOGUE } from '../../checkers/catalogue.ts';
@@ -6,8 +7,8 @@ import { partText } from '../../checkers/history/phrase.ts';
 import { listAppend } from '../../checkers/transactions/list-append.ts';
 import { rwRegister } from '../../checkers/transactions/rw-register.ts';
 import { historyOf } from '../../histories/builder.ts';
+import { fuzz } from '../effort.ts';
 import { historyOfSmall, smallRegisters } from './causal/random-registers.ts';
-import { fuzz } from './effort.ts';
 import { PLANTED } from './planted-violations.ts';
 import { REGISTER_CHECKERS } from './register-checkers.ts';
 import { check, historyWith } from './story.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Checker } from '../../checkers/checker.ts';
@@ -6,8 +8,8 @@ import { impliedBy } from '../../checkers/transactions/models.ts';
 import { rwRegister } from '../../checkers/transactions/rw-register.ts';
 import { historyOf } from '../../histories/builder.ts';
 import type { OpEvent, Process } from '../../histories/op.ts';
+import { fuzz } from '../effort.ts';
 import { causalStore, historyOfSmall, lateArrivals, smallRegisters } from './causal/random-registers.ts';
-import { fuzz } from './effort.ts';
 import { register } from './linearizable/sequential-objects.ts';
 import { smallHistories } from './linearizable/small-histories.ts';
 import { REGISTER_CHECKERS } from './register-checkers.ts';

@@ -1,9 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Checker } from '../../checkers/checker.ts';
 import { byzantineAgreement } from '../../checkers/generals/byzantine-agreement.ts';
 import { coordinatedAttack } from '../../checkers/generals/coordinated-attack.ts';
-import { fuzz } from './effort.ts';
+import { fuzz } from '../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from './story.ts';
 
 const command = (node: string, order: string, council: number, more: Partial<StoryOp> = {}): StoryOp => ({

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CATALOGUE } from '../../checkers/catalogue.ts';
@@ -8,7 +10,7 @@ import { rwRegister } from '../../checkers/transactions/rw-register.ts';
 import { historyOf } from '../../histories/builder.ts';
 import type { History } from '../../histories/history.ts';
 import type { OpEvent } from '../../histories/op.ts';
-import { fuzz } from './effort.ts';
+import { fuzz } from '../effort.ts';
 import type { SequentialObject } from './linearizable/brute-force.ts';
 import * as objects from './linearizable/sequential-objects.ts';
 import { type SmallHistories, smallHistories } from './linearizable/small-histories.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Checker } from '../../checkers/checker.ts';
@@ -5,7 +7,7 @@ import { counter } from '../../checkers/counters/counter.ts';
 import { linearizable } from '../../checkers/linearizable/linearizable.ts';
 import { historyOf } from '../../histories/builder.ts';
 import type { OpEvent } from '../../histories/op.ts';
-import { fuzz } from './effort.ts';
+import { fuzz } from '../effort.ts';
 import { REGISTER_CHECKERS } from './register-checkers.ts';
 import { check } from './story.ts';
 

@@ -1,7 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CATALOGUE } from '../../checkers/catalogue.ts';
-import { fuzz } from './effort.ts';
+import { fuzz } from '../effort.ts';
 import { PLANTED, type Planted } from './planted-violations.ts';
 import { blamed, check, historyWith, type StoryOp } from './story.ts';
 

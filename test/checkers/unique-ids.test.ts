@@ -1,7 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { uniqueIds } from '../../checkers/unique-ids.ts';
-import { fuzz } from './effort.ts';
+import { fuzz } from '../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from './story.ts';
 
 const generate = (process: number, id: unknown, more: Partial<StoryOp> = {}): StoryOp => ({

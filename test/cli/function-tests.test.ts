@@ -1,6 +1,7 @@
+// @module-tag slow
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { writeProject } from './function-test-project.ts';
 import { momus } from './momus.ts';
@@ -10,7 +11,7 @@ const temporary = temporaryFolder();
 let file: string;
 let store: string;
 
-beforeAll(() => {
+beforeEach(() => {
   const folder = temporary('counter');
   file = writeProject(folder);
   store = join(folder, 'store');
@@ -40,8 +41,14 @@ test('what a test and its programs print is shown of one seed, also where they p
   expect(all.err).toMatch(/ test +line 25\n/);
 });
 
+/** Stores a failing run, and returns its ID. */
+async function failedRun(): Promise<string> {
+  expect((await run('test', file, '-t', 'lost', '--seed', '1')).code).toBe(1);
+  return 'counter.test-no_count_is_lost-1';
+}
+
 test('a failed run is repeated, shown, saved, and held against as any other', async () => {
-  const id = 'counter.test-no_count_is_lost-1';
+  const id = await failedRun();
   const replayed = await run('replay', id, '--log');
   expect(replayed.code).toBe(1);
   expect(replayed.out).toContain('✓ the same run');
@@ -57,7 +64,7 @@ test('a failed run is repeated, shown, saved, and held against as any other', as
 
 test('shrinking leaves only the faults, the hosts, the time and the parameters that it takes', async () => {
   const small = join(store, 'small.yaml');
-  const { code, out } = await run('shrink', 'counter.test-no_count_is_lost-1', '--to', small);
+  const { code, out } = await run('shrink', await failedRun(), '--to', small);
   expect(code).toBe(1);
   expect(out).toMatch(/faults +1 +10 +10 /);
   const [, counts] = /^parameters +1 +(\d+)/m.exec(out) ?? [];

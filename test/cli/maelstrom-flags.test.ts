@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { testFlags } from '../../src/cli/commands/maelstrom.ts';
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';

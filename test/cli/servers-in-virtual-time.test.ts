@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { momus } from './momus.ts';

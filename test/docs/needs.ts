@@ -7,7 +7,7 @@ import {
   SUPERUSER,
   TRACING,
   TUN,
-} from '../skips/requirements.ts';
+} from '../suite/requirements.ts';
 
 /** The names that a page may use in `<!-- needs: ... -->`, besides `npm:PACKAGE`. */
 export const NEEDS: Readonly<Record<string, readonly Requirement[]>> = {

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { testPages } from './run-page.ts';
 
 // These pages start servers in real time, so vitest.config.ts runs this file with the other real-time tests.

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { testPages } from './run-page.ts';
 
 testPages({ needRoot: false });

@@ -26,7 +26,6 @@ export function testPages({ needRoot }: { readonly needRoot: boolean }): void {
     const blocks = blocksIn(textOf(page));
     const needs = [...new Set(blocks.flatMap(needsOf))];
     if (blocks.flatMap(commandsOf).length === 0 || needs.includes('root') !== needRoot) continue;
-    // test/skips/declared.ts finds the requirements in the name.
     const name = needs.length === 0 ? page : `${page} (needs ${needs.join(', ')})`;
     test(name, { timeout: TIMEOUT }, async ({ skip }) => {
       const project = new Project(needs.flatMap((need) => /^npm:(.*)/.exec(need)?.[1] ?? []));

@@ -1,7 +1,10 @@
+// @module-tag slow
+// @module-tag e2e
+// @module-tag nightly
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { SUPERUSER } from '../skips/requirements.ts';
 import { ROOT } from '../source-files.ts';
+import { SUPERUSER } from '../suite/requirements.ts';
 import { Project, projects } from './project.ts';
 
 const { installed } = projects();

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag e2e
 import { expect, test } from 'vitest';
 import { projects } from './project.ts';
 

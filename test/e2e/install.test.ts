@@ -1,8 +1,10 @@
+// @module-tag slow
+// @module-tag e2e
 import { pathToFileURL } from 'node:url';
 import { execaSync } from 'execa';
 import { expect, test } from 'vitest';
-import { CHECKOUT } from '../skips/requirements.ts';
 import { ROOT } from '../source-files.ts';
+import { CHECKOUT } from '../suite/requirements.ts';
 import { type Project, projects, TARBALL } from './project.ts';
 
 const { empty, installed } = projects();

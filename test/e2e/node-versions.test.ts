@@ -1,8 +1,10 @@
+// @module-tag slow
+// @module-tag e2e
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { MICROMAMBA } from '../skips/requirements.ts';
 import { ROOT } from '../source-files.ts';
+import { MICROMAMBA } from '../suite/requirements.ts';
 import { TESTED_NODES } from './node-versions.ts';
 import { Project, projects, TARBALL } from './project.ts';
 
@@ -25,7 +27,7 @@ describe.runIf(MICROMAMBA.isMet())('other versions of Node', () => {
   });
 
   test.each(TESTED_NODES.others)('Node %s gives the same fingerprints', async (version) => {
-    const checkout = await onNode(version, new Project(ROOT, { MOMUS_CI_COUNTS: '' }));
+    const checkout = await onNode(version, new Project(ROOT));
     await checkout.run([
       'vitest',
       'run',

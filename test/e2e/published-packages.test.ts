@@ -1,8 +1,9 @@
+// @module-tag slow
+// @module-tag e2e
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
-import { ROOT } from '../source-files.ts';
-import { Project, pinned, projects, TARBALL } from './project.ts';
+import { beforeAll, test } from 'vitest';
+import { type Project, pinned, projects, TARBALL } from './project.ts';
 
 const { empty, installed } = projects();
 const files = readdirSync(join(import.meta.dirname, 'packages'));
@@ -32,9 +33,4 @@ test('a power loss undoes writes that antietcd has acknowledged', async () => {
   await own.violation(
     'test antietcd --world sim --nodes 3 --nemesis disk:kinds=lose-unsynced,targets=all --time-limit 5s --seed 1 --runs 8',
   );
-});
-
-test('bugs in found/ are found again, and their controls pass', async () => {
-  const printed = await new Project(ROOT).run('node found/run.mjs lowdb http-proxy --controls 2');
-  expect(printed.match(/^✓/gm)).toHaveLength(2);
 });

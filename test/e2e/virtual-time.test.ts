@@ -1,5 +1,7 @@
+// @module-tag slow
+// @module-tag e2e
 import { test } from 'vitest';
-import { ETCD, REDIS, TRACING } from '../skips/requirements.ts';
+import { ETCD, REDIS, TRACING } from '../suite/requirements.ts';
 import { pinned, projects, wordsOf } from './project.ts';
 import { unprivileged } from './unprivileged.ts';
 

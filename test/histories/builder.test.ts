@@ -1,7 +1,9 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { HistoryBuilder, historyOf } from '../../histories/builder.ts';
 import type { OpEvent, OpType, Process } from '../../histories/op.ts';
+import { fuzz } from '../effort.ts';
 import { anyEvents } from './arbitrary.ts';
 
 const event = (process: Process, type: OpType): OpEvent => ({ time: 0, process, type, f: 'f', value: null });
@@ -11,6 +13,7 @@ test('a history gives back the events that it was made of, numbered', () => {
     fc.property(anyEvents, (events) => {
       expect([...historyOf(events)]).toEqual(events.map((e, index) => ({ index, ...e })));
     }),
+    fuzz(100, 1),
   );
 });
 

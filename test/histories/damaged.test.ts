@@ -1,3 +1,4 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { historyOf } from '../../histories/builder.ts';
@@ -9,6 +10,7 @@ import type { History } from '../../histories/history.ts';
 import { HistoryFileError } from '../../histories/history-file-error.ts';
 import { JepsenLogDecoder } from '../../histories/jepsen-log.ts';
 import { JsonlDecoder } from '../../histories/json/jsonl-decoder.ts';
+import { fuzz } from '../effort.ts';
 import { anyEvents } from './arbitrary.ts';
 
 interface Format {
@@ -58,7 +60,7 @@ test.each(FORMATS)(
           expect((error as Error).message).toMatch(/^h(:\d+)?: /);
         }
       }),
-      { numRuns: 500 },
+      fuzz(500, 1),
     );
   },
 );

@@ -1,3 +1,4 @@
+// @module-tag randomized
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
@@ -10,6 +11,7 @@ import { JsonlDecoder } from '../../histories/json/jsonl-decoder.ts';
 import { JsonlWriter } from '../../histories/json/jsonl-writer.ts';
 import { readHistory } from '../../histories/read.ts';
 import { writeHistory } from '../../histories/write.ts';
+import { fuzz } from '../effort.ts';
 import { anyEvents } from './arbitrary.ts';
 import { temporaryFolder } from './temporary.ts';
 
@@ -72,6 +74,7 @@ test('any history comes back from its lines, however the text is cut into pieces
       expect([...back.history.pair]).toEqual([...history.pair]);
       expect(fingerprint(back.history)).toBe(fingerprint(history));
     }),
+    fuzz(100, 1),
   );
 });
 
@@ -81,6 +84,7 @@ test('an event is encoded from the columns as from its object', () => {
       const history = historyOf(events).select((i) => i % 2 === 0);
       for (let i = 0; i < history.length; i++) expect(encodeEvent(history, i)).toBe(encodeOp(history.op(i)));
     }),
+    fuzz(100, 1),
   );
 });
 
@@ -110,7 +114,7 @@ describe.each(['h.jsonl', 'h.jsonl.gz'])('a file %s', (name) => {
         expect(back).toMatchObject({ format: 'jsonl', warnings: [] });
         expect(fingerprint(back.history)).toBe(fingerprint(history));
       }),
-      { numRuns: 30 },
+      fuzz(30, 1),
     );
   });
 

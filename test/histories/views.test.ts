@@ -1,8 +1,10 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { HistoryBuilder, historyOf } from '../../histories/builder.ts';
 import { byF, byKey, byProcess, eventsOf } from '../../histories/groups.ts';
 import type { OpEvent } from '../../histories/op.ts';
+import { fuzz } from '../effort.ts';
 import { anyEvents } from './arbitrary.ts';
 
 const at = (time: number, rest: Omit<OpEvent, 'time'>): OpEvent => ({ time, ...rest });
@@ -44,6 +46,7 @@ test('every event is in exactly one group of its process, in order', () => {
       }
       expect(groups.events.length).toBe(history.length);
     }),
+    fuzz(100, 1),
   );
 });
 
@@ -75,6 +78,7 @@ test('pairs in a part join the same events as in the whole', () => {
         expect(part.pair[i] === -1 ? -1 : part.origin(part.pair[i]!)).toBe(expected);
       }
     }),
+    fuzz(100, 1),
   );
 });
 

@@ -1,9 +1,11 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bridge, halves, isolate, oneWay, ring } from '../../nemeses/shared/grudges.ts';
 import { majority } from '../../nemeses/shared/targets.ts';
 import type { Grudge, NodeId } from '../../src/core/faults/fault.ts';
 import { cutLinks } from '../../src/core/faults/grudge.ts';
+import { fuzz } from '../effort.ts';
 import { nodeIds } from './schedule.ts';
 
 /** Some nodes in any order. */
@@ -31,6 +33,7 @@ test('halves hear themselves and nobody else, and differ by at most one node', (
       expect(sizes[0]! + sizes[1]!).toBe(all.length);
       expect(Math.abs(sizes[0]! - sizes[1]!)).toBeLessThanOrEqual(1);
     }),
+    fuzz(100, 1),
   );
 });
 
@@ -42,6 +45,7 @@ test('an isolated node hears only itself, and the others all hear each other', (
       expect(heardBy(all[0]!, grudge, all)).toEqual([all[0]]);
       for (const other of others) expect(heardBy(other, grudge, all)).toEqual(others);
     }),
+    fuzz(100, 1),
   );
 });
 
@@ -58,6 +62,7 @@ test('a bridge hears and is heard by all, and nothing else crosses', () => {
       expect(groups[0]!.filter((node) => groups[1]!.includes(node))).toEqual([middle]);
       expect(isMutual(grudge)).toBe(true);
     }),
+    fuzz(100, 1),
   );
 });
 
@@ -74,6 +79,7 @@ test('in a ring every node sees a majority, no two the same, nobody all, and see
       expect(new Set(views.map((view) => view.join())).size).toBe(all.length);
       expect(isMutual(grudge)).toBe(true);
     }),
+    fuzz(100, 1),
   );
 });
 
@@ -97,5 +103,6 @@ test('one way, the deaf hear nobody of the others and are heard by all', () => {
       for (const to of deaf) expect(heardBy(to, grudge, all)).toEqual(deaf.slice().sort());
       for (const to of unheard) expect(heardBy(to, grudge, all)).toHaveLength(all.length);
     }),
+    fuzz(100, 1),
   );
 });

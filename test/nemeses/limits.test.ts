@@ -1,9 +1,11 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
 import { minority } from '../../nemeses/shared/targets.ts';
 import { UsageError } from '../../src/core/errors/usage-error.ts';
 import { formatModel } from '../../src/core/world/system-model.ts';
+import { fuzz } from '../effort.ts';
 import { generatorOf, type Setting, schedule, valuesOf } from './schedule.ts';
 
 test('killed for ever, never more than a minority dies, and nobody starts again', () => {
@@ -16,7 +18,7 @@ test('killed for ever, never more than a minority dies, and nobody starts again'
       expect(dead).toHaveLength(minority(nodes));
       expect(dead).not.toContain(false);
     }),
-    { numRuns: 50 },
+    fuzz(50, 1),
   );
 });
 

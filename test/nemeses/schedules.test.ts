@@ -1,8 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nemeses } from '../../nemeses/registry.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import type { AnyParameterValues, Parameter } from '../../src/core/world/parameters.ts';
+import { fuzz } from '../effort.ts';
 import { Ailments } from './ailments.ts';
 import { generatorOf, schedule, together, valuesOf } from './schedule.ts';
 
@@ -59,7 +62,7 @@ test('a nemesis uses only the kinds of fault that it says it uses', () => {
       const uses = nemesis.uses(valuesOf(nemesis, given) as AnyParameterValues);
       for (const { fault } of schedule(name, { seed, given })) expect(uses).toContain(fault.kind);
     }),
-    { numRuns: 200 },
+    fuzz(200, 1),
   );
 });
 
@@ -89,7 +92,7 @@ test('every fault is repaired within one and a half of its duration, or within w
         if (wasHealthy) since = time;
       }
     }),
-    { numRuns: 200 },
+    fuzz(200, 1),
   );
 });
 
@@ -160,7 +163,7 @@ test('together, no nemesis ends or starts a process that another one holds down'
         }
       }
     }),
-    { numRuns: 100 },
+    fuzz(100, 1),
   );
 });
 

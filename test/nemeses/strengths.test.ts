@@ -1,9 +1,11 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { logScale } from '../../nemeses/shared/log-scale.ts';
 import { cutLinks } from '../../src/core/faults/grudge.ts';
 import { HOUR, MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import { RandomStream } from '../../src/core/world/random.ts';
+import { fuzz } from '../effort.ts';
 import { schedule } from './schedule.ts';
 
 const SEEDS = Array.from({ length: 20 }, (_, seed) => seed);
@@ -21,6 +23,7 @@ test('the logarithmic scale stays within its ends, and small numbers are as like
         expect(Number.isInteger(drawn)).toBe(true);
       },
     ),
+    fuzz(100, 1),
   );
   const random = new RandomStream('scale');
   const draws = Array.from({ length: 1000 }, () => logScale(random, 1, 1024));

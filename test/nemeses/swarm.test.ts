@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TROUBLES } from '../../nemeses/disk-troubles.ts';
@@ -16,6 +18,7 @@ import {
   type SystemModel,
   TIMING_MODELS,
 } from '../../src/core/world/system-model.ts';
+import { fuzz } from '../effort.ts';
 import { healthySpells } from './ailments.ts';
 import { schedule, WILDEST } from './schedule.ts';
 
@@ -137,7 +140,7 @@ test('a swarm never leaves the model, on any number of nodes', () => {
         }
       },
     ),
-    { numRuns: 500 },
+    fuzz(500, 1),
   );
 });
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { History } from '../../histories/history.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';

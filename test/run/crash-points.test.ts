@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { Survey } from '../../src/core/crash-points/survey.ts';
 import type { Outcome } from '../../src/core/spec/outcome.ts';

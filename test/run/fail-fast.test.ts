@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { parseNemeses } from '../../src/core/spec/nemesis-text.ts';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { ScriptedFault } from '../../src/core/spec/script.ts';
 import { FaultRemoval, type Trial } from '../../src/run/why/removal.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../checkers/checker.ts';
 import { HistoryBuilder } from '../../histories/builder.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { resolveSpec } from '../../src/core/spec/resolve.ts';
 import type { NodeContext, NodeProgram, RequestId } from '../../src/core/world/node-program.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { TestSpec } from '../../src/core/spec/test-spec.ts';
 import { otherRuns, performOthersWithin } from '../../src/run/pool/other-runs.ts';

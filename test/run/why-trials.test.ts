@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { historyOf } from '../../histories/builder.ts';
 import { encodeHistory } from '../../histories/encode.ts';

@@ -1,8 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { MILLISECOND } from '../../src/core/world/nanos.ts';
 import type { Message } from '../../src/systems/algorithms/abd-cas/coordinator.ts';
 import { AbdCasNode } from '../../src/systems/algorithms/abd-cas/program.ts';
 import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
+import { seeds } from '../effort.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 
@@ -119,7 +122,7 @@ test.each([
 });
 
 test('the right one is never accused', async () => {
-  for (let seed = 1; seed <= 8; seed++) {
+  for (const seed of seeds(8)) {
     const outcome = await run({ system: 'abd-cas', seed });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { SECOND } from '../../src/core/world/nanos.ts';
 import { readParameters } from '../../src/core/world/parameters.ts';
@@ -6,6 +8,7 @@ import { capAp } from '../../src/systems/algorithms/cap/cap-ap.ts';
 import { capCp } from '../../src/systems/algorithms/cap/cap-cp.ts';
 import type { Message } from '../../src/systems/algorithms/quorum-register/messages.ts';
 import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
+import { seeds } from '../effort.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 
@@ -64,7 +67,7 @@ test.each([
 });
 
 test.each(['cap-cp', 'cap-ap'])('the right %s is never accused', async (system) => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (const seed of seeds(10)) {
     const outcome = await run({ system, seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

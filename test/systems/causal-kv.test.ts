@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { ConnectionError } from '../../src/core/world/client.ts';
 import { SECOND } from '../../src/core/world/nanos.ts';
@@ -7,6 +9,7 @@ import type { Message, Query, Reply, Write } from '../../src/systems/algorithms/
 import { CausalNode } from '../../src/systems/algorithms/causal-kv/program.ts';
 import { Replica } from '../../src/systems/algorithms/causal-kv/replica.ts';
 import { covers, merge, NOTHING, type Vector } from '../../src/systems/algorithms/shared/vector.ts';
+import { seeds } from '../effort.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 
@@ -173,7 +176,7 @@ test.each([
 });
 
 test('the right one is never accused', async () => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (const seed of seeds(10)) {
     const outcome = await run({ system, seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -1,7 +1,10 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { randomOf } from '../../src/core/world/random.ts';
 import { Replica, Server } from '../../src/systems/algorithms/collab-text/replica.ts';
 import { type Edit, perform, transform } from '../../src/systems/algorithms/collab-text/transform.ts';
+import { seeds } from '../effort.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 const TEXT = ['a', 'b', 'c'];
@@ -63,7 +66,7 @@ function session(seed: number): { texts: string[]; edits: number } {
 }
 
 test('replicas come to one text, however late they hear of each other', () => {
-  for (let seed = 1; seed <= 100; seed++) {
+  for (const seed of seeds(100)) {
     const { texts, edits } = session(seed);
     expect(edits).toBeGreaterThan(20);
     expect(new Set(texts).size, `seed ${seed}: ${texts.join(' / ')}`).toBe(1);

@@ -1,7 +1,10 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import { EventualNode, type Message } from '../../src/systems/algorithms/eventual-kv/program.ts';
 import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
+import { seeds } from '../effort.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 
@@ -85,7 +88,7 @@ test.each([
 
 test('the right one is never accused, and a session that moves may find itself in the past', async () => {
   let violations = 0;
-  for (let seed = 1; seed <= 6; seed++) {
+  for (const seed of seeds(6)) {
     const outcome = await run({ system: 'eventual-kv', seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
     const sessions = outcome.verdicts.find(({ checker }) => checker.startsWith('session-guarantees'))!;

@@ -1,8 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import type { RpcMessage } from '../../src/systems/algorithms/idempotent-rpc/messages.ts';
 import { RpcNode } from '../../src/systems/algorithms/idempotent-rpc/program.ts';
 import type { Query } from '../../src/systems/algorithms/shared/log-client.ts';
+import { seeds } from '../effort.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 
@@ -123,7 +126,7 @@ test('adding to a set twice does harm as well, where somebody removes in between
 });
 
 test.each(['counter', 'likes'])('the right one is never accused: %s', async (workload) => {
-  for (let seed = 1; seed <= 3; seed++) {
+  for (const seed of seeds(3)) {
     const outcome = await run({ system, workload, seed, timeLimit: 5 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

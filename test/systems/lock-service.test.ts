@@ -1,6 +1,9 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { Locks } from '../../src/systems/algorithms/lock-service/locks.ts';
 import type { Answer } from '../../src/systems/algorithms/shared/state-machine.ts';
+import { seeds } from '../effort.ts';
 import { findings, run } from './run.ts';
 
 /** Locks with a clock that the test sets. */
@@ -76,7 +79,7 @@ test.each([
 });
 
 test('the right one is never accused', async () => {
-  for (let seed = 1; seed <= 8; seed++) {
+  for (const seed of seeds(8)) {
     const outcome = await run({ system: 'lock-service', seed });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -1,7 +1,10 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { SECOND } from '../../src/core/world/nanos.ts';
 import { LamportClock } from '../../src/systems/algorithms/lamport-clock/clock.ts';
 import { VectorClock } from '../../src/systems/algorithms/vector-clock/clock.ts';
+import { seeds } from '../effort.ts';
 import { findings, run } from './run.ts';
 
 const NO_BUGS: ReadonlySet<string> = new Set();
@@ -33,7 +36,7 @@ test.each([
 });
 
 test.each(['lamport-clock', 'vector-clock'])('the right %s is never accused', async (system) => {
-  for (let seed = 1; seed <= 5; seed++) {
+  for (const seed of seeds(5)) {
     const outcome = await run({ system, seed, ...SHORT });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { Nemesis } from '../../nemeses/nemesis.ts';
 import type { FaultKind } from '../../src/core/faults/fault.ts';

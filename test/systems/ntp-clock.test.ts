@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { MILLISECOND, type Nanos, SECOND } from '../../src/core/world/nanos.ts';
 import { readParameters } from '../../src/core/world/parameters.ts';
@@ -7,6 +9,7 @@ import type { TimeMessage, TimeRequest } from '../../src/systems/algorithms/ntp-
 import { sampleOf } from '../../src/systems/algorithms/ntp-clock/sample.ts';
 import { PARAMETERS } from '../../src/systems/algorithms/ntp-clock/settings.ts';
 import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
+import { seeds } from '../effort.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 
@@ -123,7 +126,7 @@ test.each([
 });
 
 test('the right one is never accused', async () => {
-  for (let seed = 1; seed <= 6; seed++) {
+  for (const seed of seeds(6)) {
     const outcome = await run({ system: 'ntp-clock', seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -1,8 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import { PrimaryBackupNode } from '../../src/systems/algorithms/primary-backup/program.ts';
 import type { Query } from '../../src/systems/algorithms/shared/log-client.ts';
 import type { TotalOrderMessage } from '../../src/systems/algorithms/shared/total-order/state.ts';
+import { seeds } from '../effort.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 
@@ -82,7 +85,7 @@ test.each([
 });
 
 test('the right one is never accused', async () => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (const seed of seeds(10)) {
     const outcome = await run({ system, seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

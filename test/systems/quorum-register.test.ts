@@ -1,9 +1,12 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
 import type { Message } from '../../src/systems/algorithms/quorum-register/messages.ts';
 import type { QuorumOptions } from '../../src/systems/algorithms/quorum-register/options.ts';
 import { QuorumNode } from '../../src/systems/algorithms/quorum-register/program.ts';
 import type { Query } from '../../src/systems/algorithms/shared/request-client.ts';
+import { seeds } from '../effort.ts';
 import { NodeBench } from './node-bench.ts';
 import { findings, run } from './run.ts';
 
@@ -146,7 +149,7 @@ test('quorums that are too small are as bad when they are asked for', async () =
 });
 
 test('the right one is never accused', async () => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (const seed of seeds(10)) {
     const outcome = await run({ system: 'quorum-register', seed, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

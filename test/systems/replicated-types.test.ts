@@ -1,6 +1,9 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { SECOND } from '../../src/core/world/nanos.ts';
 import { systems } from '../../src/systems/index.ts';
+import { seeds } from '../effort.ts';
 import { findings, run } from './run.ts';
 
 /** Each mistake, and the anomalies of which one must come to light. */
@@ -32,7 +35,7 @@ test.each(BUGS)('$system: $bug is found', async ({ system, bug, kinds }) => {
 });
 
 test.each(SYSTEMS)('%s, the right one, is never accused', async (system) => {
-  for (let seed = 1; seed <= 3; seed++) {
+  for (const seed of seeds(3)) {
     const outcome = await run({ system, seed, timeLimit: 6 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

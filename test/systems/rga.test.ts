@@ -1,6 +1,9 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { randomOf } from '../../src/core/world/random.ts';
 import { type Edit, GrowableArray } from '../../src/systems/algorithms/rga/growable-array.ts';
+import { seeds } from '../effort.ts';
 
 function array(...bugs: readonly string[]): GrowableArray {
   return new GrowableArray(new Set(bugs));
@@ -56,7 +59,7 @@ function texts(seed: number, ...bugs: readonly string[]): string[] {
 }
 
 test('replicas that have the same edits show the same text, in whatever order they came', () => {
-  for (let seed = 1; seed <= 200; seed++) expect(new Set(texts(seed)).size, `seed ${seed}`).toBe(1);
+  for (const seed of seeds(200)) expect(new Set(texts(seed)).size, `seed ${seed}`).toBe(1);
 });
 
 test.each(['siblings-unordered', 'ids-not-unique', 'tombstones-collected'])('%s: they do not', (bug) => {

@@ -1,8 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { SECOND } from '../../src/core/world/nanos.ts';
 import { Locks } from '../../src/systems/algorithms/spanner/locks.ts';
 import type { Entry, Part } from '../../src/systems/algorithms/spanner/messages.ts';
 import { Replica } from '../../src/systems/algorithms/spanner/replica.ts';
+import { seeds } from '../effort.ts';
 import { findings, run } from './run.ts';
 
 /** A lock table that tells what becomes of each request, as `old x` or `not old x`. */
@@ -128,7 +131,7 @@ test.each(['no-commit-wait', 'epsilon-understated', 'ignores-safe-time', 'locks-
 );
 
 test.each(['append', 'bank'])('the right one is never accused (%s)', async (workload) => {
-  for (let seed = 1; seed <= 2; seed++)
+  for (const seed of seeds(2))
     expect(findings(await run({ ...SHORT, workload, seed }))).toEqual({ anomalies: [], vacuous: [] });
 });
 

@@ -1,5 +1,8 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { SECOND } from '../../src/core/world/nanos.ts';
+import { seeds } from '../effort.ts';
 import { findings, run } from './run.ts';
 
 const system = 'state-machine-replication';
@@ -16,7 +19,7 @@ test.each([
 test.each(['register', 'set', 'append', 'bank', 'queue', 'counter'])(
   'the right one is never accused: %s',
   async (workload) => {
-    for (let seed = 1; seed <= 4; seed++) {
+    for (const seed of seeds(4)) {
       const outcome = await run({ system, workload, seed, timeLimit: 10 * SECOND });
       expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
     }

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../checkers/checker.ts';
 import { historyOf } from '../../histories/builder.ts';
@@ -15,6 +17,7 @@ import {
   perform,
 } from '../../src/systems/algorithms/shared/state-machine.ts';
 import { kafka } from '../../workloads/kafka.ts';
+import { seeds } from '../effort.ts';
 import { findings, run } from '../systems/run.ts';
 import { optionsFor } from './options.ts';
 
@@ -86,7 +89,7 @@ const SHORT = { workload: 'kafka', timeLimit: 10 * SECOND };
 test.each(['raft', 'state-machine-replication'])(
   '%s keeps its logs under a swarm of faults',
   async (system) => {
-    for (let seed = 1; seed <= 3; seed++)
+    for (const seed of seeds(3))
       expect(findings(await run({ system, seed, ...SHORT }))).toEqual({ anomalies: [], vacuous: [] });
   },
 );

@@ -1,6 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { progress } from '../../../checkers/any-run/progress.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const MS = 1_000_000;
@@ -116,7 +118,7 @@ test('agrees with the definition on small runs', () => {
         seen.set(verdict.valid as boolean, (seen.get(verdict.valid as boolean) ?? 0) + 1);
       },
     ),
-    { numRuns: 500, seed: 1 },
+    fuzz(500, 1),
   );
   expect(Math.min(seen.get(true)!, seen.get(false)!)).toBeGreaterThan(100);
 });

@@ -1,9 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type AtomicCommitOptions, atomicCommit } from '../../../checkers/atomic-commit/atomic-commit.ts';
 import { type Operation, operationsOf } from '../../../checkers/history/operations.ts';
 import type { History } from '../../../histories/history.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 type LogEvent = readonly [what: string, txn: unknown, at?: number];

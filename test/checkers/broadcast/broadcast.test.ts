@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { broadcast } from '../../../checkers/broadcast/broadcast.ts';
@@ -7,7 +9,7 @@ import {
   type BroadcastLevel,
   LEVELS,
 } from '../../../checkers/broadcast/levels.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 import { brokenByDefinition } from './definitions.ts';
 

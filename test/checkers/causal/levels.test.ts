@@ -1,9 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { causal, pram } from '../../../checkers/causal/causal.ts';
 import { SESSION_GUARANTEES, sessionGuarantees } from '../../../checkers/causal/session-guarantees.ts';
 import type { Checker } from '../../../checkers/checker.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { check } from '../story.ts';
 import { isCausal, isCausalConvergent, isCausalMemory, isPram, keepsGuarantee } from './definitions.ts';
 import { patternsOf } from './patterns.ts';

@@ -1,9 +1,10 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { counter } from '../../../checkers/counters/counter.ts';
 import { operationsOf } from '../../../checkers/history/operations.ts';
 import type { History } from '../../../histories/history.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const add = (process: number, delta: number, more: Partial<StoryOp> = {}): StoryOp => ({

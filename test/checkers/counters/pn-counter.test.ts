@@ -1,7 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pnCounter } from '../../../checkers/counters/pn-counter.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const add = (node: string, delta: number, outcome: 'ok' | 'info' | 'fail' = 'ok'): StoryOp => ({

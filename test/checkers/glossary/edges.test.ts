@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { causal, pram } from '../../../checkers/causal/causal.ts';
@@ -18,8 +20,8 @@ import {
 import { rwRegister } from '../../../checkers/transactions/rw-register.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
+import { fuzz } from '../../effort.ts';
 import { causalStore, historyOfSmall, lateArrivals, smallRegisters } from '../causal/random-registers.ts';
-import { fuzz } from '../effort.ts';
 import { type Store, smallHistory } from '../transactions/random-histories.ts';
 
 /**

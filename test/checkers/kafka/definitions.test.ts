@@ -1,7 +1,9 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { kafka } from '../../../checkers/kafka/kafka.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
 
 /** An operation on one log of a small history: a send of its own number, a poll of some messages, or an assignment. */

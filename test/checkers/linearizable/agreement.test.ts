@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
@@ -6,7 +8,7 @@ import type { AnyModel, Model } from '../../../checkers/linearizable/model.ts';
 import { queueModel, stackModel } from '../../../checkers/linearizable/models/containers.ts';
 import { keyValueModel } from '../../../checkers/linearizable/models/key-value.ts';
 import { setModel } from '../../../checkers/linearizable/models/set.ts';
-import { EFFORT, fuzz } from '../effort.ts';
+import { EFFORT, fuzz } from '../../effort.ts';
 import * as objects from './sequential-objects.ts';
 import { type SmallHistories, smallHistories } from './small-histories.ts';
 

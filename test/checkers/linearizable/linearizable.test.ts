@@ -1,3 +1,4 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { registerHistory } from '../../../bench/histories/register-histories.ts';
@@ -7,7 +8,7 @@ import type { Model } from '../../../checkers/linearizable/model.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
 import { NEMESIS, OK, type OpEvent } from '../../../histories/op.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { alone, events } from './events.ts';
 
 const RUN = { operations: 2_000, keys: 4, clients: 10, pending: 20, reads: 50, writes: 25 };

@@ -1,9 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
 import { type LinearizableOptions, linearizable } from '../../../checkers/linearizable/linearizable.ts';
 import { semaphoreModel } from '../../../checkers/linearizable/models/lock.ts';
-import { EFFORT, fuzz } from '../effort.ts';
+import { EFFORT, fuzz } from '../../effort.ts';
 import { isLinearizable } from './brute-force.ts';
 import * as objects from './sequential-objects.ts';
 import { type SmallHistories, smallHistories } from './small-histories.ts';

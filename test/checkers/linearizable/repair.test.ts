@@ -1,3 +1,4 @@
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { type RegisterRun, registerHistory } from '../../../bench/histories/register-histories.ts';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
@@ -7,12 +8,13 @@ import { ChainChecker } from '../../../checkers/linearizable/register/check.ts';
 import { CAS, encodeRegisters, FAILED_CAS } from '../../../checkers/linearizable/register/encode.ts';
 import { registerProblem } from '../../../checkers/linearizable/register/search.ts';
 import { searchEachWay } from '../../../checkers/linearizable/search/portfolio.ts';
+import { seeds } from '../../effort.ts';
 
 const RUN: RegisterRun = { operations: 14, keys: 1, clients: 3, pending: 2, reads: 35, writes: 25, seed: 1 };
 
 test('guessing what failed compare-and-sets found accepts only registers that the search accepts', () => {
   const seen = { repaired: 0, broken: 0 };
-  for (let seed = 1; seed <= 3_000; seed++) {
+  for (const seed of seeds(3_000)) {
     const registers = encodeRegisters(intervalsOf(registerHistory({ ...RUN, seed })), null);
     const ops = registers.at(0);
     // Half of the histories report a successful compare-and-set as failed, which may be a violation.

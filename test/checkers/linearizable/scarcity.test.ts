@@ -1,3 +1,4 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { registerHistory } from '../../../bench/histories/register-histories.ts';
@@ -6,7 +7,7 @@ import { intervalsOf } from '../../../checkers/linearizable/intervals.ts';
 import { linearizable } from '../../../checkers/linearizable/linearizable.ts';
 import { encodeRegisters } from '../../../checkers/linearizable/register/encode.ts';
 import { scarceValue } from '../../../checkers/linearizable/register/scarcity.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { isLinearizable } from './brute-force.ts';
 import * as objects from './sequential-objects.ts';
 import { type SmallHistories, smallHistories } from './small-histories.ts';

@@ -1,3 +1,4 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
@@ -5,7 +6,7 @@ import { intervalsOf } from '../../../checkers/linearizable/intervals.ts';
 import { encodeRegisters } from '../../../checkers/linearizable/register/encode.ts';
 import { registerProblem } from '../../../checkers/linearizable/register/search.ts';
 import { Search } from '../../../checkers/linearizable/search/search.ts';
-import { EFFORT, fuzz } from '../effort.ts';
+import { EFFORT, fuzz } from '../../effort.ts';
 import * as objects from './sequential-objects.ts';
 import { type SmallHistories, smallHistories } from './small-histories.ts';
 

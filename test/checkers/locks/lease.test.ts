@@ -1,7 +1,9 @@
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { operationsOf } from '../../../checkers/history/operations.ts';
 import { lease } from '../../../checkers/locks/lease.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
+import { seeds } from '../../effort.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
 import { referenceHistory } from '../watches/reference-store.ts';
 
@@ -46,7 +48,7 @@ test.each<[string, StoryOp[], string[]]>([
 });
 
 test('histories of a correct lessor pass, also when responses are lost', () => {
-  for (let seed = 1; seed <= 20; seed++)
+  for (const seed of seeds(20))
     expect(check(lease(), referenceHistory('lease', seed, (seed % 3) / 10))).toMatchObject({
       valid: true,
       vacuous: [],
@@ -55,7 +57,7 @@ test('histories of a correct lessor pass, also when responses are lost', () => {
 
 test('a lease is revived exactly if no single moment of its end explains all observations', () => {
   const verdicts = new Set<boolean>();
-  for (let seed = 1; seed <= 300; seed++) {
+  for (const seed of seeds(300)) {
     const random = randomOf(seed);
     const looks = Array.from({ length: 4 }, (_, i) => {
       const from = 3_000 + 10 * random.int(20) + i;

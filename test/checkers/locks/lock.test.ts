@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Operation, operationsOf } from '../../../checkers/history/operations.ts';
@@ -5,7 +7,7 @@ import { type LockOptions, lock } from '../../../checkers/locks/lock.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
 import type { OpEvent } from '../../../histories/op.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const acquire = (process: number, token: number | null = null, more: Partial<StoryOp> = {}): StoryOp => ({

@@ -1,11 +1,12 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { linearizable } from '../../../checkers/linearizable/linearizable.ts';
 import type { ModelOperation } from '../../../checkers/linearizable/model.ts';
 import { sequential } from '../../../checkers/sequential/sequential.ts';
+import { fuzz } from '../../effort.ts';
 import { isSequential } from '../causal/definitions.ts';
 import { causalStore, historyOfSmall, smallRegisters } from '../causal/random-registers.ts';
-import { fuzz } from '../effort.ts';
 import { check, historyWith } from '../story.ts';
 
 /** A register as a user writes it, who thinks neither of unknown outcomes nor of equal states. */

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { afterAll, describe, expect, test } from 'vitest';
 import { type Checker, DEFAULT_BUDGET } from '../../../checkers/checker.ts';
 import { runChecker, runCheckers, together } from '../../../checkers/compose.ts';
@@ -8,6 +10,7 @@ import { randomOf } from '../../../src/core/world/random.ts';
 import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { workloads } from '../../../workloads/index.ts';
+import { seeds } from '../../effort.ts';
 import { optionsFor } from '../../workloads/options.ts';
 import { serialHistory } from '../sql/store.ts';
 import { historyWith } from '../story.ts';
@@ -15,8 +18,7 @@ import { optionsOf, referenceHistory } from '../watches/reference-store.ts';
 import { callsOf, edited } from './plant.ts';
 import { PLANTS, type Plants } from './workloads.ts';
 
-const EFFORT = Number(process.env.MOMUS_FUZZ ?? 1);
-const SEEDS = Array.from({ length: 3 * EFFORT }, (_, i) => i + 1);
+const SEEDS = seeds(3);
 /** Places at which each kind of violation is planted in one history. */
 const PLACES = 2;
 

@@ -1,9 +1,10 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { queue } from '../../../checkers/queues/queue.ts';
 import { totalQueue } from '../../../checkers/queues/total-queue.ts';
 import { historyOf } from '../../../histories/builder.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const enqueue = (process: number, value: unknown, more: Partial<StoryOp> = {}): StoryOp => ({

@@ -1,8 +1,9 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { operationsOf } from '../../../checkers/history/operations.ts';
 import { causalReverse } from '../../../checkers/registers/causal-reverse.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const write = (process: number, value: unknown, more: Partial<StoryOp> = {}): StoryOp => ({

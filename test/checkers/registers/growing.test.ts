@@ -1,9 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Operation, operationsOf } from '../../../checkers/history/operations.ts';
 import { growingRegisters } from '../../../checkers/registers/growing-registers.ts';
 import { growingSessions } from '../../../checkers/registers/growing-sessions.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
 
 type Values = Readonly<Record<string, number | null>>;

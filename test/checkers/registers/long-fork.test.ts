@@ -1,7 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { longFork } from '../../../checkers/registers/long-fork.ts';
-import { EFFORT, fuzz } from '../effort.ts';
+import { EFFORT, fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const write = (process: number, key: string, more: Partial<StoryOp> = {}): StoryOp => ({

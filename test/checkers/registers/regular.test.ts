@@ -1,9 +1,10 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Operation, operationsOf } from '../../../checkers/history/operations.ts';
 import { regular } from '../../../checkers/registers/regular.ts';
 import type { History } from '../../../histories/history.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { smallHistories } from '../linearizable/small-histories.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 

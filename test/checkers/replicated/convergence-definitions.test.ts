@@ -1,10 +1,12 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../../checkers/checker.ts';
 import { type Operation, operationsOf } from '../../../checkers/history/operations.ts';
 import { convergence } from '../../../checkers/replicated/convergence.ts';
 import type { History } from '../../../histories/history.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
 
 const step = fc.record({

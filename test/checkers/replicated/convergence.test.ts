@@ -1,8 +1,9 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { convergence } from '../../../checkers/replicated/convergence.ts';
 import { historyOf } from '../../../histories/builder.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const on = (node: string, process: number, f: string, more: Partial<StoryOp> = {}): StoryOp => ({

@@ -1,7 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { replicatedCounter } from '../../../checkers/replicated/counter.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { judged, read, unsure, update } from './operations.ts';
 import { expectAgreement, type Made, replicaRuns, type Shown } from './replicas.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Checker } from '../../../checkers/checker.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import type { StoryOp } from '../story.ts';
 import { judged, read, unsure, update } from './operations.ts';
 

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { replicatedMap, replicatedSet } from '../../../checkers/replicated/set.ts';
 import { judged, read, unsure, update } from './operations.ts';

@@ -1,9 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { operationsOf } from '../../../checkers/history/operations.ts';
 import { strongEventual } from '../../../checkers/replicated/strong-eventual.ts';
 import type { History } from '../../../histories/history.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const update = (node: string, name: unknown, more: Partial<StoryOp> = {}): StoryOp => ({

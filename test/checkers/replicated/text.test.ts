@@ -1,7 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { replicatedText } from '../../../checkers/replicated/text.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import type { StoryOp } from '../story.ts';
 import { judged, read, unsure, update } from './operations.ts';
 

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
@@ -11,9 +13,9 @@ import { isCasRead } from '../../../checkers/sequential/must-precede.ts';
 import { sequential } from '../../../checkers/sequential/sequential.ts';
 import { Edges } from '../../../checkers/structures/digraph.ts';
 import { readHistory } from '../../../histories/read.ts';
+import { fuzz } from '../../effort.ts';
 import { isSequential } from '../causal/definitions.ts';
 import { causalStore, historyOfSmall, type Small, smallRegisters } from '../causal/random-registers.ts';
-import { fuzz } from '../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const write = (process: number, key: string, value: number, more: Partial<StoryOp> = {}): StoryOp => ({

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Checker } from '../../../checkers/checker.ts';
@@ -8,7 +10,7 @@ import { set } from '../../../checkers/sets/set.ts';
 import { setFull } from '../../../checkers/sets/set-full.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { smallHistories } from '../linearizable/small-histories.ts';
 import { check } from '../story.ts';
 

@@ -1,8 +1,9 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { set } from '../../../checkers/sets/set.ts';
 import { setFull } from '../../../checkers/sets/set-full.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { blamed, check, historyWith, type StoryOp } from '../story.ts';
 
 const add = (process: number, element: unknown, more: Partial<StoryOp> = {}): StoryOp => ({

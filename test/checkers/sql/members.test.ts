@@ -1,10 +1,11 @@
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { vacuity } from '../../../checkers/any-run/vacuity.ts';
 import { sqlTransactions } from '../../../checkers/sql/sql.ts';
 import type { Step } from '../../../checkers/sql/steps.ts';
 import type { ConsistencyModel } from '../../../checkers/transactions/models.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
-import { EFFORT } from '../effort.ts';
+import { EFFORT } from '../../effort.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
 import { execute, isSerializable, type State, transactionsOf } from './store.ts';
 

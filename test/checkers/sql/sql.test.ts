@@ -1,9 +1,10 @@
+// @module-tag randomized
 import { describe, expect, test } from 'vitest';
 import { sqlTransactions } from '../../../checkers/sql/sql.ts';
 import type { Row, Step } from '../../../checkers/sql/steps.ts';
 import type { ConsistencyModel } from '../../../checkers/transactions/models.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
-import { EFFORT } from '../effort.ts';
+import { EFFORT } from '../../effort.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
 import { execute, isSerializable, type State, serialHistory, transactionsOf } from './store.ts';
 

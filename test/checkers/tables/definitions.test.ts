@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Checker } from '../../../checkers/checker.ts';
@@ -10,7 +12,7 @@ import { groups } from '../../../checkers/tables/groups.ts';
 import { ledger } from '../../../checkers/tables/ledger.ts';
 import { strongReads } from '../../../checkers/tables/strong-reads.ts';
 import { versions } from '../../../checkers/tables/versions.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
 
 const outcome = fc.constantFrom('ok' as const, 'ok' as const, 'fail' as const, 'info' as const);

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
@@ -7,7 +9,7 @@ import { brokenWith, type ConsistencyModel, impliedBy } from '../../../checkers/
 import { rwRegister } from '../../../checkers/transactions/rw-register.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { OpEvent } from '../../../histories/op.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { DEFINED_MODELS, holds, transactionsOf } from './oracle.ts';
 import { type Store, smallHistory } from './random-histories.ts';
 

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Findings } from '../../../checkers/findings.ts';
@@ -17,8 +19,8 @@ import { onClients } from '../../../src/core/generator/threads.ts';
 import { MILLISECOND } from '../../../src/core/world/nanos.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { rwRegister as workload } from '../../../workloads/rw-register.ts';
+import { fuzz, seeds } from '../../effort.ts';
 import { optionsFor } from '../../workloads/options.ts';
-import { fuzz } from '../effort.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
 import { holds, transactionsOf } from './oracle.ts';
 import { smallHistory } from './random-histories.ts';
@@ -45,13 +47,12 @@ function run(seed: number, { concurrency = 10, slowest = 5 * MILLISECOND } = {})
 }
 
 test('an order is found for whatever was done one by one, however the answers are mixed up', () => {
-  for (let seed = 1; seed <= 6; seed++) expect(check(rwRegister(), run(seed))).toMatchObject({ valid: true });
+  for (const seed of seeds(6)) expect(check(rwRegister(), run(seed))).toMatchObject({ valid: true });
 });
 
 test('a crowd of fifty clients is decided too', () => {
   const crowd = { concurrency: 50, slowest: 50 * MILLISECOND };
-  for (let seed = 1; seed <= 3; seed++)
-    expect(check(rwRegister(), run(seed, crowd))).toMatchObject({ valid: true });
+  for (const seed of seeds(3)) expect(check(rwRegister(), run(seed, crowd))).toMatchObject({ valid: true });
 });
 
 test.each(['serial', 'snapshot', 'stale', 'chaos'] as const)(

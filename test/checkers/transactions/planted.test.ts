@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { AnomalyKind } from '../../../checkers/transactions/anomalies.ts';
 import { judge, type Line, planted } from './planted.ts';

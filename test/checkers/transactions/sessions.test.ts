@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
@@ -12,8 +14,8 @@ import { serializable } from '../../../checkers/transactions/serializable.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
 import { readHistory } from '../../../histories/read.ts';
+import { fuzz } from '../../effort.ts';
 import { causalStore, historyOfSmall, smallRegisters } from '../causal/random-registers.ts';
-import { fuzz } from '../effort.ts';
 import { check, historyWith } from '../story.ts';
 import type { Micro } from './oracle.ts';
 

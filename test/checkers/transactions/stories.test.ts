@@ -1,9 +1,10 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DEFAULT_BUDGET } from '../../../checkers/checker.ts';
 import { rwRegister } from '../../../checkers/transactions/rw-register.ts';
 import { historyOf } from '../../../histories/builder.ts';
-import { fuzz } from '../effort.ts';
+import { fuzz } from '../../effort.ts';
 import { smallHistory } from './random-histories.ts';
 
 test('whatever is wrong with many transactions on two keys can be told', () => {

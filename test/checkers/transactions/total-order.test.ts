@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Findings } from '../../../checkers/findings.ts';
@@ -12,7 +14,7 @@ import { totalOrder } from '../../../checkers/transactions/orders/total-order.ts
 import { registerReads } from '../../../checkers/transactions/registers/reads.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { OpEvent } from '../../../histories/op.ts';
-import { EFFORT, fuzz } from '../effort.ts';
+import { EFFORT, fuzz } from '../../effort.ts';
 import { type Store, smallHistory } from './random-histories.ts';
 
 const STORES: readonly Store[] = ['serial', 'snapshot', 'stale', 'replicas'];

@@ -1,3 +1,4 @@
+// @module-tag randomized
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { type Operation, operationsOf } from '../../../checkers/history/operations.ts';
@@ -14,6 +15,7 @@ import type {
   WatchResult,
 } from '../../../histories/watch-operations.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
+import { seeds } from '../../effort.ts';
 import { edited } from '../plants/plant.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
 import { referenceHistory } from './reference-store.ts';
@@ -90,7 +92,7 @@ test.each<[string, StoryOp[], string[]]>([
 });
 
 test('histories of a correct store pass, also when responses are lost', () => {
-  for (let seed = 1; seed <= 20; seed++)
+  for (const seed of seeds(20))
     for (const checker of [watch(), revisions()])
       expect(check(checker, referenceHistory('watch', seed, (seed % 3) / 10))).toMatchObject({
         valid: true,
@@ -122,7 +124,7 @@ function isPrefixOf(log: readonly WatchEvent[], history: History): boolean {
 
 test('the watch checker agrees with the definition on histories with a damaged poll', () => {
   const verdicts: boolean[] = [];
-  for (let seed = 1; seed <= 100; seed++) {
+  for (const seed of seeds(100)) {
     const [history, random] = [referenceHistory('watch', seed), randomOf(seed).fork('damage')];
     const succeeded = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
     const log = succeeded

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mkdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { WatchedCampaign } from '../../../src/cli/serve/watched-campaign.ts';

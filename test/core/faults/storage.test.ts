@@ -1,3 +1,4 @@
+// @module-tag randomized
 import { describe, expect, test } from 'vitest';
 import { DURABILITY, FILE_SYSTEMS, type FileSystemKind } from '../../../src/core/faults/durability.ts';
 import { resizeBytes, writeBytes } from '../../../src/core/faults/file-bytes.ts';
@@ -5,6 +6,7 @@ import { matchesFile } from '../../../src/core/faults/storage/corruption.ts';
 import { UnsyncedChanges } from '../../../src/core/faults/unsynced-changes.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { TextBytes } from '../../../src/worlds/sim/text-files.ts';
+import { seeds } from '../../effort.ts';
 
 const BLOCK = 4096;
 
@@ -92,7 +94,7 @@ describe('a power loss', () => {
   test.each(FILE_SYSTEMS)(
     'on %s leaves each sector in a version since its last sync, and reports what it took',
     (kind) => {
-      for (let seed = 0; seed < 300; seed++) {
+      for (const seed of seeds(300)) {
         const random = randomOf(seed);
         const disk = diskWith(kind, 'a'.repeat(random.int(3 * BLOCK)));
         let versions = [disk.file.text];

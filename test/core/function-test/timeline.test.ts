@@ -1,9 +1,11 @@
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { Signals } from '../../../src/core/function-test/templates/signals.ts';
 import { type Stage, Timeline } from '../../../src/core/function-test/templates/timeline.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { kindOfCommand, STOP_FAULTS } from '../../../src/core/world/test-commands.ts';
+import { seeds } from '../../effort.ts';
 
 /** A command or a period of faults, with times in seconds. */
 interface Span {
@@ -87,7 +89,7 @@ const ALL = {
 
 test('commands overlap only as their kinds permit', async () => {
   const seen = new Set<string>();
-  for (let seed = 1; seed <= 30; seed++) {
+  for (const seed of seeds(30)) {
     const { spans, named, beside } = await play(ALL, seed);
     expect(named(/^first/)).toEqual([spans[0]]);
     expect([spans[0]!.from, beside(spans[0]!)]).toEqual([1, []]);

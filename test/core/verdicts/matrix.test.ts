@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { TEST_WORLDS } from '../../../src/core/world/function-tests.ts';
 import { WORLDS } from '../../../src/run/worlds/table.ts';

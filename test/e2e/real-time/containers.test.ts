@@ -1,9 +1,12 @@
+// @module-tag slow
+// @module-tag e2e
+// @module-tag serial
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../source-files.ts';
 import { type Project, pinned, projects, TARBALL, wordsOf } from '../project.ts';
-import { addShop, ENGINE, hasLinuxWorld, script, useContainerEngine } from './setup.ts';
+import { addShop, ENGINE, expectFound, hasLinuxWorld, script, useContainerEngine } from './setup.ts';
 
 const { empty, installed } = projects();
 
@@ -24,6 +27,12 @@ describe.runIf(hasLinuxWorld)('with a container engine', () => {
     await unsafe.violation('replay commits.test-what_was_acknowledged_survives_the_death-1');
     await project.momus('test ./shop/commits.test.mjs --seed 1');
   });
+
+  test('a compose project with asynchronous commits loses writes in real time', () =>
+    expectFound(
+      project.with({ CACHE: 'off', COMMIT: 'off' }),
+      './shop/shop.mjs --nemesis kill:hosts=db,interval=2s,duration=500ms --time-limit 10s --settle 1s',
+    ));
 
   test('the networks of a compose file are isolated', async () => {
     await project.momus('test ./networks/networks.test.mjs');

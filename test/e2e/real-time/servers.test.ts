@@ -1,10 +1,16 @@
-// In real time a seed does not determine the run, so these tests only expect results that hold under every timing.
+// @module-tag slow
+// @module-tag e2e
+// @module-tag serial
+// In real time a seed does not determine the run, so a pass must hold under every timing, and a violation may take several seeds.
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type Project, projects, wordsOf } from '../project.ts';
 import { unprivileged } from '../unprivileged.ts';
-import { hasLinuxWorld, script, withSshHosts } from './setup.ts';
+import { expectFound, hasLinuxWorld, script, withSshHosts } from './setup.ts';
 
 const { installed } = projects();
+
+const STALE_READS =
+  '--param reads=serializable --nemesis partition:kinds=one+halves,interval=1s,duration=4s --workload register:keys=1 --time-limit 15s --settle 3s';
 
 /** Opens /dev/net/tun and /dev/fuse to all users, as udev does, in a mount namespace of its own. */
 const OPEN_DEVICES = `
@@ -50,6 +56,25 @@ describe.runIf(hasLinuxWorld)('real servers', () => {
       expect(await project.run([...prefix, 'momus', ...wordsOf(args)])).toMatch(/ [1-9]\d* faults /);
     });
   });
+
+  test('serializable reads of etcd are stale', () => expectFound(project, `etcd ${STALE_READS}`));
+
+  test('serializable reads of etcd are stale on hosts that ssh reaches', () =>
+    withSshHosts(project, (prefix) =>
+      expectFound(project, `etcd --host ssh://n1 --host ssh://n2 --host ssh://n3 ${STALE_READS}`, prefix),
+    ));
+
+  test('PostgreSQL allows write skew at repeatable read', () =>
+    expectFound(
+      project,
+      'postgres --workload append --param isolation=repeatable-read --nemesis none --rate 200 --time-limit 15s --settle 1s',
+    ));
+
+  test('a stale Raft leader serves stale reads', () =>
+    expectFound(
+      project,
+      'raft --world linux --bug stale-leader-read --workload register:keys=1 --nemesis partition:kinds=leader,interval=2s,duration=2s --time-limit 15s --settle 2s',
+    ));
 
   test('interrupted runs leave nothing behind', async () => {
     await project.run([

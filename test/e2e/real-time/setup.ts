@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { afterAll, beforeAll } from 'vitest';
-import { SUPERUSER, TUN } from '../../skips/requirements.ts';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { ROOT } from '../../source-files.ts';
-import { Project } from '../project.ts';
+import { SUPERUSER, TUN } from '../../suite/requirements.ts';
+import { Project, wordsOf } from '../project.ts';
 
 export const hasLinuxWorld = SUPERUSER.isMet() && TUN.isMet();
 
@@ -10,6 +10,19 @@ export const ENGINE = { DOCKER_HOST: 'unix:///run/momus-engine/docker.sock' };
 
 export function script(name: string): string {
   return join(ROOT, 'scripts', name);
+}
+
+/** Expects a violation that most real-time runs show. Timing varies, so it tries further seeds if a run passes. */
+export async function expectFound(
+  project: Project,
+  args: string,
+  prefix: readonly string[] = [],
+): Promise<void> {
+  const run = (seed: number) =>
+    project.start([...prefix, 'momus', 'test', ...wordsOf(args), `--seed=${seed}`]);
+  let result = await run(1);
+  for (let seed = 2; seed <= 8 && result.exitCode === 0; seed++) result = await run(seed);
+  expect(result.exitCode, result.all).toBe(1);
 }
 
 /** Runs a container engine, in a network namespace of its own, during the tests of the calling suite. */

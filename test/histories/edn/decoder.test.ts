@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
@@ -11,6 +13,7 @@ import type { OpEvent } from '../../../histories/op.ts';
 import { readHistory } from '../../../histories/read.ts';
 import { withKeys } from '../../../histories/shapes/keys.ts';
 import { writeHistory } from '../../../histories/write.ts';
+import { fuzz } from '../../effort.ts';
 import { anyEvents } from '../arbitrary.ts';
 import { temporaryFolder } from '../temporary.ts';
 
@@ -199,7 +202,7 @@ test('any history that is written as EDN reads back the same', () => {
       expect([...back.history]).toEqual(JSON.parse(JSON.stringify([...history])));
       expect(fingerprint(back.history)).toBe(fingerprint(history));
     }),
-    { numRuns: 300 },
+    fuzz(300, 1),
   );
 });
 

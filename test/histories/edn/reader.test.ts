@@ -1,7 +1,9 @@
+// @module-tag randomized
 import { parseEDNString } from 'edn-data';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EdnReader, EdnSyntaxError, INCOMPLETE } from '../../../histories/edn/reader.ts';
+import { fuzz } from '../../effort.ts';
 
 const read = (text: string): unknown => new EdnReader(`${text}\n`, new Map()).value();
 
@@ -57,7 +59,7 @@ test('reads what another EDN reader reads', () => {
     fc.property(form, (text) => {
       expect(JSON.stringify(read(text))).toBe(JSON.stringify(oracle(text)));
     }),
-    { numRuns: 500 },
+    fuzz(500, 1),
   );
 });
 

@@ -1,6 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeColumn, encodeColumn } from '../../../src/report/browser/format/columns.ts';
+import { fuzz } from '../../effort.ts';
 
 test('whole numbers come back as they were, also those beyond 32 bits', () => {
   const number = fc.oneof(
@@ -14,6 +16,7 @@ test('whole numbers come back as they were, also those beyond 32 bits', () => {
         expect([...decodeColumn(bytes, new Float64Array(values.length), encoding)]).toEqual(values);
       }
     }),
+    fuzz(100, 1),
   );
 });
 

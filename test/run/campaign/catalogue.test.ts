@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { afterAll, expect, test } from 'vitest';
 import { asExpected } from '../../../src/cli/reports/campaign-report.ts';
 import type { Cell } from '../../../src/core/spec/campaign/campaign.ts';
@@ -8,12 +10,13 @@ import { CampaignRun } from '../../../src/run/campaign/run-campaign.ts';
 import { RunPool } from '../../../src/run/pool/run-pool.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { Store } from '../../../src/store/store.ts';
+import { EFFORT } from '../../effort.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 
 const temporary = temporaryFolder();
 const SEEDS_THAT_FIND = 20;
 
-const SEEDS_THAT_PASS = 50;
+const SEEDS_THAT_PASS = 10 * EFFORT;
 
 /** The systems whose own tests don't hold this already; `npm run campaign` holds it for all. */
 const SYSTEMS = ['abd', 'lww-map'];

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mkdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';

@@ -1,6 +1,8 @@
+// @module-tag randomized
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Positions } from '../../../src/run/campaign/positions.ts';
+import { fuzz } from '../../effort.ts';
 
 test('stretches are a set, whatever is added and deleted in whatever order', () => {
   const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(30)), { maxLength: 60 });
@@ -14,6 +16,7 @@ test('stretches are a set, whatever is added and deleted in whatever order', () 
       while (model.has(free) || other.has(free)) free++;
       expect(Positions.firstOutside([a, b], from)).toBe(free);
     }),
+    fuzz(100, 1),
   );
 });
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { beforeAll, expect, test } from 'vitest';
 import type { History } from '../../../histories/history.ts';
 import { type ResolvedSpec, resolveSpec } from '../../../src/core/spec/resolve.ts';

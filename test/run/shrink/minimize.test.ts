@@ -1,6 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { minimize } from '../../../src/run/shrink/minimize.ts';
+import { fuzz } from '../../effort.ts';
 
 /** Shows what is looked for when all of these are there; counts what was tried. */
 function needing(needed: readonly number[]) {
@@ -20,7 +22,7 @@ test('exactly what is needed is left, in its order', async () => {
       const needed = [...new Set(wanted.filter((one) => one < size))].sort((a, b) => a - b);
       expect(await minimize(items, needing(needed).firstThatShows)).toEqual(needed);
     }),
-    { numRuns: 200, seed: 1 },
+    fuzz(200, 1),
   );
 });
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { isLike, likeFirst } from '../../../src/run/shrink/shrink-run.ts';
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, expect, test } from 'vitest';
 import { formatSpec } from '../../../src/core/spec/file/format.ts';
 import { readYaml } from '../../../src/core/spec/file/yaml-file.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
 import { lastMoments } from '../../../src/run/shrink/last-moments.ts';

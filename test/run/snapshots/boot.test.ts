@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { SystemTest } from '../../../src/core/spec/resolve.ts';
 import { bootSeedOf } from '../../../src/run/snapshots/boot.ts';

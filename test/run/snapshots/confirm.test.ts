@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { Validity } from '../../../checkers/checker.ts';
 import { confirmedOutcome } from '../../../src/run/snapshots/confirm.ts';

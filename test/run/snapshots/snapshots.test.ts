@@ -1,3 +1,4 @@
+// @module-tag slow
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +13,7 @@ import { registryWith } from '../../../src/run/user-files/registry-with.ts';
 import { Store } from '../../../src/store/store.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
-import { ETCD } from '../../skips/requirements.ts';
+import { ETCD } from '../../suite/requirements.ts';
 import { descendantsOf, statusOf, templatesOf } from './processes.ts';
 
 const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import { count, newTally } from '../../../src/systems/algorithms/fault-tolerant-2pc/votes.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { sign } from '../../../src/core/text/signature.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';
@@ -12,6 +14,7 @@ import {
   type SignedMessage,
   signedMessages,
 } from '../../../src/systems/algorithms/byzantine-generals/signed.ts';
+import { seeds } from '../../effort.ts';
 import { findings, type Run, run } from '../run.ts';
 
 const NO_BUGS: ReadonlySet<string> = new Set();
@@ -115,7 +118,7 @@ test.each<Omit<Run, 'seed'>>([
   { system: 'byzantine-generals-signed', nemeses: 'byzantine:lies=equivocate' },
   { system: 'byzantine-generals-signed', nodes: 5, systemParameters: { traitors: 3 } },
 ])('agreement holds for $system with n ≥ 3f + 1, or signed with n ≥ f + 2: %o', async (test) => {
-  for (let seed = 1; seed <= 4; seed++) {
+  for (const seed of seeds(4)) {
     const outcome = await run({ ...test, seed, ...SHORT });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { MILLISECOND } from '../../../src/core/world/nanos.ts';
 import { readParameters } from '../../../src/core/world/parameters.ts';
@@ -6,6 +8,7 @@ import type { Accept, Message, Value } from '../../../src/systems/algorithms/sha
 import { MultiPaxosProgram } from '../../../src/systems/algorithms/shared/multi-paxos/program.ts';
 import { PARAMETERS, type Settings } from '../../../src/systems/algorithms/shared/multi-paxos/settings.ts';
 import { emptyStateMachine, perform } from '../../../src/systems/algorithms/shared/state-machine.ts';
+import { seeds } from '../../effort.ts';
 import { NodeBench } from '../node-bench.ts';
 import { findings, run } from '../run.ts';
 
@@ -249,7 +252,7 @@ test.each(['gap-filled-with-new-value', 'lease-by-wall-clock', 'commits-other-ba
 );
 
 test('the right one is never accused', async () => {
-  for (let seed = 1; seed <= 8; seed++) {
+  for (const seed of seeds(8)) {
     const outcome = await run({ system: 'multi-paxos', seed });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }
@@ -257,7 +260,7 @@ test('the right one is never accused', async () => {
 
 test('nor are its reads under a lease, where clocks drift within their bound', async () => {
   const lease = { systemParameters: { reads: 'lease' }, model: { timing: 'partially-synchronous' } } as const;
-  for (let seed = 1; seed <= 3; seed++) {
+  for (const seed of seeds(3)) {
     const outcome = await run({ system: 'multi-paxos', ...lease, seed });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

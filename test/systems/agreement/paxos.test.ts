@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
 import { PaxosNode } from '../../../src/systems/algorithms/paxos/program.ts';
@@ -10,6 +12,7 @@ import {
   propose,
 } from '../../../src/systems/algorithms/shared/synod/proposer.ts';
 import type { SynodMessage } from '../../../src/systems/algorithms/shared/synod/synod.ts';
+import { seeds } from '../../effort.ts';
 import { NodeBench } from '../node-bench.ts';
 import { findings, run } from '../run.ts';
 
@@ -180,7 +183,7 @@ test('a proposer that asks once is safe and not live', async () => {
 });
 
 test('the right one is never accused', async () => {
-  for (let seed = 1; seed <= 8; seed++) {
+  for (const seed of seeds(8)) {
     const outcome = await run({ system: 'paxos', seed });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
   }

@@ -1,8 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/core/world/nanos.ts';
 import type { Query } from '../../../src/systems/algorithms/shared/request-client.ts';
 import type { Message } from '../../../src/systems/algorithms/two-phase-commit/messages.ts';
 import { CommitNode } from '../../../src/systems/algorithms/two-phase-commit/program.ts';
+import { seeds } from '../../effort.ts';
 import { NodeBench } from '../node-bench.ts';
 import { findings, run } from '../run.ts';
 
@@ -158,7 +161,7 @@ test.each(['participant-forgets-yes', 'coordinator-forgets-decision', 'aborts-af
 );
 
 test.each([false, true])('the right one is never accused (cooperative: %s)', async (cooperative) => {
-  for (let seed = 1; seed <= 4; seed++) {
+  for (const seed of seeds(4)) {
     const systemParameters = { cooperative };
     const outcome = await run({ system: 'two-phase-commit', seed, systemParameters, timeLimit: 10 * SECOND });
     expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });

@@ -1,5 +1,8 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { SECOND } from '../../../src/core/world/nanos.ts';
+import { seeds } from '../../effort.ts';
 import { findings, run } from '../run.ts';
 
 const RELIABLE = ['best-effort', 'reliable'];
@@ -19,7 +22,7 @@ const SYSTEMS: readonly (readonly [system: string, levels: readonly string[]])[]
 test.each(SYSTEMS)(
   '%s is never accused, and keeps what it promises and what that implies',
   async (system, levels) => {
-    for (let seed = 1; seed <= 3; seed++) {
+    for (const seed of seeds(3)) {
       const outcome = await run({ system, seed, timeLimit: 5 * SECOND });
       expect(findings(outcome)).toEqual({ anomalies: [], vacuous: [] });
       expect(outcome.verdicts[0]!.details!.levels).toEqual(expect.arrayContaining([...levels]));

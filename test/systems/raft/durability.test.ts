@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { MILLISECOND } from '../../../src/core/world/nanos.ts';
 import type { RandomStream } from '../../../src/core/world/random.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { Message } from '../../../src/systems/algorithms/raft/messages.ts';
 import { append, appended, Bench, commands, terms } from './bench.ts';

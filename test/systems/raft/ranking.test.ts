@@ -1,6 +1,9 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Ranking } from '../../../src/systems/algorithms/raft/leader/ranking.ts';
+import { fuzz } from '../../effort.ts';
 
 test('a ranking says what so many followers have reached, as sorting them anew does', () => {
   const first = fc.array(fc.nat(5), { minLength: 1, maxLength: 12 });
@@ -16,6 +19,7 @@ test('a ranking says what so many followers have reached, as sorting them anew d
         expect(numbers.map((_, i) => ranking.reachedBy(i + 1))).toEqual([...numbers].sort((a, b) => b - a));
       }
     }),
+    fuzz(100, 1),
   );
 });
 

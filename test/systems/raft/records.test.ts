@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { emptyLog } from '../../../src/systems/algorithms/raft/log.ts';
 import { checksum } from '../../../src/systems/algorithms/raft/storage/checksum.ts';

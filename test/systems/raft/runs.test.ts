@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag randomized
 import { expect, test } from 'vitest';
 import { parseNemeses } from '../../../src/core/spec/nemesis-text.ts';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
@@ -6,6 +8,7 @@ import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { BUGS, type BugName } from '../../../src/systems/algorithms/raft/bugs.ts';
 import { raft } from '../../../src/systems/algorithms/raft/raft.ts';
+import { seeds } from '../../effort.ts';
 
 async function run(input: {
   seed: number;
@@ -31,12 +34,11 @@ test.each(Object.keys(BUGS) as BugName[])('%s is found within 20 seeds', async (
   expect(await firstSeedThatFinds(bug, 20)).not.toBeNull();
 });
 
-const SEEDS = Array.from({ length: 50 }, (_, i) => i + 1);
 const WORKLOADS = Object.keys(raft.serves);
 
-test('50 swarms accuse the right algorithm of nothing, and each of its passes means something', async () => {
+test('the correct algorithm passes under swarms of faults, and no pass is vacuous', async () => {
   const wrong: unknown[] = [];
-  for (const seed of SEEDS) {
+  for (const seed of seeds(15)) {
     const workload = WORKLOADS[seed % WORKLOADS.length]!;
     const { valid, verdicts } = await run({ seed, workload, timeLimit: 15 * SECOND });
     const vacuous = verdicts.flatMap((verdict) => verdict.vacuous);
@@ -49,7 +51,7 @@ test.each(Object.keys(BUGS) as BugName[])(
   'without %s, the faults that bring it out show nothing',
   async (bug) => {
     const { workload, nemeses } = BUGS[bug];
-    for (const seed of [1, 2]) {
+    for (const seed of seeds(2)) {
       const { valid } = await run({ seed, workload, nemeses: nemeses.join(',') });
       expect(valid, `seed ${seed}`).toBe(true);
     }

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../src/systems/algorithms/shared/state-machine.ts';
 import { Bench, READ_X, writeX } from './bench.ts';

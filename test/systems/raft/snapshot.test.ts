@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import { lastIndex } from '../../../src/systems/algorithms/raft/log.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +8,6 @@ import { deploy } from '../../../src/core/world/deploy.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
 import { placeOf } from '../../../src/worlds/local/programs/required.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
-import { SLOW_SERVERS } from '../../skips/requirements.ts';
 
 const MOMUS = join(import.meta.dirname, '../../../bin/momus.mjs');
 const canTrace = (await virtualSupport()) === true;
@@ -18,8 +18,8 @@ const CASES: readonly (readonly [title: string, name: string, parameters: PlainP
   ['patroni', 'postgres', { replication: 'async' }],
 ];
 
-/** Cases that take minutes each. They run only on request, so that the time of CI does not depend on what happens to be installed. */
-const SLOW = ['zookeeper', 'rabbitmq', 'mariadb-galera', 'mysql', 'mongodb', 'patroni'];
+/** `.ci/run --nightly` installs these servers. */
+const LARGE_DOWNLOADS = ['rabbitmq', 'mariadb-galera', 'mysql', 'mongodb'];
 
 /** The smallest cluster of a system, and the programs that it lacks on this machine. */
 function needsOf(name: string, given: PlainParameters) {
@@ -42,8 +42,9 @@ function verify(flags: readonly string[]): Promise<string> {
 
 describe.runIf(canTrace)('the first run in a process equals the second, and a run in a fresh process', () => {
   for (const [title, name, parameters] of CASES)
-    test(title, { timeout: 1_800_000 }, async ({ skip }) => {
-      skip(SLOW.includes(title) && !SLOW_SERVERS.isMet(), `needs ${SLOW_SERVERS.needs}`);
+    test(title, { timeout: 1_800_000, tags: LARGE_DOWNLOADS.includes(name) ? ['nightly'] : [] }, async ({
+      skip,
+    }) => {
       const { nodes, missing } = needsOf(name, parameters);
       if (missing.length > 0) skip(`not installed: ${missing.join(', ')}`);
       const output = await verify([

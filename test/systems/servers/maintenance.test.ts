@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { SpecInput } from '../../../src/core/spec/schema.ts';
@@ -7,7 +8,7 @@ import { runSpec } from '../../../src/run/perform/run-spec.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { checkIntegrity } from '../../../src/worlds/servers/integrity.ts';
 import { Maintainer } from '../../../src/worlds/servers/maintainer.ts';
-import { ETCD, TRACING } from '../../skips/requirements.ts';
+import { ETCD, TRACING } from '../../suite/requirements.ts';
 
 const canRun = TRACING.isMet() && ETCD.isMet();
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import type { Op } from '../../../histories/op.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { semanticsOf } from '../../../src/core/world/semantics.ts';
 import { postgresDeployment } from '../../../src/systems/servers/postgres/deployment.ts';

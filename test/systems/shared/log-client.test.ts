@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { Invocation } from '../../../src/core/world/client.ts';
 import { ConnectionError } from '../../../src/core/world/client.ts';

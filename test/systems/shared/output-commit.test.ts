@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { DiskError, type NodeContext, type NodeProgram } from '../../../src/core/world/node-program.ts';
 import { OutputCommit } from '../../../src/systems/algorithms/shared/output-commit.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { StubbornLinks } from '../../../src/systems/algorithms/shared/stubborn-links.ts';
 

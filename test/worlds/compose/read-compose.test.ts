@@ -1,3 +1,4 @@
+// @module-tag slow
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: compose fills it in
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,9 +1,10 @@
+// @module-tag slow
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { momus } from '../../cli/momus.ts';
-import { GCC } from '../../skips/requirements.ts';
+import { GCC } from '../../suite/requirements.ts';
 import { project } from '../node/project.ts';
 import { loadBox } from './box.ts';
 

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { FAULT_KINDS } from '../../../src/core/faults/kinds.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { reasonOf } from '../../../src/core/function-test/tools/errors.ts';
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runAsTest } from '../../../src/test-api/runners/run-as-test.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { Outputs } from '../../../src/core/function-test/run/outputs.ts';
 import { SECOND } from '../../../src/core/world/nanos.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { TestTask } from '../../../src/core/function-test/run/task.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { formerPathOfTests, pathOfTests } from '../../../src/worlds/hosts/installed-programs/test-path.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { clean, deadRuns } from '../../../src/worlds/local/dead-runs.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { networkGroup } from '../../../src/worlds/local/process/node-group.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { describe, expect, test } from 'vitest';
 import { linuxSupport } from '../../../src/worlds/local/support.ts';
 import { momusWithPages } from '../../cli/momus.ts';

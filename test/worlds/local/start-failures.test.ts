@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import type { ProcessDeployment } from '../../../src/core/world/process-deployment.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

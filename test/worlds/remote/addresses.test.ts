@@ -1,3 +1,4 @@
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { productionSign } from '../../../src/worlds/remote/production.ts';
 import { remoteAt } from '../../../src/worlds/remote/reach/addresses.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { killAmidFaults, LEFT, noHosts, on, sshHosts } from './ssh-hosts.ts';
 

@@ -1,10 +1,12 @@
+// @module-tag slow
+// @module-tag serial
 import { spawnSync } from 'node:child_process';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { undoNetwork } from '../../../src/worlds/remote/faults/network.ts';
 import { KILL_ALL } from '../../../src/worlds/remote/reach/pods.ts';
-import { PID_NAMESPACES, SUPERUSER } from '../../skips/requirements.ts';
+import { PID_NAMESPACES, SUPERUSER } from '../../suite/requirements.ts';
 import { project } from '../node/project.ts';
 
 const can = SUPERUSER.isMet() && PID_NAMESPACES.isMet();

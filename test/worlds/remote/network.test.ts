@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { injectOnHosts } from '../../../src/worlds/remote/faults/inject.ts';
 import { remoteAt } from '../../../src/worlds/remote/reach/addresses.ts';

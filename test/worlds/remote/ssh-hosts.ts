@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect } from 'vitest';
+import { beforeAll, expect } from 'vitest';
 import { ROOT } from '../../source-files.ts';
 
 const SCRIPT = join(ROOT, 'scripts/ssh-hosts.sh');
@@ -14,17 +14,20 @@ export const noHosts =
 
 /**
  * Makes hosts `n1`, `n2` ... in networks of their own, until all tests of the file are over. From then on `ssh` reaches them, and nothing else.
- * With a `disk` of `scripts/debian-machine.sh` they are virtual machines.
+ * If `disk` returns a disk from `scripts/debian-machine.sh` they are virtual machines.
  */
-export function sshHosts(count: number, disk = '') {
-  const folder = join(mkdtempSync(join(tmpdir(), 'momus-ssh-')), 'hosts');
-  const path = process.env.PATH;
-  execFileSync(SCRIPT, ['up', folder, String(count), disk], { stdio: 'inherit' });
-  process.env.PATH = `${folder}/bin:${path}`;
-  afterAll(() => {
-    process.env.PATH = path;
-    execFileSync(SCRIPT, ['down', folder]);
-  });
+export function sshHosts(count: number, disk = () => '') {
+  let folder: string;
+  beforeAll(() => {
+    const path = process.env.PATH;
+    folder = join(mkdtempSync(join(tmpdir(), 'momus-ssh-')), 'hosts');
+    execFileSync(SCRIPT, ['up', folder, String(count), disk()], { stdio: 'inherit' });
+    process.env.PATH = `${folder}/bin:${path}`;
+    return () => {
+      process.env.PATH = path;
+      execFileSync(SCRIPT, ['down', folder]);
+    };
+  }, 1_800_000);
   return {
     /** Starts a command beside the hosts, as Momus runs there. */
     spawn: (command: string, args: readonly string[], cwd: string) =>

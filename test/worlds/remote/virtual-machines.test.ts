@@ -1,4 +1,8 @@
-// What needs a kernel, a clock and a systemd of its own. Emulated machines are slow, so these tests run only when asked for: see CONTRIBUTING.md.
+// @module-tag slow
+// @module-tag serial
+// @module-tag nightly
+// Faults that need a separate kernel, clock and systemd, on three emulated machines.
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,12 +15,18 @@ import { RemoteHosts } from '../../../src/worlds/remote/remote-hosts.ts';
 import { newRemoteRun } from '../../../src/worlds/remote/remote-run.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
 import { ROOT } from '../../source-files.ts';
-import { arriving, killAmidFaults, LEFT, on, sshHosts } from './ssh-hosts.ts';
+import { arriving, killAmidFaults, LEFT, noHosts, on, sshHosts } from './ssh-hosts.ts';
 
-const { MOMUS_MACHINE_DISK: disk, MOMUS_INTERRUPTED_RUNS: interruptedRuns = '5' } = process.env;
-const machines = disk === undefined ? undefined : sshHosts(3, disk);
-const onMachines = (name: string, act: () => Promise<void>) => test.runIf(machines)(name, act, 3_600_000);
+const { MOMUS_MACHINE_DISK: builtDisk, MOMUS_INTERRUPTED_RUNS: interruptedRuns = '5' } = process.env;
 const temporary = temporaryFolder();
+const machines = noHosts === undefined ? sshHosts(3, () => builtDisk ?? buildDisk()) : undefined;
+const onMachines = (name: string, act: () => Promise<void>) => test.runIf(machines)(name, act, 3_600_000);
+
+function buildDisk(): string {
+  const disk = temporary('disk');
+  execFileSync(join(ROOT, 'scripts/debian-machine.sh'), [disk, 'etcd-server', 'nodejs', 'postgresql']);
+  return disk;
+}
 
 async function open(...addresses: string[]): Promise<RemoteHosts> {
   const remotes = new Map(addresses.map((url, i) => [`n${i + 1}`, remoteAt(url)]));

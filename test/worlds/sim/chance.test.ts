@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { resolveSpec } from '../../../src/core/spec/resolve.ts';
 import type { ScriptedOperation } from '../../../src/core/spec/script.ts';

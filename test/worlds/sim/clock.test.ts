@@ -1,3 +1,4 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -14,6 +15,7 @@ import {
 } from '../../../src/core/faults/clock.ts';
 import type { Fault } from '../../../src/core/faults/fault.ts';
 import { HOUR, SECOND } from '../../../src/core/world/nanos.ts';
+import { fuzz } from '../../effort.ts';
 import { inWorld, sleep, toyWorld } from './toy.ts';
 
 /** When n1's timer of 10 s goes off, by true time, after a fault. */
@@ -116,6 +118,7 @@ test('a monotonic clock never goes back, whatever happens to the node', () => {
         }
       },
     ),
+    fuzz(100, 1),
   );
 });
 
@@ -129,6 +132,7 @@ test('a timer on a drifting clock takes a whole number of nanoseconds and is nev
       expect(took).toBeGreaterThan(0);
       expect(monotonicAt(c, took)).toBeGreaterThanOrEqual(delay);
     }),
+    fuzz(100, 1),
   );
 });
 

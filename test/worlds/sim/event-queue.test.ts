@@ -1,6 +1,8 @@
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EventQueue } from '../../../src/worlds/sim/event-queue.ts';
+import { fuzz } from '../../effort.ts';
 
 test('events come out by time, and those of one time in the order they went in', () => {
   const steps = fc.array(fc.oneof(fc.integer({ min: 0, max: 20 }), fc.constant('pop' as const)), {
@@ -24,6 +26,7 @@ test('events come out by time, and those of one time in the order they went in',
         expect(queue.size).toBe(model.length);
       }
     }),
+    fuzz(100, 1),
   );
 });
 
@@ -41,6 +44,7 @@ test('hastened events come by the given time, in the order they went in, and all
         expect([queue.time, queue.a]).toEqual(event);
       }
     }),
+    fuzz(100, 1),
   );
 });
 

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { hasPython } from './has-python.ts';
 import { runNodes } from './run-nodes.ts';

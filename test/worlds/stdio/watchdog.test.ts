@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { Watchdog } from '../../../src/worlds/stdio/watchdog.ts';

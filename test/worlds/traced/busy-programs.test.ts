@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { SECOND } from '../../../src/core/world/nanos.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';

@@ -1,9 +1,13 @@
+// @module-tag slow
+// @module-tag serial
+// @module-tag randomized
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { randomOf } from '../../../src/core/world/random.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { seeds } from '../../effort.ts';
 import { build, canBuild } from './behaviours/build.ts';
 import { withMachine } from './run-program.ts';
 
@@ -12,8 +16,7 @@ const support = await virtualSupport();
 /** A port at which nobody listens here. */
 const PORT = 47_998;
 
-/** How many runs: `RUNS=1000` for a long look. */
-const RUNS = Number(process.env.RUNS ?? 25);
+const RUNS = 25;
 
 /** Programs of this name that live on the real machine. */
 function living(program: string): string[] {
@@ -35,7 +38,7 @@ test.runIf(support === true && canBuild)(
     try {
       const program = build('unruly', folder);
       let calls = 0;
-      for (let seed = 1; seed <= RUNS; seed++) {
+      for (const seed of seeds(RUNS)) {
         const random = randomOf(seed);
         withMachine(
           seed,

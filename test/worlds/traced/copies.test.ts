@@ -1,7 +1,11 @@
+// @module-tag slow
+// @module-tag serial
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { ROOT } from '../../source-files.ts';
 import { project } from '../node/project.ts';
 import { withMachine } from './run-program.ts';
 
@@ -35,9 +39,23 @@ test.runIf(can)('a folder keeps all that is in it when it is renamed after a cha
   expect(readdirSync(folder, { recursive: true }).sort()).toEqual(['d', 'd/b', 'd/e', 'd/e/c']);
 });
 
-test.runIf(can && process.getuid!() !== 0)('a file that may not be read stays where it is', () => {
+test.runIf(can)('a file that may not be read stays where it is', ({ task }) => {
   const folder = project({ secret: 'one\n' });
   chmodSync(join(folder, 'secret'), 0);
+  // Root reads every file, so it repeats this test without that capability.
+  if (spawnSync('cat', [join(folder, 'secret')]).status === 0) {
+    const vitest = [
+      process.execPath,
+      'node_modules/vitest/vitest.mjs',
+      'run',
+      task.file.name,
+      '-t',
+      task.name,
+    ];
+    const dropped = '--bounding-set=-dac_override,-dac_read_search';
+    const printed = execFileSync('setpriv', [dropped, ...vitest], { cwd: ROOT, encoding: 'utf8' });
+    return expect(printed).toContain('1 passed');
+  }
   withMachine(1, (_, run) => {
     const { output } = run('/bin/sh', '-c', `cd ${folder}; echo two > secret; ls`);
     expect(output).toMatch(/secret: Permission denied\nsecret\n$/);

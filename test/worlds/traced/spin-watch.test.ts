@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { SpinWatch } from '../../../src/worlds/traced/kernel/time/spin-watch.ts';
 

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { obstacleOn } from '../../../src/worlds/traced/support.ts';
 

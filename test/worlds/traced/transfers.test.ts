@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { runProgram } from './run-program.ts';

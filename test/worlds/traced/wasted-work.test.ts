@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';

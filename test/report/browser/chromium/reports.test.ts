@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { decode, encode, Opaque, Timestamp, uuid } from '../../../../src/systems/servers/mongodb/bson.ts';
 

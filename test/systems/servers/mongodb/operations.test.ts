@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import type { Invocation } from '../../../../src/core/world/client.ts';
 import { Timestamp } from '../../../../src/systems/servers/mongodb/bson.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import type { NodeSite } from '../../../../src/core/world/process-deployment.ts';
 import { processesOf } from '../../../../src/systems/servers/mongodb/processes.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { randomOf } from '../../../../src/core/world/random.ts';
 import { maintenanceOf } from '../../../../src/systems/servers/rabbitmq/maintenance.ts';

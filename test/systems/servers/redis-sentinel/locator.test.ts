@@ -1,3 +1,4 @@
+// @module-tag slow
 import { createServer, type Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
 import { SENTINEL_PORT, SentinelLocator } from '../../../../src/systems/servers/redis-sentinel/locator.ts';

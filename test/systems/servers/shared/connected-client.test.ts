@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import type { Completion, Invocation } from '../../../../src/core/world/client.ts';
 import { randomOf } from '../../../../src/core/world/random.ts';

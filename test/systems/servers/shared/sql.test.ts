@@ -1,3 +1,4 @@
+// @module-tag slow
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterEach, test as anyTest, describe, expect } from 'vitest';
@@ -9,7 +10,7 @@ import { equalReplicas } from '../../../../src/systems/servers/shared/sql/replic
 import { insertion, SQL_SCHEMA, SQL_TABLES } from '../../../../src/systems/servers/shared/sql/schema.ts';
 import type { SqlResult, SqlSession } from '../../../../src/systems/servers/shared/sql/session.ts';
 import { execute, type State, transactionsOf } from '../../../checkers/sql/store.ts';
-import { program } from '../../../skips/requirements.ts';
+import { program } from '../../../suite/requirements.ts';
 
 const test = anyTest.runIf(program('/usr/bin/python3', 'python3').isMet());
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { withOtherQuorumPort } from '../../../../src/systems/servers/zookeeper/maintenance.ts';
 

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { dequeue } from '../../../../src/systems/servers/zookeeper/queue.ts';
 import { compareAndSet } from '../../../../src/systems/servers/zookeeper/registers.ts';

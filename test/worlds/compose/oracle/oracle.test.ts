@@ -1,10 +1,11 @@
+// @module-tag slow
+// @module-tag randomized
 import { describe, expect, test } from 'vitest';
-import { COMPOSE_ORACLE } from '../../../skips/requirements.ts';
+import { seeds } from '../../../effort.ts';
+import { COMPOSE_ORACLE } from '../../../suite/requirements.ts';
 import { type Files, readWithBoth } from './compare.ts';
 import { generatedProject } from './generate.ts';
 import { PROBES } from './probes.ts';
-
-const GENERATED = Number(process.env.MOMUS_COMPOSE_FILES ?? 25);
 
 async function expectSame(files: Files): Promise<unknown> {
   const { momus, oracle, messages } = await readWithBoth(files);
@@ -17,7 +18,7 @@ describe.runIf(COMPOSE_ORACLE.isMet())('Momus and `docker compose config` agree'
     await expectSame(typeof files === 'string' ? { 'compose.yaml': files } : files);
   });
 
-  test.each(Array.from({ length: GENERATED }, (_, i) => i + 1))('on generated project %i', async (seed) => {
+  test.each(seeds(25))('on generated project %i', async (seed) => {
     expect(await expectSame(generatedProject(seed))).not.toBe('rejected');
   });
 });

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { runInWorker } from '../../../../src/worlds/hosts/worker-process/run-in-worker.ts';

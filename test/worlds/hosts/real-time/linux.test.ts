@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { linearizable, type Model } from '../../../../checkers/index.ts';

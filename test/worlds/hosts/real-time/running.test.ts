@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';

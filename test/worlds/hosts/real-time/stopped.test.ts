@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runInRealTime } from '../../../../src/worlds/hosts/real-time/run-in-real-time.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, onTestFinished, test } from 'vitest';
 import { StartError } from '../../../../src/core/errors/start-error.ts';
 import { UsageError } from '../../../../src/core/errors/usage-error.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { describe, expect, test } from 'vitest';
 import { findVdso, ProcessMemory } from '../../../../src/worlds/local/clock/process-memory.ts';
 import { PATCH_BYTES } from '../../../../src/worlds/local/clock/routine.ts';

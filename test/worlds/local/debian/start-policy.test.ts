@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

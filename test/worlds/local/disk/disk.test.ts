@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { execFileSync, spawn } from 'node:child_process';
 import {
   chmodSync,

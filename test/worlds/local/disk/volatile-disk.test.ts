@@ -1,3 +1,6 @@
+// @module-tag slow
+// @module-tag serial
+// @module-tag randomized
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +10,7 @@ import type { UnsyncedFate } from '../../../../src/core/faults/fault.ts';
 import { type RandomStream, randomOf } from '../../../../src/core/world/random.ts';
 import { type Inode, isDirectory, S_IFDIR, S_IFREG } from '../../../../src/worlds/local/disk/inode.ts';
 import { VolatileDisk } from '../../../../src/worlds/local/disk/volatile-disk.ts';
+import { seeds } from '../../../effort.ts';
 
 const MEMORY = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 const folders: string[] = [];
@@ -187,7 +191,7 @@ test.each(['lost', 'prefix'] as const)(
   (fate: UnsyncedFate) => {
     let kept = 0;
     let lost = 0;
-    for (let seed = 0; seed < 25; seed++) {
+    for (const seed of seeds(25)) {
       const random = randomOf(`volatile-disk ${seed}`);
       const disk = newDisk(random);
       let steps: Step[] = [];

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { randomOf } from '../../../../src/core/world/random.ts';
 import { DuePackets } from '../../../../src/worlds/local/network/due-packets.ts';

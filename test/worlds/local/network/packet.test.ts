@@ -1,3 +1,4 @@
+// @module-tag serial
 import { expect, test } from 'vitest';
 import {
   destination,

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { readFileSync } from 'node:fs';
 import { createConnection, type Socket } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';

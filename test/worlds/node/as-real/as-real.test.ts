@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';

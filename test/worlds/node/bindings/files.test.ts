@@ -1,3 +1,4 @@
+// @module-tag node-internals
 import { expect, test } from 'vitest';
 import { SECOND } from '../../../../src/core/world/nanos.ts';
 import { textOf } from '../files/machine.ts';

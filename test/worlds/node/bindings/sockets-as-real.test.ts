@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { join } from 'node:path';
 import { runPrograms } from '../world.ts';
 import { compareWithReal } from './compare-with-real.ts';

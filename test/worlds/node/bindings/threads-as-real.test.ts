@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { join } from 'node:path';
 import { runOnHost } from '../host.ts';
 import { compareWithReal } from './compare-with-real.ts';

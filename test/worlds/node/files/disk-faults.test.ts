@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { expect, test } from 'vitest';
 import { HEALTHY_DISK } from '../../../../src/core/faults/disk.ts';
 import { SECOND } from '../../../../src/core/world/nanos.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import {
   chmodSync,
   mkdirSync,

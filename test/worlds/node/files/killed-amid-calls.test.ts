@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { expect, test } from 'vitest';
 import { readdir } from '../../../../src/worlds/node/files/names.ts';
 import { project } from '../project.ts';

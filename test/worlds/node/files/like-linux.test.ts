@@ -1,8 +1,12 @@
+// @module-tag slow
+// @module-tag node-internals
+// @module-tag randomized
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { fuzz } from '../../../effort.ts';
 import { type Call, perform, realCalls, simulatedCalls } from './calls.ts';
 
 let base = '';
@@ -60,6 +64,6 @@ test('every call answers as Linux does, whatever came before it', () => {
         expect([one, perform(simulated, root, one)]).toEqual([one, perform(real, root, one)]);
       real.end();
     }),
-    { numRuns: 300 },
+    fuzz(300, 1),
   );
 });

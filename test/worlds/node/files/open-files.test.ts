@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { constants } from 'node:fs';
 import { expect, test } from 'vitest';
 import { find } from '../../../../src/worlds/node/files/lookup.ts';

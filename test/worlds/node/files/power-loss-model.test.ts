@@ -1,6 +1,10 @@
+// @module-tag slow
+// @module-tag node-internals
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readdir, rename, unlink } from '../../../../src/worlds/node/files/names.ts';
+import { fuzz } from '../../../effort.ts';
 import { machine } from './machine.ts';
 
 interface State {
@@ -155,7 +159,7 @@ test.each(['ext4', 'xfs'] as const)(
           expect(texts()).toEqual(model.after(kept));
         },
       ),
-      { numRuns: 500 },
+      fuzz(500, 1),
     );
   },
 );

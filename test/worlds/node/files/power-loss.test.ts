@@ -1,3 +1,4 @@
+// @module-tag node-internals
 import { expect, test } from 'vitest';
 import { MINUTE, SECOND } from '../../../../src/core/world/nanos.ts';
 import { chmod } from '../../../../src/worlds/node/files/attributes.ts';

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

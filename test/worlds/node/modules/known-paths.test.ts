@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { randomOf } from '../../../../src/core/world/random.ts';

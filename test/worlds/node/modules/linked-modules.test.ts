@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { test } from 'vitest';
 import { expectLikeNode } from './like-node.ts';
 

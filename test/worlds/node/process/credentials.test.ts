@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { expect, test } from 'vitest';
 import { runFiles } from '../world.ts';
 

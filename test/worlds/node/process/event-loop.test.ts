@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { expect, test } from 'vitest';
 import { SECOND } from '../../../../src/core/world/nanos.ts';
 import { project } from '../project.ts';

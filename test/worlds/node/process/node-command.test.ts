@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { spawnSync } from 'node:child_process';
 import { transformSync } from 'esbuild';
 import { expect, test } from 'vitest';

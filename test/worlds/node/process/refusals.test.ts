@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { expect, test, vi } from 'vitest';
 import { Refusals } from '../../../../src/worlds/node/process/refusals.ts';
 

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag node-internals
 import { describe, expect, test } from 'vitest';
 import type { Happening } from '../../../../src/core/world/happening.ts';
 import { SECOND } from '../../../../src/core/world/nanos.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { MILLISECOND, MINUTE, SECOND } from '../../../../src/core/world/nanos.ts';
 import { connected, Reader, ToyLan } from './toy-lan.ts';

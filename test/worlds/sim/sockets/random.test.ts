@@ -1,7 +1,10 @@
+// @module-tag slow
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LinkPolicy } from '../../../../src/core/faults/link.ts';
 import { MILLISECOND, MINUTE, SECOND } from '../../../../src/core/world/nanos.ts';
+import { fuzz } from '../../../effort.ts';
 import { connected, type Reader, ToyLan } from './toy-lan.ts';
 
 const LINKS: Readonly<Record<string, Partial<LinkPolicy>>> = {
@@ -74,7 +77,7 @@ test.each(Object.entries(LINKS))('over a link %s bytes come out as they went in'
         expect(Buffer.concat(reader.reads).equals(bytesFrom(0, sum))).toBe(true);
       }
     }),
-    { numRuns: 15 },
+    fuzz(15, 1),
   );
 });
 
@@ -145,6 +148,6 @@ test('whatever happens, what arrives is the beginning of what was sent, and who 
       if (gone) expect(broken).toBe(true);
       if (!broken) expect(client.socket.known && server.socket.known).toBe(true);
     }),
-    { numRuns: 120 },
+    fuzz(120, 1),
   );
 });

@@ -1,7 +1,11 @@
+// @module-tag slow
+// @module-tag serial
+// @module-tag randomized
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { randomOf } from '../../../../src/core/world/random.ts';
 import { services } from '../../../../src/worlds/stdio/maelstrom/services.ts';
+import { fuzz } from '../../../effort.ts';
 
 const make = (seed = 1) => services(randomOf(seed));
 
@@ -52,6 +56,7 @@ test('seq-kv may answer from the past, never goes back for a node, and shows it 
         if (answer.value !== last) stale++;
       }
     }),
+    fuzz(100, 1),
   );
   expect(stale).toBeGreaterThan(0);
 });

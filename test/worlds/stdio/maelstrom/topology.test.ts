@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag serial
 import { expect, test } from 'vitest';
 import { lineOf, wordsOf } from '../../../../src/worlds/stdio/maelstrom/command.ts';
 import { TOPOLOGIES, topologyOf } from '../../../../src/worlds/stdio/maelstrom/topology.ts';

@@ -7,7 +7,7 @@ const ROOT = join(import.meta.dirname, '../..');
 
 /** Something without which a test skips. */
 export interface Requirement {
-  /** Completes "skipped: needs ...". */
+  /** Completes "This machine lacks: ...". */
   readonly needs: string;
   isMet(): boolean;
   /** Set where `.ci/run` cannot provide it, even as root with apt and micromamba. */
@@ -58,26 +58,41 @@ export const COMPOSE_ORACLE = provided(
   'MOMUS_COMPOSE_ORACLE, the path of docker-compose (see CONTRIBUTING.md)',
   () => existsSync(process.env.MOMUS_COMPOSE_ORACLE ?? ''),
 );
-export const CHECKOUT = excused('a Git checkout', () => existsSync(join(ROOT, '.git')));
-export const CHROMIUM = program('/usr/bin/chromium', 'chromium');
 
-// The only reasons for which a test may skip in CI as root. Keep this list short.
+export const CHECKOUT = excused('a Git checkout', () => existsSync(join(ROOT, '.git')));
 export const TUN = excused('/dev/net/tun', () => existsSync('/dev/net/tun'));
-export const FUSE = excused('/dev/fuse', () => existsSync('/dev/fuse'));
-export const ARM64 = excused(
-  'an arm64 CPU (the nightly tier runs it in an emulator)',
-  () => process.arch === 'arm64',
-);
-export const X86_64 = excused('an x86-64 CPU', () => process.arch === 'x64');
-export const NOT_ROOT = excused('a user other than root, who can read every file', () => !isRoot());
-export const CORPUS = excused('the recorded histories in ../shared, which are not in the repository', () =>
-  existsSync(join(ROOT, '../shared/corpus')),
-);
-export const SLOW_SERVERS = excused(
-  'MOMUS_SLOW_SERVERS=1, the server, and minutes of CPU time (see CONTRIBUTING.md)',
-  () => process.env.MOMUS_SLOW_SERVERS !== undefined,
-);
-export const EMULATED_MACHINES = excused(
-  'MOMUS_MACHINE_DISK and a quarter of an hour (see CONTRIBUTING.md)',
-  () => process.env.MOMUS_MACHINE_DISK !== undefined,
-);
+
+/** What the tests need in all. A run with skipped tests lists the requirements that are not met. */
+export const REQUIREMENTS: readonly Requirement[] = [
+  ...[
+    LINUX,
+    SUPERUSER,
+    TRACING,
+    PID_NAMESPACES,
+    GCC,
+    PYTHON,
+    ETCD,
+    REDIS,
+    POSTGRES,
+    MICROMAMBA,
+    COMPOSE_ORACLE,
+  ],
+  ...[program('/usr/share/zookeeper/bin/zkServer.sh', 'zookeeper'), program('/usr/bin/chromium', 'chromium')],
+  ...['nats-server', 'sqlite3', 'docker-registry', 'zstd', 'curl'].map((name) => program(name)),
+  ...[program('go', 'golang-go'), program('javac', 'default-jdk-headless')],
+  program('aarch64-linux-gnu-as', 'binutils-aarch64-linux-gnu'),
+  ...[CHECKOUT, TUN, excused('/dev/fuse', () => existsSync('/dev/fuse'))],
+  excused('an x86-64 CPU', () => process.arch === 'x64'),
+];
+
+/** Explains why tests skipped. Where CI `canInstall`, a skip is a failure unless the machine lacks something that no package provides. */
+export function judgeSkips(
+  requirements: readonly Requirement[],
+  canInstall: boolean,
+): { readonly lacking: readonly string[]; readonly fails: boolean } {
+  const unmet = requirements.filter((requirement) => !requirement.isMet());
+  return {
+    lacking: unmet.map(({ needs }) => needs),
+    fails: canInstall && !unmet.some(({ isExcused }) => isExcused),
+  };
+}

@@ -1,9 +1,12 @@
-// Searches over many seeds: deterministic, but too long for every commit.
+// @module-tag slow
+// @module-tag e2e
+// @module-tag randomized
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'vitest';
-import { ROOT } from '../../source-files.ts';
-import { Project, projects } from '../project.ts';
+import { EFFORT } from '../effort.ts';
+import { ROOT } from '../source-files.ts';
+import { Project, projects } from './project.ts';
 
 const { installed } = projects();
 
@@ -18,9 +21,10 @@ const QUICK = ['.', 'servers']
 test('the built-in campaign passes every correct system and finds every seeded bug', {
   timeout: 3_600_000,
 }, async () => {
-  await installed().momus('campaign --seeds 1');
+  await installed().momus(`campaign --seeds ${EFFORT}`);
 });
 
-test.each(QUICK)('found/%s is found again, and its control passes', async (name) => {
+// The first case downloads the packages of all cases.
+test.for(QUICK)('found/%s is found again, and its control passes', { tags: ['nightly'] }, async (name) => {
   await new Project(ROOT).run(`node found/run.mjs ${name} --controls 5`);
 });

@@ -1,0 +1,62 @@
+import { appendFileSync } from 'node:fs';
+import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
+import { judgeSkips, REQUIREMENTS } from './requirements.ts';
+
+/**
+ * Says at the end of a run which tests did not run, and why. `.ci/run` sets two variables: with `MOMUS_CI=installs` a skipped test fails the run,
+ * and `MOMUS_CI_COUNTS` names a file to which `PASSED FAILED SKIPPED NIGHTLY` is appended.
+ */
+export class SummaryReporter implements Reporter {
+  private readonly slowFiles: number;
+  private readonly isNightly: boolean;
+  private vitest!: Vitest;
+
+  /** `slowFiles` is the number of files that `npm test` leaves out. */
+  constructor({ slowFiles, isNightly }: { readonly slowFiles: number; readonly isNightly: boolean }) {
+    this.isNightly = isNightly;
+    this.slowFiles = slowFiles;
+  }
+
+  onInit(vitest: Vitest): void {
+    this.vitest = vitest;
+  }
+
+  onTestRunEnd(modules: readonly TestModule[], _errors: unknown, end: string): void {
+    if (end === 'interrupted') return;
+    const having = (state: 'passed' | 'failed' | 'skipped') =>
+      modules.flatMap((module) => [...module.children.allTests(state)]);
+    const notRun = having('skipped').filter((test) => this.wasSelected(test));
+    const nightly = notRun.filter((test) => this.isLeftToNightly(test));
+    const skipped = notRun.filter((test) => !this.isLeftToNightly(test));
+
+    if (this.slowFiles > 0) console.log(`Left out: ${this.slowFiles} slow files (npm run test:all)`);
+    if (nightly.length > 0) console.log(`Left out: ${nightly.length} nightly tests (npm run test:nightly)`);
+    if (skipped.length > 0) {
+      const { lacking, fails } = judgeSkips(REQUIREMENTS, process.env.MOMUS_CI === 'installs');
+      if (fails) process.exitCode = 1;
+      console.log(`${fails ? 'FAILED: in CI as root every test must run. ' : ''}${skipped.length} skipped:`);
+      for (const test of skipped) console.log(`  ${test.module.relativeModuleId} > ${test.fullName}`);
+      if (lacking.length > 0) console.log(`This machine lacks: ${lacking.join('; ')}`);
+    }
+
+    const counts = [having('passed'), having('failed'), skipped, nightly].map(({ length }) => length);
+    if (process.env.MOMUS_CI_COUNTS) appendFileSync(process.env.MOMUS_CI_COUNTS, `${counts.join(' ')}\n`);
+  }
+
+  private isLeftToNightly({ tags }: TestCase): boolean {
+    if (tags.includes('arm64')) return process.arch !== 'arm64';
+    return tags.includes('nightly') && !this.isNightly;
+  }
+
+  /** False for tests that a filter leaves out, and for those after a failed hook, which vitest reports as a failure. */
+  private wasSelected(test: TestCase): boolean {
+    for (let { parent } = test; parent.type === 'suite'; parent = parent.parent)
+      if (parent.errors().length > 0) return false;
+    if (test.module.errors().length > 0) return false;
+    const { tagsFilter = [], testNamePattern } = this.vitest.config;
+    const isWanted = (filter: string) => filter.split(/\s*\|\|\s*/).some((tag) => test.tags.includes(tag));
+    return (
+      tagsFilter.every(isWanted) && (testNamePattern?.test(test.fullName.replaceAll(' > ', ' ')) ?? true)
+    );
+  }
+}

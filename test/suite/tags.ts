@@ -1,0 +1,54 @@
+// The tags that decide when and how a test runs. A file declares them in its first lines, as in `// @module-tag slow`.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
+
+const TESTS = join(import.meta.dirname, '..');
+
+/** `npx vitest --listTags` prints these descriptions. */
+export const TAGS = {
+  slow: 'runs on every commit, but not in `npm test`',
+  randomized: 'runs with few random cases on every commit, and with many in the nightly tier',
+  nightly: 'needs another platform or a large download, so it runs only in the nightly tier',
+  arm64: 'needs an arm64 CPU; elsewhere the nightly tier runs it in an emulator',
+  serial: 'uses real processes, networks or browsers, so such files run one at a time',
+  'node-internals': 'runs Node.js programs in the simulator, which needs --expose-internals',
+  e2e: 'uses the packed package, installed in a project outside the repository',
+} as const;
+
+/** A test file, by its path in the repository, with the tags of the file and of its tests. */
+export interface TestFile {
+  readonly path: string;
+  readonly tags: ReadonlySet<string>;
+}
+
+/** The tags in the text of a test file: its module tags, and `nightly` if a test has that option. */
+function tagsIn(text: string): Set<string> {
+  const tags = new Set([...text.matchAll(/^\/\/ @module-tag (\S+)/gm)].map(([, tag]) => tag!));
+  if (/\btags: .*'nightly'/.test(text)) tags.add('nightly');
+  return tags;
+}
+
+/** All test files. vitest reads tags only while it loads a file, which is too late to choose its project or to leave it out. */
+export function testFiles(): TestFile[] {
+  return readdirSync(TESTS, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.test.ts') && !path.includes('node_modules'))
+    .map((path) => ({
+      path: `test/${path.replaceAll(sep, '/')}`,
+      tags: tagsIn(readFileSync(join(TESTS, path), 'utf8')),
+    }));
+}
+
+/** Whether `vitest --mode MODE` loads a file. Without a mode it loads all. */
+export function isInMode(mode: string, { tags }: TestFile): boolean {
+  if (mode === 'quick') return !tags.has('slow');
+  if (mode === 'slow') return tags.has('slow');
+  if (mode === 'nightly') return tags.has('nightly') || tags.has('randomized');
+  return true;
+}
+
+/** The vitest project of a file. */
+export function projectOf({ tags }: TestFile): string {
+  if (tags.has('e2e')) return tags.has('serial') ? 'e2e-serial' : 'e2e';
+  if (tags.has('serial')) return 'serial';
+  return tags.has('node-internals') ? 'node-internals' : 'default';
+}
