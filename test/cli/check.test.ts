@@ -3,7 +3,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { CATALOGUE } from '../../checkers/catalogue.ts';
 import type { Verdict } from '../../checkers/checker.ts';
+import { resolveSpec } from '../../src/core/spec/resolve.ts';
+import { registry } from '../../src/run/registry.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
 import { momus } from './momus.ts';
@@ -159,4 +162,17 @@ test('a checker that would see reads alone is refused', async () => {
     'set-full judges reads by add, broadcast, and there is none; its functions are write, read',
   );
   expect((await checked('reads.jsonl', lines, '--checker', 'causal-reverse')).code).toBe(0);
+});
+
+test('the names of checkers may be written in capitals, as PRAM usually is', async () => {
+  const lines = ['invoke', 'ok'].map((type) =>
+    JSON.stringify({ process: 0, type, f: 'write', value: 1, key: 'x' }),
+  );
+  const [upper, lower] = [
+    await checked('w.jsonl', lines, '--checker', 'PRAM'),
+    await checked('w.jsonl', lines, '--checker', 'pram'),
+  ];
+  expect([upper.err, upper.code]).toEqual(['', lower.code]);
+  const resolved = resolveSpec({ system: 'abd', checkers: ['PRAM'], seed: 1 }, registry);
+  expect(resolved.checkers.map(({ name }) => name)).toContain(CATALOGUE.pram!.create().name);
 });

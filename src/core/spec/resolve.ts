@@ -148,7 +148,11 @@ export function resolveSpec(
     if (!isSimulated(world) && asksForEvents(parameters))
       mistakes.add(['nemeses', i, 'parameters'], `nemesis ${nemesis.name}: ${NO_EVENTS}`);
   const checkers = (input.checkers ?? []).flatMap((name, i) => {
-    const create = mistakes.named('checker', name, registry.checkers ?? {}, ['checkers', i]);
+    const known = registry.checkers ?? {};
+    const create = mistakes.named('checker', name in known ? name : name.toLowerCase(), known, [
+      'checkers',
+      i,
+    ]);
     return create === undefined ? [] : [create()];
   });
   if (!mistakes.none || deployed === undefined || workload === undefined) return mistakes.give();

@@ -44,7 +44,8 @@ const BY_MODEL: Readonly<
 
 /** Reads the flags that choose checkers. Throws a `UsageError` for wrong values, and for flags that exclude each other. */
 export function choice({ checker, model, initial, initialKeys }: CheckFlags): Choice {
-  const name = checker === undefined ? undefined : choose(checker, Object.keys(CATALOGUE), '--checker');
+  const name =
+    checker === undefined ? undefined : choose(checker.toLowerCase(), Object.keys(CATALOGUE), '--checker');
   const first: InitialValues = {
     ...(initial === undefined ? {} : { initial: readJson('--initial', initial) }),
     ...(initialKeys === undefined ? {} : { initialKeys: readKeys(initialKeys) }),
