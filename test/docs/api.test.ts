@@ -14,11 +14,14 @@ function documented(entryPoint: string): string[] {
   return [...section.matchAll(/^#### `(\w+)`$/gm)].map(([, name = '']) => name).sort();
 }
 
-test.each(ENTRY_POINTS)('docs/api.md lists exactly the exports of $name (npm run docs -- api)', ({ name }) => {
-  const exported = EXPORTS.get(name)!.map((one) => one.name);
-  expect(exported).not.toEqual([]);
-  expect(documented(name)).toEqual(exported.sort());
-});
+test.each(ENTRY_POINTS)(
+  'docs/api.md lists exactly the exports of $name (npm run docs -- api)',
+  ({ name }) => {
+    const exported = EXPORTS.get(name)!.map((one) => one.name);
+    expect(exported).not.toEqual([]);
+    expect(documented(name)).toEqual(exported.sort());
+  },
+);
 
 test('the declarations that docs/api.md is made from cover what a program can import', async () => {
   const { exports } = JSON.parse(textOf('package.json'));

@@ -6,7 +6,17 @@ import { programFor } from '../../src/cli/program.ts';
 import { processTerminal } from '../../src/cli/terminal/terminal.ts';
 import { ROOT } from '../source-files.ts';
 import { NEEDS } from './needs.ts';
-import { type Block, blocksIn, commandsOf, contentOf, filesOf, MANUAL, needsOf, PAGES, textOf } from './page.ts';
+import {
+  type Block,
+  blocksIn,
+  commandsOf,
+  contentOf,
+  filesOf,
+  MANUAL,
+  needsOf,
+  PAGES,
+  textOf,
+} from './page.ts';
 
 const BLOCKS = PAGES.flatMap((page) => blocksIn(textOf(page)).map((block) => ({ page, block })));
 
@@ -93,7 +103,9 @@ function unusedIn(blocks: readonly Block[]): Block[] {
         texts.add(contentOf(file));
       }
   }
-  return blocks.filter((block) => /^(m?[jt]s|javascript|typescript)$/.test(block.language) && !used.has(block));
+  return blocks.filter(
+    (block) => /^(m?[jt]s|javascript|typescript)$/.test(block.language) && !used.has(block),
+  );
 }
 
 /** The subcommand and flags of a command line that Momus does not have. Capitals and brackets mark placeholders. */
@@ -102,7 +114,9 @@ function unknownIn(line: string, program: Command): string[] {
   const name = words.find((word) => word !== '' && !word.startsWith('-'));
   const flags = words.filter((word) => /^--?[a-z]/.test(word)).map((word) => word.split('=')[0]!);
   const isAny = name === undefined || name === 'help' || /^[A-Z<]/.test(name);
-  const commands = isAny ? [program, ...program.commands] : program.commands.filter((one) => one.name() === name);
+  const commands = isAny
+    ? [program, ...program.commands]
+    : program.commands.filter((one) => one.name() === name);
   if (commands.length === 0) return [name!];
   const known = commands
     .flatMap((command) => [command, ...command.commands])

@@ -57,7 +57,9 @@ async function mismatchesOf(page: string, blocks: readonly Block[], project: Pro
       }
       const mismatch = mismatchOf(block, shown, ran);
       if (mismatch !== undefined)
-        mismatches.push(`${page}:${command.start}: ${mismatch}\n$ ${command.line}\n${ran.printed.join('\n')}`);
+        mismatches.push(
+          `${page}:${command.start}: ${mismatch}\n$ ${command.line}\n${ran.printed.join('\n')}`,
+        );
     }
   }
   if (updates.length > 0) {
@@ -70,7 +72,10 @@ async function mismatchesOf(page: string, blocks: readonly Block[], project: Pro
 
 /** Progress lines appear only on a slow machine. */
 function withoutProgress(ran: Ran): Ran {
-  return { ...ran, printed: ran.printed.filter((line) => !/^[\d,]+ of [\d,]+ [a-z ]+(, about .+ left)?$/.test(line)) };
+  return {
+    ...ran,
+    printed: ran.printed.filter((line) => !/^[\d,]+ of [\d,]+ [a-z ]+(, about .+ left)?$/.test(line)),
+  };
 }
 
 function isOutdated(block: Block, shown: readonly string[], { printed }: Ran): boolean {

@@ -27,7 +27,8 @@ test('an update replaces outdated passages and keeps the elisions', () => {
 });
 
 test('a page yields its files, commands and requirements', () => {
-  const page = '```js\n// a.mjs\n```\n\n<!-- needs: root, npm:pg -->\n```console\n$ one \\\n  two\nout\n$ three\n```\n';
+  const page =
+    '```js\n// a.mjs\n```\n\n<!-- needs: root, npm:pg -->\n```console\n$ one \\\n  two\nout\n$ three\n```\n';
   const [file, session] = blocksIn(page);
   expect(file?.file).toBe('a.mjs');
   expect(needsOf(session!)).toEqual(['root', 'npm:pg']);

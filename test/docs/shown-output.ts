@@ -26,7 +26,9 @@ export function firstMissing(shown: readonly string[], printed: readonly string[
 
 /** The verdict lines of an output, with their numbers elided. */
 export function verdictsIn(shown: readonly string[]): string[] {
-  return shown.filter((line) => /^[✓✗?] /.test(line)).map((line) => line.replace(/\d[\d,.]*( m?s| min)?/g, ELISION));
+  return shown
+    .filter((line) => /^[✓✗?] /.test(line))
+    .map((line) => line.replace(/\d[\d,.]*( m?s| min)?/g, ELISION));
 }
 
 /** The exit code that the shown output implies. */
