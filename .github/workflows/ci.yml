@@ -12,8 +12,12 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 300 || 45 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 120 || 40 }}
     # The tests install Debian's packages, and create network namespaces and FUSE mounts.
     container:
       image: node:20-bookworm
@@ -22,6 +26,4 @@ jobs:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory '*'
-      - run: .ci/run
-      - if: github.event_name == 'schedule'
-        run: npm run test:nightly
+      - run: .ci/run --shard=${{ matrix.shard }}/${{ strategy.job-total }} ${{ github.event_name == 'schedule' && '--nightly' || '' }}
