@@ -11,12 +11,13 @@ import { A_TIME } from './settings/values.ts';
 
 const node = z.string();
 const time = z.number(A_TIME);
+const duration = time.min(0);
 
 const FIELDS: Readonly<Record<FieldType, z.ZodType>> = {
   node,
   grudge: z.record(node, z.array(node)),
   links: z.array(z.tuple([node, node])),
-  'link policy': z.object({ latency: z.object({ base: time, tail: time }).optional() }),
+  'link policy': z.object({ latency: z.object({ base: duration, tail: duration }).optional() }),
   time,
   number: z.number(),
   probability: z.number().min(0).max(1),
@@ -26,6 +27,9 @@ const FIELDS: Readonly<Record<FieldType, z.ZodType>> = {
   text: z.string(),
   lies: z.array(z.enum(LIES)),
 };
+
+/** Narrower ranges of single fields. Outside them, events would be scheduled in the past. */
+const RANGES: Readonly<Record<string, z.ZodType>> = { fsync: duration, ppm: z.number().gt(-1e6) };
 
 const AIM = {
   on: z.enum(Object.keys(FAULT_EVENTS)).optional(),
@@ -44,7 +48,7 @@ function schemaOf(kind: FaultKind): z.ZodType {
   const fields = Object.entries<Field>(KINDS[kind].fields).map(([name, type]) => {
     if (typeof type !== 'string') return [name, z.enum(type)] as const;
     const isOptional = type.endsWith('?');
-    const schema = FIELDS[type.replace('?', '') as FieldType];
+    const schema = RANGES[name] ?? FIELDS[type.replace('?', '') as FieldType];
     return [name, isOptional ? schema.optional() : schema] as const;
   });
   return z.object({ ...Object.fromEntries(fields), ...AIM });

@@ -1,5 +1,6 @@
 import { Coverage } from '../../core/coverage/coverage.ts';
 import { outsider } from '../../core/determinism/thread-state.ts';
+import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Aim } from '../../core/faults/aim.ts';
 import type { Fault, FaultKind, NodeId } from '../../core/faults/fault.ts';
 import { FIXED_MEMBERS, isCarriedOut, NO_MAINTENANCE } from '../../core/faults/worlds.ts';
@@ -94,6 +95,8 @@ export function worldOf(sim: Simulation, { nodes, client, changesMembers = false
     can,
     now: () => sim.now,
     after(delay: Nanos, wake: () => void) {
+      // A user's generator may compute any delay.
+      if (!(delay >= 0)) throw new UsageError(`invalid delay: ${delay} ns; it must be 0 or more`);
       const alarm = sim.wakeAt(sim.now + delay, wake);
       return () => {
         alarm.wake = null;
