@@ -1,5 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { printable } from '../../histories/text/printable.ts';
+import { InvariantError } from '../core/faults/invariant.ts';
+import { quoted } from '../core/spec/quoted.ts';
 import { own } from '../core/world/own.ts';
 import { describeError, isUsage } from '../run/perform/describe-error.ts';
 import { VERSION } from '../version.ts';
@@ -152,6 +154,8 @@ function explain(error: unknown, program: Command, argv: readonly string[], term
     return EXIT.usage;
   }
   terminal.err(`${momus} ${describeError(error)}`);
+  if (error instanceof InvariantError)
+    terminal.err(`The command was: ${terminal.momus} ${argv.map(quoted).join(' ')}`);
   terminal.err(`momus ${VERSION} on Node ${process.version} failed; please report it with the lines above`);
   return EXIT.crash;
 }

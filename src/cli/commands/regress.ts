@@ -1,5 +1,6 @@
 import { Chalk } from 'chalk';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import { strictly } from '../../core/spec/resolve.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import { BLIND_SPOTS } from '../../report/blind-spots.ts';
@@ -51,6 +52,8 @@ export async function regress(dir: string, flags: RegressFlags, terminal: Termin
       const running = opened.map((one) =>
         'resolved' in one ? perform(one, otherRunsAsked(flags.runs, one.resolved), pool, store) : undefined,
       );
+      // All reject together when an assertion fails, but only the first is awaited.
+      for (const one of running) one?.catch(() => {});
       const printed: SuiteCase[] = [];
       for (const [i, one] of opened.entries()) {
         const known =
@@ -78,6 +81,7 @@ async function open(file: string, { strict }: RegressFlags): Promise<Opened> {
     const { resolved, past } = await openSaved(file);
     return { file, past, resolved: strict ? strictly(resolved) : resolved };
   } catch (error) {
+    if (error instanceof InvariantError) throw error;
     return { file, mistake: isUsage(error) ? error.message : `${file}: ${describeError(error)}` };
   }
 }

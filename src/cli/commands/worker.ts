@@ -1,4 +1,5 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import { counted } from '../../core/text/counts.ts';
 import { onlySystemsIn } from '../../run/campaign/queue/own-systems.ts';
 import { serveQueue } from '../../run/campaign/queue/serve.ts';
@@ -26,6 +27,7 @@ export async function worker(flags: WorkerFlags, terminal: Terminal): Promise<nu
       () => Promise.race([stopped, serving.failed]),
     );
     await serving.stop();
+    if (failure instanceof InvariantError) throw failure;
     if (failure !== undefined)
       throw new UsageError(
         `${failure.problem}; its runs were given back, fix that and start the worker again`,

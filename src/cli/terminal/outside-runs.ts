@@ -1,5 +1,6 @@
 import { type Frame, framesOf } from '../../core/errors/stack-frames.ts';
 import { thrownBy } from '../../core/errors/thrown.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import { placeText } from '../../core/text/place.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { Terminal } from './terminal.ts';
@@ -22,6 +23,10 @@ export function reportWhatHappensOutsideRuns(terminal: Terminal): void {
   };
   // Rejections that nobody handles come here too.
   process.on('uncaughtException', (error: unknown) => {
+    if (error instanceof InvariantError) {
+      terminal.err(`${terminal.paintErr.red('momus:')} ${error.message}`);
+      end(EXIT.crash);
+    }
     const { error: what } = thrownBy(error);
     const place = error instanceof Error ? ownFrame(error.stack, error.message) : undefined;
     if (place === undefined && error instanceof Error) terminal.err(error.stack ?? '');

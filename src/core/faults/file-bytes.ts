@@ -68,7 +68,11 @@ export function flipBitOf(file: FileBytes, at: number, bit: number): void {
   file.write(byte, at);
 }
 
+/** Far above any limit on memory, and low enough that sums stay exact when a huge sparse file is truncated. */
+const MAX_HELD = 2 ** 32;
+
 /** Bytes that must be kept to undo a change. */
 export function heldBy({ at, length, sizeBefore, sizeAfter }: DataChange): number {
-  return Math.max(0, length === 0 ? sizeBefore - sizeAfter : Math.min(sizeBefore, at + length) - at);
+  const replaced = length === 0 ? sizeBefore - sizeAfter : Math.min(sizeBefore, at + length) - at;
+  return Math.min(MAX_HELD, Math.max(0, replaced));
 }

@@ -2,6 +2,7 @@ import { survivors, tornBytes } from './disk.ts';
 import { type Durability, FLUSHER_EVERY, lastTick } from './durability.ts';
 import type { Corruption, UnsyncedFate } from './fault.ts';
 import type { DataChange, FileBytes } from './file-bytes.ts';
+import { invariant } from './invariant.ts';
 import type { Dice } from './random.ts';
 import { type DiskSabotage, rollBack, rollsBack } from './sabotage/disk-sabotage.ts';
 import { corrupt, type Damage, type DataFile, type Victim } from './storage/corruption.ts';
@@ -180,6 +181,8 @@ export class UnsyncedChanges<File> {
     const dirty = isPart(this.files.get(file)?.bytes.size ?? 0) ? this.files.get(file) : undefined;
     const isResized = dirty?.syncRange(range!, upTo) ?? this.settle(file, isCovered).some(isResize);
     if (dirty !== undefined) this.settle(file, (entry) => dirty.isCovered(entry));
+    const oldest = this.files.get(file)?.changes[0];
+    invariant(dirty !== undefined || !oldest || !isCovered(oldest), 'fsync makes earlier writes durable');
     const { syncedNames } = this.rules;
     if (syncedNames !== 'journal') this.journal.commitOwn(file, upTo, syncedNames === 'own');
     else if (!dataOnly || isResized || this.journal.mentions(file)) this.journal.commit(isCovered);
@@ -251,6 +254,8 @@ export class UnsyncedChanges<File> {
     { now = 0, state }: { now?: number; state?: number | undefined } = {},
   ): PowerLoss {
     this.writeBack(now);
+    const held = [...this.files.values()].reduce((sum, file) => sum + file.held, 0);
+    invariant(this.held === held, "a disk's undo data is the sum of that of its files", this.held, held);
     const numbers = this.unsyncedNumbers();
     const { plan, isTorn } = this.plan(fate, numbers, dice, state);
     const losses = [...this.files].flatMap(([id, file]) =>
@@ -278,6 +283,7 @@ export class UnsyncedChanges<File> {
       kept: numbers.length - plan.lostNames.size - losses.length,
       torn: isTorn ?? losses.some(({ isWhole }) => !isWhole),
     };
+    invariant(outcome.kept >= 0, 'a power loss takes only unsynced changes', outcome.kept);
     if (this.options.isForgiving || all.length === 0) return outcome;
     return {
       ...outcome,

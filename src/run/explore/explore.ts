@@ -1,5 +1,6 @@
+import { InvariantError } from '../../core/faults/invariant.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
-import { endlessSeeds } from '../../core/world/random.ts';
+import { endlessSeeds, type Seed } from '../../core/world/random.ts';
 import { Store } from '../../store/store.ts';
 import type { RunPool } from '../pool/run-pool.ts';
 import type { RunResult, SeedRuns } from '../pool/run-task.ts';
@@ -24,7 +25,7 @@ export async function explore(test: ExploredTest, options: ExploreOptions): Prom
     const drawn = Array.from({ length: Math.min(trials.end, runs) - begin }, (_, i) =>
       trials.test(begin + i),
     );
-    const performed = await Promise.all(drawn.map((one) => perform(one, options)));
+    const performed = await Promise.all(drawn.map((one) => perform(one, test.spec.seed, options)));
     const ended = performed.filter((result) => result !== undefined && result.state !== 'stopped');
     // The pool was stopped.
     if (ended.length < performed.length) return [...results, ...ended];
@@ -39,10 +40,13 @@ export async function explore(test: ExploredTest, options: ExploreOptions): Prom
 
 async function perform(
   spec: TestSpec,
+  first: Seed,
   { pool, store, keep }: ExploreOptions,
 ): Promise<RunResult | undefined> {
   const runs = { spec, seeds: [spec.seed], store, keep, untilInvalid: false };
-  const [result] = await pool.runInOneThread(runs);
+  const [result] = await pool.runInOneThread(runs).catch((error) => {
+    throw error instanceof InvariantError ? error.with(`The exploration began with seed ${first}.`) : error;
+  });
   // A crashed run is kept too, because its seed alone doesn't repeat it.
   if (result?.state !== 'crashed' || spec.steering === undefined || keep !== 'failures') return result;
   return { ...result, run: new Store(store).keepSpec(spec) };

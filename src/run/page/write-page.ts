@@ -1,3 +1,4 @@
+import { rethrowAssertion } from '../../core/faults/invariant.ts';
 import { lendProcesses } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { runInThread } from '../pool/run-in-thread.ts';
 import type { PageMessage, PageTask, PageThreadTask } from './page-task.ts';
@@ -12,6 +13,9 @@ export async function writePage(task: PageTask): Promise<string | undefined> {
   const { messages, end } = await runInThread<PageMessage>(THREAD, whole, isAll).finally(loan.end);
   const [message] = messages;
   if (message === 'written') return undefined;
-  if (message !== undefined) return message.failed;
+  if (message !== undefined) {
+    rethrowAssertion(message.failed);
+    return message.failed;
+  }
   return end.how === 'died' ? end.error.message : 'memory was used up';
 }

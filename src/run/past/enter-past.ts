@@ -1,6 +1,7 @@
 import { HistoryBuilder } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import type { ResolvedSpec } from '../../core/spec/resolve.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { virtualSupport } from '../../worlds/traced/support.ts';
@@ -73,6 +74,7 @@ export async function enterPast(
       },
     });
   } catch (error) {
+    if (error instanceof InvariantError) throw error;
     if (refused !== undefined) throw new UsageError(refused);
     if (end === undefined) throw error;
   }

@@ -2,6 +2,7 @@ import { HistoryFileError } from '../../../histories/history-file-error.ts';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { StartError } from '../../core/errors/start-error.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import { ProtocolError } from '../../core/world/message-deployment.ts';
 
 /** Whether an error is a mistake of the user's, so that its message is all they need. */
@@ -24,7 +25,7 @@ export function blameOf(error: unknown): Blame {
 /** The text of an error: its message, and for faults of Momus also the stack and the causes. */
 export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return errorMessage(error);
-  if (blameOf(error) !== 'momus') return error.message;
+  if (blameOf(error) !== 'momus' || error instanceof InvariantError) return error.message;
   const cause = error.cause === undefined ? '' : `\ncaused by: ${describeError(error.cause)}`;
   return `${error.stack ?? error.message}${cause}`;
 }

@@ -1,3 +1,4 @@
+import { InvariantError } from '../../core/faults/invariant.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { TestProcess } from '../../worlds/hosts/worker-process/test-process.ts';
 
@@ -21,5 +22,8 @@ export function runInOtherProcess(
     .request({ type: 'repeat', spec }, (notification) => {
       if (notification.type === 'message') for (const json of notification.value as string[]) onEvent(json);
     })
-    .catch((error: Error) => ({ error: error.message }));
+    .catch((error: Error) => {
+      if (error instanceof InvariantError) throw error;
+      return { error: error.message };
+    });
 }

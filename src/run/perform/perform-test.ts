@@ -5,6 +5,7 @@ import type { EventListener } from '../../core/controller/interpreter.ts';
 import { runTest } from '../../core/controller/run-test.ts';
 import { coverageOf } from '../../core/coverage/coverage.ts';
 import { outsider } from '../../core/determinism/thread-state.ts';
+import { checked } from '../../core/faults/invariant.ts';
 import { type ResolvedSpec, resolveSpec, type SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -23,6 +24,7 @@ import { Boot, bootSeedOf } from '../snapshots/boot.ts';
 import { registryWith } from '../user-files/registry-with.ts';
 import { makeWorld } from '../worlds/make-world.ts';
 import type { WorldListeners } from '../worlds/world-factory.ts';
+import { withRun } from './failed-assertion.ts';
 import { mayLosePower } from './fault-kinds.ts';
 import { integrityOf } from './integrity.ts';
 import { performFunctionTest } from './perform-function-test.ts';
@@ -45,12 +47,15 @@ export interface PerformListeners
 
 /**
  * Performs one test where it can run: in this thread, or in a process of its own. Nothing is judged yet. Throws a `UsageError` for a fault
- * that the world can't do.
+ * that the world can't do, and an `InvariantError` if an assertion of Momus has failed.
  */
-export async function performTest(
-  resolved: ResolvedSpec,
-  listeners: PerformListeners = {},
-): Promise<Performed> {
+export function performTest(resolved: ResolvedSpec, listeners: PerformListeners = {}): Promise<Performed> {
+  return checked(() => performAnywhere(resolved, listeners)).catch((error) => {
+    throw withRun(error, resolved);
+  });
+}
+
+async function performAnywhere(resolved: ResolvedSpec, listeners: PerformListeners): Promise<Performed> {
   if (resolved.kind === 'function') return performFunctionTest(resolved, listeners);
   const { spec } = resolved;
   const needsProcess = resolved.servers || listeners.onMessage !== undefined;

@@ -1,4 +1,5 @@
 import { encodeHistory } from '../../../histories/encode.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
 import type { Seed } from '../../core/world/random.ts';
@@ -78,7 +79,8 @@ export async function recordRun(
     const judged = judgedOf(outcome.verdicts, history);
     return { ...ended, judged, run: recorder.run, notKept: recorder.problem };
   } catch (error) {
-    if (isStopped(task.signs)) return { state: 'stopped', seed, run: recorder.run };
+    if (isStopped(task.signs) && !(error instanceof InvariantError))
+      return { state: 'stopped', seed, run: recorder.run };
     const why =
       describeError(error) + (unconfirmed === undefined ? '' : `\n${seenFromSnapshot(unconfirmed)}`);
     recorder.fail(why);

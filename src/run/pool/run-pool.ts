@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { deserialize } from 'node:v8';
 import type { Piscina } from 'piscina';
 import { errorMessage } from '../../core/controller/settle.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
 import { describeHang, type Hang } from '../../core/watchdog/hang.ts';
@@ -14,6 +15,7 @@ import { moreMemory } from './run-in-thread.ts';
 import {
   type CrashedRun,
   HEARTBEAT,
+  isBroken,
   JUDGING,
   newSigns,
   PROGRESS,
@@ -55,7 +57,10 @@ export interface RunPoolOptions {
   readonly usesOwnWorkers?: boolean;
 }
 
-/** Worker threads that perform runs. A run that throws, hangs or exhausts its memory fails only itself. */
+/**
+ * Worker threads that perform runs. A run that throws, hangs or exhausts its memory fails only itself. A failed assertion of Momus stops
+ * all runs, and `run`, `runInOneThread` and `close` reject with its `InvariantError`: no search can mistake it for a result.
+ */
 export class RunPool {
   readonly threads: number;
   private readonly patience: number | undefined;
@@ -68,6 +73,7 @@ export class RunPool {
   private finished = 0;
   private stopping = false;
   private bails = false;
+  private broken: InvariantError | undefined;
 
   constructor({
     threads = availableParallelism(),
@@ -116,13 +122,15 @@ export class RunPool {
     const deadline = Date.now() + this.grace;
     while (this.underWay.size > 0 && Date.now() < deadline)
       await new Promise((resolve) => setTimeout(resolve, 20));
-    await this.close();
+    await this.piscina?.destroy();
   }
 
   /** Ends the threads; runs under way have no results. */
   async close(): Promise<void> {
     this.askToStop();
     await this.piscina?.destroy();
+    // A search may have dropped the run in which it happened.
+    if (this.broken !== undefined) throw this.broken;
   }
 
   private askToStop(): void {
@@ -148,7 +156,14 @@ export class RunPool {
    * Performs runs in one thread. If that thread dies, each run gets a thread of its own, which shows the run that was the cause; and if its
    * checkers were, these get another thread.
    */
-  async runInOneThread(runs: SeedRuns, apart = false): Promise<RunResult[]> {
+  async runInOneThread(runs: SeedRuns): Promise<RunResult[]> {
+    const results = await this.attempt(runs);
+    if (this.broken === undefined) return results;
+    await this.stop();
+    throw this.broken;
+  }
+
+  private async attempt(runs: SeedRuns, apart = false): Promise<RunResult[]> {
     if (this.stopping) return [];
     const signs = newSigns();
     this.underWay.add(signs);
@@ -158,7 +173,9 @@ export class RunPool {
       const serialized = await this.perform({ ...runs, untilInvalid, apart, signs }, watch.signal);
       // Deserialized here, since the port between the threads drops what it can't read without an error.
       const results = serialized.map((bytes): RunResult => deserialize(bytes));
-      if (this.bails && results.some(isInvalid)) this.askToStop();
+      const broken = results.find(isBroken);
+      if (broken !== undefined) this.broken ??= new InvariantError(broken.error);
+      if (broken !== undefined || (this.bails && results.some(isInvalid))) this.askToStop();
       if (isCutShort(results, runs) && !this.stopping)
         throw new Error(`${results.length} results came of ${counted(runs.seeds.length, 'run')}`);
       this.finished += results.length;
@@ -167,7 +184,7 @@ export class RunPool {
       if (this.stopping) return [];
       if (runs.seeds.length === 1) {
         const wasJudging = Atomics.load(signs, JUDGING) !== 0;
-        if (wasJudging && !apart) return this.runInOneThread(runs, true);
+        if (wasJudging && !apart) return this.attempt(runs, true);
         this.finished++;
         const died = watch.hang ?? causeOfDeath(error, { ...runs, signs });
         return [{ state: 'crashed', seed: runs.seeds[0]!, ...died, run: undefined }];
@@ -177,7 +194,7 @@ export class RunPool {
       this.underWay.delete(signs);
     }
     const alone: RunResult[] = [];
-    for (const seed of runs.seeds) alone.push(...(await this.runInOneThread({ ...runs, seeds: [seed] })));
+    for (const seed of runs.seeds) alone.push(...(await this.attempt({ ...runs, seeds: [seed] })));
     return alone;
   }
 

@@ -9,6 +9,7 @@ import { showProgramOutput } from '../perform/program-output.ts';
 import { recordRun } from './record-run.ts';
 import {
   HEARTBEAT,
+  isBroken,
   isStopped,
   JUDGING,
   PROGRESS,
@@ -37,6 +38,7 @@ export async function runSeeds(task: RunTask): Promise<Uint8Array[]> {
       const result = await recordRun(seed, task, store);
       results.push(serialized(result));
       Atomics.add(signs, RUNS_DONE, 1);
+      if (isBroken(result)) break;
       if (untilInvalid && result.state === 'judged' && result.outcome.valid === false) break;
     }
   } finally {

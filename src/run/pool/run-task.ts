@@ -1,3 +1,4 @@
+import { isAssertionReport } from '../../core/faults/invariant.ts';
 import type { Outcome, Printed } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashReport } from '../../core/world/crash-points.ts';
@@ -103,6 +104,11 @@ export interface CrashedRun {
   readonly blame: Blame;
   /** The run's id in the store, if part of it was kept. */
   readonly run: string | undefined;
+}
+
+/** Whether an assertion of Momus has failed in a run. */
+export function isBroken(result: RunResult): result is CrashedRun {
+  return result.state === 'crashed' && isAssertionReport(result.error);
 }
 
 /** A run that the user has stopped. */

@@ -1,4 +1,5 @@
 import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
+import { invariant } from '../../core/faults/invariant.ts';
 import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
 import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import { checkedCall, systemCall } from '../../worlds/traced/trace/system-calls.ts';
@@ -51,12 +52,20 @@ export class SnapshotCache {
 
   add(snapshots: readonly Held[]): void {
     this.snapshots.push(...snapshots);
+    const slots = new Set(this.snapshots.map(({ slot }) => slot)).size;
+    invariant(
+      slots === this.snapshots.length,
+      'each snapshot has its own slot',
+      slots,
+      this.snapshots.length,
+    );
     for (const pid of snapshots.flatMap(processesOf)) this.children.add(pid);
     this.reap();
   }
 
-  /** Performs a job in a copy of a snapshot, and blocks until that has ended. After `done`, the channel has the result. */
+  /** Performs a job in a copy of a snapshot, and blocks until that has ended. The channel then has the result (`done`) or a report (`broken`). */
   perform(snapshot: Held, job: unknown): Exclude<State, 'alive'> | 'failed' {
+    invariant(this.snapshots.includes(snapshot), 'only a cached snapshot is restored');
     this.channel.put(job);
     this.channel.wake(snapshot.slot);
     let copy: number | undefined;
@@ -74,6 +83,7 @@ export class SnapshotCache {
       }
       silent = 0;
       if (copy === undefined) this.children.add(report.pid);
+      else invariant(report.pid === copy, 'one copy of a snapshot runs at a time', report.pid, copy);
       copy = report.pid;
       if (report.state === 'alive') continue;
       this.end([copy]);

@@ -1,5 +1,6 @@
 import { freemem } from 'node:os';
-import { EVENTS, THREAD } from '../../core/determinism/thread-state.ts';
+import { EVENTS, outside, THREAD } from '../../core/determinism/thread-state.ts';
+import { invariant, onFailedAssertion } from '../../core/faults/invariant.ts';
 import { SIGKILL } from '../../worlds/traced/kernel/signals.ts';
 import { markAsCopy } from '../../worlds/traced/snapshot/copy.ts';
 import { FrozenRun } from '../../worlds/traced/snapshot/frozen-run.ts';
@@ -39,6 +40,8 @@ export function takeSnapshot<Job>(
   const frozen = freemem() < MIN_FREE_MEMORY ? null : traced && read(traced);
   if (frozen === null) return;
   listener.onBegin();
+  const events = traced?.sim.events;
+  const now = traced?.sim.now;
   try {
     frozen?.freeze(channel.owner);
     const holder = channel.fork();
@@ -47,6 +50,10 @@ export function takeSnapshot<Job>(
       listener.onCopy(channel.take());
     } else listener.onTaken({ slot, holder, templates: frozen?.templates ?? [], folder: traced?.folder });
     frozen?.thaw();
+    invariant(
+      traced?.sim.now === now && traced?.sim.events === events,
+      'taking or restoring a snapshot performs no event and takes no virtual time',
+    );
   } catch (error) {
     if (channel.isInFork) exitNow(1);
     throw error;
@@ -91,6 +98,13 @@ function beginCopy(frozen: FrozenRun | undefined, channel: Channel): void {
   // This throws if the worker process has died in the meantime.
   channel.report('alive');
   markAsCopy(() => exitNow(1));
+  onFailedAssertion((report) =>
+    outside(() => {
+      channel.put(report);
+      channel.report('broken');
+      exitNow(1);
+    }),
+  );
   let events = THREAD.signs[EVENTS];
   setInterval(() => {
     // A copy that waits for a thread of the worker process waits forever, although its event loop turns.

@@ -2,6 +2,7 @@ import type { Op } from '../../../histories/op.ts';
 import type { TestPlan } from '../../core/controller/run-test.ts';
 import { coverageStartOf } from '../../core/coverage/coverage.ts';
 import { outside } from '../../core/determinism/thread-state.ts';
+import { invariant } from '../../core/faults/invariant.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -126,6 +127,15 @@ export class ResumableRun implements Resumable {
           // A copy reports no happenings, so only coverage needs the packets.
           const { connections } = traced.sim.network;
           if (this.parts.cues === undefined && connections instanceof Lan) connections.listener = null;
+          const resolved = this.options.resolve(job.spec);
+          invariant(worldKeyOf(resolved) === this.prefix.key, 'a snapshot continues with the same world');
+          const branch = firstBranchOf(resolved.spec);
+          invariant(
+            keepsPlan || branch >= moment.time,
+            'a snapshot precedes the first branch point',
+            moment.time,
+            branch,
+          );
           this.job = job;
           this.taken = [];
           if (keepsPlan)

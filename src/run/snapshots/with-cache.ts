@@ -1,3 +1,4 @@
+import { InvariantError, recordFailure } from '../../core/faults/invariant.ts';
 import { removeRunFolder } from '../../worlds/traced/run-folder.ts';
 import { SnapshotCache } from './cache.ts';
 import type { Channel } from './channel.ts';
@@ -6,6 +7,9 @@ import type { Held } from './held.ts';
 
 /** After this many failed runs, a worker process stops using snapshots. */
 const MAX_FAILURES = 2;
+
+const FROM_SNAPSHOT =
+  'The run continued from a snapshot, so its seed alone may not reproduce this. MOMUS_SNAPSHOTS=off disables snapshots.';
 
 /** A run that may take snapshots. */
 export interface TakingRun {
@@ -38,11 +42,12 @@ export async function withCache<S extends Held, Job, Result>(
   user: CacheUser<S, Job, Result>,
 ): Promise<Result | null> {
   if (failures >= MAX_FAILURES) return null;
-  const end = await perform(user).catch(() => {
+  const end = await perform(user).catch((error) => {
     // If the error belongs to the test, the run without snapshots reports it.
     failures++;
     cache?.close();
     cache = undefined;
+    if (error instanceof InvariantError) throw error;
     return null;
   });
   if (end === null) return null;
@@ -67,6 +72,11 @@ async function perform<S extends Held, Job, Result>(user: CacheUser<S, Job, Resu
     }
     const report = cache.perform(snapshot, job);
     if (report === 'done') return cache.channel.take();
+    if (report === 'broken') {
+      const text = `${cache.channel.take<string>()}\n${FROM_SNAPSHOT}`;
+      recordFailure(text);
+      throw new InvariantError(text);
+    }
     if (report === 'failed') throw new Error('the copy of a snapshot has failed');
     cache.remove(snapshot);
   }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import type { UsedVariables } from '../../core/spec/test-spec.ts';
 import type { FunctionTests } from '../../core/world/function-tests.ts';
 import { isReal } from '../../worlds/hosts/real-time/providers.ts';
@@ -37,6 +38,7 @@ export async function declaredTests(
   if (!hasFunctionTests(file)) return undefined;
   // A test that only runs in real time may import what no simulator can load.
   const tests = await declaredInWorker(file, variables).catch(async (error) => {
+    if (error instanceof InvariantError) throw error;
     const really = await declaredInRealTime(file).catch(() => []);
     if (really.some(({ world }) => isReal(world))) return really;
     throw error;

@@ -2,6 +2,7 @@ import { relative } from 'node:path';
 import { Chalk } from 'chalk';
 import { together } from '../../../checkers/compose.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
+import { InvariantError } from '../../core/faults/invariant.ts';
 import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { TestResult, TestTask } from '../../core/function-test/run/task.ts';
 import { TestRun } from '../../core/function-test/run/test-run.ts';
@@ -88,7 +89,11 @@ export async function runAsTest(
     if (result.mistake !== undefined) throw new UsageError(result.mistake);
     return result;
   };
-  const { performed, outcome: judged } = await performAsDeclared(spec, test, perform);
+  const { performed, outcome: judged } = await performAsDeclared(spec, test, perform).catch((error) => {
+    throw error instanceof InvariantError
+      ? error.with(`To reproduce: ${replayOf(file, task, chosen)}`)
+      : error;
+  });
   // A test in this process has printed its output already.
   if (here === undefined || !isReal(world)) showPrinted(task.test, performed.printed);
   showServers(performed);

@@ -2,6 +2,7 @@ import { type DiskPolicy, flipBit, HEALTHY_DISK, survivors, tornPart } from '../
 import { DURABILITY, type FileSystemKind } from '../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../core/faults/fault.ts';
 import { writeBytes } from '../../core/faults/file-bytes.ts';
+import { invariant } from '../../core/faults/invariant.ts';
 import { rollBack, rollsBack } from '../../core/faults/sabotage/disk-sabotage.ts';
 import { corrupt, type Damage, matchesFile, type Victim } from '../../core/faults/storage/corruption.ts';
 import type { CrashStates } from '../../core/faults/storage/crash-states.ts';
@@ -120,6 +121,8 @@ export class SimDisk implements MachineDisk {
    */
   finishSync(sync: Sync, isReported = true): boolean {
     if (this.pending.isLost(sync)) return false;
+    const made = this.settled + this.unsynced.length;
+    invariant(sync.upTo <= made, 'a sync covers only changes that were made', sync.upTo, made);
     const { sabotage } = this.policy;
     const file = this.observers.size > 0 ? this.syncedFile(sync) : null;
     if (sync.number <= this.failedSyncs) sync.fails = true;
@@ -205,6 +208,7 @@ export class SimDisk implements MachineDisk {
     const { whole, torn } = rollsBack(sabotage)
       ? rollBack(sabotage, unsynced, Math.max(0, this.spared - this.settled))
       : survivors(fate, unsynced, this.random);
+    invariant(whole >= 0 && whole <= unsynced, 'a power loss keeps a prefix of the changes', whole, unsynced);
     if (sabotage?.kind === 'ignore-fsync') sabotage.onLoss(this.ignoredUpTo - this.settled - whole);
     for (const change of this.unsynced.slice(0, whole)) perform(this.platter, change);
     const next = this.unsynced[whole];
@@ -254,6 +258,12 @@ export class SimDisk implements MachineDisk {
       this.latest = change;
     }
     this.settled += count;
+    invariant(
+      this.unsynced.length > 0 || this.cache.size === this.platter.size,
+      'a synced disk has as many durable files as cached files',
+      this.platter.size,
+      this.cache.size,
+    );
   }
 
   private filesMatching(pattern: string): [file: string, text: string][] {

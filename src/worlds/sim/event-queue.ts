@@ -1,3 +1,5 @@
+import { invariant } from '../../core/faults/invariant.ts';
+
 /** A queued call; `wake` is null once it is cancelled. */
 export interface Alarm {
   wake: (() => void) | null;
@@ -39,6 +41,8 @@ export class EventQueue {
 
   size = 0;
   private pushed = 0;
+  /** The time to which `advance` last moved the clock. */
+  private present = 0;
   private heap = new Int32Array(1024);
   private times = new Float64Array(1024);
   private orders = new Float64Array(1024);
@@ -59,6 +63,8 @@ export class EventQueue {
   }
 
   push(time: number, kind: number, a: number, b: number, payload: unknown): void {
+    // Calls are exempt: `Flight.wait` schedules one in the past if a handler has blocked while the next segment became due.
+    invariant(time >= this.present || kind === CALL, 'no event is scheduled in the past', time, this.present);
     if (this.size === this.heap.length) this.grow();
     const slot = this.free[this.size]!;
     this.times[slot] = time;
@@ -84,7 +90,20 @@ export class EventQueue {
     this.size--;
     this.free[this.size] = slot;
     if (this.size > 0) this.siftDown(this.heap[this.size]!);
+    invariant(
+      this.firstTime >= this.time,
+      'the event queue yields its earliest event',
+      this.time,
+      this.firstTime,
+    );
     return true;
+  }
+
+  /** Returns the time of the popped event, to which the clock moves from `now`. */
+  advance(now: number): number {
+    invariant(this.time >= now || this.kind === CALL, 'no event turns the clock back', this.time, now);
+    this.present = this.time;
+    return this.time;
   }
 
   /**
@@ -96,7 +115,9 @@ export class EventQueue {
     for (let i = 0; i < size; i++) {
       const slot = heap[i]!;
       const time = by(kinds[slot]!, as[slot]!, bs[slot]!);
-      if (time !== undefined && times[slot]! > time) times[slot] = time;
+      if (time === undefined || times[slot]! <= time) continue;
+      invariant(time >= this.present, 'no event is moved into the past', time, this.present);
+      times[slot] = time;
     }
     for (let i = (size >> 1) - 1; i >= 0; i--) this.siftDown(heap[i]!, i);
   }

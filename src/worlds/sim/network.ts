@@ -1,5 +1,6 @@
 import { jsonOf } from '../../../histories/plain-value.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
+import { invariant } from '../../core/faults/invariant.ts';
 import { arrival, corrupted, HEALTHY_LINK, LOST, secondArrival } from '../../core/faults/link.ts';
 import { LinkTable } from '../../core/faults/link-table.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
@@ -41,6 +42,8 @@ export class Network extends LinkTable {
       policy.bandwidth > 0 ? sizeOf(packet) : 0,
       this.chance.at(link, now),
     );
+    invariant(at === LOST || policy.cut === 'none', 'no packet is sent across a partition');
+    invariant(at === LOST || at >= now, 'no packet arrives before it is sent', at, now);
     if (at === LOST) this.lost++;
     return at;
   }

@@ -1,5 +1,6 @@
 import { type ClockState, monotonicAt, trueDuration, wallAt } from '../../core/faults/clock.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
+import { invariant } from '../../core/faults/invariant.ts';
 import { type LiarState, type LiePolicy, lie } from '../../core/faults/lie.ts';
 import { LOST } from '../../core/faults/link.ts';
 import { signedAnew } from '../../core/text/signature.ts';
@@ -209,6 +210,7 @@ export class NodeProcess implements NodeContext<unknown> {
   /** Whether a timer goes off with this event. An event before the deadline is queued again. */
   expires(timer: Timer, version: number): boolean {
     if (timer.version !== version) return false;
+    invariant(timer.queuedAt <= this.sim.now, 'no timer event arrives early', this.sim.now, timer.queuedAt);
     timer.queuedAt = -1;
     if (timer.armed && timer.deadline > this.sim.now && this.alive) {
       this.enqueue(timer);

@@ -10,6 +10,7 @@ import {
 import { Watch } from '../../core/determinism/watch.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NodeId } from '../../core/faults/fault.ts';
+import { checked, hasFailedAssertion } from '../../core/faults/invariant.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { DELIVER, REQUEST, SYNCED, TIMER } from './event-queue.ts';
 import { guardThread } from './guard/guard-thread.ts';
@@ -28,6 +29,11 @@ const nextTick = process.nextTick.bind(process);
 export async function runSimulation<T>(sim: Simulation, body: () => Promise<T>): Promise<T> {
   guardThread();
   const unlock = await lockThread();
+  // A failed assertion is cleared before the next simulation of this thread begins.
+  return checked(() => simulate(sim, body)).finally(unlock);
+}
+
+async function simulate<T>(sim: Simulation, body: () => Promise<T>): Promise<T> {
   // The caller's own microtasks end first.
   await hostEvents();
   const watch = new Watch({
@@ -38,7 +44,7 @@ export async function runSimulation<T>(sim: Simulation, body: () => Promise<T>):
     onUncaught: (error) => sim.uncaught(error),
   });
   let settled = false;
-  sim.isOver = () => settled || watch.failure !== null;
+  sim.isOver = () => settled || watch.failure !== null || hasFailedAssertion();
   let endConsole: (() => void) | undefined;
   try {
     await haltAtBeginning(sim);
@@ -54,13 +60,14 @@ export async function runSimulation<T>(sim: Simulation, body: () => Promise<T>):
     leave();
     await yieldToHost(watch);
     watch.check();
+    // The body may never settle; `checked` replaces this error by the report.
+    if (hasFailedAssertion()) throw new Error('an assertion has failed');
     return await result;
   } finally {
     watch.close();
     leave();
     THREAD.host = () => null;
     endConsole?.();
-    unlock();
   }
 }
 

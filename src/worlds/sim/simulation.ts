@@ -115,7 +115,7 @@ export class Simulation {
     const { queue, branches } = this;
     if (queue.firstTime >= branches.next) return branches.reach(this);
     if (!queue.pop()) return false;
-    this.now = queue.time;
+    this.now = queue.advance(this.now);
     switch (queue.kind) {
       case DELIVER:
         this.deliver(this.nodes[queue.a]!, queue.b, queue.payload);

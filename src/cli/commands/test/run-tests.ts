@@ -87,6 +87,8 @@ export async function runTests(
         ? explore(resolved, { pool, runs: seeds.length, ...shared })
         : pool.run({ spec: resolved.spec, seeds, ...shared, isShortBatch: tasks !== undefined }, tasks);
     });
+    // All reject together when an assertion fails, but only the first is awaited.
+    for (const test of running) test.catch(() => {});
     const finished: FinishedTest[] = [];
     for (const [i, { resolved, seeds }] of tests.entries()) {
       const results = acrossRuns(await running[i]!);

@@ -1,4 +1,5 @@
 import { type DataChange, type FileBytes, heldBy } from '../file-bytes.ts';
+import { invariant } from '../invariant.ts';
 import type { ByteRange } from './disk-event.ts';
 
 /** The unit in which the page cache is written back. */
@@ -96,6 +97,8 @@ export class DirtyFile {
   }
 
   add(entry: DataEntry): void {
+    const last = this.changes.at(-1)?.number ?? 0;
+    invariant(entry.number >= last, 'the unsynced changes of a file are in order', entry.number, last);
     this.changes.push(entry);
     this.held += heldBy(entry.change);
     this.index = null;
@@ -208,6 +211,7 @@ export class DirtyFile {
     for (const { change } of entries) this.held -= heldBy(change);
     if (entries.length > 0) this.index = null;
     if (this.changes.length === 0) this.syncedBlocks.clear();
+    invariant(this.changes.length > 0 || this.held === 0, 'a synced file holds no undo data', this.held);
     return entries;
   }
 }

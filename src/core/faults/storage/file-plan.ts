@@ -1,4 +1,5 @@
 import type { Durability } from '../durability.ts';
+import { invariant } from '../invariant.ts';
 import {
   BLOCK,
   blocksOf,
@@ -193,5 +194,6 @@ export function applyPlan(file: DirtyFile, { lostFrom, size, blocks, tornBytes =
     for (const entry of file.takeAfter(0)) file.truncateDropped(entry);
     for (const [block, { kept }] of blocks) if (kept > 0) file.dropped.delete(block);
   }
+  invariant(file.changes.length === 0, 'a power loss leaves no unsynced change', file.changes.length);
   return file.evict();
 }

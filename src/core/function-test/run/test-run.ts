@@ -11,6 +11,7 @@ import { propertyOf } from '../../errors/property-of.ts';
 import { thrownBy } from '../../errors/thrown.ts';
 import { UsageError } from '../../errors/usage-error.ts';
 import type { Fault } from '../../faults/fault.ts';
+import { checked } from '../../faults/invariant.ts';
 import { Saboteur } from '../../faults/sabotage/saboteur.ts';
 import { isBug, isThrownByUser } from '../../ledger/classify.ts';
 import { Ledger } from '../../ledger/ledger.ts';
@@ -142,7 +143,11 @@ export class TestRun {
     if (this.crashRun !== undefined) this.crashRun.crash = crash!;
   }
 
-  async perform(): Promise<TestResult> {
+  perform(): Promise<TestResult> {
+    return checked(() => this.performUnchecked());
+  }
+
+  private async performUnchecked(): Promise<TestResult> {
     const { hosts, recording, outputs, ledger } = this;
     let output: TestResult['output'] = {};
     let counts: TestResult['counts'] = {};

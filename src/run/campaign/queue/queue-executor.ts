@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { rethrowAssertion } from '../../../core/faults/invariant.ts';
 import { counted } from '../../../core/text/counts.ts';
 import { build } from '../build.ts';
 import type { Chunk, Executor, RunReport } from '../chunk.ts';
@@ -95,6 +96,7 @@ class QueueExecutor implements Executor {
       return reports ?? this.perform(chunk);
     }
     if (this.stopping) return [];
+    rethrowAssertion(end.failed);
     if (end.failed.startsWith(GIVEN_BACK)) return this.perform(chunk);
     const [seed, ...others] = chunk.seeds;
     if (others.length === 0) return [{ line: crashLine(chunk, seed!, end.failed), took: 0 }];

@@ -1,5 +1,6 @@
 import { versionOf } from '../../../../histories/stored-version.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { InvariantError } from '../../../core/faults/invariant.ts';
 import { StoreError } from '../../../store/store-error.ts';
 import type { RunPool } from '../../pool/run-pool.ts';
 import { build } from '../build.ts';
@@ -21,8 +22,8 @@ const MAX_LOGGED = 20;
 export interface Serving {
   /** Number of chunks that it has performed. */
   readonly chunks: number;
-  /** Settles once the disk of this machine fails. After that no more chunks are taken, and the worker should be stopped. */
-  readonly failed: Promise<StoreError>;
+  /** Settles once the disk of this machine or an assertion fails. After that no more chunks are taken, and the worker should be stopped. */
+  readonly failed: Promise<StoreError | InvariantError>;
   /** Takes no more chunks, and ends once those under way are over. */
   stop(): Promise<void>;
 }
@@ -56,8 +57,8 @@ export async function serveQueue(
     );
   }
   let chunks = 0;
-  let fail = (_: StoreError) => {};
-  const failed = new Promise<StoreError>((resolve) => {
+  let fail = (_: StoreError | InvariantError) => {};
+  const failed = new Promise<StoreError | InvariantError>((resolve) => {
     fail = resolve;
   });
   const logged = new Set<string>();
@@ -73,11 +74,11 @@ export async function serveQueue(
       return { refused: `worker ${presence.id} ${refused}` };
     }
     const reports = await performChunk(chunk, pool).catch((error) => {
-      if (!(error instanceof StoreError)) throw error;
+      if (!(error instanceof StoreError || error instanceof InvariantError)) throw error;
       // The next chunk would fail as well.
       void worker.pause(true);
       fail(error);
-      throw new Error(`${GIVEN_BACK}${error.problem}`);
+      throw error instanceof InvariantError ? error : new Error(`${GIVEN_BACK}${error.problem}`);
     });
     if (reports.length === 0) throw new Error(`${GIVEN_BACK}this worker was stopped`);
     for (const { line, whole } of reports)

@@ -1,5 +1,6 @@
 import type { Op } from '../../../../histories/op.ts';
 import { outside } from '../../../core/determinism/thread-state.ts';
+import { invariant } from '../../../core/faults/invariant.ts';
 import type { TestTask } from '../../../core/function-test/run/task.ts';
 import type { TestRun } from '../../../core/function-test/run/test-run.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
@@ -164,6 +165,7 @@ class ResumableTest extends Profiler implements TakingRun {
 
   private resume(job: Job): void {
     const { sim, branches } = this;
+    invariant(keyOf(job.task) === keyOf(this.job.task), 'a snapshot continues with the same function test');
     this.job = job;
     this.taken = [];
     this.run.continueAs(job.task);

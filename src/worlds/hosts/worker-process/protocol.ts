@@ -7,6 +7,7 @@ import type { Op } from '../../../../histories/op.ts';
 import type { Moments } from '../../../core/coverage/coverage.ts';
 import { StartError } from '../../../core/errors/start-error.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { InvariantError, rethrowAssertion } from '../../../core/faults/invariant.ts';
 import type { SabotageLog } from '../../../core/faults/sabotage/sabotage.ts';
 import type { TestResult, TestTask } from '../../../core/function-test/run/task.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
@@ -16,7 +17,7 @@ import type { Halt } from '../../../core/world/halt.ts';
 import type { Happening } from '../../../core/world/happening.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 
-/** A worker's descriptor of a pipe that closes when the parent is gone. The worker reports a hang through it. */
+/** A worker's descriptor of a pipe that closes when the parent is gone. The worker reports a hang or a failed assertion through it. */
 export const PARENT_PIPE = 4;
 
 export type Request =
@@ -119,6 +120,7 @@ export function isResponse(message: WorkerMessage): message is Response {
 
 /** The response for an error. `details`: the text for an error of Momus; default: the stack. */
 export function errorResponse(error: unknown, details?: string): ErrorResponse {
+  if (error instanceof InvariantError) return { type: 'error', message: error.message, blame: 'momus' };
   if (error instanceof UsageError) return { type: 'error', message: error.message, blame: 'user' };
   if (error instanceof StartError) return { type: 'error', message: error.message, blame: 'servers' };
   return {
@@ -133,5 +135,6 @@ export function resultOf<R extends Request>(response: Response): ResultOf<R> {
   if (response.type === 'result') return response.result as ResultOf<R>;
   const { message, blame } = response;
   if (blame === 'user') throw new UsageError(message.split('\n'));
+  rethrowAssertion(message);
   throw blame === 'servers' ? new StartError(message) : new Error(message);
 }

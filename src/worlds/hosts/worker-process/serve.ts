@@ -15,12 +15,13 @@ import {
   type SpecResult,
   type WorkerMessage,
 } from './protocol.ts';
-import { watchProcess, whileBusy } from './watch-process.ts';
+import { stopAtFailedAssertion, watchProcess, whileBusy } from './watch-process.ts';
 
 /** Events that are sent together. */
 const BATCH = 500;
 
 watchProcess();
+stopAtFailedAssertion();
 
 const sendRaw = process.send!.bind(process);
 const send = (message: WorkerMessage) => void sendRaw(message);

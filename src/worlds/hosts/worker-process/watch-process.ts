@@ -1,6 +1,10 @@
+import { writeSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { THREAD } from '../../../core/determinism/thread-state.ts';
+import { outside, THREAD } from '../../../core/determinism/thread-state.ts';
+import { onFailedAssertion } from '../../../core/faults/invariant.ts';
 import { threadNumber } from '../../../core/watchdog/cpu-time.ts';
+import type { Hang } from '../../../core/watchdog/hang.ts';
+import { PARENT_PIPE } from './protocol.ts';
 import type { WatchTask } from './watch-thread.ts';
 
 /** Not 0 while this process handles a request. The watching thread reads it. */
@@ -10,6 +14,17 @@ const busy = new Int32Array(new SharedArrayBuffer(4));
 export function watchProcess(grace = 0): void {
   const task: WatchTask = { grace, thread: threadNumber(), busy, signs: THREAD.signs };
   new Worker(new URL('./watch-thread.js', import.meta.url), { workerData: task, execArgv: [] }).unref();
+}
+
+/** Makes a failed assertion stop this process where it is raised, so that no program can catch it. The parent then kills the process. */
+export function stopAtFailedAssertion(): void {
+  onFailedAssertion((error) =>
+    outside(() => {
+      writeSync(PARENT_PIPE, JSON.stringify({ error, blame: 'momus' } satisfies Hang));
+      // An exit could overtake the report.
+      for (;;) Atomics.wait(busy, 0, busy[0]!);
+    }),
+  );
 }
 
 /** Handles a request. An idle process makes no progress either, so hangs are detected only during this call. */

@@ -2,6 +2,7 @@
 // unmounted and the process ends too.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { isAssertionReport } from '../../../core/faults/invariant.ts';
 import { removeTree } from '../../../core/runtime/remove.ts';
 import type { DiskCommand, DiskSetup, DiskTrouble, FromDisk, ToDisk } from './messages.ts';
 import { Session } from './session.ts';
@@ -31,7 +32,8 @@ process.once('disconnect', () => {
   setTimeout(() => process.kill(process.pid, 'SIGKILL'), LAST_WAIT).unref();
 });
 session.failed.catch((error: Error) => {
-  console.error(`the disk ${mountPoint} fails:`, error);
+  if (isAssertionReport(String(error.message))) send({ broken: error.message });
+  else console.error(`the disk ${mountPoint} fails:`, error);
   // With the process ends the connection to the kernel, so nobody waits for an answer for ever.
   process.exit(70);
 });

@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
+import { recordFailure } from '../../../core/faults/invariant.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import { RUN_MARK, runMark } from '../run-mark.ts';
 import { within } from '../within.ts';
@@ -138,6 +139,7 @@ export class NodeDisk {
       this.process.on('message', (message: FromDisk) => {
         if ('ready' in message) resolve();
         else if ('failed' in message) reject(new Error(`cannot mount ${this.path}: ${message.failed}`));
+        else if ('broken' in message) recordFailure(message.broken);
         else this.settle(message);
       });
       this.process.once('error', reject);

@@ -46,4 +46,6 @@ export type ToDisk = { readonly id: number } & DiskCommand;
 export type FromDisk =
   | { readonly ready: true }
   | { readonly failed: string }
+  /** The report of a failed assertion. The process then exits. */
+  | { readonly broken: string }
   | { readonly id: number; readonly answer?: DiskAnswers[DiskCommand['do']]; readonly error?: string };

@@ -1,3 +1,5 @@
+import { invariant } from '../../../core/faults/invariant.ts';
+
 /** Queue of bytes in the pieces in which they came. They are copied only when more than one piece is taken at once. */
 export class ByteQueue {
   size = 0;
@@ -23,6 +25,7 @@ export class ByteQueue {
   take(limit: number): Uint8Array {
     const length = Math.min(limit, this.size);
     const head = this.pieces[this.first];
+    invariant((head === undefined) === (this.size === 0), 'a socket buffer knows its size', this.size);
     if (head === undefined || length === 0) return NOTHING;
     this.size -= length;
     if (head.length === length) {

@@ -1,3 +1,4 @@
+import { invariant } from '../../../core/faults/invariant.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { ANY, type Endpoint, isBroadcast, isMulticast } from './address.ts';
 import type { NetworkError } from './errors.ts';
@@ -115,6 +116,11 @@ export class DatagramSocket {
     if (error !== null) return error;
     const next = this.waiting.shift() ?? null;
     if (next !== null) this.waitingBytes -= next.bytes.length;
+    invariant(
+      this.waiting.length > 0 || this.waitingBytes === 0,
+      'an empty UDP receive buffer holds no bytes',
+      this.waitingBytes,
+    );
     return next;
   }
 

@@ -1,3 +1,4 @@
+import { invariant } from '../../../core/faults/invariant.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../event-queue.ts';
 import { DATA, type Segment } from './segment.ts';
@@ -25,6 +26,7 @@ export class Flight {
   }
 
   add(segment: Segment): void {
+    invariant(segment.at >= this.lastArrival, 'TCP segments arrive in order', segment.at, this.lastArrival);
     this.segments.push(segment);
     this.lastArrival = segment.at;
     if (segment.kind === DATA) this.bytes += segment.bytes.length;
@@ -37,6 +39,11 @@ export class Flight {
     if (first === undefined || first.at > this.wires.now) return null;
     this.segments.shift();
     if (first.kind === DATA) this.bytes -= first.bytes.length;
+    invariant(
+      this.segments.length > 0 || this.bytes === 0,
+      'bytes in flight belong to a segment',
+      this.bytes,
+    );
     return first;
   }
 

@@ -1,3 +1,4 @@
+import { invariant } from '../../../core/faults/invariant.ts';
 import { LOST } from '../../../core/faults/link.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Release } from '../traffic.ts';
@@ -46,6 +47,9 @@ export class Flow {
   private writerWaits = false;
   /** Whether a fault keeps written data from being sent. */
   private isHeld = false;
+  /** Bytes that were written and have not been delivered, and whether some were discarded on purpose. Only assertions read them. */
+  private undelivered = 0;
+  private hasDiscarded = false;
 
   constructor(wires: Wires, from: End, to: End) {
     this.wires = wires;
@@ -65,6 +69,7 @@ export class Flow {
   write(bytes: Uint8Array): number {
     const taken = Math.max(0, Math.min(this.room, bytes.length));
     if (taken < bytes.length) this.writerWaits = true;
+    this.undelivered += taken;
     this.unsent.push(taken === bytes.length ? bytes : bytes.subarray(0, taken));
     this.push();
     return taken;
@@ -75,7 +80,7 @@ export class Flow {
     this.isHeld = true;
     return (sends) => {
       this.isHeld = false;
-      if (!sends) this.unsent.clear();
+      if (!sends) this.discardUnsent();
       this.push();
     };
   }
@@ -96,7 +101,7 @@ export class Flow {
   stop(): void {
     this.opening = false;
     this.finishing = false;
-    this.unsent.clear();
+    this.discardUnsent();
     this.retry.stop();
   }
 
@@ -134,6 +139,11 @@ export class Flow {
 
   private get kept(): number {
     return this.unsent.size + this.flight.bytes + this.unacknowledged;
+  }
+
+  private discardUnsent(): void {
+    this.unsent.clear();
+    this.hasDiscarded = true;
   }
 
   private push(): void {
@@ -222,7 +232,18 @@ export class Flow {
       breakOff(to);
       return true;
     }
-    if (kind === FIN) this.over = true;
+    if (kind === DATA) {
+      this.undelivered -= bytes.length;
+      invariant(!this.over, 'no TCP data arrives after the FIN');
+      invariant(this.undelivered >= 0, 'TCP delivers no more bytes than were written', this.undelivered);
+    } else if (kind === FIN) {
+      invariant(
+        this.undelivered === 0 || this.hasDiscarded,
+        'TCP delivers every byte before the FIN',
+        this.undelivered,
+      );
+      this.over = true;
+    }
     return to.accept(kind, bytes);
   }
 
@@ -295,6 +316,7 @@ export class Flow {
       this.takeBack(segment);
       return;
     }
+    this.hasDiscarded = true;
     this.flight.drop();
     wires.at(at, () => breakOff(from));
   }

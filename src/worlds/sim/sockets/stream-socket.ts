@@ -1,3 +1,4 @@
+import { invariant } from '../../../core/faults/invariant.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Traffic } from '../traffic.ts';
 import { type Endpoint, isLoopback } from './address.ts';
@@ -231,6 +232,12 @@ export class StreamSocket implements End {
       return true;
     }
     this.received.push(bytes);
+    invariant(
+      this.received.size <= RECEIVE_BUFFER,
+      'a TCP sender respects the receive window',
+      this.received.size,
+      RECEIVE_BUFFER,
+    );
     return true;
   }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { outside } from '../../../core/determinism/thread-state.ts';
+import { invariant } from '../../../core/faults/invariant.ts';
 import type { FutexCalls, FutexPlace, Process, Thread } from './kernel.ts';
 
 interface Waiter {
@@ -72,6 +73,7 @@ export class Futexes implements FutexCalls {
   }
 
   private at(thread: Thread, address: number, isPrivate: boolean): Waiter[] {
+    invariant(this.waiters.length >= this.waiting.size, 'every thread that waits for a futex is queued');
     if (this.waiters.length === 0) return [];
     const { memory, at } = isPrivate
       ? { memory: thread.process, at: address }

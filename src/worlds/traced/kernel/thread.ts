@@ -1,5 +1,6 @@
 import { outside } from '../../../core/determinism/thread-state.ts';
 import { StartError } from '../../../core/errors/start-error.ts';
+import { invariant } from '../../../core/faults/invariant.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import { FREE_LOOKS } from '../../sim/free-looks.ts';
@@ -201,6 +202,7 @@ export class LinuxThread extends WaitingThread implements Thread {
           stop = found === 'computes' ? this.resume() : found;
           continue;
         }
+        invariant(!this.isWaiting, 'a blocked thread makes no new system call');
         this.spins = 0;
         this.waits = 0;
         this.looped &&= this.handlers > 0;

@@ -1,3 +1,4 @@
+import { invariant } from '../../../core/faults/invariant.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
 import type { Description } from '../descriptors/description.ts';
@@ -203,6 +204,7 @@ export abstract class WaitingThread extends TracedThread {
   /** Something has changed that it may wait for. */
   readonly wake = (): void => {
     if (!this.isWaiting || this.waking !== null) return;
+    invariant(this.isInCall, 'a blocked thread is stopped in a system call');
     // The next event is for another thread, where one is enough (EPOLLEXCLUSIVE).
     this.unwatch();
     this.waking = this.after(this.wakeTime(), this.performStep);

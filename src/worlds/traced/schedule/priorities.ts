@@ -1,3 +1,4 @@
+import { invariant } from '../../../core/faults/invariant.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
@@ -83,7 +84,9 @@ export class Priorities {
   }
 
   private rankOf({ thread }: Step): number {
-    return this.threads.indexOf(thread);
+    const rank = this.threads.indexOf(thread);
+    invariant(rank >= 0, 'every runnable thread has a priority');
+    return rank;
   }
 
   private runnable(): Step[] {
@@ -118,9 +121,11 @@ export class Priorities {
   }
 
   private readonly look = (): void => {
+    invariant(this.next !== null, 'the scheduler wakes only for its current alarm');
     this.next = null;
     const step = this.choose();
     if (step !== undefined) {
+      invariant(step.due <= this.time.now, 'no thread runs before it is due', step.due, this.time.now);
       this.steps.splice(this.steps.indexOf(step), 1);
       step.wake!();
     }

@@ -1,3 +1,4 @@
+import { invariant } from '../../../core/faults/invariant.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
@@ -35,6 +36,7 @@ export class Scheduler {
   /** Calls `step` once `delay` has passed and it is the turn of the thread. `sleeps`: it leaves the processor to others meanwhile. */
   after(thread: Scheduled, delay: Nanos, sleeps: boolean, step: () => void): Alarm {
     const { priorities, time } = this;
+    invariant(delay >= 0, 'a thread is scheduled with a delay of zero or more', delay);
     const due = time.now + delay;
     return priorities === null ? time.at(due, step) : priorities.add({ thread, due, sleeps, wake: step });
   }

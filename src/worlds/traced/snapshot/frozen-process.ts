@@ -1,4 +1,5 @@
 import { readlinkSync } from 'node:fs';
+import { invariant } from '../../../core/faults/invariant.ts';
 import type { LinuxProcess } from '../kernel/process.ts';
 import { RLIMIT_CPU } from '../kernel/resource-limits.ts';
 import { SIGKILL } from '../kernel/signals.ts';
@@ -92,6 +93,8 @@ export class FrozenProcess {
    * description. `cores`: the CPU affinity of the tracer.
    */
   thaw(isShared: (file: OpenFile) => boolean, cores: Buffer): void {
+    const { size } = this.process.threads;
+    invariant(size === this.threads.length, 'a snapshot restores every thread', this.threads.length, size);
     const template = this.injector(this.template);
     template.tracee.seize();
     checkedCall('sched_setaffinity', template.tid, cores.length, cores);
