@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { filesOf } from '../docs/page.ts';
 import { temporaryFolder } from '../histories/temporary.ts';
 import { ROOT } from '../source-files.ts';
@@ -10,13 +10,13 @@ import { ROOT } from '../source-files.ts';
 const temporary = temporaryFolder();
 let folder: string;
 
-beforeAll(async () => {
-  folder = temporary('parts');
+beforeEach(({ task }) => {
+  folder = temporary(task.id);
   mkdirSync(join(folder, 'node_modules'), { recursive: true });
   symlinkSync(ROOT, join(folder, 'node_modules/momus'));
   const files = filesOf('docs/invariants-and-models.md');
   for (const name of ['cart.mjs', 'storm.mjs', 'few.mjs']) writeFileSync(join(folder, name), files[name]!);
-}, 300_000);
+});
 
 const momus = (...args: readonly string[]) =>
   execa(process.execPath, [join(ROOT, 'dist/src/cli/main.js'), ...args], {

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import type { RunRecord } from '../../src/report/record/record.ts';
@@ -69,12 +69,14 @@ test('a name that is no run says what it is', async () => {
 });
 
 test('a run that was cut short has no verdict, and says how far it came', async () => {
-  for (const file of ['run.json', 'verdict.json']) rmSync(join(store, 'runs', ID, file));
-  const { code, out } = await show(ID);
+  const cut = temporary(ID);
+  cpSync(join(store, 'runs', ID), cut, { recursive: true });
+  for (const file of ['run.json', 'verdict.json']) rmSync(join(cut, file));
+  const { code, out } = await show(cut);
   expect(code).toBe(2);
   expect(out).toContain('? unknown: the run was cut short, so nothing was checked');
   expect(out).toMatch(/[\d,]{3,} operations: /);
-  const { valid, reason } = await recordOf(ID);
+  const { valid, reason } = await recordOf(cut);
   expect({ valid, reason }).toEqual({
     valid: 'unknown',
     reason: 'the run was cut short, so nothing was checked',

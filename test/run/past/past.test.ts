@@ -21,7 +21,10 @@ beforeAll(async () => {
 });
 
 /** Gives all that is said, and the end. `lines`: what is typed. */
-async function enter(task: PastTask, { at = AT, history = recorded, lines = [] as string[] } = {}) {
+async function enter(
+  task: PastTask,
+  { at = AT, spec = resolved, history = recorded, lines = [] as string[] } = {},
+) {
   const heard = { differs: false, notes: [] as string[], output: '' };
   const typed = [...lines];
   const listener: PastListener = {
@@ -34,7 +37,7 @@ async function enter(task: PastTask, { at = AT, history = recorded, lines = [] a
     },
     onInput: async () => typed.shift() ?? null,
   };
-  const end = await enterPast(resolved, { at, task, recorded: history }, listener);
+  const end = await enterPast(spec, { at, task, recorded: history }, listener);
   return { ...heard, ...end };
 }
 
@@ -76,18 +79,19 @@ test('a moment after the end, and a host that is not there, are refused', async 
 
 test('the nodes of an algorithm show their state', async () => {
   const raft = { system: 'raft', seed: 1, timeLimit: 4 * SECOND };
-  resolved = resolveSpec(raft, await registryWith(raft));
-  const { output } = await enter({}, { history: (await runSpec(resolved)).history });
+  const spec = resolveSpec(raft, await registryWith(raft));
+  const { history } = await runSpec(spec);
+  const { output } = await enter({}, { spec, history });
   const states = Object.values(JSON.parse(output)) as { runs: unknown; state: { term: number } }[];
   expect(states).toHaveLength(5);
   expect(states.every(({ state }) => state === null || state.term > 0)).toBe(true);
   const asked = { host: 'n1', expression: 'disk.list().join()' };
-  expect(await enter(asked, { history: (await runSpec(resolved)).history })).toMatchObject({
+  expect(await enter(asked, { spec, history })).toMatchObject({
     differs: false,
     output: 'log,snapshot\n',
   });
   const lines = ['program\n', 'disk.list().length\n'];
-  expect(await enter({ host: 'n1', expression: true }, { at: 0, lines })).toMatchObject({
+  expect(await enter({ host: 'n1', expression: true }, { at: 0, spec, history, lines })).toMatchObject({
     output: 'null\n0\n',
     took: 0,
   });

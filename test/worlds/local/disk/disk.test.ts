@@ -32,7 +32,7 @@ import {
 import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NodeDisk } from '../../../../src/worlds/local/disk/disk.ts';
 import { mountedDisks, removeDisk } from '../../../../src/worlds/local/disk/leftovers.ts';
 import { diskSupport } from '../../../../src/worlds/local/disk/support.ts';
@@ -45,14 +45,14 @@ describe.skipIf(support !== true)(`disks (${support === true ? 'as root' : suppo
   let disk: NodeDisk;
   let at: (name: string) => string;
 
-  beforeAll(async () => {
+  beforeEach(async () => {
     folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'momus-disk-'));
     chmodSync(folder, 0o755);
     disk = await mount('n1');
     at = (name) => join(disk.path, name);
   });
 
-  afterAll(async () => {
+  afterEach(async () => {
     await disk.unmount();
     rmSync(folder, { recursive: true });
   });
