@@ -3,7 +3,7 @@ import type { Typed } from './flag.ts';
 /** Sets the exit code of the process. */
 export type Finish = (code: number) => void;
 
-export const THREADS = 'worker threads (default: one per core)';
+export const THREADS = 'worker threads (default: usually one per core)';
 const ONE_LINE = 'print one line of JSON';
 
 export const STORE = {

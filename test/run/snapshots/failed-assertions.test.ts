@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
 import { built, expectCrash, testWithBug } from '../../cli/planted-bug.ts';
