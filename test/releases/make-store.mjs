@@ -85,6 +85,13 @@ if (existsSync(join(folder, 'traced.test.mjs'))) {
   run(undefined, 'test', ...etcd, '--seed', '1', ...STORE);
 }
 
+// A manifest names the programs of its run by their absolute paths.
+for (const id of readdirSync(join(folder, 'store/runs'))) {
+  const manifest = join(folder, 'store/runs', id, 'run.json');
+  const text = readFileSync(manifest, 'utf8').replaceAll(folder, '/project');
+  writeFileSync(manifest, text.replaceAll(resolve(momus, '../../../..'), '/project/node_modules/momus'));
+}
+
 // What was cut short has neither a verdict nor a record, and its last line may be torn.
 const cut = join(folder, 'store/runs/cut-short');
 mkdirSync(cut);

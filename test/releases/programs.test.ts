@@ -5,6 +5,7 @@ import { temporaryFolder } from '../histories/temporary.ts';
 import * as first from './programs/0.1.0.ts';
 import * as second from './programs/0.2.0.ts';
 import * as third from './programs/0.2.0-7107256.ts';
+import * as fourth from './programs/0.3.0.ts';
 
 // Each release has a program that uses its functions with their arguments, and a list of its exports. The type check compiles both.
 
@@ -62,7 +63,15 @@ test('a program for 7107256 runs a spec under faults with the same outcome as th
   });
 });
 
-describe.each(['0.1.0', '0.2.0', '0.2.0-7107256'])('what %s offered', (release) => {
+test('a program for 0.3.0 runs a spec under disk faults with the same outcome as then', async () => {
+  expect(await fourth.ownSpec()).toEqual({
+    valid: [true, true],
+    fingerprint: '048546ac34a17ccb',
+    events: 183,
+  });
+});
+
+describe.each(['0.1.0', '0.2.0', '0.2.0-7107256', '0.3.0'])('what %s offered', (release) => {
   test('is still exported', async () => {
     const exported = await import(`./programs/exports-${release}.ts`);
     expect(Object.entries(exported).filter(([, value]) => value === undefined)).toEqual([]);
@@ -72,7 +81,7 @@ describe.each(['0.1.0', '0.2.0', '0.2.0-7107256'])('what %s offered', (release) 
     const file = new URL(`programs/flags-${release}.json`, import.meta.url);
     const flags: Record<string, string[]> = JSON.parse(readFileSync(file, 'utf8'));
     for (const [command, known] of Object.entries(flags)) {
-      const { out } = await momus(command, '--help');
+      const { out } = await momus(...command.split(' '), '--help');
       expect({ command, gone: known.filter((flag) => !flagsIn(out).includes(flag)) }).toEqual({
         command,
         gone: [],

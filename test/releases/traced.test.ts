@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { openRun } from '../../src/store/recorded-run.ts';
 import { virtualSupport } from '../../src/worlds/traced/support.ts';
 import { inShell } from '../cli/in-shell.ts';
@@ -10,13 +10,16 @@ import { momus } from '../cli/momus.ts';
 import { projectWith } from '../worlds/hosts/project-with.ts';
 import { canBuild } from '../worlds/traced/behaviours/build.ts';
 
-const RELEASE = join(import.meta.dirname, 'stores/0.2.0-7107256');
+const RELEASES = [
+  { release: '0.2.0-7107256', semantics: 1 },
+  { release: '0.3.0', semantics: 5 },
+];
 
 const canTrace = (await virtualSupport()) === true && canBuild;
 
-function copyOfRelease(): string {
+function copyOf(release: string): string {
   const folder = projectWith([], {});
-  cpSync(RELEASE, folder, { recursive: true });
+  cpSync(join(import.meta.dirname, 'stores', release), folder, { recursive: true });
   return folder;
 }
 
@@ -27,9 +30,9 @@ function buildAppend(folder: string): void {
 }
 
 async function expectSameRun(folder: string, id: string): Promise<void> {
-  // The release hid this variable from the test, so a replay must, too.
+  const { fingerprint, node } = openRun(join(folder, 'store/runs', id)).record!;
+  // The test did not see this variable when it was recorded, so a replay must hide it.
   const { text } = await inShell(folder, { LINES_LABEL: 'set' }, 'replay', id, '--json', '--store', 'store');
-  const { fingerprint, node } = openRun(join(RELEASE, 'store/runs', id)).record!;
   const replayed = JSON.parse(text);
   expect(replayed).toMatchObject({ valid: true, repeats: true });
   // The test itself is a Node.js program, and these replay on the same major version only.
@@ -37,37 +40,40 @@ async function expectSameRun(folder: string, id: string): Promise<void> {
     expect(replayed).toMatchObject({ same: true, fingerprint });
 }
 
-test.runIf(canTrace).each([
-  ['beside simulated ones', 'traced.test-lines-1'],
-  ['with --world virtual', 'traced.test-lines-2'],
-])('a run of 7107256 with a program traced %s replays with its fingerprint', async (_, id) => {
-  const folder = copyOfRelease();
-  buildAppend(folder);
-  await expectSameRun(folder, id);
-});
-
-test('a run of 7107256 with a built-in cluster replays with its fingerprint', async () => {
-  await expectSameRun(copyOfRelease(), 'traced.test-cluster-1');
-});
-
-test.runIf(canTrace)(
-  'a spec of 7107256 keeps its semantics outside its store, as a saved regression does',
-  async () => {
-    const folder = copyOfRelease();
+describe.each(RELEASES)('release $release', ({ release, semantics }) => {
+  test.runIf(canTrace).each([
+    ['beside simulated ones', 'traced.test-lines-1'],
+    ['with --world virtual', 'traced.test-lines-2'],
+  ])('a run with a program traced %s replays with its fingerprint', async (_, id) => {
+    const folder = copyOf(release);
     buildAppend(folder);
-    const stored = join(RELEASE, 'store/runs/traced.test-lines-2');
-    cpSync(join(stored, 'spec.yaml'), join(folder, 'lines.yaml'));
-    const { text } = await inShell(folder, { LINES_LABEL: 'set' }, 'replay', 'lines.yaml', '--json');
-    const { fingerprint, node } = openRun(stored).record!;
-    const replayed = JSON.parse(text);
-    expect(replayed).toMatchObject({ valid: true, spec: { semantics: 1 } });
-    if (node.split('.')[0] === process.version.split('.')[0]) expect(replayed.fingerprint).toBe(fingerprint);
-  },
-);
+    await expectSameRun(folder, id);
+  });
 
-// Its replay depends on the build of etcd.
-test('a run of 7107256 with servers in the virtual world is shown', async () => {
-  const { code, out } = await momus('show', 'etcd-1', '--json', '--store', join(copyOfRelease(), 'store'));
-  expect(code).toBe(0);
-  expect(JSON.parse(out)).toMatchObject({ valid: true, spec: { system: 'etcd', world: 'virtual' } });
+  test('a run with a built-in cluster replays with its fingerprint', async () => {
+    await expectSameRun(copyOf(release), 'traced.test-cluster-1');
+  });
+
+  test.runIf(canTrace)(
+    'a spec keeps its semantics outside its store, as a saved regression does',
+    async () => {
+      const folder = copyOf(release);
+      buildAppend(folder);
+      const stored = join(folder, 'store/runs/traced.test-lines-2');
+      cpSync(join(stored, 'spec.yaml'), join(folder, 'lines.yaml'));
+      const { text } = await inShell(folder, { LINES_LABEL: 'set' }, 'replay', 'lines.yaml', '--json');
+      const { fingerprint, node } = openRun(stored).record!;
+      const replayed = JSON.parse(text);
+      expect(replayed).toMatchObject({ valid: true, spec: { semantics } });
+      if (node.split('.')[0] === process.version.split('.')[0])
+        expect(replayed.fingerprint).toBe(fingerprint);
+    },
+  );
+
+  // Its replay depends on the build of etcd.
+  test('a run with servers in the virtual world is shown', async () => {
+    const { code, out } = await momus('show', 'etcd-1', '--json', '--store', join(copyOf(release), 'store'));
+    expect(code).toBe(0);
+    expect(JSON.parse(out)).toMatchObject({ valid: true, spec: { system: 'etcd', world: 'virtual' } });
+  });
 });
