@@ -5,6 +5,10 @@
  * 1. Add a field to `Semantics`, with the new behaviour in `NEWEST`.
  * 2. Append an entry with the old behaviour to `OLDER`. That raises `NEWEST_SEMANTICS`.
  * 3. Read the field where the behaviour is implemented (`sim.semantics`). No other module compares version numbers.
+ * 4. Store a run that depends on the old behaviour; `test/releases/fence/fence.test.ts` fails for a field without such a run. Name the field
+ *    in a scenario of `test/releases/fence/scenarios.ts`. The test then flips the field, and expects the scenario's oldest run to differ.
+ *    If no stored run differs, add a scenario, and record it with a build of the last commit before your change:
+ *    `npx tsx test/releases/fence/record.ts BUILD_ROOT VERSION-COMMIT SCENARIO`.
  */
 
 /** The behaviour that differs between versions. */

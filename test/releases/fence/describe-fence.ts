@@ -1,0 +1,100 @@
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { NEWEST, type Semantics } from '../../../src/core/world/semantics.ts';
+import { findProgram } from '../../../src/worlds/local/programs/search-path.ts';
+import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { temporaryFolder } from '../../histories/temporary.ts';
+import { project } from '../../worlds/node/project.ts';
+import { canBuild } from '../../worlds/traced/behaviours/build.ts';
+import { FlippedBuild } from './flipped-build.ts';
+import { machineFor } from './machine.ts';
+import { createProject, momusIn } from './project.ts';
+import { SCENARIOS, type Scenario } from './scenarios.ts';
+
+const RUNS = join(import.meta.dirname, 'runs');
+const canTrace = (await virtualSupport()) === true;
+
+/** A stored run of a scenario. */
+interface FenceRun {
+  readonly release: string;
+  readonly directory: string;
+}
+
+/** The part of the output of `momus replay --json` that the tests read. */
+interface Replay {
+  readonly fingerprint: string;
+  readonly same: boolean | null;
+  readonly difference?: unknown;
+  readonly counts: { readonly operations: number };
+}
+
+/** The stored runs of a scenario, oldest release first. */
+function runsOf(name: string): FenceRun[] {
+  return readdirSync(RUNS)
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
+    .map((release) => ({ release, directory: join(RUNS, release, name) }))
+    .filter(({ directory }) => existsSync(directory));
+}
+
+function canRun({ needs, installed }: Scenario): boolean {
+  if (needs !== undefined) return canTrace && canBuild;
+  const isInstalled = (name: string) =>
+    name.startsWith('/') ? existsSync(name) : findProgram(name) !== null;
+  return installed === undefined || (canTrace && installed.every(isInstalled));
+}
+
+/** Whether this machine must reproduce the stored history. */
+function isPinned({ directory }: FenceRun, scenario: Scenario): boolean {
+  const recordedOn = JSON.parse(readFileSync(join(directory, 'machine.json'), 'utf8'));
+  return isDeepStrictEqual(recordedOn, machineFor(scenario));
+}
+
+/**
+ * Declares the tests of these scenarios: each stored run replays, and the oldest one differs if a fenced field gets its newest value.
+ * A flip is compared with an unflipped replay on this machine, so a deleted legacy branch is noticed even where the stored history does not apply.
+ */
+export function describeFence(names: readonly string[]): void {
+  const temporary = temporaryFolder();
+  let build: FlippedBuild | undefined;
+
+  /** `target`: the run's directory, for a comparison with its history, or only its spec file. */
+  function replay(scenario: Scenario, run: FenceRun, target: string, fields: Partial<Semantics>): Replay {
+    build ??= new FlippedBuild(temporary('momus'));
+    build.override(fields);
+    const directory = project({});
+    createProject(directory, build.root, scenario);
+    cpSync(run.directory, join(directory, 'run'), { recursive: true });
+    const replayed: Replay = JSON.parse(momusIn(directory, 'replay', target, '--json'));
+    expect(replayed.fingerprint).toMatch(/^[0-9a-f]{16}$/);
+    expect(replayed.counts.operations).toBeGreaterThan(0);
+    return replayed;
+  }
+
+  const replays = new Map<FenceRun, Replay>();
+  function unflipped(scenario: Scenario, run: FenceRun): Replay {
+    if (!replays.has(run))
+      replays.set(run, replay(scenario, run, isPinned(run, scenario) ? 'run' : 'run/spec.yaml', {}));
+    return replays.get(run)!;
+  }
+
+  for (const name of names) {
+    const scenario = SCENARIOS[name]!;
+    const runs = runsOf(name);
+    describe.runIf(canRun(scenario))(name, () => {
+      for (const run of runs)
+        test(`the run of ${run.release} replays`, async ({ annotate }) => {
+          const { same, difference } = unflipped(scenario, run);
+          if (isPinned(run, scenario)) expect({ same, difference }).toEqual({ same: true });
+          else await annotate('not compared with the stored history: this machine differs from machine.json');
+        });
+
+      for (const field of scenario.fences)
+        test(`the oldest run does not replay if ${field} is flipped`, () => {
+          const flipped = replay(scenario, runs[0]!, 'run/spec.yaml', { [field]: NEWEST[field] });
+          expect(flipped.fingerprint).not.toBe(unflipped(scenario, runs[0]!).fingerprint);
+        });
+    });
+  }
+}

@@ -1,0 +1,3 @@
+import { describeFence } from './describe-fence.ts';
+
+describeFence(['galera']);

@@ -1,0 +1,37 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Scenario } from './scenarios.ts';
+
+const PACKAGES = join(import.meta.dirname, '../../../node_modules');
+const FREESTANDING = ['-static', '-nostdlib', '-ffreestanding', '-fno-stack-protector'];
+
+/** Runs a command of the Momus that is installed in a project, and returns its output. Throws unless it ends with a verdict. */
+export function momusIn(project: string, ...args: readonly string[]): string {
+  const main = join(project, 'node_modules/momus/dist/src/cli/main.js');
+  const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], {
+    cwd: project,
+    encoding: 'utf8',
+    env: { ...process.env, FENCE_LABEL: 'set' },
+  });
+  if (status === null || status > 2)
+    throw new Error(`momus ${args.join(' ')}: exit code ${status}\n${stdout}${stderr}`);
+  return stdout;
+}
+
+/** Creates the project of a scenario in an empty directory. `momus` is the root of a built package. */
+export function createProject(project: string, momus: string, { needs }: Scenario): void {
+  cpSync(join(import.meta.dirname, 'project'), project, { recursive: true });
+  writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+  mkdirSync(join(project, 'node_modules'));
+  symlinkSync(momus, join(project, 'node_modules/momus'));
+  for (const name of ['pg', 'mariadb'])
+    symlinkSync(join(PACKAGES, name), join(project, 'node_modules', name));
+  if (needs === undefined) return;
+  execFileSync('gcc', [...FREESTANDING, '-o', 'probe', 'probe.c'], { cwd: project });
+  if (needs !== 'image') return;
+  // The same files give the same digest, so repeated runs do not fill the image cache.
+  const fixed = ['--owner=0', '--group=0', '--mode=755', '--mtime=@1700000000'];
+  execFileSync('tar', ['-cf', 'probe.tar', ...fixed, 'probe'], { cwd: project });
+  momusIn(project, 'images', 'load', 'probe.tar', '--name', 'momus-test-probe:1');
+}

@@ -1,0 +1,6 @@
+# formatVersion: 1
+system: ./functions.test.mjs
+workload: kills
+seed: 1
+timeLimit: 1h
+world: sim

@@ -1,0 +1,10 @@
+# formatVersion: 1
+system: ./functions.test.mjs
+workload: shell
+seed: 1
+timeLimit: 1h
+world: auto
+semantics: 5
+variables:
+  FENCE_LABEL: set
+traced: []

@@ -1,0 +1,53 @@
+import type { Semantics } from '../../../src/core/world/semantics.ts';
+
+/** A test whose runs are stored in `runs/RELEASE/NAME`. */
+export interface Scenario {
+  /** The arguments of `momus test`, separated by spaces. It runs in a copy of `project/`. */
+  readonly command: string;
+  /** The scenario's run with the oldest semantics must not replay if any one of these fields is flipped. */
+  readonly fences: readonly (keyof Semantics)[];
+  /** `probe`: the program built from `probe.c`. `image`: a container image with that program. */
+  readonly needs?: 'probe' | 'image';
+  /** The installed programs that the run traces, and the libraries that they load at run time. */
+  readonly installed?: readonly string[];
+}
+
+const SHORT = '--concurrency 1 --rate 10 --time-limit 1s --recovery 0 --settle 100ms';
+const QUIET = `${SHORT} --nemesis none`;
+const FUNCTIONS = './functions.test.mjs --seed 1 --test';
+
+/** The scenarios by name. */
+export const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  actors: {
+    command: `raft --nodes 3 ${SHORT} --seed 1 --nemesis kill:interval=200ms,duration=100ms --nemesis disk:interval=200ms`,
+    fences: ['forgivingDisk', 'timedFaults'],
+  },
+  shell: { command: `${FUNCTIONS} shell`, fences: ['ignoresShell'] },
+  kills: { command: `${FUNCTIONS} kills`, fences: ['partialKills'] },
+  wording: { command: `${FUNCTIONS} wording --world sim`, fences: ['wording'], needs: 'probe' },
+  kernels: { command: `${FUNCTIONS} kernels --world virtual`, fences: ['separateKernels'], needs: 'probe' },
+  compose: { command: `${FUNCTIONS} compose`, fences: ['legacyCompose'], needs: 'image' },
+  'checked-server': {
+    command: `./checked-server.mjs --world sim ${QUIET} --seed 1`,
+    fences: ['timedLogging', 'skipsIntegrity'],
+  },
+  'crashing-server': {
+    command: `./crashing-server.mjs --world sim ${QUIET} --rate 3 --time-limit 8s --seed 1`,
+    fences: ['unlimitedWork', 'ignoresStackTraces'],
+  },
+  'traced-server': {
+    command: `./traced-server.mjs --world virtual ${QUIET} --seed 1/2`,
+    fences: ['timedLogging', 'omitsLineVariables', 'serialGo', 'separateBoots', 'unbrokenClockLoops'],
+    needs: 'probe',
+  },
+  postgres: {
+    command: `postgres --world virtual ${SHORT} --concurrency 3 --rate 20 --seed 1 --nemesis kill:interval=400ms,duration=200ms`,
+    fences: ['defaultFileLimit', 'legacyClients', 'stopsForFiles'],
+    installed: ['postgres'],
+  },
+  galera: {
+    command: `mariadb-galera --world virtual ${QUIET} --seed 1`,
+    fences: ['legacyClients'],
+    installed: ['mariadbd', '/usr/lib/galera/libgalera_smm.so', 'rsync', 'bash', 'sh', 'find', 'sync'],
+  },
+};
