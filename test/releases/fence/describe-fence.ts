@@ -84,11 +84,15 @@ export function describeFence(names: readonly string[]): void {
     const runs = runsOf(name);
     describe.runIf(canRun(scenario))(name, () => {
       for (const run of runs)
-        test(`the run of ${run.release} replays`, async ({ annotate }) => {
-          const { same, difference } = unflipped(scenario, run);
-          if (isPinned(run, scenario)) expect({ same, difference }).toEqual({ same: true });
-          else await annotate('not compared with the stored history: this machine differs from machine.json');
-        });
+        if (canRun(scenario) && isPinned(run, scenario))
+          test(`the run of ${run.release} replays`, () => {
+            const { same, difference } = unflipped(scenario, run);
+            expect({ same, difference }).toEqual({ same: true });
+          });
+        else
+          test(`the spec of ${run.release} runs; its history is from another machine`, () => {
+            expect(unflipped(scenario, run).same).toBeNull();
+          });
 
       for (const field of scenario.fences)
         test(`the oldest run does not replay if ${field} is flipped`, () => {
