@@ -3,7 +3,8 @@
  *
  * To change what a seed does in virtual time:
  * 1. Add a field to `Semantics`, with the new behaviour in `NEWEST`.
- * 2. Append an entry with the old behaviour to `OLDER`. That raises `NEWEST_SEMANTICS`.
+ * 2. Add the old behaviour to `OLDER`. The first change after a release appends an entry, which raises `NEWEST_SEMANTICS`; later changes
+ *    join that entry.
  * 3. Read the field where the behaviour is implemented (`sim.semantics`). No other module compares version numbers.
  * 4. Store a run that depends on the old behaviour; `test/releases/fence/fence.test.ts` fails for a field without such a run. Name the field
  *    in a scenario of `test/releases/fence/scenarios.ts`. The test then flips the field, and expects the scenario's oldest run to differ.
@@ -54,6 +55,8 @@ export interface Semantics {
   readonly unbrokenClockLoops: boolean;
   /** The built-in PostgreSQL keeps its default `max_files_per_process`. */
   readonly defaultFileLimit: boolean;
+  /** An event within a machine may be scheduled in the past, and then turns the clock back. A program causes that if it blocks while a TCP segment becomes due. */
+  readonly pastEvents: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -87,6 +90,7 @@ export const NEWEST: Semantics = {
   stopsForFiles: false,
   unbrokenClockLoops: false,
   defaultFileLimit: false,
+  pastEvents: false,
   wording: [],
 };
 
@@ -139,6 +143,8 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   () => ({ unbrokenClockLoops: true }),
   // Version 4.
   () => ({ defaultFileLimit: true }),
+  // Version 5: release 0.3.0.
+  () => ({ pastEvents: true }),
 ];
 
 /** The version of stored specs that record none. */

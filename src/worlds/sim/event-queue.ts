@@ -40,6 +40,8 @@ export class EventQueue {
   order = 0;
 
   size = 0;
+  /** Exempts calls from the assertions that time never goes backwards (`Semantics.pastEvents`). */
+  allowsPastCalls = false;
   private pushed = 0;
   /** The time to which `advance` last moved the clock. */
   private present = 0;
@@ -63,8 +65,12 @@ export class EventQueue {
   }
 
   push(time: number, kind: number, a: number, b: number, payload: unknown): void {
-    // Calls are exempt: `Flight.wait` schedules one in the past if a handler has blocked while the next segment became due.
-    invariant(time >= this.present || kind === CALL, 'no event is scheduled in the past', time, this.present);
+    invariant(
+      time >= this.present || this.isExempt(kind),
+      'no event is scheduled in the past',
+      time,
+      this.present,
+    );
     if (this.size === this.heap.length) this.grow();
     const slot = this.free[this.size]!;
     this.times[slot] = time;
@@ -101,9 +107,13 @@ export class EventQueue {
 
   /** Returns the time of the popped event, to which the clock moves from `now`. */
   advance(now: number): number {
-    invariant(this.time >= now || this.kind === CALL, 'no event turns the clock back', this.time, now);
+    invariant(this.time >= now || this.isExempt(this.kind), 'no event turns the clock back', this.time, now);
     this.present = this.time;
     return this.time;
+  }
+
+  private isExempt(kind: number): boolean {
+    return this.allowsPastCalls && kind === CALL;
   }
 
   /**

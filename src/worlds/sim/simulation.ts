@@ -89,6 +89,7 @@ export class Simulation {
     this.options = options;
     this.random = random;
     this.semantics = options.semantics ?? NEWEST;
+    this.queue.allowsPastCalls = this.semantics.pastEvents;
     this.fileSystem = options.fileSystem;
     for (const { at } of random.branch?.moments ?? []) this.branches.add(at, () => random.branch!.reach());
     this.nodeIds = nodes;
@@ -162,7 +163,8 @@ export class Simulation {
 
   /** Calls `act` at that time, as an event within a machine. It settles no promise of the host, so no microtasks run for it. */
   at(time: Nanos, act: () => void): Alarm {
-    return this.queued(time, CALL, act);
+    // Time passes while a program blocks, so its caller may ask for a moment that is over.
+    return this.queued(this.semantics.pastEvents ? time : Math.max(time, this.now), CALL, act);
   }
 
   private queued(time: Nanos, kind: number, wake: () => void): Alarm {

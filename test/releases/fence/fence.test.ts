@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { NEWEST, NEWEST_SEMANTICS, type Semantics, semanticsOf } from '../../../src/core/world/semantics.ts';
 import { describeFence } from './describe-fence.ts';
@@ -23,7 +24,7 @@ test('each field keeps its old value up to the same version', () => {
       (semantics) => String(semanticsOf({ semantics, world: 'virtual' })[field]) !== String(NEWEST[field]),
     );
   const fieldsOf = (version: number) => FIELDS.filter((field) => lastOldVersion(field) === version).sort();
-  expect(versions.slice(0, 4).map(fieldsOf)).toEqual([
+  expect(versions.slice(0, 5).map(fieldsOf)).toEqual([
     ['ignoresShell', 'omitsLineVariables', 'separateKernels', 'timedLogging', 'wording'],
     [
       ...['forgivingDisk', 'ignoresStackTraces', 'legacyClients', 'legacyCompose', 'partialKills'],
@@ -31,6 +32,7 @@ test('each field keeps its old value up to the same version', () => {
     ],
     ['unbrokenClockLoops'],
     ['defaultFileLimit'],
+    ['pastEvents'],
   ]);
 });
 
