@@ -1,9 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { DEFAULT_BUDGET } from '../checkers/checker.ts';
 import { type LinearizableOptions, linearizable } from '../checkers/linearizable/linearizable.ts';
 import type { History } from '../histories/history.ts';
 import { readHistory } from '../histories/read.ts';
+import { readEntries, userPath } from './corpus/entries.ts';
 import { containerHistory } from './histories/container-histories.ts';
 import { HARD, type RegisterRun, registerHistory } from './histories/register-histories.ts';
 import { isWanted, timed } from './measuring.ts';
@@ -19,8 +19,6 @@ const UNIQUE: RegisterRun = {
 };
 /** The register test of Jepsen's tutorial under time-outs: values 0 to 4, reads, writes and cas alike. */
 const UNANSWERED: RegisterRun = { ...HARD, pending: 94, reads: 34, writes: 33 };
-/** Recorded histories, beside the checkout. */
-const CORPUS = '../shared/corpus';
 
 const REGISTERS: readonly [work: string, run: RegisterRun][] = [
   ['register, 10^6 operations, 100 keys, 50 clients', UNIQUE],
@@ -53,8 +51,12 @@ const REGISTERS: readonly [work: string, run: RegisterRun][] = [
   ],
 ];
 
-/** CPU time and memory of the linearizability checker on histories right and wrong. */
+/**
+ * CPU time and memory of the linearizability checker on valid and invalid histories. With `--corpus=DIRECTORY`,
+ * also measures the recorded etcd logs of that corpus.
+ */
 export async function benchLinearizable(print: (row: string) => void): Promise<void> {
+  const logFiles = etcdLogFiles();
   for (const [work, run] of REGISTERS) {
     if (isWanted(nameOf(work))) print(row(work, registerHistory(run), {}));
     const wrong = `${work}, wrong`;
@@ -68,9 +70,9 @@ export async function benchLinearizable(print: (row: string) => void): Promise<v
       print(row(work, history, { model: kind }));
     }
   }
-  if (!isWanted(nameOf('recorded etcd logs'))) return;
-  const logs = await etcdLogs();
-  if (logs.length > 0) print(corpusRow(logs));
+  if (logFiles.length === 0 || !isWanted(nameOf('recorded etcd logs'))) return;
+  const logs = await Promise.all(logFiles.map((path) => readHistory(path, { format: 'etcd-log' })));
+  print(corpusRow(logs.map(({ history }) => history)));
 }
 
 function nameOf(work: string): string {
@@ -87,15 +89,11 @@ function inMilliseconds(seconds: number): string {
   return `${Math.round(seconds * 1000)} ms`;
 }
 
-async function etcdLogs(): Promise<History[]> {
-  const index = `${CORPUS}/index.jsonl`;
-  if (!existsSync(index)) return [];
-  const entries = readFileSync(index, 'utf8')
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line));
-  const paths = entries.filter(({ format }) => format === 'etcd-log').map(({ file }) => `${CORPUS}/${file}`);
-  return Promise.all(paths.map(async (path) => (await readHistory(path, { format: 'etcd-log' })).history));
+function etcdLogFiles(): string[] {
+  const flag = '--corpus=';
+  const directory = process.argv.find((word) => word.startsWith(flag))?.slice(flag.length);
+  const entries = directory === undefined ? [] : readEntries(userPath(directory));
+  return entries.filter(({ format }) => format === 'etcd-log').map(({ path }) => path);
 }
 
 function corpusRow(logs: readonly History[]): string {

@@ -9,7 +9,7 @@ export interface Measure {
 }
 
 /** The words after `npm run bench -- checkers`: of the rows only those that contain one of them are measured. */
-const WORDS = process.argv.slice(2);
+const WORDS = process.argv.slice(2).filter((word) => !word.startsWith('--corpus='));
 
 export function isWanted(row: string): boolean {
   return WORDS.length === 0 || WORDS.some((word) => row.includes(word));

@@ -1,7 +1,5 @@
 // @module-tag slow
 // @module-tag randomized
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { causal } from '../../../checkers/causal/causal.ts';
@@ -12,7 +10,6 @@ import { findInterleaving } from '../../../checkers/sequential/interleaving.ts';
 import { isCasRead } from '../../../checkers/sequential/must-precede.ts';
 import { sequential } from '../../../checkers/sequential/sequential.ts';
 import { Edges } from '../../../checkers/structures/digraph.ts';
-import { readHistory } from '../../../histories/read.ts';
 import { fuzz } from '../../effort.ts';
 import { isSequential } from '../causal/definitions.ts';
 import { causalStore, historyOfSmall, type Small, smallRegisters } from '../causal/random-registers.ts';
@@ -190,11 +187,7 @@ test('a part of a history is blamed by the events of the whole', () => {
   expect(blamed(whole, check(sequential(), part))).toEqual(['nonsequential: 0 write, 0 read']);
 });
 
-const outside = fileURLToPath(
-  new URL('../../../../shared/cases/check/sequential-cas-from-null.jsonl', import.meta.url),
-);
-
-test.runIf(existsSync(outside))('a recorded cas from null is valid', async () => {
-  const { history } = await readHistory(outside);
+test('a cas from null on an unwritten register is valid', () => {
+  const history = historyWith({ process: 0, f: 'cas', key: 'x', argument: [null, 3] });
   expect(check(sequential(), history).valid).toBe(true);
 });

@@ -1,7 +1,5 @@
 // @module-tag slow
 // @module-tag randomized
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pram } from '../../../checkers/causal/causal.ts';
@@ -13,7 +11,6 @@ import { rwRegister } from '../../../checkers/transactions/rw-register.ts';
 import { serializable } from '../../../checkers/transactions/serializable.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
-import { readHistory } from '../../../histories/read.ts';
 import { fuzz } from '../../effort.ts';
 import { causalStore, historyOfSmall, smallRegisters } from '../causal/random-registers.ts';
 import { check, historyWith } from '../story.ts';
@@ -124,12 +121,9 @@ test('a session guarantee is told with what shows that it does not hold', () => 
   ]);
 });
 
-const cases = fileURLToPath(new URL('../../../../shared/cases/check/', import.meta.url));
-
-test.runIf(existsSync(cases))('histories from outside are judged right under PRAM', async () => {
-  const verdicts = ['pram-list-right.jsonl', 'pram-thin-air.jsonl'].map(async (file) => {
-    const { history } = await readHistory(cases + file);
-    return check(serializable({ model: 'PRAM' }), history).valid;
-  });
-  expect(await Promise.all(verdicts)).toEqual([true, false]);
+test("PRAM allows a read to miss another session's append, but not to see an unwritten value", () => {
+  const valid = (history: History) => check(serializable({ model: 'PRAM' }), history).valid;
+  const missed = txns([0, ['append', 'k', 7]], [1, ['r', 'k', []], ['append', 'k', 4]], [2, ['r', 'k', [7]]]);
+  expect(valid(missed)).toBe(true);
+  expect(valid(txns([0, ['r', 'k', 5]]))).toBe(false);
 });
