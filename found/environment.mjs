@@ -47,7 +47,7 @@ async function fromDebian(version) {
   return { PATH: [...directories, process.env.PATH].join(delimiter) };
 }
 
-/** Without micromamba, the machine's own programs are used. */
+/** Without micromamba, prints a warning and uses the machine's own programs. */
 function fromConda(conda) {
   const prefix = join(HERE, 'node_modules/.conda', conda.join('+').replaceAll('=', '-'));
   const activated = { CONDA_PREFIX: prefix, PATH: join(prefix, 'bin') + delimiter + process.env.PATH };
@@ -55,7 +55,12 @@ function fromConda(conda) {
   if (existsSync(installed)) return activated;
   const args = ['create', '--quiet', '--yes', '--prefix', prefix, '--channel', 'conda-forge', ...conda];
   const { error, status, stderr } = spawnSync('micromamba', args, { encoding: 'utf8' });
-  if (error?.code === 'ENOENT') return undefined;
+  if (error?.code === 'ENOENT') {
+    console.warn(
+      `! micromamba is not installed: using this machine's programs instead of ${conda.join(', ')}`,
+    );
+    return undefined;
+  }
   if (status !== 0) throw new Error(`micromamba could not install ${conda.join(', ')}: ${error ?? stderr}`);
   writeFileSync(installed, '');
   return activated;

@@ -58,7 +58,7 @@ function summary(cases) {
       ['status', 'cases', 'meaning'],
       Object.entries(STATUSES).map(([status, meaning]) => [status, countStatus(cases, status), meaning]),
     ),
-    '**First seed** is the first failing seed, counting from 1. **Control** is the number of seeds that passed the same test with a fixed version, another package or a workaround. Both can differ with another version of Momus or Node.js, or another installation of the program. In December 2026 all cases were run again, with one seed of each control, and every bug reproduced.',
+    '**First seed** is the first seed that fails with the [recorded anomaly](#recorded-anomalies), counting from 1. **Control** is the number of seeds that passed the same test with a fixed version, another package or a workaround. Both can differ with another version of Momus or Node.js, another installation of the program, or another machine.',
   ];
 }
 

@@ -1,108 +1,146 @@
-// npm run found [-- NAME ...] [--runs 50] [--controls 500] [--threads 1] [--page]:
-// finds each bug again, replays its shrunk spec if it has one, and shows that its control passes.
+// npm run found [-- NAME ...] [--runs 50] [--controls 50] [--threads N] [--log FILE] [--page]:
+// reproduces each case's recorded anomaly, replays its shrunk spec if it has one, and checks that its control passes.
 // The NAME `servers` selects all cases in that directory.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { appendFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { parse } from 'yaml';
+import { checkAnomaly, describeAnomaly, describeRun, showsAnomaly } from './anomaly.mjs';
 import { caseNames, environmentOf, manifestOf, versionOf } from './environment.mjs';
 import { writeIndex } from './index-page.mjs';
 import { linkMomus } from './link.mjs';
+import { findBug, findControlFailure } from './search.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const MOMUS = join(HERE, '../dist/src/cli/main.js');
 const SHRUNK = 'shrunk.yaml';
+const OTHER_FAILURES_SHOWN = 3;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    // Seeds in which a bug must show, and in which a control must pass.
+    // The number of seeds to search for the bug, and the number of seeds that the control must pass.
     runs: { type: 'string', default: '50' },
     controls: { type: 'string', default: '50' },
-    page: { type: 'boolean', default: false },
     threads: { type: 'string' },
+    log: { type: 'string' },
+    page: { type: 'boolean', default: false },
   },
 });
-const all = caseNames();
-const selectedBy = (word) => all.filter((name) => name === word || name.split('/').includes(word));
-const unknown = positionals.filter((word) => selectedBy(word).length === 0);
-if (unknown.length > 0) {
-  console.error(`unknown case ${unknown.join(', ')}; found/ has ${all.join(', ')}`);
+const runs = seedCount('runs');
+const controls = seedCount('controls');
+const log = values.log && resolve(process.env.INIT_CWD ?? '.', values.log);
+const names = selectCases(positionals);
+
+install();
+const failed = [];
+for (const name of names) {
+  try {
+    if (!(await runCase(name))) failed.push(name);
+  } catch (error) {
+    failed.push(name);
+    console.log(`✗ ${name}: ${error.message}`);
+  }
+}
+if (failed.length > 0) console.log(`\nfailed: ${failed.join(', ')}`);
+console.log(`${names.length - failed.length} reproduced, ${failed.length} failed`);
+process.exitCode = failed.length === 0 ? 0 : 1;
+
+function seedCount(flag) {
+  if (!/^[1-9]\d*$/.test(values[flag])) exitWithUsage(`--${flag} must be a positive integer`);
+  return Number(values[flag]);
+}
+
+function selectCases(words) {
+  const all = caseNames();
+  const selectedBy = (word) => all.filter((name) => name === word || name.split('/').includes(word));
+  const unknown = words.filter((word) => selectedBy(word).length === 0);
+  if (unknown.length > 0) exitWithUsage(`unknown case ${unknown.join(', ')}; found/ has ${all.join(', ')}`);
+  return words.length > 0 ? [...new Set(words.flatMap(selectedBy))] : all;
+}
+
+function exitWithUsage(message) {
+  console.error(message);
   process.exit(64);
 }
 
-install();
-let wrong = 0;
-for (const name of positionals.length > 0 ? new Set(positionals.flatMap(selectedBy)) : all) {
+/** Runs one case and prints its result. Returns whether the bug reproduced and the control passed. */
+async function runCase(name) {
   const manifest = manifestOf(name);
-  const version = versionOf(manifest);
-  let bug;
-  let control;
-  try {
-    const place = { name, env: { ...process.env, ...(await environmentOf(name)) } };
-    bug = firstSeed(place, `${basename(name)}.test.mjs`, Number(values.runs), (valid) => valid === false);
-    control = firstSeed(place, 'control.test.mjs', Number(values.controls), (valid) => valid !== true);
-    replayShrunk(place);
-  } catch (error) {
-    wrong++;
-    console.log(`✗ ${version}: ${error.message}`);
-    continue;
-  }
-  if (bug.seed === undefined || control.seed !== undefined) wrong++;
-  const seeds = bug.seed ?? `not in ${bug.runs}`;
-  const passes = control.seed === undefined ? `${control.runs} passed` : `FAILED with seed ${control.seed}`;
-  console.log(`${bug.seed === undefined ? '✗' : '✓'} ${version}: ${manifest.description}`);
-  console.log(
-    `    seeds until found: ${seeds} (${bug.seconds} s) · control: ${passes} (${control.seconds} s)`,
+  const { anomaly } = manifest;
+  checkAnomaly(anomaly);
+  const showsBug = (run) => showsAnomaly(run, anomaly, join(HERE, name));
+  const place = { name, env: { ...process.env, ...(await environmentOf(name)) } };
+  // --page records the first failing seed, so it must search from seed 1.
+  const likelySeed = values.page ? undefined : manifest.recorded?.firstSeed;
+  const [{ seed, others }, bugSeconds] = timed(() =>
+    findBug(seedRunner(place, `${basename(name)}.test.mjs`), { showsBug, upTo: runs, likelySeed }),
   );
-  if (values.page) record(name, { firstSeed: seeds, control: passes });
-}
-process.exitCode = wrong === 0 ? 0 : 1;
+  const [controlFailure, controlSeconds] = timed(() =>
+    findControlFailure(seedRunner(place, 'control.test.mjs'), controls),
+  );
+  const replay = replayShrunk(place);
+  const isReplayWrong = replay !== undefined && !showsBug(replay);
+  const isReproduced = seed !== undefined && controlFailure === undefined && !isReplayWrong;
 
-/** Runs a file of tests with a few seeds after the others until one has a verdict that is looked for. */
-function firstSeed(place, file, upTo, isWanted) {
+  const bug = seed === undefined ? `NOT FOUND in ${runs} seeds` : `seed ${seed}`;
+  const control = controlFailure === undefined ? `${controls} passed` : 'FAILED';
+  const details = [
+    `anomaly: ${describeAnomaly(anomaly)}`,
+    `bug: ${bug} (${bugSeconds} s) · control: ${control} (${controlSeconds} s)`,
+    ...describeOthers(others),
+  ];
+  if (controlFailure) details.push(`control, seed ${controlFailure.seed}: ${describeRun(controlFailure)}`);
+  if (isReplayWrong) details.push(`${SHRUNK} does not show the anomaly: ${describeRun(replay)}`);
+  console.log(`${isReproduced ? '✓' : '✗'} ${versionOf(manifest)}: ${manifest.description}`);
+  for (const line of details) console.log(`    ${line}`);
+  if (values.page && isReproduced) record(name, { firstSeed: seed, control });
+  return isReproduced;
+}
+
+function describeOthers(others) {
+  const shown = others.slice(0, OTHER_FAILURES_SHOWN);
+  const lines = shown.map((run) => `other failure, seed ${run.seed}: ${describeRun(run)}`);
+  if (others.length > shown.length) lines.push(`other failures not shown: ${others.length - shown.length}`);
+  return lines;
+}
+
+function timed(action) {
   const begun = performance.now();
-  let runs = 0;
-  let seed;
-  while (runs < upTo && seed === undefined) {
-    const more = Math.min(runs === 0 ? 4 : runs, upTo - runs);
-    const results = resultsOf(place, file, ['--seed', String(runs + 1), '--runs', String(more)]);
-    seed = results.find(({ valid }) => isWanted(valid))?.seed;
-    runs += more;
-  }
-  return { seed, runs, seconds: Math.round((performance.now() - begun) / 1000) };
+  return [action(), Math.round((performance.now() - begun) / 1000)];
 }
 
-/** Throws if the case has a shrunk spec that no longer shows the anomaly that it records. */
-function replayShrunk(place) {
-  const file = join(HERE, place.name, SHRUNK);
-  if (!existsSync(file)) return;
-  const { anomalies } = parse(readFileSync(file, 'utf8'));
-  const { stdout, stderr } = momus(place, ['replay', `./${SHRUNK}`, '--json']);
-  const { verdicts = [] } = JSON.parse(stdout || '{}');
-  if (!verdicts.some((verdict) => verdict.anomalies.some(({ kind }) => anomalies.includes(kind))))
-    throw new Error(`${place.name}/${SHRUNK} does not show ${anomalies.join(' or ')} ${stderr}`);
-}
-
-/** Runs the command in the directory of a case, with its environment. */
-function momus({ name, env }, args) {
-  return spawnSync(process.execPath, [MOMUS, ...args], { cwd: join(HERE, name), env, encoding: 'utf8' });
-}
-
-function resultsOf(place, file, options) {
-  const { name } = place;
+/** Returns a function that runs a test file with `count` seeds, beginning at `first`. */
+function seedRunner(place, file) {
   const threads = values.threads === undefined ? [] : ['--threads', values.threads];
-  const { stdout, stderr } = momus(place, ['test', `./${file}`, ...options, ...threads, '--json']);
-  const results = stdout
+  return (first, count) =>
+    momus(place, 'test', file, ['--seed', String(first), '--runs', String(count), ...threads]);
+}
+
+/** Returns the record of the replay, or undefined if the case has no shrunk spec. */
+function replayShrunk(place) {
+  return existsSync(join(HERE, place.name, SHRUNK)) ? momus(place, 'replay', SHRUNK, [])[0] : undefined;
+}
+
+/** Runs a command in the directory of a case, and returns its records. Throws if nothing ran. */
+function momus({ name, env }, command, file, options) {
+  const args = [MOMUS, command, `./${file}`, ...options, '--json'];
+  const { stdout, stderr, error, signal } = spawnSync(process.execPath, args, {
+    cwd: join(HERE, name),
+    env,
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  });
+  if (error) throw error;
+  if (signal) throw new Error(`${file} was killed by ${signal}`);
+  const records = stdout
     .split('\n')
     .filter(Boolean)
     .map((line) => JSON.parse(line));
-  if (results.length === 0) throw new Error(`${name}/${file} had no runs: ${stderr}`);
-  const crashed = results.find(({ state }) => state === 'crashed');
-  if (crashed) throw new Error(`${name}/${file} has no verdict with seed ${crashed.seed}: ${crashed.error}`);
-  return results;
+  if (records.length === 0) throw new Error(`${file} did not run: ${stderr.trim()}`);
+  if (log) for (const run of records) appendFileSync(log, `${JSON.stringify({ case: name, file, run })}\n`);
+  return records;
 }
 
 /** Stores the figures of a run in the case's manifest, and regenerates the index. */
