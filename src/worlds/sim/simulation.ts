@@ -161,9 +161,8 @@ export class Simulation {
     return this.queued(time, WAKE, wake);
   }
 
-  /** Calls `act` at that time, as an event within a machine. It settles no promise of the host, so no microtasks run for it. */
+  /** Calls `act` at that time, or now if it has passed while a program blocked, as an event within a machine. It settles no promise of the host, so no microtasks run for it. */
   at(time: Nanos, act: () => void): Alarm {
-    // Time passes while a program blocks, so its caller may ask for a moment that is over.
     return this.queued(this.semantics.pastEvents ? time : Math.max(time, this.now), CALL, act);
   }
 
