@@ -14,7 +14,7 @@ import { findBug, findControlFailure } from './search.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const MOMUS = join(HERE, '../dist/src/cli/main.js');
-const SHRUNK = 'shrunk.yaml';
+const SHRUNK = ['shrunk.yaml', 'smallest.yaml'];
 const OTHER_FAILURES_SHOWN = 3;
 
 const { values, positionals } = parseArgs({
@@ -80,9 +80,8 @@ async function runCase(name) {
   const [controlFailure, controlSeconds] = timed(() =>
     findControlFailure(seedRunner(place, 'control.test.mjs'), controls),
   );
-  const replay = replayShrunk(place);
-  const isReplayWrong = replay !== undefined && !showsBug(replay);
-  const isReproduced = seed !== undefined && controlFailure === undefined && !isReplayWrong;
+  const wrongReplays = replayShrunk(place).filter(({ run }) => !showsBug(run));
+  const isReproduced = seed !== undefined && controlFailure === undefined && wrongReplays.length === 0;
 
   const bug = seed === undefined ? `NOT FOUND in ${runs} seeds` : `seed ${seed}`;
   const control = controlFailure === undefined ? `${controls} passed` : 'FAILED';
@@ -92,7 +91,8 @@ async function runCase(name) {
     ...describeOthers(others),
   ];
   if (controlFailure) details.push(`control, seed ${controlFailure.seed}: ${describeRun(controlFailure)}`);
-  if (isReplayWrong) details.push(`${SHRUNK} does not show the anomaly: ${describeRun(replay)}`);
+  for (const { file, run } of wrongReplays)
+    details.push(`${file} does not show the anomaly: ${describeRun(run)}`);
   console.log(`${isReproduced ? '✓' : '✗'} ${versionOf(manifest)}: ${manifest.description}`);
   for (const line of details) console.log(`    ${line}`);
   if (values.page && isReproduced) record(name, { firstSeed: seed, control });
@@ -118,9 +118,10 @@ function seedRunner(place, file) {
     momus(place, 'test', file, ['--seed', String(first), '--runs', String(count), ...threads]);
 }
 
-/** Returns the record of the replay, or undefined if the case has no shrunk spec. */
+/** Replays the shrunk specs of a case. */
 function replayShrunk(place) {
-  return existsSync(join(HERE, place.name, SHRUNK)) ? momus(place, 'replay', SHRUNK, [])[0] : undefined;
+  const files = SHRUNK.filter((file) => existsSync(join(HERE, place.name, file)));
+  return files.map((file) => ({ file, run: momus(place, 'replay', file, [])[0] }));
 }
 
 /** Runs a command in the directory of a case, and returns its records. Throws if nothing ran. */
