@@ -55,7 +55,10 @@ export interface Semantics {
   readonly unbrokenClockLoops: boolean;
   /** The built-in PostgreSQL keeps its default `max_files_per_process`. */
   readonly defaultFileLimit: boolean;
-  /** An event within a machine may be scheduled in the past, and then turns the clock back. A program causes that if it blocks while a TCP segment becomes due. */
+  /**
+   * An event may be scheduled in the past, and then turns the clock back: a TCP segment that became due while a program blocked, or an overdue
+   * timer of a paused actor whose clock changes its rate.
+   */
   readonly pastEvents: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];

@@ -40,8 +40,8 @@ export class EventQueue {
   order = 0;
 
   size = 0;
-  /** Exempts calls from the assertions that time never goes backwards (`Semantics.pastEvents`). */
-  allowsPastCalls = false;
+  /** Disables the assertions that time never goes backwards (`Semantics.pastEvents`). */
+  allowsPast = false;
   private pushed = 0;
   /** The time to which `advance` last moved the clock. */
   private present = 0;
@@ -66,7 +66,7 @@ export class EventQueue {
 
   push(time: number, kind: number, a: number, b: number, payload: unknown): void {
     invariant(
-      time >= this.present || this.isExempt(kind),
+      time >= this.present || this.allowsPast,
       'no event is scheduled in the past',
       time,
       this.present,
@@ -107,13 +107,9 @@ export class EventQueue {
 
   /** Returns the time of the popped event, to which the clock moves from `now`. */
   advance(now: number): number {
-    invariant(this.time >= now || this.isExempt(this.kind), 'no event turns the clock back', this.time, now);
+    invariant(this.time >= now || this.allowsPast, 'no event turns the clock back', this.time, now);
     this.present = this.time;
     return this.time;
-  }
-
-  private isExempt(kind: number): boolean {
-    return this.allowsPastCalls && kind === CALL;
   }
 
   /**
@@ -126,7 +122,12 @@ export class EventQueue {
       const slot = heap[i]!;
       const time = by(kinds[slot]!, as[slot]!, bs[slot]!);
       if (time === undefined || times[slot]! <= time) continue;
-      invariant(time >= this.present, 'no event is moved into the past', time, this.present);
+      invariant(
+        time >= this.present || this.allowsPast,
+        'no event is moved into the past',
+        time,
+        this.present,
+      );
       times[slot] = time;
     }
     for (let i = (size >> 1) - 1; i >= 0; i--) this.siftDown(heap[i]!, i);

@@ -210,9 +210,10 @@ export class NodeProcess implements NodeContext<unknown> {
   /** Whether a timer goes off with this event. An event before the deadline is queued again. */
   expires(timer: Timer, version: number): boolean {
     if (timer.version !== version) return false;
-    invariant(timer.queuedAt <= this.sim.now, 'no timer event arrives early', this.sim.now, timer.queuedAt);
+    const { now, queue } = this.sim;
+    invariant(timer.queuedAt <= now || queue.allowsPast, 'no timer event arrives early', now, timer.queuedAt);
     timer.queuedAt = -1;
-    if (timer.armed && timer.deadline > this.sim.now && this.alive) {
+    if (timer.armed && timer.deadline > now && this.alive) {
       this.enqueue(timer);
       return false;
     }
@@ -223,9 +224,10 @@ export class NodeProcess implements NodeContext<unknown> {
 
   /** Moves the deadlines of timers after a change of the clock's rate, which was `before` ppm too fast. */
   retime(before: number): void {
-    const { now } = this.sim;
+    const { now, queue } = this.sim;
     for (const timer of this.timers.values()) {
-      if (!timer.armed) continue;
+      // The timer of a paused node may be overdue. It then fires when the node resumes.
+      if (!timer.armed || (timer.deadline < now && !queue.allowsPast)) continue;
       const left = Math.round((timer.deadline - now) * (1 + before / 1e6));
       timer.deadline = now + trueDuration(this.node.clock, left);
       this.enqueue(timer);

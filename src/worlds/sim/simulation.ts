@@ -89,7 +89,7 @@ export class Simulation {
     this.options = options;
     this.random = random;
     this.semantics = options.semantics ?? NEWEST;
-    this.queue.allowsPastCalls = this.semantics.pastEvents;
+    this.queue.allowsPast = this.semantics.pastEvents;
     this.fileSystem = options.fileSystem;
     for (const { at } of random.branch?.moments ?? []) this.branches.add(at, () => random.branch!.reach());
     this.nodeIds = nodes;

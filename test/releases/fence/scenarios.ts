@@ -22,6 +22,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: `raft --nodes 3 ${SHORT} --seed 1 --nemesis kill:interval=200ms,duration=100ms --nemesis disk:interval=200ms`,
     fences: ['forgivingDisk', 'timedFaults'],
   },
+  timers: {
+    command: 'abd --nemesis swarm --nodes 3 --concurrency 3 --rate 50 --time-limit 1s --settle 1s --seed 17',
+    fences: ['pastEvents'],
+  },
   shell: { command: `${FUNCTIONS} shell`, fences: ['ignoresShell'] },
   kills: { command: `${FUNCTIONS} kills`, fences: ['partialKills'] },
   clock: { command: './clock.test.mjs --seed 1', fences: ['pastEvents'] },
