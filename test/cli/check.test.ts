@@ -172,7 +172,7 @@ test('the names of checkers may be written in capitals, as PRAM usually is', asy
     await checked('w.jsonl', lines, '--checker', 'PRAM'),
     await checked('w.jsonl', lines, '--checker', 'pram'),
   ];
-  expect([upper.err, upper.code]).toEqual(['', lower.code]);
+  expect(upper).toEqual({ ...lower, code: 0 });
   const resolved = resolveSpec({ system: 'abd', checkers: ['PRAM'], seed: 1 }, registry);
   expect(resolved.checkers.map(({ name }) => name)).toContain(CATALOGUE.pram!.create().name);
 });

@@ -1,6 +1,6 @@
 // @module-tag slow
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
@@ -53,9 +53,10 @@ function shapeOf(data: unknown, path = ''): string[] {
 
 describe.each(readdirSync(STORES))('what %s has stored', (release) => {
   const from = join(STORES, release);
+  /** A new copy of the release's files. Commands add runs to its store. */
   const folder = () => {
-    const copy = temporary(release);
-    if (!existsSync(copy)) cpSync(from, copy, { recursive: true });
+    const copy = mkdtempSync(temporary(release));
+    cpSync(from, copy, { recursive: true });
     return copy;
   };
   const inStore = () => ['--store', join(folder(), 'store')] as const;

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { announce } from '../../../src/run/campaign/queue/presence.ts';
 import { connectQueue } from '../../../src/run/campaign/queue/redis.ts';
 import { compiled } from '../../cli/compiled.ts';
@@ -31,23 +31,20 @@ let redis: Awaited<ReturnType<typeof startRedis>> | undefined;
 let file: string;
 const workers: ReturnType<typeof startWorker>[] = [];
 
-beforeAll(async () => {
+// Each test has its own Redis, because workers and their keys outlive a test.
+beforeEach(async ({ task }) => {
   file = temporary('c.yaml');
   writeFileSync(file, CAMPAIGN);
-  mkdirSync(temporary('redis'), { recursive: true });
-  if (NO_REDIS === undefined) redis = await startRedis(temporary('redis'));
+  mkdirSync(temporary(task.id));
+  if (NO_REDIS === undefined) redis = await startRedis(temporary(task.id));
 }, SLOW);
 
-afterAll(async () => {
-  await endWorkers();
-  await redis?.stop();
-});
-
-async function endWorkers(): Promise<void> {
+afterEach(async () => {
   const ended = workers.splice(0);
   for (const worker of ended) worker.kill('SIGKILL');
   await Promise.all(ended);
-}
+  await redis?.stop();
+});
 
 function startWorker(url: string, more: readonly string[] = []) {
   return compiled('worker', '--queue', url, '--threads', '1', ...more);
@@ -74,8 +71,8 @@ test.for(['plain', 'explored'])(
     const campaign = compiled('campaign', file, '--queue', redis.url, '--store', queued);
     while (linesOf(queued).length === 0) await new Promise((resolve) => setTimeout(resolve, 10));
     first.kill();
-    const { exitCode, stdout } = await campaign;
-    expect(linesOf(queued)).toHaveLength(2 * 61);
+    const { exitCode, stdout, stderr } = await campaign;
+    expect(linesOf(queued), stderr).toHaveLength(2 * 61);
     const here = await compiled('campaign', file, '--store', local);
     expect([exitCode, here.exitCode]).toEqual([1, 1]);
     expect(runsOf(queued)).toEqual(runsOf(local));
@@ -152,8 +149,6 @@ export const system = {
 test.runIf(NO_REDIS === undefined)(
   'a worker whose disk is full gives its runs back and ends; another one performs them',
   async () => {
-    // Those of other tests take no systems of one's own.
-    await endWorkers();
     const [system, small, store] = [temporary('needs-room.mjs'), temporary('small.yaml'), temporary('room')];
     writeFileSync(system, NEEDS_ROOM);
     writeFileSync(
