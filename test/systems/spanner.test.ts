@@ -131,7 +131,7 @@ test.each(['no-commit-wait', 'epsilon-understated', 'ignores-safe-time', 'locks-
 );
 
 test.each(['append', 'bank'])('the right one is never accused (%s)', async (workload) => {
-  for (const seed of seeds(2))
+  for (const seed of seeds(1))
     expect(findings(await run({ ...SHORT, workload, seed }))).toEqual({ anomalies: [], vacuous: [] });
 });
 

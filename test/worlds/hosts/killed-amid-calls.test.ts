@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag randomized
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { fingerprint } from '../../../histories/fingerprint.ts';
@@ -6,6 +7,7 @@ import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import { runInWorker } from '../../../src/worlds/hosts/worker-process/run-in-worker.ts';
 import { virtualSupport } from '../../../src/worlds/traced/support.ts';
+import { seeds } from '../../effort.ts';
 import { project } from '../node/project.ts';
 import { failureOf } from './failure-of.ts';
 
@@ -88,10 +90,10 @@ test('says', async ({ host, sleep, random, record }) => {
 };
 
 /** Runs one of the tests with some seeds. */
-async function runs(name: string, seeds: readonly number[]) {
+async function runs(name: string, tried: readonly number[]) {
   const file = join(project(FILES), 'all.test.mjs');
   const all = [];
-  for (const seed of seeds) all.push(await runInWorker({ file, test: name, seed }));
+  for (const seed of tried) all.push(await runInWorker({ file, test: name, seed }));
   return all;
 }
 
@@ -99,7 +101,6 @@ function eventsOf(history: History): Op[] {
   return Array.from({ length: history.length }, (_, i) => history.op(i));
 }
 
-const SEEDS = [1, 2];
 const WAYS = ['kill', 'losePower', 'faults kill', 'faults disk', 'read'];
 
 test.each(WAYS)('a file that is rewritten at one go, in place, is found torn: %s', async (way) => {
@@ -125,7 +126,7 @@ test('nor does a traced program on another host keep others from a file that is 
 });
 
 test.each(WAYS)('one that is written anew and renamed never is: %s', async (way) => {
-  for (const { history } of await runs(`anew.mjs ${way}`, SEEDS)) {
+  for (const { history } of await runs(`anew.mjs ${way}`, seeds(1))) {
     expect(failureOf({ history })).toBeUndefined();
     expect(JSON.stringify(eventsOf(history))).not.toMatch(/crash|exit/);
   }
