@@ -39,9 +39,14 @@ export class HostFolder {
     this.links = linksOn(resolve(path));
   }
 
-  /** Takes in new hidden folders. Returns false if anything else has changed since it was read. Only between runs. */
+  /** Takes in new hidden folders, and changes to files that no run has read. Returns false if anything else has changed since it was read. Only between runs. */
   catchUp(): boolean {
-    return [...this.stamps].every(([path, stamp]) => stampOf(path) === stamp || this.addHiddenFolders(path));
+    if (![...this.stamps].every(([path, stamp]) => stampOf(path) === stamp || this.addHiddenFolders(path)))
+      return false;
+    // Writing to a file leaves its directory's stamp unchanged. If no run has read the file, only its listed size and mode are stale.
+    for (const path of this.stamps.keys())
+      if (this.listings.has(path)) this.listings.set(path, listingOf(path));
+    return true;
   }
 
   /**

@@ -1,8 +1,9 @@
 // @module-tag slow
 // @module-tag node-internals
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { HostFolder } from '../../../../src/worlds/node/files/host-folder.ts';
 import { hostFoldersOf } from '../../../../src/worlds/node/files/project-folders.ts';
 import { project } from '../project.ts';
 
@@ -28,4 +29,12 @@ test('programs see the packages that their workspace links, and what those link'
   expect(folders.filter((path) => path.startsWith(root)).sort()).toEqual(
     ['node_modules', 'packages/app', 'packages/deep', 'packages/lib'].map((path) => join(root, path)),
   );
+});
+
+test('a file that is edited after it was listed has its new size in the next run', () => {
+  const folder = new HostFolder(project({ 'a.mjs': '1' }));
+  const size = () => folder.list(folder.path).find(({ name }) => name === 'a.mjs')?.size;
+  expect(size()).toBe(1);
+  writeFileSync(join(folder.path, 'a.mjs'), '123');
+  expect([folder.catchUp(), size()]).toEqual([true, 3]);
 });
