@@ -150,6 +150,12 @@ test('names are text in JUnit XML and in SARIF', () => {
   }
 });
 
+test('SARIF doubles braces, which would otherwise be placeholders', () => {
+  const { results, tool } = JSON.parse(sarif(troubled(['{0}'], 'read {"a": {0}}'), '1.2.3')).runs[0];
+  expect(results[0].message.text).toContain('read {{"a": {{0}}}}');
+  expect(tool.driver.rules[0]).toEqual({ id: '{0}', shortDescription: { text: '{{0}}' } });
+});
+
 test('the summary of a workflow is cut below what GitHub takes, and says so', () => {
   const many = Array.from({ length: 9_000 }, (_, i) => `regressions/${'é'.repeat(90)}-${i}.yaml`);
   const summary = stepSummary(troubled(many, 'why\n'.repeat(9_000)));

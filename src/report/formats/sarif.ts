@@ -22,7 +22,10 @@ export function sarif({ cases }: Suite, version: string): string {
           driver: {
             name: 'Momus',
             semanticVersion: version,
-            rules: kinds.map((kind) => ({ id: kind, shortDescription: { text: kind.replaceAll('-', ' ') } })),
+            rules: kinds.map((kind) => ({
+              id: kind,
+              shortDescription: { text: messageText(kind.replaceAll('-', ' ')) },
+            })),
           },
         },
         // What was stopped has found nothing, which must not pass for a repair.
@@ -61,9 +64,11 @@ function ruleOf({ kind }: SuiteCase): string {
   return cut(kind, LONGEST_RULE);
 }
 
-/** SARIF takes `[text](address)` for a link, though a message is plain text; a backslash prevents it. */
+/** Escapes what SARIF interprets in a plain message: `{0}` is a placeholder (§3.11.5), and `[text](address)` a link (§3.11.6). */
 function messageText(text: string): string {
-  return printableLines(text).replace(/(\\*)\]\(/g, '$1$1\\](');
+  return printableLines(text)
+    .replace(/[{}]/g, '$&$&')
+    .replace(/(\\*)\]\(/g, '$1$1\\](');
 }
 
 /** A relative reference stays one, so that it is found in the repository. */
