@@ -1,6 +1,6 @@
 import { framesOf } from '../errors/stack-frames.ts';
 import { thrownBy } from '../errors/thrown.ts';
-import type { Standstill } from './standstill.ts';
+import { BUSY_AFTER, type Standstill } from './standstill.ts';
 import type { Whereabouts } from './where.ts';
 
 /** Reason for which a run was aborted that would never have ended. Plain data. */
@@ -20,9 +20,21 @@ export function describeHang(how: Standstill, where: Whereabouts | null, tester?
   const { stack = '', host = null } = where ?? {};
   const frames = framesOf(stack, '');
   const calls = thrownBy({ stack, message: '' }).stack.map((call) => `\n    at ${call}`);
-  const program = host === tester ? 'the test' : `a program on host ${host}`;
   return {
-    error: `${host === null ? 'the run' : program} ${WHAT[how]}${calls.join('')}`,
+    error: `${programOn(host, tester)} ${WHAT[how]}${calls.join('')}`,
     blame: frames.length > 0 && frames.every(({ of }) => of === 'momus') ? 'momus' : 'servers',
   };
+}
+
+/** The notice for a run that has computed for `BUSY_AFTER` without progress. */
+export function describeBusy(where: Whereabouts | null, tester?: string): string {
+  const { stack = '', host = null } = where ?? {};
+  const [call] = thrownBy({ stack, message: '' }).stack;
+  const place = call === undefined ? '' : `, at ${call}`;
+  return `no progress for ${BUSY_AFTER / 1_000} s: ${programOn(host, tester)} is busy${place}`;
+}
+
+function programOn(host: string | null, tester: string | undefined): string {
+  if (host === null) return 'the run';
+  return host === tester ? 'the test' : `a program on host ${host}`;
 }

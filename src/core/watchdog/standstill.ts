@@ -11,6 +11,9 @@ const COMPUTES_FOR = 60_000;
 /** Processor time (ms) that a checker may use: far more than any takes within its budget. */
 export const CHECKS_FOR = 1_200_000;
 
+/** CPU time without progress after which the user is told what is busy, ms. */
+export const BUSY_AFTER = 10_000;
+
 /** How often a thread is looked at, ms, and how many looks in a row must find nobody at work. */
 const LOOK_EVERY = 1_000;
 const IDLE_LOOKS = 600;
@@ -22,18 +25,21 @@ export interface WatchedThread {
   progress(): number | null;
   /** Whether it is at a checker's work, which takes long. */
   isChecking?(): boolean;
+  /** Called once if it computes for `BUSY_AFTER` without progress, outside checkers. */
+  onBusy?(): void;
   /** Processor time without progress after which it stands still, ms, unless it is checking; default: a minute. */
   readonly patience?: number | undefined;
 }
 
 /** Looks at a thread of this process again and again, and calls back when it stands still. Returns what ends that. */
 export function watchThread(
-  { number, progress, isChecking, patience = COMPUTES_FOR }: WatchedThread,
+  { number, progress, isChecking, onBusy, patience = COMPUTES_FOR }: WatchedThread,
   onStandstill: (how: Standstill) => void,
 ): () => void {
   let seen: number | null = null;
   let usedThen = 0;
   let idle = 0;
+  let wasBusy = false;
   const look = (): Standstill | null => {
     const now = progress();
     const used = usedByThread(number());
@@ -44,6 +50,10 @@ export function watchThread(
       return null;
     }
     if (used - usedThen >= (isChecking?.() ? CHECKS_FOR : patience)) return 'computes';
+    if (!wasBusy && used - usedThen >= BUSY_AFTER && !isChecking?.()) {
+      wasBusy = true;
+      onBusy?.();
+    }
     idle = isAnyAtWork(number()) ? 0 : idle + 1;
     return idle >= IDLE_LOOKS ? 'waits' : null;
   };

@@ -60,6 +60,16 @@ export interface Semantics {
    * timer of a paused actor whose clock changes its rate.
    */
   readonly pastEvents: boolean;
+  /**
+   * A traced thread that reads `rdtsc` or `time()` in a loop does not yield, `FIOASYNC` has no effect, and Antithesis's `libvoidstar.so` is loaded
+   * unchanged.
+   */
+  readonly incompleteTracing: boolean;
+  /**
+   * Compose files are read without the rules that `Findings.isLoose` guards. In a test template, `anytime_` commands may overlap the last command,
+   * and `finally_` commands run after a command was killed.
+   */
+  readonly looseCompose: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -94,6 +104,8 @@ export const NEWEST: Semantics = {
   unbrokenClockLoops: false,
   defaultFileLimit: false,
   pastEvents: false,
+  incompleteTracing: false,
+  looseCompose: false,
   wording: [],
 };
 
@@ -147,7 +159,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 4.
   () => ({ defaultFileLimit: true }),
   // Version 5: release 0.3.0.
-  () => ({ pastEvents: true }),
+  () => ({ pastEvents: true, incompleteTracing: true, looseCompose: true }),
 ];
 
 /** The version of stored specs that record none. */

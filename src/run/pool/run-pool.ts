@@ -5,9 +5,10 @@ import { deserialize } from 'node:v8';
 import type { Piscina } from 'piscina';
 import { errorMessage } from '../../core/controller/settle.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
+import { printNotice } from '../../core/runtime/notice.ts';
 import { isFunctionTest } from '../../core/spec/test-spec.ts';
 import { counted } from '../../core/text/counts.ts';
-import { describeHang, type Hang } from '../../core/watchdog/hang.ts';
+import { describeBusy, describeHang, type Hang } from '../../core/watchdog/hang.ts';
 import { watchThread } from '../../core/watchdog/standstill.ts';
 import { whereIsWorker } from '../../core/watchdog/where.ts';
 import { isSimulated } from '../../core/world/world.ts';
@@ -219,6 +220,7 @@ export class RunPool {
         number: () => Atomics.load(signs, THREAD_NUMBER),
         progress: () => (progress() === 0 ? null : progress()),
         isChecking: () => Atomics.load(signs, JUDGING) !== 0,
+        onBusy: async () => printNotice(describeBusy(await whereIsWorker(Atomics.load(signs, WORKER_ID)))),
         patience: this.patience,
       },
       async (how) => {

@@ -31,11 +31,11 @@ async function play(
   const spans: Span[] = [];
   const open = new Map<Span, () => void>();
   const begin = (name: string, lasts: number, stop?: AbortSignal) =>
-    new Promise<void>((resolve) => {
-      const span = { name, from: now / SECOND, to: Number.POSITIVE_INFINITY };
+    new Promise<boolean>((resolve) => {
+      const span: Span = { name, from: now / SECOND, to: Number.POSITIVE_INFINITY };
       const end = () => {
         if (open.delete(span)) span.to = now / SECOND;
-        resolve();
+        resolve(!span.isKilled && !name.endsWith('_crashes'));
       };
       spans.push(span);
       open.set(span, end);
@@ -49,7 +49,7 @@ async function play(
   const stage: Stage = {
     ...{ signals, after, now: () => now, blindSpot: (text) => void blindSpots.push(text) },
     run: ({ name }) => begin(name, durations[name]! * SECOND),
-    faults: (lasts, stop) => begin('faults', lasts, stop),
+    faults: async (lasts, stop) => void (await begin('faults', lasts, stop)),
     kill(kinds) {
       for (const [span, end] of open)
         if (kinds.includes(kindOfCommand(span.name)!)) {
@@ -84,7 +84,7 @@ async function play(
 
 const ALL = {
   ...{ first_a: 1, first_b: 2, parallel_driver_a: 3, serial_driver_a: 1, singleton_driver_a: 25 },
-  ...{ anytime_a: 1, eventually_a: 1, finally_a: 1 },
+  ...{ anytime_a: 3, eventually_a: 1, finally_a: 1 },
 };
 
 test('commands overlap only as their kinds permit', async () => {
@@ -98,7 +98,7 @@ test('commands overlap only as their kinds permit', async () => {
     if (named(/^singleton/).length > 0)
       expect(named(/driver/)).toEqual([expect.not.objectContaining({ isKilled: true })]);
     const [ending, ...more] = named(/^(eventually|finally)/);
-    expect([more, beside(ending!).filter((name) => name !== 'anytime_a')]).toEqual([[], []]);
+    expect([more, beside(ending!)]).toEqual([[], []]);
     if (ending!.name === 'finally_a') expect(spans.filter(({ isKilled }) => isKilled)).toEqual([]);
     for (const span of spans)
       seen.add(span.isKilled ? 'killed' : beside(span).includes(span.name) ? 'overlapping' : span.name);
@@ -126,6 +126,17 @@ test('a driver that never ends is a blind spot, and no finally command follows i
     [],
     ['t/parallel_driver_loop did not finish within 10m and was killed'],
   ]);
+});
+
+test('after a fault has killed a command, only an eventually command ends the run', async () => {
+  const endings = async (commands: Record<string, number>, seed: number) =>
+    (await play({ serial_driver_crashes: 1, ...commands }, seed))
+      .named(/^(eventually|finally)/)
+      .map(({ name }) => name);
+  for (const seed of seeds(6)) {
+    expect(await endings({ finally_a: 1 }, seed)).toEqual([]);
+    expect(await endings({ finally_a: 1, eventually_a: 1 }, seed)).toEqual(['eventually_a']);
+  }
 });
 
 test('nothing starts without the setup-complete signal', async () => {

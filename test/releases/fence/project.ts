@@ -28,7 +28,8 @@ export function createProject(project: string, momus: string, { needs }: Scenari
   for (const name of ['pg', 'mariadb'])
     symlinkSync(join(PACKAGES, name), join(project, 'node_modules', name));
   if (needs === undefined) return;
-  execFileSync('gcc', [...FREESTANDING, '-o', 'probe', 'probe.c'], { cwd: project });
+  const program = needs === 'ticks' ? 'ticks' : 'probe';
+  execFileSync('gcc', [...FREESTANDING, '-o', program, `${program}.c`], { cwd: project });
   if (needs !== 'image') return;
   // The same files give the same digest, so repeated runs do not fill the image cache.
   const fixed = ['--owner=0', '--group=0', '--mode=755', '--mtime=@1700000000'];

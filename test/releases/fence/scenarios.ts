@@ -6,8 +6,8 @@ export interface Scenario {
   readonly command: string;
   /** The scenario's run with the oldest semantics must not replay if any one of these fields is flipped. */
   readonly fences: readonly (keyof Semantics)[];
-  /** `probe`: the program built from `probe.c`. `image`: a container image with that program. */
-  readonly needs?: 'probe' | 'image';
+  /** `probe`: the program built from `probe.c`. `image`: a container image with that program. `ticks`: the program built from `ticks.c`. */
+  readonly needs?: 'probe' | 'image' | 'ticks';
   /** The installed programs that the run traces, and the libraries that they load at run time. */
   readonly installed?: readonly string[];
 }
@@ -32,6 +32,8 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   wording: { command: `${FUNCTIONS} wording --world sim`, fences: ['wording'], needs: 'probe' },
   kernels: { command: `${FUNCTIONS} kernels --world virtual`, fences: ['separateKernels'], needs: 'probe' },
   compose: { command: `${FUNCTIONS} compose`, fences: ['legacyCompose'], needs: 'image' },
+  braces: { command: './braces.test.mjs --seed 1', fences: ['looseCompose'], needs: 'image' },
+  ticks: { command: './ticks.test.mjs --seed 1', fences: ['incompleteTracing'], needs: 'ticks' },
   'checked-server': {
     command: `./checked-server.mjs --world sim ${QUIET} --seed 1`,
     fences: ['timedLogging', 'skipsIntegrity'],

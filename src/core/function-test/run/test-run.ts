@@ -323,6 +323,7 @@ export class TestRun {
       ledger,
       random,
       signals,
+      semantics: semanticsOf({ ...this.task, written: true }),
       faults: this.playFaults.bind(this),
     }).then(
       () => done(null),

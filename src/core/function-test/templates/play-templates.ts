@@ -4,6 +4,7 @@ import { didYouMean } from '../../text/did-you-mean.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
 import { MILLISECOND } from '../../world/nanos.ts';
 import type { RandomStream } from '../../world/random.ts';
+import type { Semantics } from '../../world/semantics.ts';
 import {
   kindOfCommand,
   pathOfCommand,
@@ -35,6 +36,7 @@ export interface TemplateRun {
   readonly ledger: Ledger;
   readonly random: RandomStream;
   readonly signals: Signals;
+  readonly semantics: Semantics;
   faults(nemeses: readonly AimedNemesis[], ms: number, done: Done, stop: AbortSignal): void;
 }
 
@@ -98,17 +100,18 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
     const details = `exit code ${exitCode} on ${command.host}${output === '' ? '' : `: ${output}`}`;
     recording.note(command.host, promiseNote('always', invariantOf(command), { holds, details }));
   };
-  const execute = (command: TestCommand, done: () => void): void => {
-    if (killed.has(command.kind)) return void done();
+  const execute = (command: TestCommand, done: (isComplete: boolean) => void): void => {
+    if (killed.has(command.kind)) return void done(false);
     if (hosts.suite?.isDown(command.host)) return void hosts.after(RETRY_AFTER, () => execute(command, done));
     note(command, 'started');
     hosts.execute(command.host, { file: pathOfCommand(command), args: [], env: {}, folder: '/' }, (end) => {
       record(command, end);
-      hosts.after(0, done);
+      hosts.after(0, () => done(end.exitCode !== null));
     });
   };
   return {
     signals,
+    isLoose: run.semantics.looseCompose,
     now: () => hosts.now(),
     after: (delay, wake) => hosts.after(delay, wake),
     blindSpot: (description) => ledger.addBlindSpot(description),

@@ -12,14 +12,18 @@ const MAX_PARALLEL = 6;
 /** The longest pause between the starts of two drivers, and between two `anytime_` commands. */
 const MAX_PAUSE: Nanos = 2 * SECOND;
 
+const DRIVERS = ['parallel_driver', 'serial_driver', 'singleton_driver'] as const;
+
 /** The operations that a timeline performs on a run. */
 export interface Stage {
   readonly signals: Signals;
+  /** See `Semantics.looseCompose`. */
+  readonly isLoose?: boolean;
   now(): Nanos;
   /** Calls `wake` after a delay, and returns a function that cancels the call. */
   after(delay: Nanos, wake: () => void): () => void;
-  /** Runs a command and records its result. */
-  run(command: TestCommand): Promise<void>;
+  /** Runs a command and records its result. Resolves to false if it was killed, by a fault for example. */
+  run(command: TestCommand): Promise<boolean>;
   /** Kills the running commands of these kinds. Their results do not count. */
   kill(kinds: readonly CommandKind[]): void;
   /** Injects faults for the given time or until `stop` aborts, and then heals them. */
@@ -29,7 +33,7 @@ export interface Stage {
 
 /**
  * One run of a test template, by the rules of Antithesis' "Test commands" reference: one `first_` command, then drivers and `anytime_` commands under
- * faults, then one `eventually_` or `finally_` command without faults.
+ * faults, then one `eventually_` or `finally_` command, alone and without faults.
  */
 export class Timeline {
   private readonly stage: Stage;
@@ -40,6 +44,7 @@ export class Timeline {
   private readonly waiting = new Set<() => void>();
   /** Whether new drivers, `anytime_` commands and faults may start. */
   private isDriving = true;
+  private wasAnyKilled = false;
 
   constructor(stage: Stage, commands: readonly TestCommand[], random: RandomStream) {
     this.stage = stage;
@@ -65,13 +70,22 @@ export class Timeline {
     });
     await Promise.all([drive, this.injectFaults(end), this.checkAnytime()]);
 
-    const ending = this.pick(this.ofKind('eventually', 'finally'), random.fork('ending'));
-    const drivers = ['parallel_driver', 'serial_driver', 'singleton_driver'] as const;
-    if (ending?.kind === 'eventually') await this.kill(drivers);
-    // `finally_` commands may assume that every driver has completed.
-    const isComplete = await this.finish(...drivers);
-    if (ending !== undefined && isComplete) this.start(ending);
+    const ending = await this.prepareEnding(random.fork('ending'));
+    if (ending !== undefined) this.start(ending);
     await this.finish('eventually', 'finally', 'anytime');
+  }
+
+  /** Chooses the last command, and ends the others: an `eventually_` command kills them, and a `finally_` command waits for them. */
+  private async prepareEnding(random: RandomStream): Promise<TestCommand | undefined> {
+    const { isLoose } = this.stage;
+    const others: CommandKind[] = isLoose ? [...DRIVERS] : [...DRIVERS, 'anytime'];
+    const ending = this.pick(this.ofKind('eventually', 'finally'), random);
+    if (ending?.kind === 'eventually') await this.kill(others);
+    const isComplete = await this.finish(...others);
+    if (isLoose) return isComplete ? ending : undefined;
+    // `finally_` commands may assume that every command has run to its end.
+    if (ending?.kind !== 'finally' || (isComplete && !this.wasAnyKilled)) return ending;
+    return this.pick(this.ofKind('eventually'), random);
   }
 
   /** Runs one singleton driver to its end, or parallel and serial drivers until `end`. */
@@ -165,7 +179,8 @@ export class Timeline {
   private start(command: TestCommand): void {
     const add = (change: number) => this.running.set(command, (this.running.get(command) ?? 0) + change);
     add(1);
-    void this.stage.run(command).then(() => {
+    void this.stage.run(command).then((isComplete) => {
+      this.wasAnyKilled ||= !isComplete;
       add(-1);
       this.changed();
     });

@@ -1,4 +1,5 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { Findings } from './findings.ts';
 import { InterpolationError, interpolate, type Lookup } from './interpolate.ts';
 
 const COMMENT_OR_SPACE = /^(?:\s+|#[^\n]*)+/;
@@ -14,14 +15,14 @@ const LETTERS: Readonly<Record<string, string>> = {
 
 /**
  * Reads a file of variables as compose does, `.env` or one that `env_file` names. Values in double quotes and bare ones may name others, those above
- * them or what `lookup` knows; a name alone takes its value from there. `unset` is called for variables that are missing and have no default, with the
- * place. `earlier`: the variables of earlier files, which this one extends. Throws a `UsageError` with the line.
+ * them or what `lookup` knows; a name alone takes its value from there. `findings` notes variables that are missing and have no
+ * default. `earlier`: the variables of earlier files, which this one extends. Throws a `UsageError` with the line.
  */
 export function readDotEnv(
   text: string,
   file: string,
   lookup: Lookup,
-  unset: (place: string, name: string) => void = () => {},
+  findings = new Findings(),
   earlier: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
   const found: Record<string, string> = Object.assign(Object.create(null), earlier);
@@ -33,7 +34,7 @@ export function readDotEnv(
   };
   const filledIn = (value: string): string => {
     try {
-      return interpolate(value, known, (name) => unset(place(), name));
+      return interpolate(value, known, (name) => findings.noteUnset(place(), name), findings.isLoose);
     } catch (error) {
       if (error instanceof InterpolationError) return refuse(error.message);
       throw error;

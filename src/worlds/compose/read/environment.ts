@@ -62,5 +62,5 @@ function readEnvFile(
   if (format === 'raw') return readRawEnv(text, shown, lookup);
   if (format)
     file.refuse('format', `unknown env_file format ${JSON.stringify(format)}; use raw, or leave it out`);
-  return readDotEnv(text, shown, lookup, (at, name) => findings.noteUnset(at, name), earlier);
+  return readDotEnv(text, shown, lookup, findings, earlier);
 }

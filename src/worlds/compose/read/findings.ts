@@ -11,9 +11,12 @@ export class Findings {
   readonly warnings = new Set<string>();
   /** Whether the files are read for a run that was stored under `Semantics.legacyCompose`. */
   readonly isLegacy: boolean;
+  /** The same for `Semantics.looseCompose`. */
+  readonly isLoose: boolean;
 
-  constructor(isLegacy = false) {
+  constructor(isLegacy = false, isLoose = false) {
     this.isLegacy = isLegacy;
+    this.isLoose = isLoose;
   }
 
   warn(place: Place | undefined, what: string): void {

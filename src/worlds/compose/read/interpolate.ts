@@ -10,9 +10,14 @@ const BRACED = /^([_a-z][_a-z0-9]*)(?:(:?[-+?])([\s\S]*))?$/i;
 /**
  * Fills in `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+instead}` and `${NAME:?why it is needed}`. `$$` is a
  * dollar; a dollar before anything else stays. Without the colon an empty value counts as set. `unset` is called for
- * variables that are missing and have no default: they are empty. Throws an `InterpolationError`.
+ * variables that are missing and have no default: they are empty. `isLoose`: see `Findings.isLoose`. Throws an `InterpolationError`.
  */
-export function interpolate(text: string, lookup: Lookup, unset: (name: string) => void = () => {}): string {
+export function interpolate(
+  text: string,
+  lookup: Lookup,
+  unset: (name: string) => void = () => {},
+  isLoose = false,
+): string {
   let result = '';
   let rest = text;
   for (let dollar = rest.indexOf('$'); dollar !== -1; dollar = rest.indexOf('$')) {
@@ -22,8 +27,12 @@ export function interpolate(text: string, lookup: Lookup, unset: (name: string) 
       result += '$';
       rest = rest.slice(1);
     } else if (rest.startsWith('{')) {
-      const end = closingBrace(rest);
-      result += braced(rest.slice(1, end), lookup, unset);
+      const end = isLoose ? matchingBrace(rest) : closingBrace(rest);
+      if (end === -1)
+        throw new InterpolationError(
+          `$${rest.split('\n', 1)[0]} has no closing brace; for a dollar write $$`,
+        );
+      result += braced(rest.slice(1, end), lookup, unset, isLoose);
       rest = rest.slice(end + 1);
     } else {
       const name = NAMED.exec(rest)?.[0];
@@ -34,13 +43,13 @@ export function interpolate(text: string, lookup: Lookup, unset: (name: string) 
   return result + rest;
 }
 
-function braced(text: string, lookup: Lookup, unset: (name: string) => void): string {
+function braced(text: string, lookup: Lookup, unset: (name: string) => void, isLoose: boolean): string {
   const [, name, operator, operand = ''] = BRACED.exec(text) ?? [];
   if (name === undefined)
     throw new InterpolationError(`\${${text}} names no variable; for a dollar write $$`);
   const value = lookup(name);
   const counts = value !== undefined && !(operator?.startsWith(':') && value === '');
-  const instead = () => interpolate(operand, lookup, unset);
+  const instead = () => interpolate(operand, lookup, unset, isLoose);
   switch (operator?.at(-1)) {
     case '-':
       return counts ? value : instead();
@@ -63,12 +72,21 @@ function variable(name: string, lookup: Lookup, unset: (name: string) => void): 
   return value ?? '';
 }
 
-/** Where the brace at the beginning ends; others may stand within. */
+/**
+ * The index of the brace that closes the one at index 0, by Compose's rules; -1 if there is none. It lies on the same line. Compose ignores the
+ * character after each opening brace, and takes the last brace of the line if none matches: `${X:-{}` has the default `{`.
+ */
 function closingBrace(text: string): number {
+  const line = text.split('\n', 1)[0]!;
+  const matching = matchingBrace(line.replace(/\{./g, '{_'));
+  return matching === -1 ? line.lastIndexOf('}') : matching;
+}
+
+function matchingBrace(text: string): number {
   let depth = 0;
   for (let i = 0; i < text.length; i++) {
     if (text[i] === '{') depth++;
     else if (text[i] === '}' && --depth === 0) return i;
   }
-  throw new InterpolationError(`$${text.split('\n', 1)[0]} has no closing brace; for a dollar write $$`);
+  return -1;
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { didYouMean } from '../../../core/text/did-you-mean.ts';
@@ -16,6 +17,9 @@ import {
   isList,
   isMap,
   itemsOf,
+  type ListItem,
+  listOf,
+  type MapEntry,
   mapOf,
   type Place,
   placeOf,
@@ -57,7 +61,7 @@ function withBuildContext(service: DataMap, { folder }: Surroundings): DataMap {
 /** The top-level `name` of the last file that has one. It is needed before the files are loaded, because they may refer to it. */
 export function declaredName(files: readonly string[], around: Surroundings): string | undefined {
   // Loading reports the mistakes.
-  const options = { ...around, findings: new Findings() };
+  const options = { ...around, findings: new Findings(false, around.findings.isLoose) };
   const names = files
     .flatMap((file) => readYamlData(textOf(file), { ...options, file }))
     .map(({ name }) => name);
@@ -73,11 +77,23 @@ function loadFile(file: string, around: Surroundings, trail: readonly string[]):
       mapOf(entriesOf(project).filter(([name]) => SECTIONS.includes(name))),
     );
     const whole = included.reduce(
-      (own, other) => merge(other, own),
+      (own, other) => merge(around.findings.isLoose ? other : withoutRepeats(other, own), own),
       withCanonicalServices(data, around.findings),
     );
     return withServices(whole, (name, services) => extend(name, services, file, around, []));
   });
+}
+
+/** An included project without the definitions that `own` already has, as when a file is included twice. Compose does not merge those. */
+function withoutRepeats(included: DataMap, own: DataMap): DataMap {
+  return mapOf(
+    entriesOf(included).map(([section, value, place]): MapEntry => {
+      if (!isMap(value)) return [section, value, place];
+      const known = mapAt(own, section);
+      const isNew = ([name, definition]: MapEntry) => !isDeepStrictEqual(definition, known[name]);
+      return [section, mapOf(entriesOf(value).filter(isNew)), place];
+    }),
+  );
 }
 
 function withCanonicalServices(data: DataMap, findings: Findings): DataMap {
@@ -119,11 +135,10 @@ function includesOf(data: DataMap, around: Surroundings, trail: readonly string[
     if (env_file !== undefined)
       for (const missing of variables.filter((one) => !existsSync(one)))
         around.findings.refuseInNewRuns(place, `${shownFile(missing)}: no such file`);
-    return loadFiles(
-      files,
-      { ...around, folder, lookup: withFiles(variables, around.lookup, around.findings) },
-      trail,
-    );
+    const lookup = withFiles(variables, around.lookup, around.findings);
+    const project = loadFiles(files, { ...around, folder, lookup }, trail);
+    if (around.findings.isLoose) return project;
+    return withServices(project, (name, services) => withEnvFilePaths(services[name] as DataMap));
   });
 }
 
@@ -132,10 +147,7 @@ export function withFiles(files: readonly string[], lookup: Lookup, findings: Fi
   const found: Record<string, string> = Object.create(null);
   const known: Lookup = (name) => lookup(name) ?? found[name];
   for (const file of files.filter((one) => statsAt(one)?.isFile()))
-    Object.assign(
-      found,
-      readDotEnv(textOf(file), shownFile(file), known, (place, name) => findings.noteUnset(place, name)),
-    );
+    Object.assign(found, readDotEnv(textOf(file), shownFile(file), known, findings));
   return known;
 }
 
@@ -163,7 +175,29 @@ function extend(
       `${place?.text}: ${name} extends ${JSON.stringify(base)}, which ${shownFile(from)} has not${didYouMean(String(base), Object.keys(all))}`,
     );
   const inherited = withoutResets(extend(base, all, from, within, [...trail, step]));
-  return merge(inherited, mapOf(Object.values(rest)), ['services', name]);
+  const isRebased = typeof other === 'string' && !around.findings.isLoose;
+  const lower = isRebased ? withEnvFilePaths(inherited, around.folder) : inherited;
+  return merge(lower, mapOf(Object.values(rest)), ['services', name]);
+}
+
+/**
+ * Rewrites the paths in a service's `env_file` to be relative to `folder`, or else absolute. Merging identifies these entries by the text of their path,
+ * so `a.env` from another directory must not replace this one's.
+ */
+function withEnvFilePaths(service: DataMap, folder?: string): DataMap {
+  const { env_file } = service;
+  if (!isList(env_file)) return service;
+  const entries = itemsOf(env_file).map(([entry, at]): ListItem => {
+    if (!isMap(entry) || typeof entry.path !== 'string') return [entry, at];
+    const place = placeOf(entry, 'path');
+    const absolute = pathAt(entry.path, place);
+    const path: MapEntry =
+      folder === undefined || place === undefined || isAbsolute(entry.path)
+        ? ['path', absolute, place]
+        : ['path', relative(folder, absolute), { ...place, folder }];
+    return [mapOf([...entriesOf(entry), path]), at];
+  });
+  return mapOf([...entriesOf(service), ['env_file', listOf(entries), placeOf(service, 'env_file')]]);
 }
 
 function otherFile(

@@ -2,7 +2,7 @@ import type { Findings } from './findings.ts';
 import { type Data, isMap, mapOf, type Place } from './located.ts';
 
 const PORT =
-  /^(?:(?:(?<host>[\d.]+|\[[\da-f:.]+\]|[\da-f:]+:[\da-f:]*):)?(?<published>\d*(?:-\d+)?):)?(?<target>\d+(?:-\d+)?)(?:\/(?<protocol>\w+))?$/i;
+  /^(?:(?:(?<host>[\d.]+|\[[\da-f:.]+\]|[\da-f:]+:[\da-f:]*)?:)?(?<published>\d*(?:-\d+)?):)?(?<target>\d+(?:-\d+)?)(?:\/(?<protocol>\w+)?)?$/i;
 
 const MAX_PORT = 65_535;
 

@@ -1,5 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { shownFile } from '../../../core/text/place.ts';
 import { NEWEST, type Semantics } from '../../../core/world/semantics.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
@@ -38,19 +39,19 @@ export interface ComposeOptions {
 export function readCompose(
   files: readonly string[],
   options: ComposeOptions = {},
-  { legacyCompose }: Semantics = NEWEST,
+  { legacyCompose, looseCompose }: Semantics = NEWEST,
 ): ComposeProject {
   const { env = process.env } = options;
   const paths = files.map((file) => resolve(file));
   if (paths[0] === undefined) throw new UsageError('name a compose file');
   const folder = dirname(paths[0]);
-  const findings = new Findings(legacyCompose);
+  const findings = new Findings(legacyCompose, looseCompose);
   const variables: Record<string, string | null> = {};
   const outside = (name: string) => {
     variables[name] = env[name] ?? null;
     return env[name];
   };
-  const given = withFiles([join(folder, '.env')], outside, findings);
+  const given = withFiles(envFilesOf(folder, looseCompose ? () => undefined : outside), outside, findings);
   const projectName = nameOfProject(paths, { folder, lookup: given, findings });
   const lookup: Lookup = (name) => (name === PROJECT_NAME && !legacyCompose ? projectName : given(name));
   const project = loadFiles(paths, { folder, lookup, findings });
@@ -111,6 +112,17 @@ export function readCompose(
     notes: [...findings.notes],
     warnings: [...findings.warnings],
   };
+}
+
+/** The files with variables for interpolation: those in `COMPOSE_ENV_FILES`, or else `.env` unless `COMPOSE_DISABLE_ENV_FILE` is true. */
+function envFilesOf(folder: string, shell: Lookup): string[] {
+  const listed = (shell('COMPOSE_ENV_FILES') ?? '').split(',').filter(Boolean);
+  // Compose resolves them in its working directory, which is usually the project's. A test must not depend on where it is started.
+  const files = listed.map((file) => resolve(folder, file));
+  const missing = files.find((file) => !statsAt(file)?.isFile());
+  if (missing !== undefined) throw new UsageError(`COMPOSE_ENV_FILES: ${shownFile(missing)}: no such file`);
+  if (files.length > 0) return files;
+  return /^(1|t|true)$/i.test(shell('COMPOSE_DISABLE_ENV_FILE') ?? '') ? [] : [join(folder, '.env')];
 }
 
 /** The variable takes precedence over `name` in the files, and that over the name of the directory. */

@@ -178,7 +178,12 @@ class Converter {
   private filledIn(text: string, node: Node): string {
     const { lookup, findings } = this.options;
     try {
-      return interpolate(text, lookup, (name) => findings.noteUnset(this.placeOf(node).text, name));
+      return interpolate(
+        text,
+        lookup,
+        (name) => findings.noteUnset(this.placeOf(node).text, name),
+        findings.isLoose,
+      );
     } catch (error) {
       if (!(error instanceof InterpolationError)) throw error;
       findings.refuse(this.placeOf(node), error.message);

@@ -3,7 +3,8 @@ import { Socket } from 'node:net';
 import { workerData } from 'node:worker_threads';
 import { CHECKING, EVENTS } from '../../../core/determinism/thread-state.ts';
 import { TESTER } from '../../../core/function-test/run/tester.ts';
-import { describeHang } from '../../../core/watchdog/hang.ts';
+import { printNotice } from '../../../core/runtime/notice.ts';
+import { describeBusy, describeHang } from '../../../core/watchdog/hang.ts';
 import { watchThread } from '../../../core/watchdog/standstill.ts';
 import { whereIsMain } from '../../../core/watchdog/where.ts';
 import { PARENT_PIPE } from './protocol.ts';
@@ -29,6 +30,7 @@ watchThread(
     number: () => thread,
     progress: () => (busy[0] === 0 ? null : signs[EVENTS]!),
     isChecking: () => signs[CHECKING] !== 0,
+    onBusy: async () => printNotice(describeBusy(await whereIsMain(), TESTER)),
   },
   async (how) => void parent.write(JSON.stringify(describeHang(how, await whereIsMain(), TESTER))),
 );

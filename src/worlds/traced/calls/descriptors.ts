@@ -12,7 +12,7 @@ import { durationOf, isTime, timespecOf } from '../kernel/time/clock.ts';
 import { ownershipBy } from '../kernel/users/permissions.ts';
 import { takeSyncError } from './files/sync-errors.ts';
 import type { Answers, Handler } from './handler.ts';
-import { ioSignalCommand, setAsync, stopIoSignals } from './io-signals.ts';
+import { ioSignalCommand, O_ASYNC, setAsync, stopIoSignals } from './io-signals.ts';
 import { isOpen } from './open-descriptor.ts';
 import { askCards } from './sockets/interfaces.ts';
 import { makerOf } from './sockets/of-socket.ts';
@@ -182,7 +182,7 @@ function fcntl(thread: Thread): Outcome {
     }
     case 4: // F_SETFL
       if (description !== undefined) description.blocks = (argument & O_NONBLOCK) === 0;
-      setAsync(thread, fd, argument);
+      setAsync(thread, fd, (argument & O_ASYNC) !== 0);
       return PASS_THROUGH;
     case 5: // F_GETLK
       return whoLocks(thread);
@@ -253,6 +253,10 @@ function ioctl(thread: Thread): Outcome {
   switch (thread.argument(1)) {
     case 0x5421: // FIONBIO
       if (description !== undefined) description.blocks = thread.readInt(thread.argument(2)) === 0;
+      return PASS_THROUGH;
+    case 0x5452: // FIOASYNC
+      if (!thread.process.machine.semantics.incompleteTracing)
+        setAsync(thread, fd, thread.readInt(thread.argument(2)) !== 0);
       return PASS_THROUGH;
     case 0x5451: // FIOCLEX
       table.closeOnExec(fd, true);

@@ -95,9 +95,10 @@ export function stopIoSignals(process: Process, fd: number): void {
   signals?.delete(fd);
 }
 
-/** The program has set the flags of a descriptor (F_SETFL in fcntl(2)). */
-export function setAsync(thread: Thread, fd: number, flags: number): void {
-  const O_ASYNC = 0o20000;
+export const O_ASYNC = 0o20000;
+
+/** Turns signal-driven I/O on or off for a descriptor (`F_SETFL` in fcntl(2), or `FIOASYNC`). */
+export function setAsync(thread: Thread, fd: number, isOn: boolean): void {
   const description = thread.process.table.get(fd);
   // Counters, timers and the like send no signals.
   if (
@@ -105,7 +106,6 @@ export function setAsync(thread: Thread, fd: number, flags: number): void {
     !(description && isSocket(description))
   )
     return;
-  const isOn = (flags & O_ASYNC) !== 0;
   if (!isOn && !SIGNALS.has(description)) return;
   const signals = signalsOf(thread, fd);
   signals.fd = fd;

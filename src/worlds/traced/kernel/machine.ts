@@ -195,10 +195,14 @@ export class VirtualKernel implements Machine, ProcessKernel {
   }
 
   provision(credentials: Credentials): Provision {
-    const { files, open, page, pace } = this;
+    const { files, open, page, pace, semantics } = this;
     return {
       page: page.path,
-      clock: { look: pace.look, yields: !this.semantics.unbrokenClockLoops },
+      clock: {
+        look: pace.look,
+        yields: !semantics.unbrokenClockLoops,
+        countsTime: !semantics.incompleteTracing,
+      },
       random: this.chance(16),
       seen: (path) => files.seen(path),
       credentials: files.owners === null ? null : credentials,

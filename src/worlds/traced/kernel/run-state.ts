@@ -1,6 +1,7 @@
 import type { Semantics } from '../../../core/world/semantics.ts';
 import type { KnownWaits } from '../trace/instructions.ts';
 import { CallBudget } from './time/call-budget.ts';
+import { type BusyProcess, StallNotice } from './time/stall-notice.ts';
 
 /** A process, as far as blind spots name it. */
 interface Named {
@@ -10,7 +11,8 @@ interface Named {
 /** State that the machines of one run share. Anything that can influence a run belongs here and not in a module, where the next run in the same process would see it. */
 export class RunState {
   readonly waits: KnownWaits = new Map();
-  readonly budget: CallBudget;
+  private readonly budget: CallBudget;
+  readonly stall = new StallNotice();
   /** Whether the servers of a spec test are still starting. Threads do not stall meanwhile. */
   isBooting = false;
   /**
@@ -21,6 +23,11 @@ export class RunState {
 
   constructor(semantics: Semantics) {
     this.budget = new CallBudget(semantics.unlimitedWork);
+  }
+
+  /** Counts a system call. Throws a `StartError` if it exceeds the budget. */
+  countCall(process: BusyProcess): void {
+    if (this.budget.count(process, this.isBooting)) this.stall.sample(process);
   }
 
   /** A process has started a second thread. */

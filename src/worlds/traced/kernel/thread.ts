@@ -1,5 +1,4 @@
 import { outside } from '../../../core/determinism/thread-state.ts';
-import { StartError } from '../../../core/errors/start-error.ts';
 import { invariant } from '../../../core/faults/invariant.ts';
 import { type Nanos, SECOND } from '../../../core/world/nanos.ts';
 import type { Alarm } from '../../sim/event-queue.ts';
@@ -14,10 +13,10 @@ import { FEW_STEPS, followLoop, ROUNDS, stepsAfter } from '../trace/spin-loop.ts
 import { endStepping, step } from '../trace/stepping.ts';
 import { SIGXCPU, type Stop } from '../trace/tracee.ts';
 import { ERRNO } from './errno.ts';
-import { type Outcome, type Process, TAKEN, type Thread, WAITS } from './kernel.ts';
+import { type Outcome, TAKEN, type Thread, WAITS } from './kernel.ts';
 import { bitOf, FAULTS, type Signal } from './signals.ts';
 import { BusyTime } from './time/busy-time.ts';
-import { SpinWatch } from './time/spin-watch.ts';
+import { endlessLoop, MAX_SPINS, SpinWatch } from './time/spin-watch.ts';
 import type { Credentials } from './users/credentials.ts';
 import { MASK_BYTES, WaitingThread } from './waiting-thread.ts';
 
@@ -27,9 +26,6 @@ const SPIN_GROWTH = 32;
 
 /** A thread that waits in a loop is switched away for twice as long each time, at most so often. */
 const MAX_LONGER = 10;
-
-/** A thread that was switched away so often without a single call is in an endless loop. */
-const MAX_SPINS = 120;
 
 /** The first pause of a thread that waits for another in a loop (ns): shorter, since such a loop is soon recognized. */
 const LOOP_PAUSE = 5_000;
@@ -165,7 +161,7 @@ export class LinuxThread extends WaitingThread implements Thread {
 
   /** Makes the call at which it stands if that changes nothing: then it goes on as if it had made none. */
   private look(): boolean {
-    this.process.machine.runState.budget.count(this.process);
+    this.process.machine.runState.countCall(this.process);
     this.isMade = false;
     this.call = this.askedCall;
     const outcome = this.looks < FREE_LOOKS ? this.process.machine.answerLook(this) : null;
@@ -244,6 +240,7 @@ export class LinuxThread extends WaitingThread implements Thread {
         continue;
       }
       if (isSecond) {
+        process.machine.runState.stall.sample(process, this.spins > 0);
         // The signal comes after each second of the whole process, so the first one may hit a thread that has only just resumed.
         const found = this.lookForLoop(
           began,
@@ -266,7 +263,9 @@ export class LinuxThread extends WaitingThread implements Thread {
         stop = this.resume();
         continue;
       }
-      const isOurs = stop !== 'signal' || answerInstruction(tracee, process) || endStepping(tracee);
+      const isAnswered = stop === 'signal' && answerInstruction(tracee, process);
+      if (isAnswered && this.yieldsAtTrap(began)) return;
+      const isOurs = stop !== 'signal' || isAnswered || endStepping(tracee);
       // Of the real kernel's signals only faults reach the program; all others come from its machine.
       const signal = isOurs || (bitOf(tracee.signal) & FAULTS) === 0n ? 0 : tracee.signal;
       // A fault that is blocked ends the process.
@@ -330,6 +329,13 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.pauseFor(began, Math.min(SECOND, SPIN_PAUSE * SPIN_GROWTH ** this.spins++));
   }
 
+  /** Preempts a thread that loops over `rdtsc`, so that time passes and other threads run. Returns whether it did. */
+  private yieldsAtTrap(began: Nanos): boolean {
+    const pause = this.process.machine.semantics.incompleteTracing ? 0 : this.busy.atTrap();
+    if (pause > 0) this.pauseFor(began, pause);
+    return pause > 0;
+  }
+
   /** It does nothing until another thread has changed what it looks at, and stands where it does in each run. */
   private waitInLoop(began: Nanos, first: Nanos): void {
     if (this.isInLoop && this.waits === MAX_SPINS) throw endlessLoop(this.process);
@@ -383,11 +389,4 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.process.processor.spend(time);
     return time;
   }
-}
-
-function endlessLoop({ name, machine }: Process): StartError {
-  const since = `it has made no system call for ${MAX_SPINS} s of processor time`;
-  return new StartError(
-    `${name} on host ${machine.id} computes without end: ${since}; is there an endless loop?`,
-  );
 }

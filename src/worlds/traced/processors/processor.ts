@@ -26,6 +26,8 @@ export interface Processor {
   readonly stepping: Stepping;
   /** Routines that stand in for those of the vDSO, under their names, and a system call under `gadget`. */
   clockCode(rules: ClockRules): MachineCode;
+  /** Replacements for functions of Antithesis's `libvoidstar.so`, under their names. */
+  voidstarCode(): MachineCode;
   /** Bytes that make a function which begins with `head` go on so far from its beginning. */
   jump(head: Uint8Array, distance: number): Uint8Array;
   /** Finds the system calls in code that a program could answer itself; null: there are none. `coversFiles`: also those about real files. */

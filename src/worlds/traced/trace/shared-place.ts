@@ -14,6 +14,8 @@ export interface ClockRules {
   readonly look: number;
   /** Whether the thread calls `sched_yield` after `READS_PER_YIELD` such reads, so that a thread for which it waits can run. */
   readonly yields: boolean;
+  /** Whether a call of `time()` counts as such a read. It takes no time either way. */
+  readonly countsTime: boolean;
 }
 
 export const READS_PER_YIELD = 4_000;

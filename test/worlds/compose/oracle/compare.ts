@@ -6,7 +6,7 @@ import type { ComposeProject, ComposeService, Mount } from '../../../../src/worl
 import { readCompose } from '../../../../src/worlds/compose/read/read-compose.ts';
 import { project } from '../../node/project.ts';
 
-/** Files by name. `compose.yaml` is read first, and then `over.yaml` if there is one. */
+/** Files by name. `compose.yaml` is read first, and then `over.yaml` if there is one. `shell.json` holds more variables of the shell. */
 export type Files = Readonly<Record<string, string>>;
 
 /** The variables of the shell, for both readers. */
@@ -29,6 +29,7 @@ export async function readWithBoth(files: Files): Promise<Readings> {
   const paths = ['compose.yaml', 'over.yaml']
     .filter((name) => name in files)
     .map((name) => join(folder, name));
+  const env = { ...SHELL, ...JSON.parse(files['shell.json'] ?? '{}') };
   const messages: string[] = [];
   const rejected = (message: string) => {
     messages.push(message);
@@ -37,7 +38,7 @@ export async function readWithBoth(files: Files): Promise<Readings> {
   const oracle = await promisify(execFile)(
     process.env.MOMUS_COMPOSE_ORACLE!,
     [...paths.flatMap((path) => ['--file', path]), 'config', '--format', 'json'],
-    { env: SHELL, cwd: folder },
+    { env, cwd: folder },
   ).then(
     // The output escapes each `$`, so that it can be read again.
     ({ stdout }) => ofOracle(JSON.parse(stdout.replaceAll('$$', '$'))),
@@ -45,7 +46,7 @@ export async function readWithBoth(files: Files): Promise<Readings> {
   );
   let momus: unknown;
   try {
-    const read = readCompose(paths, { env: SHELL });
+    const read = readCompose(paths, { env });
     messages.push(...read.warnings);
     momus = ofMomus(read);
   } catch (error) {

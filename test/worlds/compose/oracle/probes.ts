@@ -9,6 +9,29 @@ const over = (base: string, later: string, more = ''): Files => ({
 });
 const B = '  b: { image: x }\n';
 
+const INCLUDED = `services:
+  b:
+    image: x
+    command: [a]
+    entrypoint: [e]
+    environment: { V: "\${V:-none}" }
+    env_file: e
+    extra_hosts: ["a:1.2.3.4"]
+    group_add: [a]
+    healthcheck: { test: [CMD, a] }
+    ports: [80]
+    tmpfs: /t
+    volumes: ["./d:/d", /anonymous]
+`;
+
+const withShell = (variables: Record<string, string>): Files => ({
+  'compose.yaml': one('environment: { V: "${V:-none}", W: "${W:-none}" }'),
+  'shell.json': JSON.stringify(variables),
+  '.env': 'V=dot\nW=dot',
+  '1.env': 'V=1',
+  's/2.env': 'V=2-$V',
+});
+
 /** Small projects that each probe one rule of the Compose specification. */
 export const PROBES: Readonly<Record<string, string | Files>> = {
   'the project name as a variable': one('command: "${COMPOSE_PROJECT_NAME}"', 'name: shop'),
@@ -175,4 +198,47 @@ export const PROBES: Readonly<Record<string, string | Files>> = {
     'compose.yaml': 'include: [lib/b.yaml]\nservices: { a: { build: { dockerfile: D } }, c: { extends: a } }',
     'lib/b.yaml': one('build: { target: t }'),
   },
+  'unbalanced braces in defaults': one(
+    'command: ["${UNSET:-{}", "${SET:-{}", "${SET:-{}} ${UNSET:-{}} e", "${SET:-{{a}}} z", "${UNSET:-{{a}}}", "${UNSET:-${UNSET:-{}}x"]',
+  ),
+  'a default with a line break': one('command: ["${UNSET:-a\\nb}"]'),
+  'ports with empty parts': one('ports: [":80:80", "::81", ":82", "83:83/"]'),
+  'a file that is included twice': {
+    'compose.yaml': 'include: [lib/b.yaml, lib/b.yaml]',
+    'lib/b.yaml': INCLUDED,
+    'lib/e': 'E=1',
+  },
+  'a variable without a value in a file that is included twice': {
+    'compose.yaml': 'include: [lib/b.yaml, lib/b.yaml]',
+    'lib/b.yaml': one('environment: { V: }'),
+    'lib/.env': 'V=lib',
+  },
+  'a file that two included files include': {
+    'compose.yaml': 'include: [x/c.yaml, y/c.yaml]',
+    'x/c.yaml': 'include: [../lib/b.yaml]',
+    'x/.env': 'V=x',
+    'y/c.yaml': 'include: [../lib/b.yaml]',
+    'y/.env': 'V=y',
+    'lib/b.yaml': INCLUDED,
+    'lib/e': 'E=1',
+  },
+  'a file that is included twice with other variables': {
+    'compose.yaml': 'include: [{ path: lib/b.yaml, env_file: 1.env }, { path: lib/b.yaml, env_file: 2.env }]',
+    '1.env': 'V=1',
+    '2.env': 'V=2',
+    'lib/b.yaml': INCLUDED,
+    'lib/e': 'E=1',
+  },
+  'files of variables with the same name in two directories': {
+    'compose.yaml':
+      'include: [lib/i.yaml]\nservices: { a: { extends: { file: lib/b.yaml, service: b } }, c: { extends: a, env_file: a.env }, i: { env_file: a.env } }',
+    'lib/b.yaml': 'services: { b: { image: x, env_file: [a.env, b.env] } }',
+    'lib/i.yaml': 'services: { i: { image: x, env_file: [a.env, b.env] } }',
+    'a.env': 'V=top',
+    'lib/a.env': 'V=a\nA=a',
+    'lib/b.env': 'V=b',
+  },
+  COMPOSE_ENV_FILES: withShell({ COMPOSE_ENV_FILES: '1.env,s/2.env,' }),
+  'COMPOSE_ENV_FILES with a missing file': withShell({ COMPOSE_ENV_FILES: 'no.env' }),
+  COMPOSE_DISABLE_ENV_FILE: withShell({ COMPOSE_DISABLE_ENV_FILE: 'true' }),
 };

@@ -13,7 +13,8 @@ import { answerListing } from '../../../../src/worlds/traced/processors/arm64/an
 import { listing } from '../../../../src/worlds/traced/processors/arm64/clock-code.ts';
 import { siteListing } from '../../../../src/worlds/traced/processors/arm64/fast-path-code.ts';
 
-/** Debian's binutils-aarch64-linux-gnu. */
+/** Debian's binutils-aarch64-linux-gnu. */ import { LISTING as VOIDSTAR } from '../../../../src/worlds/traced/processors/arm64/voidstar-code.ts';
+
 const GNU = 'aarch64-linux-gnu-';
 const hasAssembler = spawnSync(`${GNU}as`, ['--version']).status === 0;
 
@@ -30,7 +31,8 @@ function byGnu(text: string): Buffer {
 
 test.skipIf(!hasAssembler).each([
   ['skewed clocks', `${LISTING}\n bti c\nactive:\n ret\nblocks:\n ret\n`],
-  ['virtual clocks', listing({ look: 100, yields: true })],
+  ['libvoidstar', VOIDSTAR],
+  ['virtual clocks', listing({ look: 100, yields: true, countsTime: true })],
   ['answers', `${answerListing(true)}\ncall:\n svc #0\nbehind:\n${siteListing(0xaa0103e8)}`],
 ])('the listing for %s gives the code that the GNU assembler makes of it', (_, text) => {
   expect(Buffer.from(assemble(text).code).toString('hex')).toBe(byGnu(text).toString('hex'));

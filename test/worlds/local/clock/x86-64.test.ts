@@ -21,6 +21,7 @@ import { listing as clockListing } from '../../../../src/worlds/traced/processor
 import { PASSING, STOPPING } from '../../../../src/worlds/traced/processors/x86-64/fast-path-code.ts';
 import { listing as plainListing } from '../../../../src/worlds/traced/processors/x86-64/plain-call-code.ts';
 import { ATTRIBUTES, OPEN } from '../../../../src/worlds/traced/processors/x86-64/stat-cache-code.ts';
+import { LISTING as VOIDSTAR } from '../../../../src/worlds/traced/processors/x86-64/voidstar-code.ts';
 
 const hasAssembler = process.arch === 'x64' && spawnSync('as', ['--version']).status === 0;
 const FUNCTIONS = { clock_gettime: 0x100, gettimeofday: 0x200, time: 0x300 };
@@ -48,7 +49,8 @@ const ADDRESSES = ['rax', 'rsp', 'rbp', 'r8', 'r12', 'r13']
 
 test.skipIf(!hasAssembler).each([
   ['skewed clocks', `${LISTING}${SYSTEM_CALL}\nactive:\n nop\nblocks:`],
-  ['virtual clocks', clockListing({ look: 100, yields: true })],
+  ['libvoidstar', VOIDSTAR],
+  ['virtual clocks', clockListing({ look: 100, yields: true, countsTime: true })],
   ['the fast path', atSite(PASSING, 'cmp rax, -4095')],
   ['the fast path outside images', atSite(STOPPING, 'cmp rax, -4096')],
   ['cached openat', atSite(OPEN, 'cmp rax, -4096')],

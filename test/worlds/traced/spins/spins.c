@@ -1,6 +1,8 @@
 // The main thread waits for another thread without a system call, ten times. The argument selects the loop.
+// With `ticks`, `time` and `sched_yield` it first waits for a deadline.
 // With `sum` it computes instead, in a loop that changes only floating-point registers.
 #include <pthread.h>
+#include <sched.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/time.h>
@@ -9,6 +11,16 @@
 
 static volatile int turn;
 static volatile long rounds;
+
+static unsigned long ticks(void) {
+#if defined(__x86_64__)
+  return __builtin_ia32_rdtsc();
+#else
+  unsigned long count;
+  __asm__ volatile("mrs %0, cntvct_el0" : "=r"(count));
+  return count;
+#endif
+}
 
 static void *other(void *unused) {
   for (int i = 1; i <= 10; i++) {
@@ -28,6 +40,13 @@ int main(int argc, char **argv) {
     double sum = 0;
     for (double x = 0; x < 1e8; x++) sum += x;
     return sum > 0 ? 0 : 1;
+  }
+  if (strcmp(argv[1], "ticks") == 0) {
+    for (unsigned long end = ticks() + (1 << 26); ticks() < end || turn < 10;) rounds++;
+  } else if (strcmp(argv[1], "time") == 0) {
+    for (time_t end = time(NULL) + 2; time(NULL) < end;) rounds++;
+  } else if (strcmp(argv[1], "sched_yield") == 0) {
+    for (time_t end = time(NULL) + 2; time(NULL) < end; rounds++) sched_yield();
   }
   for (int i = 1; i <= 10; i++)
     while (turn < i) {

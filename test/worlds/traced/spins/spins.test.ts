@@ -30,6 +30,17 @@ test.runIf(can).each(['long', 'clock_gettime', 'gettimeofday'])(
   },
 );
 
+test.runIf(can).each(['ticks', 'time', 'sched_yield'])(
+  'a loop over %s reaches its deadline after the same number of rounds in each run',
+  (loop) => {
+    const first = wait(loop);
+    expect(first).toMatchObject({ code: 0, spun: [] });
+    // Each round of such a loop may cost a ptrace stop.
+    if (loop !== 'time') expect(Number(first.output)).toBeLessThan(50_000);
+    expect(wait(loop)).toEqual(first);
+  },
+);
+
 test.runIf(can)('a loop over floating-point numbers is not taken for a spin', () => {
   expect(wait('sum')).toMatchObject({ code: 0, spun: [] });
 });

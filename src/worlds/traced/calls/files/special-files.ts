@@ -22,6 +22,7 @@ import { openReal } from '../open-descriptor.ts';
 import { unsupported } from '../refusals.ts';
 import { Permissions } from './permissions.ts';
 import { foundPath } from './real-paths.ts';
+import { openVoidstar } from './voidstar.ts';
 
 const CHANCE = ['/dev/random', '/dev/urandom'];
 /** Devices that the real kernel may serve, since no program waits for them. All others belong to the real machine: terminals, for instance. */
@@ -45,6 +46,8 @@ export function openSpecial(thread: Thread, place: number, how: number): Outcome
     return standFor(thread, new LineSink((line) => process.says(line)), how, machine.files.real(path));
   }
   if (CHANCE.includes(path)) return standFor(thread, new Chance(machine.random), how);
+  const library = openVoidstar(thread, path, how);
+  if (library !== null) return library;
   const about = path.startsWith('/proc/')
     ? null
     : known !== undefined

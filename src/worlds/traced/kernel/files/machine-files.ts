@@ -1,4 +1,4 @@
-import { mkdirSync, type Stats, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, type Stats, writeFileSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { LINES_FILE } from '../../../../core/world/program-lines.ts';
@@ -298,6 +298,19 @@ export class MachineFiles {
   /** Writes one of the files whose content is made up. */
   replace(path: string, content: string): void {
     outside(() => writeFileSync(this.own.get(path)!, content));
+  }
+
+  /** Stores content that programs read in place of the file at `path`. Returns its path on the real disk. */
+  substitute(path: string, content: Buffer): string {
+    const file = join(this.folder, OWN, path);
+    outside(() => {
+      if (existsSync(file) && readFileSync(file).equals(content)) return;
+      mkdirSync(dirname(file), { recursive: true });
+      // A running program may have mapped the previous content.
+      rmSync(file, { force: true });
+      writeFileSync(file, content);
+    });
+    return file;
   }
 
   private writeSocketTable(path: string): void {

@@ -29,6 +29,11 @@ const STEP: Nanos = 1_000;
 const YIELD: Nanos = 250_000;
 const YIELD_DOUBLED = 4;
 
+/** A thread yields after so many trapped instructions such as `rdtsc` without a system call, and then after every `TRAPS_PER_YIELD` more. */
+const FIRST_TRAPS = 4_000;
+/** A trap costs about 10 µs of real time, so such a loop advances virtual time about as fast as real time. */
+const TRAPS_PER_YIELD = 400;
+
 /**
  * How much longer the calls of a thread take that never waits. Such a thread often works until some time has passed, and each call costs far more real time than virtual time. It
  * costs no less than what the call takes at most. A server that always finds the next request is not such a thread: it would answer ever later, and time-outs would expire.
@@ -36,6 +41,7 @@ const YIELD_DOUBLED = 4;
 export class BusyTime {
   private made = 0;
   private yields = 0;
+  private traps = 0;
 
   /** Counts a call that it has made. */
   count(call: number, outcome: Outcome): void {
@@ -44,8 +50,15 @@ export class BusyTime {
 
   /** The added time of the call at which it has stopped. `isClockLoop`: the vDSO has made it yield, after far more real time than virtual time. */
   atCall(isClockLoop: boolean): Nanos {
+    this.traps = 0;
     this.yields = isClockLoop ? this.yields + 1 : 0;
     return this.perCall + (this.yields < 2 ? 0 : YIELD << Math.min(YIELD_DOUBLED, this.yields - 2));
+  }
+
+  /** Counts a trapped instruction. Returns how long the thread yields now; usually 0. */
+  atTrap(): Nanos {
+    const yields = (++this.traps - FIRST_TRAPS) / TRAPS_PER_YIELD;
+    return yields >= 0 && Number.isInteger(yields) ? YIELD << Math.min(YIELD_DOUBLED, yields) : 0;
   }
 
   get perCall(): Nanos {

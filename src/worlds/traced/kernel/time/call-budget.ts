@@ -4,6 +4,7 @@ import { UsageError } from '../../../../core/errors/usage-error.ts';
 import { printNotice } from '../../../../core/runtime/notice.ts';
 import { grouped } from '../../../../core/text/counts.ts';
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
+import type { BusyProcess } from './stall-notice.ts';
 
 /** System calls per second of virtual time that cost no budget. At this rate a run is already several times slower than real time. */
 const FREE_RATE = 50_000;
@@ -11,17 +12,14 @@ const FREE_RATE = 50_000;
 /** The budget for calls beyond that rate. It takes one to three CPU minutes to use, and quieter periods refill it. */
 const MAX_CALLS = 1_000_000;
 
+/** The budget is this many times larger while servers boot. RabbitMQ makes about 450,000 calls per node. */
+const BOOT_FACTOR = 4;
+
 /** The user is notified once this share of the budget is used. */
 const NOTICE_AT = 1 / 3;
 
 /** One call in so many is attributed to its program. A prime, so that the samples do not follow a loop. */
 const SAMPLE = 997;
-
-/** A process that makes a system call. */
-interface Caller {
-  readonly program: string;
-  readonly machine: { readonly id: string; readonly now: Nanos };
-}
 
 /** The budget for a value of `MOMUS_MAX_CALLS`. Throws a `UsageError` unless that is empty or a positive number. */
 export function maxCalls(given: string | undefined): number {
@@ -34,7 +32,8 @@ export function maxCalls(given: string | undefined): number {
 
 /** Ends a run whose virtual time barely advances, and names the programs that are busy. It counts calls, so the result is deterministic. */
 export class CallBudget {
-  private readonly max: number;
+  private readonly base: number;
+  private isBooting = false;
   private readonly isUnlimited: boolean;
   private untilSample = SAMPLE;
   /** The time at which the budget was last full, and the calls since. */
@@ -46,18 +45,21 @@ export class CallBudget {
 
   /** `MOMUS_MAX_CALLS` replaces the budget. `isUnlimited`: the run is never ended. */
   constructor(isUnlimited: boolean) {
-    this.max = maxCalls(outside(() => process.env.MOMUS_MAX_CALLS));
+    this.base = maxCalls(outside(() => process.env.MOMUS_MAX_CALLS));
     this.isUnlimited = isUnlimited;
   }
 
-  /** Counts a system call. Throws a `StartError` if it exceeds the budget. */
-  count(caller: Caller): void {
-    if (--this.untilSample === 0) this.sample(caller);
+  /** Counts a system call. Throws a `StartError` if it exceeds the budget. Returns whether the call was sampled. */
+  count(caller: BusyProcess, isBooting: boolean): boolean {
+    if (--this.untilSample !== 0) return false;
+    this.sample(caller, isBooting);
+    return true;
   }
 
-  private sample({ program, machine: { id, now } }: Caller): void {
+  private sample({ program, machine: { id, now } }: BusyProcess, isBooting: boolean): void {
     this.untilSample = SAMPLE;
-    if (this.excessAt(now) < 0) {
+    if (this.excessAt(now) < 0 || isBooting !== this.isBooting) {
+      this.isBooting = isBooting;
       this.since = now;
       this.calls = 0;
       this.callers.clear();
@@ -73,6 +75,10 @@ export class CallBudget {
     this.hasNotified = true;
     const end = this.isUnlimited ? '' : `. The run ends at ${this.budget}`;
     outside(() => printNotice(`${this.describe(now)}${end}`));
+  }
+
+  private get max(): number {
+    return this.isBooting ? BOOT_FACTOR * this.base : this.base;
   }
 
   private excessAt(now: Nanos): number {

@@ -1,3 +1,9 @@
+import { StartError } from '../../../../core/errors/start-error.ts';
+import type { Process } from '../kernel.ts';
+
+/** A thread that was preempted so often without a system call is in an endless loop. */
+export const MAX_SPINS = 120;
+
 /** A thread spins once it has used so many seconds of CPU time without a system call. */
 const SPINS_AFTER = 2;
 
@@ -21,4 +27,12 @@ export class SpinWatch {
     this.reads = reads;
     return ++this.seconds >= SPINS_AFTER && !readsClock;
   }
+}
+
+/** The error that ends a run after `MAX_SPINS`. */
+export function endlessLoop({ name, machine }: Process): StartError {
+  const since = `it has made no system call for ${MAX_SPINS} s of processor time`;
+  return new StartError(
+    `${name} on host ${machine.id} computes without end: ${since}; is there an endless loop?`,
+  );
 }

@@ -1,3 +1,4 @@
+import { assemble } from '../../../local/clock/arm64/assemble.ts';
 import { jump } from '../../../local/clock/arm64/moving.ts';
 import { ELF_PROCESSORS } from '../../../local/clock/vdso.ts';
 import type { Processor } from '../processor.ts';
@@ -7,6 +8,7 @@ import { EXCLUSIVES } from './exclusives.ts';
 import { ownCalls } from './fast-path-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { LAYOUT, REGISTERS } from './layout.ts';
+import { LISTING as VOIDSTAR } from './voidstar-code.ts';
 
 const DESCRIPTION = `${[
   'processor\t: 0\nBogoMIPS\t: 2000.00\nFeatures\t: fp asimd\nCPU implementer\t: 0x41\nCPU architecture: 8',
@@ -35,6 +37,7 @@ export const ARM64: Processor = {
   instructions: INSTRUCTIONS,
   stepping: { overCall: SI_USER, flag: null, exclusives: EXCLUSIVES },
   clockCode,
+  voidstarCode: () => assemble(VOIDSTAR),
   jump,
   ownCalls,
 };

@@ -13,7 +13,7 @@ const yielding = (read: string, again: string) => `
   jmp ${again}`;
 
 /** Stands in for the kernel's own routines in the vDSO (System V AMD64 ABI). Clocks of CPU time are read by a system call. */
-export const listing = ({ look, yields }: ClockRules) => `
+export const listing = ({ look, yields, countsTime }: ClockRules) => `
 clock_gettime:                      # int clock_gettime(clockid_t edi, struct timespec *rsi)
   cmp edi, 11
   ja ask
@@ -74,6 +74,8 @@ noTime:
 
 time:                               # time_t time(time_t *rdi)
   movabs rax, ${SHARED_AT}
+  ${countsTime ? `dec qword ptr [rax+${FREE_LOOKS_AT}]${yielding('readSeconds', 'time')}` : ''}
+readSeconds:
   mov rcx, [rax]
   add rcx, [rax+8]
   mov rax, rcx

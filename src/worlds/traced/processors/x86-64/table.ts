@@ -1,5 +1,5 @@
 import { ELF_PROCESSORS } from '../../../local/clock/vdso.ts';
-import { jump } from '../../../local/clock/x86-64/assemble.ts';
+import { assemble, jump } from '../../../local/clock/x86-64/assemble.ts';
 import type { Processor } from '../processor.ts';
 import { batchCode } from './batch-code.ts';
 import { CALL } from './calls.ts';
@@ -7,6 +7,7 @@ import { clockCode } from './clock-code.ts';
 import { ownCalls } from './fast-path-code.ts';
 import { INSTRUCTIONS } from './instructions.ts';
 import { LAYOUT, REGISTERS, RFLAGS } from './layout.ts';
+import { LISTING as VOIDSTAR } from './voidstar-code.ts';
 
 const DESCRIPTION = `${[
   'processor\t: 0\nvendor_id\t: GenuineIntel\ncpu family\t: 6\nmodel\t\t: 85\nmodel name\t: Momus\nstepping\t: 1',
@@ -31,6 +32,7 @@ export const X86_64: Processor = {
   instructions: INSTRUCTIONS,
   stepping: { overCall: TRAP_BRKPT, flag: { register: RFLAGS, bit: 1 << 8 }, exclusives: null },
   clockCode,
+  voidstarCode: () => assemble(VOIDSTAR),
   jump: (_, distance) => jump(distance),
   ownCalls,
   batchCode,

@@ -1,0 +1,31 @@
+import { readFileSync, statSync } from 'node:fs';
+import { errorMessage } from '../../../../core/controller/settle.ts';
+import { outside } from '../../../../core/determinism/thread-state.ts';
+import { O_ACCMODE, O_CLOEXEC } from '../../kernel/files/open-flags.ts';
+import type { Thread } from '../../kernel/kernel.ts';
+import { PROCESSOR } from '../../processors/this-processor.ts';
+import { replaceFunctions } from '../../trace/replace-functions.ts';
+import { openReal } from '../open-descriptor.ts';
+
+const LIBRARY = /\/libvoidstar\.so[.\d]*$/;
+
+/**
+ * Antithesis's SDKs report to `libvoidstar.so` if it exists, and then ignore `ANTITHESIS_SDK_LOCAL_OUTPUT`. Instrumented images contain a stub that
+ * discards everything, and may be linked against it. So a program that opens the library gets a copy that reports to Momus. Returns null for any other
+ * file. `path` has no symbolic links.
+ */
+export function openVoidstar(thread: Thread, path: string, flags: number): number | null {
+  const { process } = thread;
+  const { files, runState, semantics } = process.machine;
+  if (!LIBRARY.test(path) || (flags & O_ACCMODE) !== 0 || semantics.incompleteTracing) return null;
+  const stub = files.real(path);
+  if (!outside(() => statSync(stub, { throwIfNoEntry: false }))?.isFile()) return null;
+  let library: Buffer;
+  try {
+    library = outside(() => replaceFunctions(readFileSync(stub), PROCESSOR.voidstarCode()));
+  } catch (error) {
+    runState.noteUnsupported(process, `assertions through ${path} (${errorMessage(error)})`);
+    return null;
+  }
+  return openReal(thread, files.substitute(path, library), flags & O_CLOEXEC);
+}

@@ -1,0 +1,16 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { CallBudget } from '../../../src/worlds/traced/kernel/time/call-budget.ts';
+
+vi.mock('../../../src/core/runtime/notice.ts');
+afterEach(() => vi.unstubAllEnvs());
+
+test('booting servers have a larger budget, and the workload starts with a full one', () => {
+  vi.stubEnv('MOMUS_MAX_CALLS', '10000');
+  const budget = new CallBudget(false);
+  const make = (calls: number, isBooting: boolean) => {
+    for (let i = 0; i < calls; i++) budget.count({ program: 'db', machine: { id: 'n1', now: 0 } }, isBooting);
+  };
+  make(35_000, true);
+  make(8_000, false);
+  expect(() => make(4_000, false)).toThrow('exceeds the budget of 10,000 calls');
+});
