@@ -32,6 +32,8 @@ export interface LogEntry {
 export interface Anomaly {
   /** The name of the anomaly: `G1c`, `stale-read`, `lost`, `nonlinearizable` ... */
   readonly kind: string;
+  /** Distinguishes anomalies of one kind that different bugs cause. A campaign reports each subtype as a finding of its own. */
+  readonly subtype?: string | undefined;
   /** An explanation in one or a few sentences. */
   readonly message: string;
   /** The message split into text and references to operations, which reports turn into links. */

@@ -13,6 +13,7 @@ const TASKS = {
     checkers: ['dist/bench/checkers.js'],
     shrink: ['dist/bench/shrink.js'],
     finding: ['dist/bench/finding/index.js'],
+    grouping: ['dist/bench/grouping.js'],
     'known-bugs': ['dist/bench/known-bugs/index.js'],
     'crash-points': ['dist/bench/disk/crash-points.js'],
     disk: ['dist/bench/disk/model.js'],

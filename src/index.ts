@@ -46,6 +46,7 @@ export type {
   Guarantee,
   SimDeployment,
   System,
+  Weakness,
 } from './core/world/system.ts';
 export type { SystemModel } from './core/world/system-model.ts';
 export type { Artifacts, World } from './core/world/world.ts';

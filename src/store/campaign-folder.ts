@@ -28,6 +28,12 @@ export interface CampaignRecord {
   readonly isGeneral?: true;
   /** Runs that there will be in the end; absent where that depends on what they find. */
   readonly runs?: number | undefined;
+  /** The results of reducing failing runs, by the ID of their cause. */
+  readonly reductions?: Readonly<Record<string, unknown>> | undefined;
+  /** The entries of its known-findings file; absent if it has none. */
+  readonly known?: readonly unknown[] | undefined;
+  /** The systems with their parameters, as known findings name them. */
+  readonly subjects?: readonly string[] | undefined;
   /** Its tests by the ids that the index uses, each as in a spec file. */
   readonly cells: Readonly<Record<string, unknown>>;
 }

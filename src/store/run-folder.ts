@@ -278,3 +278,15 @@ function fingerprintIn(path: string): string | undefined {
 function asJson(data: object): string {
   return `${JSON.stringify({ ...versionOf('run'), ...data }, null, 2)}\n`;
 }
+
+/** The logs of a run's servers, by their paths below `logs/`. */
+export type Logs = Readonly<Record<string, string>>;
+
+/** Writes logs into a run's directory. They may come from another machine, so each part of a path is reduced to a plain name. */
+export function writeLogs(run: string, logs: Logs): void {
+  for (const [path, text] of Object.entries(logs)) {
+    const parts = path.split('/').map((part) => part.replace(/[^\w.@+-]|^\.*$/g, '_'));
+    makeFolders(join(run, 'logs', ...parts.slice(0, -1)));
+    writeFileSync(join(run, 'logs', ...parts), text);
+  }
+}

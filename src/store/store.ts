@@ -28,10 +28,12 @@ import { manifestIn, trailIn } from './recorded-run.ts';
 import {
   beginRun,
   keepRun,
+  type Logs,
   REPORT_FILE,
   type RunFolder,
   SPEC_FILE,
   sweepUnfinished,
+  writeLogs,
   writeRate,
 } from './run-folder.ts';
 import { runId } from './run-id.ts';
@@ -44,6 +46,17 @@ export const DEFAULT_STORE = '.momus';
 export interface IndexLine extends Pick<Outcome, 'spec' | 'valid' | 'fingerprint'> {
   /** Its folder, if it was kept. */
   readonly run?: string | undefined;
+}
+
+/** Details of a run that `Store.keep` stores. */
+export interface KeepOptions {
+  /** Which changed run of an explored test it is, because several may have the same seed. */
+  readonly trial?: number | undefined;
+  /** Ends the run's ID. Default: its trial. */
+  readonly suffix?: string | undefined;
+  /** The command that repeats it, if its spec cannot. */
+  readonly replay?: string | undefined;
+  readonly logs?: Logs | undefined;
 }
 
 /** Runs on disk: a folder each under `runs/`, and a line each in `index.jsonl`. Every method may throw a `UsageError`. */
@@ -81,18 +94,23 @@ export class Store {
 
   /**
    * Stores a run that is over, once however often it is repeated; returns its id. A text is a history in JSON Lines.
-   * `trial`: which changed run of an explored test it is, because several may have the same seed. `replay`: the command that repeats
-   * it, where its spec can't.
    */
   keep(
     outcome: Outcome,
     history: History | string,
-    { trial, replay }: { readonly trial?: number | undefined; readonly replay?: string | undefined } = {},
+    {
+      trial,
+      replay,
+      logs = {},
+      suffix = trial === undefined ? undefined : `trial-${trial}`,
+    }: KeepOptions = {},
   ): string {
-    const id = runId(outcome.spec) + (trial === undefined ? '' : `-trial-${trial}`);
-    return storing(this.folder, () =>
-      keepRun(this.runs, this.unfinished, id, { ...outcome, replay }, history),
-    );
+    const id = runId(outcome.spec) + (suffix === undefined ? '' : `-${suffix}`);
+    return storing(this.folder, () => {
+      const kept = keepRun(this.runs, this.unfinished, id, { ...outcome, replay }, history);
+      writeLogs(this.folderOf(kept), logs);
+      return kept;
+    });
   }
 
   /** Stores the spec of a run that left nothing else; returns its id. */

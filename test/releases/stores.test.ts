@@ -88,7 +88,7 @@ describe.each(readdirSync(STORES))('what %s has stored', (release) => {
     const { record, tally } = new WatchedCampaign(join(from, 'store'), 'small.campaign').look();
     expect(record.ended).toBe(true);
     expect(tally.total.runs).toBe(8);
-    expect(tally.failures).toHaveLength(1);
+    expect(tally.findings.all).toHaveLength(1);
     const index = linesOf(join(from, 'store/index.jsonl'));
     expect(index.map(({ spec }) => specSchema.safeParse(spec).success)).toEqual(index.map(() => true));
   });

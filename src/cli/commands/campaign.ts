@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
 import { readCampaignFile } from '../../core/spec/campaign/campaign-file.ts';
@@ -6,25 +7,43 @@ import { plainSpec } from '../../core/spec/file/format.ts';
 import { strictly } from '../../core/spec/resolve.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import type { Seed } from '../../core/world/random.ts';
+import type { Pointer } from '../../report/judged-run.ts';
 import { wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import { builtInCampaign } from '../../run/campaign/built-in.ts';
 import type { Executor } from '../../run/campaign/chunk.ts';
+import type { Finding } from '../../run/campaign/findings/findings.ts';
 import { localExecutor } from '../../run/campaign/local-executor.ts';
 import { queueExecutor } from '../../run/campaign/queue/queue-executor.ts';
 import { CampaignRun, type Ending } from '../../run/campaign/run-campaign.ts';
-import type { DistinctFailure } from '../../run/campaign/tally.ts';
 import { registry } from '../../run/registry.ts';
 import { registryWithAll } from '../../run/user-files/registry-with.ts';
+import { isFile } from '../../store/plain-file.ts';
+import { REPORT_FILE } from '../../store/run-folder.ts';
 import { Store } from '../../store/store.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CampaignFlags } from '../flags/flags.ts';
-import { namesServer, readGeneralCampaign, refuseServerFlags } from '../flags/general-campaign.ts';
+import {
+  namesServer,
+  readGeneralCampaign,
+  refuseMistypedServer,
+  refuseServerFlags,
+} from '../flags/general-campaign.ts';
+import { knownFindingsOf, updateKnownFindings } from '../flags/known-findings.ts';
 import { readCount } from '../flags/read-count.ts';
 import { poolFor } from '../flags/threads.ts';
-import { liveView, progressLine, spokenTime } from '../reports/campaign-progress.ts';
-import { asExpected, campaignReport, failureName } from '../reports/campaign-report.ts';
+import { liveView, progressLine, rateText, spokenTime } from '../reports/campaign-progress.ts';
+import { asExpected, campaignReport } from '../reports/campaign-report.ts';
 import { type Failure, writeFailurePages } from '../reports/failure-pages.ts';
+import {
+  type FindingReport,
+  findingName,
+  isFailing,
+  MAX_FINDINGS,
+  needsOf,
+} from '../reports/finding-list.ts';
+import { findingSuite } from '../reports/finding-suite.ts';
+import { writeReports } from '../reports/write-reports.ts';
 import { interruptible } from '../terminal/interrupt.ts';
 import { jsonOutput } from '../terminal/json-output.ts';
 import { withLiveView } from '../terminal/live-view.ts';
@@ -47,22 +66,43 @@ export async function campaign(
     return { ...cell, resolved: strictly(resolved), draw: draw && ((seed: Seed) => strictly(draw(seed))) };
   });
   const planned = { ...declared, cells };
+  const known = knownFindingsOf(flags, planned);
   const store = new Store(flags.store);
   store.prepare();
   const executor = await executorOf(flags, planned);
-  const run = new CampaignRun(planned, store, flags.fresh ?? false);
+  const run = new CampaignRun(planned, store, flags.fresh ?? false, known);
   if (!flags.json) terminal.out(`${wrap(intro(run, executor), terminal.width)}\n`);
   const ending = await perform(run, executor, terminal).finally(() => executor.close());
-  if (flags.json) printJson(run, terminal);
-  else {
-    const replay = (failure: DistinctFailure) => replayOfFailure(failure, run, store, terminal);
-    terminal.out(campaignReport(run, replay, terminal, ending === 'interrupted'));
-    terminal.out(`\n${conclusion(run, ending, terminal)}`);
-  }
+  const isInterrupted = ending === 'interrupted';
+  if (flags.report && !isInterrupted)
+    await writeFailurePages(
+      unexpected(run),
+      store,
+      { json: flags.json, isQuiet: true, most: MAX_FINDINGS },
+      terminal,
+    );
+  const report = findingReport(run, store, terminal);
+  if (flags.json) printJson(run, report, terminal);
+  else
+    terminal.out(
+      `${campaignReport(run, report, terminal, isInterrupted)}\n\n${conclusion(run, ending, terminal)}`,
+    );
   printMistakes(run, terminal);
-  if (flags.report && ending !== 'interrupted')
-    await writeFailurePages(unexpected(run), store, flags, terminal);
-  return ending === 'interrupted' ? EXIT.interrupted : exitCode(run);
+  if (planned.expect === 'valid') {
+    const place =
+      [file, flags.known, flags.updateKnown].find((one) => one !== undefined && isFile(one)) ?? file!;
+    const seconds = run.elapsed / 1e3;
+    writeReports(
+      findingSuite(report, { name: planned.name, file: place, seconds, isInterrupted }),
+      flags,
+      terminal,
+    );
+  }
+  if (flags.updateKnown !== undefined) {
+    const added = updateKnownFindings(flags.updateKnown, report.findings);
+    terminal.err(`added ${counted(added, 'finding')} to ${flags.updateKnown}`);
+  }
+  return isInterrupted ? EXIT.interrupted : exitCode(run, flags.updateKnown !== undefined);
 }
 
 /** The cores of this machine, or the workers at a queue. */
@@ -77,11 +117,14 @@ async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Ca
 
 async function readCampaign(file: string | undefined, flags: CampaignFlags): Promise<Campaign> {
   if (file !== undefined && namesServer(file)) return readGeneralCampaign(file, flags);
+  if (file !== undefined) refuseMistypedServer(file);
   refuseServerFlags(flags);
   if (file !== undefined) {
     if (flags.seeds !== undefined) throw new UsageError('--seeds: a campaign file sets its own seeds');
     return readCampaignFile(file, registryWithAll);
   }
+  const report = (['junit', 'sarif'] as const).find((name) => flags[name] !== undefined);
+  if (report !== undefined) throw new UsageError(`--${report} needs a campaign file or a server`);
   const right = readCount(flags.seeds ?? '5', '--seeds');
   return builtInCampaign(registry, { right, bug: SEEDS_FOR_A_BUG });
 }
@@ -97,13 +140,19 @@ async function perform(run: CampaignRun, executor: Executor, terminal: Terminal)
       run.interrupt();
       await executor.stop();
     };
-    const onFailure = (failure: DistinctFailure) => {
+    const onFinding = (finding: Finding) => {
       // Seeded bugs are expected to fail.
-      if (run.campaign.expect === 'valid')
-        say(terminal.paintErr.red(`✗ ${failureName(failure, terminal.width)}, seed ${failure.fastest.seed}`));
+      if (run.campaign.expect !== 'valid') return;
+      const needs = finding.isReduced ? `; ${needsOf(finding).flat().join(' ')}` : '';
+      const text = `${findingName(finding, terminal.width)}, seed ${finding.fastest.seed}${needs}`;
+      say(
+        finding.status === 'new'
+          ? terminal.paintErr.red(`✗ ${text}`)
+          : terminal.paintErr.yellow(`! documented: ${text}`),
+      );
     };
     const { result } = await interruptible(stop, { ...terminal, err: say }, () =>
-      run.perform(executor, { onFailure }),
+      run.perform(executor, { onFinding }),
     );
     return result;
   });
@@ -128,7 +177,7 @@ function intro(
 const ENDINGS: Readonly<Record<Ending, string>> = {
   seeds: '',
   failures: 'stopped at the limit on failures',
-  distinct: 'stopped at the limit on distinct failures',
+  distinct: 'stopped at the limit on findings',
   runs: 'stopped at the limit on runs',
   time: 'stopped at the time limit',
   interrupted: 'interrupted; run the same command to resume',
@@ -139,9 +188,17 @@ function conclusion(run: CampaignRun, ending: Ending, { paint, width }: Terminal
   const rate = (total.runs - run.resumed) / (run.elapsedNow / 1e3);
   const work =
     `${counted(total.operations, 'operation')}, ${counted(total.faults, 'fault')}, ` +
-    `${spokenTime(total.nanos)} simulated, ${rate.toFixed(1)} runs/s`;
+    `${spokenTime(total.nanos)} simulated, ${rateText(rate)}`;
   const lines = [wrap(verdict(run, ending, paint), width), paint.dim(wrap(work, width, '  '))];
   if (ENDINGS[ending] !== '') lines.push(`  ${paint.yellow(ENDINGS[ending])}`);
+  if (run.known !== undefined) {
+    const fresh = run.tally.findings.all.filter(({ status }) => status === 'new').length;
+    lines.splice(
+      1,
+      0,
+      fresh === 0 ? paint.green('✓ no new finding') : paint.red.bold(`✗ ${counted(fresh, 'new finding')}`),
+    );
+  }
   const idle = [...run.tally.cells.values()].filter(({ runs }) => runs === 0).length;
   const strict = unreachedInStrictMode(run);
   if (strict > 0)
@@ -180,46 +237,58 @@ function verdict(
   return good(judged) === judged.length ? paint.green(`✓ ${text}`) : paint.red(`✗ ${text}`);
 }
 
-function replayOfFailure(
-  { fastest }: DistinctFailure,
-  run: CampaignRun,
+function findingReport(
+  { cells, tally, known, subjects }: CampaignRun,
   store: Store,
   terminal: Terminal,
-): string {
-  const { seed, run: id, cell } = fastest;
-  const { resolved, draw } = run.cells.get(cell)!;
-  return replayOf({ seed, run: id }, draw?.(seed) ?? resolved, store, terminal);
+): FindingReport {
+  const pointersOf = ({ smallest: run, fastest: { seed, cell } }: Finding): Pointer[] => {
+    const { resolved, draw } = cells.get(cell)!;
+    const page = run === undefined ? undefined : join(store.folderOf(run), REPORT_FILE);
+    return [
+      ['replay', replayOf({ seed, run }, draw?.(seed) ?? resolved, store, terminal)],
+      ...(page !== undefined && isFile(page) ? [['report', page] as const] : []),
+    ];
+  };
+  const unseen = tally.findings.unseen(new Set(subjects));
+  return {
+    findings: tally.findings.all,
+    unseen,
+    hasKnown: known !== undefined,
+    runs: tally.total.runs,
+    pointersOf,
+  };
 }
 
-/** Stored violations of correct systems; those of seeded bugs are expected. */
-function unexpected({ campaign: planned, tally }: CampaignRun): Failure[] {
+/** The smallest run of each violation that fails the campaign. Those of seeded bugs are expected. */
+function unexpected({ campaign: planned, tally, known }: CampaignRun): Failure[] {
   if (planned.expect !== 'valid') return [];
-  return tally.failures.flatMap(({ system, bugs, valid, kinds, fastest: { run } }) =>
-    valid === false && run !== undefined ? [{ run, kind: [system, ...bugs, ...kinds].join(' ') }] : [],
-  );
+  return tally.findings.all
+    .filter((finding) => finding.valid === false && isFailing(finding, known !== undefined))
+    .flatMap(({ smallest: run }) => (run === undefined ? [] : [{ run, kind: run }]));
 }
 
 /** Prints in full the mistakes that the user must fix; the report has no room for them. */
 function printMistakes({ tally }: CampaignRun, terminal: Terminal): void {
-  for (const { fastest } of tally.failures)
+  for (const { fastest } of tally.findings.all)
     if (fastest.mistake) terminal.err(`${terminal.paintErr.red('momus:')} ${fastest.kinds?.[0]}`);
 }
 
 /** Invalid beats crashed beats a mistake of the user beats unknown beats valid; where bugs are to be found, whether all is as expected. */
-function exitCode({ campaign: planned, cells, tally }: CampaignRun): number {
+function exitCode({ campaign: planned, cells, tally, known }: CampaignRun, isUpdated: boolean): number {
   if (planned.expect === 'bugs-found') {
     const good = [...cells].every(([id, { resolved }]) =>
       asExpected(resolved.spec, tally.cells.get(id)!, planned),
     );
     return good ? EXIT.valid : EXIT.invalid;
   }
-  const { invalid, crashed, unknown } = tally.total;
-  if (invalid > 0) return EXIT.invalid;
-  if (crashed > 0) {
-    const crashes = tally.failures.filter(({ valid }) => valid === 'crashed');
-    return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
-  }
-  return unknown > 0 || unreachedInStrictMode({ cells, tally }) > 0 ? EXIT.unknown : EXIT.valid;
+  const failing = tally.findings.all.filter(
+    (finding) => finding.valid === 'crashed' || (!isUpdated && isFailing(finding, known !== undefined)),
+  );
+  if (failing.some(({ valid }) => valid === false)) return EXIT.invalid;
+  const crashes = failing.filter(({ valid }) => valid === 'crashed');
+  if (crashes.length > 0) return crashes.every(({ fastest }) => fastest.mistake) ? EXIT.usage : EXIT.crash;
+  return failing.length > 0 || unreachedInStrictMode({ cells, tally }) > 0 ? EXIT.unknown : EXIT.valid;
 }
 
 /** The number of strict tests with an invariant or goal that none of their runs reached. */
@@ -229,7 +298,11 @@ function unreachedInStrictMode({ cells, tally }: Pick<CampaignRun, 'cells' | 'ta
   ).length;
 }
 
-function printJson({ campaign: planned, cells, tally }: CampaignRun, terminal: Terminal): void {
+function printJson(
+  { campaign: planned, cells, tally }: CampaignRun,
+  report: FindingReport,
+  terminal: Terminal,
+): void {
   for (const [id, cell] of cells) {
     const { kinds, blindSpots: spots, ...counts } = tally.cells.get(id)!;
     const { seed: _, ...spec } = plainSpec(cell.resolved.spec);
@@ -246,5 +319,6 @@ function printJson({ campaign: planned, cells, tally }: CampaignRun, terminal: T
       }),
     );
   }
-  for (const failure of tally.failures) terminal.out(jsonOutput({ failure }));
+  for (const failure of report.findings) terminal.out(jsonOutput({ failure }));
+  for (const unseen of report.unseen) terminal.out(jsonOutput({ unseen }));
 }

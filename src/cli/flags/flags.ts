@@ -29,16 +29,20 @@ const STRICT = { '--strict': 'treat a pass with a blind spot as unknown (exit co
 export const CAMPAIGN = {
   '--seeds <n>': 'without a file: runs per system and workload (default: 5; for a server, no limit)',
   '--seed <n>': 'for a server: the first seed (default: 1)',
-  '--budget <time>': 'for a server: how long to start new runs (default: 10m, or no limit with --seeds)',
+  '--budget <time>': 'for a server: how long to run (default: 10m, or no limit with --seeds)',
   '--workload <name>': { help: 'for a server: run only this workload; may be repeated', repeated: true },
   '--param <name=value>': { help: 'for a server: a parameter of every run; may be repeated', repeated: true },
   '--threads <n>': THREADS,
   '--queue <url>': 'distribute the runs to workers through this Redis or Valkey server: redis://host:6379',
   '--fresh': 'start over instead of resuming an interrupted campaign',
+  '--known <file.yaml>': 'fail only on findings that this file does not list',
+  '--update-known <file.yaml>': 'like --known, but create the file or add the new findings to it',
+  '--junit <file.xml>': 'write the findings as a JUnit XML report',
+  '--sarif <file.sarif>': 'write the findings as SARIF 2.1.0, for code scanning',
   ...STRICT,
   ...STORE,
-  '--no-report': 'write no HTML reports (by default the first failure of each kind gets one)',
-  '--json': 'print a line of JSON for each test, and one for each distinct failure',
+  '--no-report': 'write no HTML reports (by default each new finding gets one)',
+  '--json': 'print a line of JSON for each test, and one for each finding',
   ...IN_CONTAINER,
 } as const;
 export type CampaignFlags = Typed<typeof CAMPAIGN>;

@@ -2,7 +2,9 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Campaign } from '../../core/spec/campaign/campaign.ts';
 import { endless, seedRange } from '../../core/spec/campaign/seed-plan.ts';
 import { parametersIn } from '../../core/spec/settings/typed-text.ts';
+import { didYouMean } from '../../core/text/did-you-mean.ts';
 import { MINUTE, parseDuration } from '../../core/world/nanos.ts';
+import { worldsOf } from '../../core/world/system.ts';
 import { generalCampaign } from '../../run/campaign/general/general-campaign.ts';
 import { registry } from '../../run/registry.ts';
 import { registryWith } from '../../run/user-files/registry-with.ts';
@@ -16,6 +18,17 @@ const MAX_FIRST_SEED = 1e12;
 /** Whether the argument of `momus campaign` names a system, built in or in a module, and not a campaign file. */
 export function namesServer(argument: string): boolean {
   return /\.[cm]?[jt]s$/.test(argument) || (Object.hasOwn(registry.systems, argument) && !isFile(argument));
+}
+
+/** Throws a `UsageError` with a suggestion if the argument is no file, but resembles the name of a server. */
+export function refuseMistypedServer(argument: string): void {
+  const servers = Object.values(registry.systems).filter((system) => worldsOf(system).includes('virtual'));
+  const similar = servers.filter(
+    ({ name }) => name.includes(argument) || didYouMean(argument, [name]) !== '',
+  );
+  if (isFile(argument) || /[./]/.test(argument) || similar.length === 0) return;
+  const names = similar.map(({ name }) => `"${name}"`).join(' or ');
+  throw new UsageError(`${argument}: no such campaign file or server (did you mean ${names}?)`);
 }
 
 /** The general campaign that the flags ask for. Rejects with a `UsageError`. */

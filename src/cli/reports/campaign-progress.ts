@@ -4,7 +4,7 @@ import { cut, table, widthOf, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { CampaignRun } from '../../run/campaign/run-campaign.ts';
 import type { Tally } from '../../run/campaign/tally.ts';
-import { failureName } from './campaign-report.ts';
+import { findingName } from './finding-list.ts';
 
 const DAY = 24 * HOUR;
 const YEAR = 365 * DAY;
@@ -25,7 +25,7 @@ const MAX_FAILURES = 8;
 /** Columns for how often a failure was seen and its fastest seed. */
 const ROOM_FOR_SEED = 22;
 
-/** `3 of 12 tests done · 1,234 of 5,000 runs · 45.2 runs/s · 10 h 12 min simulated · 3 failures, 2 distinct · 1 min 23 s left`. */
+/** `3 of 12 tests done · 1,234 of 5,000 runs · 45.2 runs/s · 10 h 12 min simulated · 3 failures, 2 findings · 1 min 23 s left`. */
 export function progressLine(run: CampaignRun, where: string): string {
   return progress(run, where).join(SEPARATOR);
 }
@@ -37,9 +37,11 @@ function progress(run: CampaignRun, where: string): string[] {
   // The first runs say little: some are longer than others, and threads have only just begun.
   const left = run.elapsedNow < SETTLED ? undefined : timeLeft(run, rate);
   return [
-    ...(cells.size > 1 ? [`${grouped(testsDone)} of ${counted(cells.size, 'test')} done`] : []),
+    ...(cells.size > 1 && !run.isEndless
+      ? [`${grouped(testsDone)} of ${counted(cells.size, 'test')} done`]
+      : []),
     Number.isFinite(total) ? `${grouped(runs)} of ${counted(total, 'run')}` : counted(runs, 'run'),
-    `${rate >= 100 ? grouped(Math.round(rate)) : rate.toFixed(1)} runs/s on ${where}`,
+    runs > run.resumed ? `${rateText(rate)} on ${where}` : `starting on ${where}`,
     `${spokenTime(tally.total.nanos)} simulated`,
     failuresText(tally),
     ...(left === undefined ? [] : [`${spokenTime(left)} left`]),
@@ -56,8 +58,8 @@ export function liveView(run: CampaignRun, where: string, { paint, width }: Styl
   const length = Math.max(0, width - ' 100 %'.length);
   const full = Math.floor(done * length);
   const bar = `${'█'.repeat(full)}${'░'.repeat(length - full)}`;
-  const failures = tally.failures;
-  const named = failures.slice(0, MAX_FAILURES).map((failure) => failureName(failure, width));
+  const failures = tally.findings.all.filter(({ status }) => status !== 'known');
+  const named = failures.slice(0, MAX_FAILURES).map((failure) => findingName(failure, width));
   // Which bug it is says more than a seed does.
   const roomy = Math.max(...named.map(widthOf)) + ROOM_FOR_SEED <= width;
   const rows = named.map((name, i) => {
@@ -79,10 +81,18 @@ export function liveView(run: CampaignRun, where: string, { paint, width }: Styl
   ];
 }
 
-/** `3 failures, 2 distinct` */
-export function failuresText({ total, failures }: Pick<Tally, 'total' | 'failures'>): string {
+/** `45.2 runs/s`, or `4.4 runs/min` if a run takes longer than a second. */
+export function rateText(perSecond: number): string {
+  if (perSecond < 1) return `${(60 * perSecond).toFixed(1)} runs/min`;
+  return `${perSecond >= 100 ? grouped(Math.round(perSecond)) : perSecond.toFixed(1)} runs/s`;
+}
+
+/** `3 failures, 2 findings`, or `3 failures, 2 findings, 1 new`. */
+export function failuresText({ total, findings: { all } }: Pick<Tally, 'total' | 'findings'>): string {
   const failed = total.runs - total.valid;
-  return failed === 0 ? 'no failure' : `${counted(failed, 'failure')}, ${grouped(failures.length)} distinct`;
+  if (failed === 0) return 'no failure';
+  const fresh = all.filter(({ status }) => status === 'new').length;
+  return `${counted(failed, 'failure')}, ${counted(all.length, 'finding')}${fresh < all.length ? `, ${grouped(fresh)} new` : ''}`;
 }
 
 /** Parts in lines as long as they fit, none of them torn unless it is longer than a line. */

@@ -9,14 +9,12 @@ import { BLIND_SPOTS, blindSpotLine } from '../../report/blind-spots.ts';
 import { cut, nameText, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunLine } from '../../run/campaign/chunk.ts';
-import type { CellCounts, DistinctFailure, Tally } from '../../run/campaign/tally.ts';
+import type { CellCounts, Tally } from '../../run/campaign/tally.ts';
+import { type FindingReport, findingList, findingTable } from './finding-list.ts';
 
-/** Cells and failures that are listed; more of them would not be read in a terminal. */
+/** Cells and blind spots that are listed; more of them would not be read in a terminal. */
 const MAX_CELLS = 80;
-const MAX_FAILURES = 20;
 const MAX_BLIND_SPOTS = 20;
-/** Failures that are listed after an interruption: they must fit on one screen. */
-const MAX_INTERRUPTED = 10;
 
 /** A campaign and what came of it. */
 export interface CampaignResult {
@@ -37,18 +35,15 @@ export function asExpected(
   return counts.runs > 0 && counts.valid === counts.runs;
 }
 
-/** A line for each cell, then one for each distinct failure, then the blind spots. */
+/** A line for each test, then the findings, then the blind spots. */
 export function campaignReport(
   result: CampaignResult,
-  replay: (failure: DistinctFailure) => string,
+  findings: FindingReport,
   style: Style,
   interrupted = false,
 ): string {
-  const { tally } = result;
-  const parts = [cellTable(result, style, interrupted)];
-  if (tally.failures.length > 0)
-    parts.push(failureTable(tally, replay, style, interrupted ? MAX_INTERRUPTED : MAX_FAILURES));
-  if (!interrupted) parts.push(blindSpots(result, style));
+  const list = result.campaign.expect === 'valid' ? findingList : findingTable;
+  const parts = [cellTable(result, style, interrupted), list(findings, style), blindSpots(result, style)];
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
@@ -65,8 +60,7 @@ function cellTable(
   });
   // A test that was interrupted has failed only if a run of it has.
   const bad = rows.filter(({ good, counts }) => !good && (!interrupted || counts.valid < counts.runs));
-  const most = interrupted ? MAX_INTERRUPTED : MAX_CELLS;
-  const shown = rows.length <= most ? rows : bad.slice(0, most);
+  const shown = rows.length <= MAX_CELLS ? rows : bad.slice(0, MAX_CELLS);
   // A system has the model that it assumes unless the campaign varies it.
   const byModel = rows.some(
     ({ resolved }) =>
@@ -83,10 +77,18 @@ function cellTable(
     found(counts, good || open, { paint, width }),
   ]);
   const names = ['', 'system', 'bug', 'workload', 'nemesis', ...(byModel ? ['model'] : []), 'runs', 'found'];
-  const head = names.map((name) => paint.dim(name));
+  // A column that never varies says nothing. The workload remains if no other column names the test.
+  const varies = (i: number) => lines.some((line) => line[i] !== lines[0]![i]);
+  const isSetting = (i: number) => i > 0 && i < names.length - 2;
+  const isNamed = names.some((_, i) => isSetting(i) && varies(i));
+  const isShown = (i: number) =>
+    !isSetting(i) || varies(i) || shown.length < rows.length || (!isNamed && names[i] === 'workload');
+  const all = [names.map((name) => paint.dim(name)), ...lines].map((line) =>
+    line.filter((_, i) => isShown(i)),
+  );
   const left = rows.length - shown.length;
-  const rest = left > 0 && !interrupted ? `\n${paint.dim(`and ${counted(left, 'test')} more`)}` : '';
-  return `${lines.length === 0 ? '' : table([head, ...lines])}${rest}`;
+  const rest = left > 0 ? `\n${paint.dim(`and ${counted(left, 'test')} more`)}` : '';
+  return `${lines.length === 0 ? '' : table(all)}${rest}`;
 }
 
 /** `register`, or `register, reads=confirmed` for a variant of the system. */
@@ -110,29 +112,6 @@ function found({ runs, kinds }: CellCounts, good: boolean, { paint, width }: Sty
   const text = [...kinds].sort((a, b) => b[1] - a[1]).map(([kind, n]) => (n > 1 ? `${n} ${kind}` : kind));
   const short = cut(text.join(', '), width / 2);
   return good ? short : paint.red(short);
-}
-
-function failureTable(
-  tally: Tally,
-  replay: (failure: DistinctFailure) => string,
-  { paint, width }: Style,
-  most: number,
-): string {
-  const failures = tally.failures;
-  const rows = failures
-    .slice(0, most)
-    .map((failure) => [`  ${grouped(failure.count)}`, failureName(failure, width / 2), replay(failure)]);
-  const head = ['  runs', 'distinct failures', 'replay of the fastest'].map((name) => paint.dim(name));
-  const more = failures.length - rows.length;
-  const rest = more > 0 ? `\n  ${paint.dim(`and ${more} more; --json lists all`)}` : '';
-  return `${table([head, ...rows])}${rest}`;
-}
-
-/** `stale-read in raft with stale-leader-read`. */
-export function failureName({ system, bugs, kinds, valid }: DistinctFailure, width: number): string {
-  const what = `${valid === 'crashed' ? 'crash: ' : ''}${kinds[0] ?? 'failure'}`;
-  const where = bugs.length === 0 ? system : `${system} with ${bugs.join(', ')}`;
-  return `${cut(what, width)} in ${nameText(where)}`;
 }
 
 function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): string {

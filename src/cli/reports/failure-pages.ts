@@ -20,6 +20,16 @@ export interface Failure {
   readonly kind: string;
 }
 
+export interface PageOptions {
+  readonly json?: boolean | undefined;
+  /** Whether the whole run was printed already, with any stored trail. */
+  readonly isWhole?: boolean | undefined;
+  /** Whether the caller prints the paths itself. */
+  readonly isQuiet?: boolean | undefined;
+  /** The most pages to write. */
+  readonly most?: number | undefined;
+}
+
 /** The violations among these runs, as far as they were stored. */
 export function failuresOf(results: readonly RunResult[]): Failure[] {
   return results.flatMap((result) =>
@@ -31,17 +41,17 @@ export function failuresOf(results: readonly RunResult[]): Failure[] {
 
 /**
  * Writes a page for the first run of each kind of failure, beside its verdict, and prints its path and the trail of a lost value. A page that
- * fails changes no verdict. `isWhole`: the whole run was printed already, with any stored trail.
+ * fails changes no verdict.
  */
 export async function writeFailurePages(
   failures: readonly Failure[],
   store: Store,
-  { json, isWhole }: { readonly json?: boolean; readonly isWhole?: boolean },
+  { json, isWhole, isQuiet, most = MOST }: PageOptions,
   terminal: Terminal,
 ): Promise<void> {
   const { momus, paint, paintErr } = terminal;
   const first = new Map([...failures].reverse().map(({ run, kind }) => [kind, run]));
-  for (const run of [...first.values()].reverse().slice(0, MOST)) {
+  for (const run of [...first.values()].reverse().slice(0, most)) {
     const folder = store.folderOf(run);
     const file = join(folder, REPORT_FILE);
     const notice = setTimeout(() => {
@@ -51,12 +61,12 @@ export async function writeFailurePages(
     const isShown = isWhole === true && trailIn(folder) !== undefined;
     const problem = await writePage({ file, momus, runs: [{ folder, follows: true }] });
     clearTimeout(notice);
-    const trail = json || isShown ? undefined : trailIn(folder);
+    const trail = json || isShown || isQuiet ? undefined : trailIn(folder);
     if (trail !== undefined) terminal.out(`\n${trailText(trail, terminal)}\n`);
     if (problem !== undefined) {
       const again = `${ofRun('replay', { momus, run, store: store.named })} --report`;
       terminal.err(paintErr.yellow(`no report of ${run}: ${problem}; ${again} tries again`));
     } else if (json) terminal.err(`report  ${file}`);
-    else terminal.out(`  ${paint.dim('report')}  ${file}`);
+    else if (!isQuiet) terminal.out(`  ${paint.dim('report')}  ${file}`);
   }
 }

@@ -1,6 +1,8 @@
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { RunLine } from '../../run/campaign/chunk.ts';
+import type { Reduction } from '../../run/campaign/findings/findings.ts';
+import type { KnownFinding } from '../../run/campaign/findings/known-findings.ts';
 import { Tally } from '../../run/campaign/tally.ts';
 import { CampaignFolder, type CampaignRecord } from '../../store/campaign-folder.ts';
 
@@ -35,13 +37,19 @@ export class WatchedCampaign {
     const begun = this.folder.begun();
     const record = this.folder.record();
     if (record === undefined) throw new UsageError(`${this.folder.path} holds no campaign`);
-    // The record is written when a campaign begins, goes on, or is over.
+    // The record is written when a campaign begins, resumes, has reduced a run, or is over.
     if (begun !== this.begun) {
       this.begun = begun;
       this.read = 0;
       this.took = 0;
       this.specs = new Map(Object.entries(record.cells as Readonly<Record<string, TestSpec>>));
-      this.tally = new Tally(this.specs, record.isGeneral === true);
+      this.tally = new Tally(
+        this.specs,
+        record.isGeneral === true,
+        record.known as KnownFinding[] | undefined,
+      );
+      for (const [id, reduction] of Object.entries(record.reductions ?? {}))
+        this.tally.findings.addReduction(id, reduction as Reduction);
     }
     this.read = this.folder.follow(this.read, (line) =>
       this.count(line as RunLine & { readonly at: number }),

@@ -38,6 +38,20 @@ export const LECTURES = [
 
 export type Lecture = (typeof LECTURES)[number];
 
+/** A failure that a system's documentation allows. */
+export interface Weakness {
+  /** One sentence. */
+  readonly about: string;
+  /** Where it is documented. */
+  readonly source: string;
+  /** Kinds of anomalies, or `lost data`, `stale data` or `isolation` for all kinds that show these. */
+  readonly anomalies: readonly string[];
+  /** The failure must follow one of these faults, named as in findings: `power loss`, `kill`, `partition`. Default: it needs no fault. */
+  readonly after?: readonly string[];
+  /** The anomaly's message or log lines must match. */
+  readonly message?: RegExp;
+}
+
 /** A system under test: its assumptions, guarantees and seeded bugs, and how to deploy it. */
 export interface System {
   readonly name: string;
@@ -67,6 +81,8 @@ export interface System {
   readonly tunables?: Readonly<Record<string, readonly (string | number)[]>>;
   /** Sets of parameters that the general campaign cycles through, such as topologies. All keep the checked guarantees. The first gets most runs. */
   readonly variants?: readonly Readonly<Record<string, string>>[];
+  /** The failures that its documentation allows with these parameters. A campaign lists them apart from its findings. */
+  weaknesses?(parameters: AnyParameterValues): readonly Weakness[];
   /**
    * A glob for the data files whose corruption on a minority of the nodes the server claims to tolerate. The general campaign then flips
    * bits in them and truncates them.

@@ -1,6 +1,14 @@
 import { counted, grouped } from '../../core/text/counts.ts';
 import { cut } from '../layout.ts';
-import { type CaseState, countOf, isTrouble, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
+import {
+  type CaseState,
+  countOf,
+  isTrouble,
+  nameOf,
+  type Suite,
+  type SuiteCase,
+  whyOf,
+} from './suite-case.ts';
 import { xmlText } from './xml.ts';
 
 /** Limits of GitHub's runner for a step: annotations of each level, and characters of each message and title; it drops the rest. */
@@ -56,7 +64,8 @@ function property(text: string): string {
  * take; what doesn't fit is left out, and counted. Markdown leaves HTML as it is, so that no name becomes a link, a picture or a mention.
  */
 export function stepSummary(suite: Suite, room = LARGEST_SUMMARY): string {
-  const passed = `${countOf(suite, 'passed')} of ${counted(suite.cases.length, 'spec')}`;
+  const { noun = 'spec' } = suite;
+  const passed = `${countOf(suite, 'passed') + countOf(suite, 'known')} of ${counted(suite.cases.length, noun)}`;
   const title = `<h3>Momus: ${passed} in ${name(suite.name)} as they should be</h3>\n`;
   const troubles = suite.cases.filter(isTrouble);
   const cases = [...troubles, ...suite.cases.filter((one) => !isTrouble(one))];
@@ -66,7 +75,7 @@ export function stepSummary(suite: Suite, room = LARGEST_SUMMARY): string {
   const lines = fitting(cases, row, free / 2);
   const reasons = fitting(explained, details, free - sizeOf(lines.join('')));
   const left = [
-    ...(lines.length < cases.length ? [counted(cases.length - lines.length, 'spec')] : []),
+    ...(lines.length < cases.length ? [counted(cases.length - lines.length, noun)] : []),
     ...(reasons.length < explained.length
       ? [`why ${grouped(explained.length - reasons.length)} failed`]
       : []),
@@ -74,7 +83,7 @@ export function stepSummary(suite: Suite, room = LARGEST_SUMMARY): string {
   const rest = `<p>Left out, since GitHub limits a summary to 1 MiB: ${left.join(', and ')}. The log of this step has a line for each.</p>\n`;
   return [
     title,
-    '<table>\n<tr><th></th><th>spec</th><th>found</th></tr>\n',
+    `<table>\n<tr><th></th><th>${noun}</th><th>found</th></tr>\n`,
     ...lines,
     '</table>\n\n',
     ...reasons,
@@ -84,17 +93,23 @@ export function stepSummary(suite: Suite, room = LARGEST_SUMMARY): string {
 }
 
 /** Marks of states; every other state is a failure. */
-const MARKS: Readonly<Partial<Record<CaseState, string>>> = { passed: '✅', unknown: '❔', stopped: '➖' };
+const MARKS: Readonly<Partial<Record<CaseState, string>>> = {
+  passed: '✅',
+  unknown: '❔',
+  stopped: '➖',
+  known: '⚠️',
+};
 
-function row({ file, state, found, blindSpots = [] }: SuiteCase): string {
+function row(one: SuiteCase): string {
+  const { state, found, blindSpots = [] } = one;
   const spots = blindSpots.map((spot) => `<br>blind spot: ${name(spot)}`).join('');
-  return `<tr><td>${MARKS[state] ?? '❌'}</td><td>${name(file)}</td><td>${name(found)}${spots}</td></tr>\n`;
+  return `<tr><td>${MARKS[state] ?? '❌'}</td><td>${name(nameOf(one))}</td><td>${name(found)}${spots}</td></tr>\n`;
 }
 
 /** The empty lines keep Markdown from reading on in the text: it ends a block of HTML at one, but not within `<pre>`. */
 function details(one: SuiteCase): string {
   const why = xmlText(whyOf(one, LONGEST_REASON));
-  return `<details><summary>${name(one.file)}</summary>\n\n<pre>\n${why}</pre>\n\n</details>\n\n`;
+  return `<details><summary>${name(nameOf(one))}</summary>\n\n<pre>\n${why}</pre>\n\n</details>\n\n`;
 }
 
 /** GitHub makes no links of people and issues within code. */

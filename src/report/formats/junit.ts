@@ -1,5 +1,5 @@
 import { nameText } from '../layout.ts';
-import { type CaseState, countOf, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
+import { type CaseState, countOf, nameOf, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
 import { xmlText } from './xml.ts';
 
 /** How JUnit calls what is neither passed nor failed; it knows no `unknown`, which must not look like a pass. */
@@ -9,6 +9,7 @@ const ELEMENTS: Readonly<Partial<Record<CaseState, string>>> = {
   crashed: 'error',
   refused: 'error',
   stopped: 'skipped',
+  known: 'skipped',
 };
 
 /** A suite as JUnit XML, the dialect that Jenkins, GitLab and others read. */
@@ -20,7 +21,7 @@ export function junit(suite: Suite): string {
     tests: suite.cases.length,
     failures: countOf(suite, 'failed'),
     errors,
-    skipped: countOf(suite, 'stopped'),
+    skipped: countOf(suite, 'stopped') + countOf(suite, 'known'),
     time: seconds.toFixed(3),
   };
   const { skipped, ...all } = totals;
@@ -38,9 +39,9 @@ export function junit(suite: Suite): string {
 function testcase({ name }: Suite, one: SuiteCase): string {
   const { file, state, found, kind, explanation, seconds, blindSpots = [] } = one;
   const element = ELEMENTS[state];
-  const open = `    <testcase${attributes({ name: file, classname: name, file, time: seconds.toFixed(3) })}`;
+  const open = `    <testcase${attributes({ name: nameOf(one), classname: name, file, time: seconds.toFixed(3) })}`;
   const message = nameText(found);
-  const what = state === 'stopped' ? { message } : { message, type: nameText(kind) };
+  const what = element === 'skipped' ? { message } : { message, type: nameText(kind) };
   const text = explanation === '' ? '' : xmlText(whyOf(one));
   const lines = blindSpots.map((spot) => `blind spot: ${spot}`).join('\n');
   const children = [

@@ -11,7 +11,10 @@ const BLIND_SPOT = 'blind-spot';
 
 /** The failures and blind spots of a suite as SARIF 2.1.0 (OASIS 2020), which code scanning reads. `version` is Momus's own. */
 export function sarif({ cases }: Suite, version: string): string {
-  const troubles = [...cases.filter(isTrouble), ...cases.flatMap(blindSpotsOf)];
+  const troubles = [
+    ...cases.filter((one) => isTrouble(one) || one.finding !== undefined),
+    ...cases.flatMap(blindSpotsOf),
+  ];
   const kinds = [...new Set(troubles.map(ruleOf))];
   const log = {
     $schema: SCHEMA,
@@ -46,17 +49,20 @@ function blindSpotsOf({ file, blindSpots, seconds }: SuiteCase): SuiteCase[] {
 }
 
 function resultOf(one: SuiteCase, kinds: readonly string[]) {
-  const { file, state, line, column } = one;
+  const { file, state, line, column, finding } = one;
   const rule = ruleOf(one);
   const region = { startLine: line ?? 1, ...(column === undefined ? {} : { startColumn: column }) };
   return {
     ruleId: rule,
     ruleIndex: kinds.indexOf(rule),
-    level: state === 'passed' ? 'note' : state === 'unknown' ? 'warning' : 'error',
+    level: state === 'passed' || state === 'known' ? 'note' : state === 'unknown' ? 'warning' : 'error',
     message: { text: messageText(whyOf(one)) },
     locations: [{ physicalLocation: { artifactLocation: { uri: uriOf(file) }, region } }],
     // The same spec with the same finding is the same alert, run after run.
-    partialFingerprints: { 'momus/v1': `${file}:${rule}` },
+    partialFingerprints:
+      finding === undefined ? { 'momus/v1': `${file}:${rule}` } : { 'momusFinding/v1': finding.id },
+    baselineState: finding?.baseline,
+    ...(state === 'known' && { suppressions: [{ kind: 'external', status: 'accepted' }] }),
   };
 }
 

@@ -3,9 +3,9 @@ import type { Pointer } from '../judged-run.ts';
 
 /**
  * `passed`: as it should be. `failed`: not as it should be. `refused`: the file says nothing that could be run.
- * `stopped`: the user ended it.
+ * `stopped`: the user ended it. `known`: a finding that a known-findings file or the system's documentation accepts.
  */
-export type CaseState = 'passed' | 'failed' | 'unknown' | 'crashed' | 'refused' | 'stopped';
+export type CaseState = 'passed' | 'failed' | 'unknown' | 'crashed' | 'refused' | 'stopped' | 'known';
 
 /** The result of one saved test, for people and for the tools that read reports. */
 export interface SuiteCase {
@@ -22,6 +22,10 @@ export interface SuiteCase {
   readonly blindSpots?: readonly string[] | undefined;
   /** Where its run is kept, the page that shows it, the command that repeats it. */
   readonly look?: readonly Pointer[] | undefined;
+  /** Set if the case is a finding of a campaign. `baseline` compares it with the known findings, in SARIF's terms. */
+  readonly finding?:
+    | { readonly id: string; readonly baseline?: 'new' | 'unchanged' | 'absent' | undefined }
+    | undefined;
   /** Real time that it took, s. */
   readonly seconds: number;
   /** Where in the file a mistake stands. */
@@ -32,6 +36,8 @@ export interface SuiteCase {
 /** Tests that ran together. */
 export interface Suite {
   readonly name: string;
+  /** What a case is called. Default: spec. */
+  readonly noun?: string | undefined;
   readonly cases: readonly SuiteCase[];
 }
 
@@ -55,5 +61,10 @@ export function countOf({ cases }: Suite, state: CaseState): number {
 
 /** Whether something is not as it should be. */
 export function isTrouble({ state }: SuiteCase): boolean {
-  return state !== 'passed' && state !== 'stopped';
+  return state !== 'passed' && state !== 'stopped' && state !== 'known';
+}
+
+/** The name of a case: its file, or the ID of its finding. */
+export function nameOf({ file, finding }: SuiteCase): string {
+  return finding === undefined ? file : `finding ${finding.id}`;
 }

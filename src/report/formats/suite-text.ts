@@ -10,6 +10,7 @@ const MARKS: Readonly<Record<CaseState, string>> = {
   crashed: '✗',
   refused: '✗',
   stopped: '-',
+  known: '!',
 };
 
 /** A case in a line; the files of a suite align when they are given the same `column`. */

@@ -3,7 +3,9 @@ import type { Reached } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
+import type { Logs } from '../../store/run-folder.ts';
 import type { Seen } from '../explore/seen.ts';
+import type { Cause } from './findings/causes.ts';
 
 /** A share of the runs of a cell (a test of the campaign without its seed), which one thread performs one after another, here or on another machine. Plain JSON data. */
 export interface Chunk {
@@ -37,6 +39,8 @@ export interface RunLine {
   readonly nanos: number;
   /** Kinds of anomaly, reasons for an unknown verdict, or the error of a crash; absent where the run is valid. */
   readonly kinds?: readonly string[] | undefined;
+  /** The symptoms of an invalid run, by which it is grouped into findings. The campaign adds them; a worker does not. */
+  readonly causes?: readonly Cause[] | undefined;
   /** Whether the run crashed through a mistake of the user's, which the error names. */
   readonly mistake?: true | undefined;
   /** Blind spots of the run. */
@@ -47,6 +51,12 @@ export interface RunLine {
   readonly run?: string | undefined;
   /** Coverage of a trial, as far as it can still lead to new ones. */
   readonly seen?: Seen | undefined;
+}
+
+/** Whether a run is faster to replay than another. The answer must not depend on which ended first. */
+export function isSmaller(a: RunLine, b: RunLine): boolean {
+  if (a.events !== b.events) return a.events < b.events;
+  return `${a.cell} ${a.seed} ${a.trial}` < `${b.cell} ${b.seed} ${b.trial}`;
 }
 
 /** A run on its way back to the campaign that asked for it. Plain JSON data. */
@@ -62,6 +72,7 @@ export interface WholeRun {
   readonly outcome: Outcome;
   /** JSON Lines. */
   readonly history: string;
+  readonly logs?: Logs | undefined;
 }
 
 /** Performs chunks, on this machine or on others. */

@@ -27,6 +27,7 @@ export async function performChunk(chunk: Chunk, pool: RunPool): Promise<readonl
     skipsSnapshots,
     store: '',
     keep: 'brought',
+    bringsLogs: true,
   } as const;
   return reportsOf(chunk, await pool.runInOneThread(runs));
 }

@@ -13,8 +13,11 @@ const FIRST_RUNS = 4;
 /** Runs of a chunk whose cell ends at a failure: few, because the runs after the failure are wasted. */
 const RUNS_TO_A_FAILURE = 10;
 
-/** The most by which anomalies multiply the share of their cell. */
-const MAX_BOOST = 2;
+/** A run that only repeats a finding is charged to its cell this many more times. */
+const REPEAT_PENALTY = 8;
+
+/** Of the seeds whose nemeses mostly repeat a finding, one in this many runs. */
+const REPEATS_KEPT = 4;
 
 /** The estimate for a run of real servers, before any run of its cell is over. */
 const USUAL_EVENTS = 50_000;
@@ -32,8 +35,10 @@ interface CellState {
   failures: number;
   /** The simulator events of its runs. */
   events: number;
-  /** The kinds of anomalies that its runs have shown. */
-  readonly kinds: Set<string>;
+  /** The runs that only repeated a finding. */
+  repeats: number;
+  /** The same counts for each set of nemeses, in a general campaign without a last seed. */
+  readonly byNemeses: Map<string, { runs: number; repeats: number; skipped: number }>;
   /** Total time of the runs that were timed, ms. */
   took: number;
   timed: number;
@@ -51,24 +56,26 @@ export class Planner {
     this.cells = [...cells].map(([id, cell]) => ({
       ...{ cell, id, count: seedCount(cell.seeds), done: new Positions(), underWay: new Positions() },
       ...{ trials: trialsOf(cell) },
-      ...{ runs: 0, failures: 0, events: 0, kinds: new Set<string>(), took: 0, timed: 0 },
+      ...{ runs: 0, failures: 0, events: 0, repeats: 0, byNemeses: new Map(), took: 0, timed: 0 },
     }));
     for (const state of this.cells) this.byId.set(state.id, state);
   }
 
   /**
    * Counts a run that is over, and returns the line to store; undefined if the run is no part of the campaign, or was counted before.
+   * `isRepeat`: it showed only findings that were seen before.
    */
-  note(line: RunLine, took?: number): RunLine | undefined {
+  note(line: RunLine, took?: number, isRepeat = false): RunLine | undefined {
     const state = this.byId.get(line.cell);
     const position = state && positionIn(state, line);
     if (state === undefined || position === undefined || !state.done.add(position)) return undefined;
     state.runs++;
     state.events += line.events;
-    if (line.valid === false) {
-      state.failures++;
-      if (state.cell.draw !== undefined) for (const kind of line.kinds ?? []) state.kinds.add(kind);
-    }
+    if (line.valid === false) state.failures++;
+    if (isRepeat) state.repeats++;
+    const alike = runsLike(state, line.seed);
+    if (alike !== undefined)
+      Object.assign(alike, { runs: alike.runs + 1, repeats: alike.repeats + Number(isRepeat) });
     if (took !== undefined) {
       state.took += took;
       state.timed++;
@@ -80,6 +87,11 @@ export class Planner {
   /** Upper bound of the runs that are left; infinite where seeds have no end. */
   get left(): number {
     return this.cells.reduce((sum, state) => sum + leftOf(state), 0);
+  }
+
+  /** Whether only a stop rule or the user ends the campaign. */
+  get isEndless(): boolean {
+    return this.cells.some(({ count }) => !Number.isFinite(count));
   }
 
   /** Cells that are complete: all of their runs are over, or they have found their failures. */
@@ -109,7 +121,13 @@ export class Planner {
     if (state === undefined) return undefined;
     if (state.trials !== undefined) return nextTrial(state, state.trials);
     if (state.cell.draw !== undefined) {
-      const seeds = this.take(state, 1);
+      let seeds = this.take(state, 1);
+      while (isSkipped(state, seeds[0]!)) {
+        const position = positionOf(state.cell.seeds, seeds[0]!)!;
+        state.underWay.delete(position);
+        state.done.add(position);
+        seeds = this.take(state, 1);
+      }
       return {
         cell: state.id,
         spec: state.cell.draw(seeds[0]!).spec,
@@ -146,13 +164,32 @@ export class Planner {
 
 /**
  * The cell that has used least runs next. The cells of a general campaign differ in their cost, so they share the work and not the runs.
- * Bugs cluster, so such a cell gets a larger share once it has found one, unless it fails whatever the faults are.
+ * If the seeds have no end, time goes to what is unknown: a cell that keeps repeating its findings gets a smaller share.
  */
-function shareUsedBy({ cell, runs, failures, underWay, events, kinds }: CellState): number {
-  const begun = (runs + underWay.size) / (cell.weight ?? 1);
-  if (cell.draw === undefined) return begun;
-  const boost = failures === runs ? 1 : Math.min(MAX_BOOST, 1 + kinds.size / 2);
-  return (begun * (USUAL_EVENTS + events)) / (1 + runs) / boost;
+function shareUsedBy({ cell, count, runs, repeats, underWay, events }: CellState): number {
+  const penalty = Number.isFinite(count) ? 0 : REPEAT_PENALTY * repeats;
+  const begun = (runs + underWay.size + penalty) / (cell.weight ?? 1);
+  return cell.draw === undefined ? begun : (begun * (USUAL_EVENTS + events)) / (1 + runs);
+}
+
+/** The counts of the runs with the same nemeses as this seed; undefined if the cell must run every seed. */
+function runsLike({ cell, count, byNemeses }: CellState, seed: Seed) {
+  if (cell.draw === undefined || Number.isFinite(count)) return undefined;
+  const key = [...new Set(cell.draw(seed).spec.nemeses.map(({ name }) => name))].sort().join();
+  const counts = byNemeses.get(key) ?? { runs: 0, repeats: 0, skipped: 0 };
+  byNemeses.set(key, counts);
+  return counts;
+}
+
+/** Whether to skip a seed because at least half of the runs with its nemeses have only repeated a finding. */
+function isSkipped(state: CellState, seed: Seed): boolean {
+  const alike = runsLike(state, seed);
+  return (
+    alike !== undefined &&
+    alike.repeats > 0 &&
+    2 * alike.repeats >= alike.runs &&
+    ++alike.skipped % REPEATS_KEPT !== 0
+  );
 }
 
 function trialsOf({ explored, resolved, seeds }: Cell): Trials | undefined {

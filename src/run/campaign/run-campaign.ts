@@ -7,21 +7,30 @@ import { MILLISECOND } from '../../core/world/nanos.ts';
 import { CampaignFolder } from '../../store/campaign-folder.ts';
 import type { Store } from '../../store/store.ts';
 import { StoreError } from '../../store/store-error.ts';
+import { historyOf } from '../shrink/shrink-run.ts';
 import { buildWith } from './build.ts';
 import type { Chunk, Executor, RunLine, RunReport } from './chunk.ts';
+import { Announcer } from './findings/announcer.ts';
+import { causesOf, subjectOf, systemOf } from './findings/causes.ts';
+import type { Finding, Reduction } from './findings/findings.ts';
+import type { KnownFinding } from './findings/known-findings.ts';
+import { ReductionQueue } from './findings/reduction-queue.ts';
 import { Planner } from './planner.ts';
 import { withAllKinds } from './run-report.ts';
-import { type DistinctFailure, Tally } from './tally.ts';
+import { Tally } from './tally.ts';
 
 /** A line of the index: a run with the time of its end, ms since the campaign began. */
 type IndexLine = RunLine & { readonly at: number };
+
+/** How often the time limit is checked while no run ends, ms. */
+const CHECK_TIME_EVERY = 200;
 
 /** Reasons why a campaign is over. */
 export type Ending = 'seeds' | 'failures' | 'distinct' | 'runs' | 'time' | 'interrupted';
 
 export interface CampaignListener {
-  /** Called for every failure that is the first of its kind. */
-  onFailure?(failure: DistinctFailure): void;
+  /** Called once for each finding that is not known. */
+  onFinding?(finding: Finding): void;
 }
 
 /**
@@ -37,6 +46,11 @@ export class CampaignRun {
   readonly resumed: number;
   /** The build of an earlier process, where it differs from this one, so that its runs no longer count. */
   readonly otherBuild: string | undefined;
+  /** The entries of the known-findings file; undefined if there is none. */
+  readonly known: readonly KnownFinding[] | undefined;
+  private readonly reducer: ReductionQueue;
+  private readonly announcer: Announcer;
+  private isStopped = false;
   private readonly build: string;
   private readonly planner: Planner;
   private readonly folder: CampaignFolder;
@@ -50,14 +64,18 @@ export class CampaignRun {
   private failure: { readonly error: unknown } | undefined;
 
   /** Opens the campaign in the store. Throws a `UsageError` when another process runs it. */
-  constructor(campaign: Campaign, store: Store, fresh: boolean) {
+  constructor(campaign: Campaign, store: Store, fresh: boolean, known?: readonly KnownFinding[]) {
+    this.known = known;
+    this.announcer = new Announcer(known !== undefined);
     this.campaign = campaign;
     this.store = store;
     this.cells = new Map(campaign.cells.map((cell) => [cellId(cell), cell]));
     this.tally = new Tally(
       new Map([...this.cells].map(([id, cell]) => [id, cell.resolved.spec])),
       this.isGeneral,
+      known,
     );
+    this.reducer = new ReductionQueue(this.tally.findings, store);
     this.planner = new Planner(this.cells);
     this.build = buildWith(campaign.cells.map(({ resolved }) => resolved.spec.system));
     this.folder = new CampaignFolder(store.folder, campaign.name);
@@ -76,8 +94,11 @@ export class CampaignRun {
   private resume(fresh: boolean): string | undefined {
     const last = this.folder.record();
     const interrupted = last !== undefined && !last.ended && !fresh;
-    if (interrupted && last.build === this.build) this.folder.read((line) => this.recall(line as IndexLine));
-    else this.folder.clear();
+    if (interrupted && last.build === this.build) {
+      for (const [id, reduction] of Object.entries(last.reductions ?? {}))
+        this.tally.findings.addReduction(id, reduction as Reduction);
+      this.folder.read((line) => this.recall(line as IndexLine));
+    } else this.folder.clear();
     return interrupted && last.build !== this.build ? last.build : undefined;
   }
 
@@ -90,6 +111,19 @@ export class CampaignRun {
 
   private get isGeneral(): boolean {
     return this.campaign.cells.some(({ draw }) => draw !== undefined);
+  }
+
+  /** The systems with their parameters, as findings name them. */
+  get subjects(): string[] {
+    return [
+      ...new Set(
+        this.campaign.cells.flatMap(({ resolved }) => [subjectOf(resolved), systemOf(resolved.spec)]),
+      ),
+    ];
+  }
+
+  get isEndless(): boolean {
+    return this.planner.isEndless;
   }
 
   get testsDone(): number {
@@ -111,16 +145,29 @@ export class CampaignRun {
    * under way any more; the campaign can go on from there.
    */
   async perform(executor: Executor, listener: CampaignListener = {}): Promise<Ending> {
+    let clock: NodeJS.Timeout | undefined;
     try {
       await new Promise<void>((resolve, reject) => {
+        let active = 0;
         const handOut = () => {
-          for (let chunk = this.nextChunk(executor); chunk !== undefined; chunk = this.nextChunk(executor))
-            this.performChunk(chunk, executor, listener)
+          for (
+            let work = this.nextWork(executor, listener);
+            work !== undefined;
+            work = this.nextWork(executor, listener)
+          ) {
+            active++;
+            work
               .catch((error) => this.fail(error, executor))
-              .then(handOut)
+              .then(() => {
+                active--;
+                handOut();
+              })
               .catch(reject);
-          if (this.underWay.size === 0) resolve();
+          }
+          if (active === 0) resolve();
         };
+        if (this.campaign.stop.time !== undefined)
+          clock = setInterval(() => this.isOverdue && handOut(), CHECK_TIME_EVERY);
         handOut();
       });
       if (this.failure !== undefined) throw this.stoppedBy(this.failure.error);
@@ -128,6 +175,7 @@ export class CampaignRun {
       if (ending !== 'interrupted') this.end();
       return ending;
     } finally {
+      clearInterval(clock);
       this.ending ??= 'interrupted';
       this.folder.close();
     }
@@ -136,6 +184,7 @@ export class CampaignRun {
   /** Hands out no more runs. */
   interrupt(): void {
     this.ending = 'interrupted';
+    this.isStopped = true;
   }
 
   /** Hands out no more runs, and ends those under way. */
@@ -163,10 +212,46 @@ export class CampaignRun {
     }
   }
 
-  private nextChunk(executor: Executor): Chunk | undefined {
+  /** Whether the time limit has passed. The first run may exceed it, since a campaign without a run would pass. */
+  private get isOverdue(): boolean {
+    const { time = Number.POSITIVE_INFINITY } = this.campaign.stop;
+    return this.elapsed * MILLISECOND >= time && this.tally.total.runs > 0;
+  }
+
+  /** Starts the next piece of work, if there is any for now. */
+  private nextWork(executor: Executor, listener: CampaignListener): Promise<void> | undefined {
     this.ending ??= this.reached();
+    if (this.isStopped) return undefined;
+    if (this.isOverdue) {
+      this.isStopped = true;
+      return executor.stop();
+    }
+    const { runs } = this.tally.total;
+    // With a fixed set of runs, reductions wait until the end, so that they do not depend on the order in which runs finish.
+    const isOpenEnded = this.isEndless || this.campaign.stop.time !== undefined;
+    if (isOpenEnded && this.reducer.isDue(runs, false)) return this.reduce(executor, listener);
+    const chunk = this.nextChunk(executor);
+    if (chunk !== undefined) return this.performChunk(chunk, executor, listener);
+    return this.underWay.size === 0 && this.reducer.isDue(runs, true)
+      ? this.reduce(executor, listener)
+      : undefined;
+  }
+
+  private async reduce(executor: Executor, { onFinding }: CampaignListener): Promise<void> {
+    const reduced = await this.reducer.perform(executor, () => this.isStopped);
+    if (reduced === undefined) return;
+    this.tally.findings.addReduction(...reduced);
+    this.folder.ensureOwn();
+    this.record(false);
+    const finding = this.tally.findings.of(reduced[0]);
+    if (finding !== undefined && this.announcer.onReduced(reduced[0], finding)) onFinding?.(finding);
+  }
+
+  private nextChunk(executor: Executor): Chunk | undefined {
     const capacity = executor.capacity();
-    if (this.ending !== undefined || this.underWay.size >= capacity) return undefined;
+    // A reduction makes one trial after another, and each would wait behind the chunks that are ready.
+    const slots = this.reducer.isBusy ? Math.floor(capacity / 2) - 1 : capacity;
+    if (this.ending !== undefined || this.underWay.size >= slots) return undefined;
     let most = this.campaign.stop.runs ?? Number.POSITIVE_INFINITY;
     most -= this.tally.total.runs;
     for (const { seeds } of this.underWay) most -= seeds.length;
@@ -175,13 +260,15 @@ export class CampaignRun {
     return chunk;
   }
 
-  private async performChunk(chunk: Chunk, executor: Executor, { onFailure }: CampaignListener) {
+  private async performChunk(chunk: Chunk, executor: Executor, { onFinding }: CampaignListener) {
     try {
       const reports = await executor.perform(chunk);
       if (this.failure !== undefined) return;
-      const failures = this.takeIn(reports, chunk);
-      for (const failure of failures) onFailure?.(failure);
-      if (reports.length === 0 && this.ending !== 'interrupted')
+      for (const finding of this.takeIn(reports, chunk)) {
+        const pending = finding.fastest.causes?.find(({ id }) => id === finding.id && this.reducer.has(id));
+        if (this.announcer.onSeen(finding, pending)) onFinding?.(finding);
+      }
+      if (reports.length === 0 && !this.isStopped)
         throw new Error(`nothing came back of ${chunk.seeds.length} runs of ${chunk.spec.system}`);
     } finally {
       this.underWay.delete(chunk);
@@ -190,48 +277,66 @@ export class CampaignRun {
   }
 
   /** Puts runs on disk, those that failed first, and counts those that are new. */
-  private takeIn(reports: readonly RunReport[], chunk: Chunk): DistinctFailure[] {
+  private takeIn(reports: readonly RunReport[], chunk: Chunk): Finding[] {
     this.folder.ensureOwn();
     const at = Math.round(this.elapsed);
     const lines: IndexLine[] = [];
     for (const report of reports) {
-      const line = this.planner.note(this.isGeneral ? withAllKinds(report) : report.line, report.took);
+      const line = this.note(this.withCauses(report), report.took);
       if (line === undefined) continue;
       const run = this.keep(report, chunk);
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
+      if (report.whole !== undefined && this.campaign.expect === 'valid')
+        this.reducer.offer(line, this.cells.get(line.cell)!, report.whole);
     }
     if (lines.length > 0) this.folder.append(lines);
-    return lines.flatMap((line) => this.count(line) ?? []);
+    return lines.flatMap((line) => this.count(line));
+  }
+
+  private withCauses(report: RunReport): RunLine {
+    const { whole } = report;
+    const line = this.isGeneral ? withAllKinds(report) : report.line;
+    const cell = this.cells.get(line.cell);
+    if (line.valid !== false || whole === undefined || cell === undefined) return line;
+    const causes = causesOf(cell.resolved, whole.outcome, historyOf(whole));
+    return causes.length === 0 ? line : { ...line, causes };
+  }
+
+  private note(line: RunLine, took?: number): RunLine | undefined {
+    return this.planner.note(line, took, this.tally.findings.areRepeated(line.causes ?? []));
   }
 
   /** Stores a run that is kept whole; returns its id, or undefined where its line is enough. */
   private keep({ line, whole }: RunReport, { spec }: Chunk): string | undefined {
     const changed = isChanged(spec);
     if (whole !== undefined)
-      return this.store.keep(whole.outcome, whole.history, { trial: changed ? line.trial : undefined });
+      return this.store.keep(whole.outcome, whole.history, {
+        trial: changed ? line.trial : undefined,
+        logs: whole.logs,
+      });
     // The seed alone doesn't repeat a run that is steered.
     return changed && line.valid === 'crashed' ? this.store.keepSpec(spec) : undefined;
   }
 
-  private count({ seen: _, ...line }: RunLine): DistinctFailure | undefined {
+  private count({ seen: _, ...line }: RunLine): Finding[] {
     return this.tally.add(line);
   }
 
   /** Counts a run of an earlier process. */
   private recall(line: IndexLine): void {
-    if (this.planner.note(line) !== undefined) this.count(line);
+    if (this.note(line) !== undefined) this.count(line);
     this.earlier = Math.max(this.earlier, line.at);
   }
 
   /** The stop rule that holds by now. */
   private reached(): Ending | undefined {
-    const { failures, distinct, runs, time } = this.campaign.stop;
+    const { failures, distinct, runs } = this.campaign.stop;
     if (failures !== undefined && this.tally.failed >= failures) return 'failures';
-    const differing = this.tally.failures.filter(({ valid }) => valid !== 'unknown');
-    if (distinct !== undefined && differing.length >= distinct) return 'distinct';
+    const differing = () =>
+      this.tally.findings.all.filter(({ valid, status }) => valid !== 'unknown' && status !== 'known');
+    if (distinct !== undefined && differing().length >= distinct) return 'distinct';
     if (runs !== undefined && this.tally.total.runs >= runs) return 'runs';
-    if (time !== undefined && this.elapsed * MILLISECOND >= time) return 'time';
-    return undefined;
+    return this.isOverdue ? 'time' : undefined;
   }
 
   private record(ended: boolean): void {
@@ -243,6 +348,11 @@ export class CampaignRun {
       expect: this.campaign.expect,
       ...(this.isGeneral && { isGeneral: true }),
       ...(Number.isFinite(this.total) ? { runs: this.total } : {}),
+      ...(this.known !== undefined && { known: this.known, subjects: this.subjects }),
+      reductions:
+        this.tally.findings.reductions.size > 0
+          ? Object.fromEntries(this.tally.findings.reductions)
+          : undefined,
       cells: Object.fromEntries(cells),
     });
   }

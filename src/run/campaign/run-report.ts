@@ -1,11 +1,9 @@
 import { hostname } from 'node:os';
-import type { Verdict } from '../../../checkers/checker.ts';
-import { type AnomalyKind, REFUTES, refutedBy } from '../../../checkers/transactions/anomalies.ts';
-import type { ConsistencyModel } from '../../../checkers/transactions/models.ts';
 import { evidenceOf } from '../../core/spec/blind-spots.ts';
 import { StoreError } from '../../store/store-error.ts';
 import type { JudgedRun, RunResult } from '../pool/run-task.ts';
 import type { Chunk, RunLine, RunReport } from './chunk.ts';
+import { violationsOf } from './findings/symptoms.ts';
 
 /** The test of a run. */
 type Origin = Pick<Chunk, 'cell' | 'trial'>;
@@ -31,7 +29,7 @@ export function crashLine({ cell, trial }: Origin, seed: RunLine['seed'], error:
   return { cell, seed, trial, valid: 'crashed', operations: 0, faults: 0, events: 0, nanos: 0, kinds };
 }
 
-function judged({ cell, trial }: Origin, { seed, outcome, history, took, seen }: JudgedRun): RunReport {
+function judged({ cell, trial }: Origin, { seed, outcome, history, logs, took, seen }: JudgedRun): RunReport {
   const { valid, fingerprint, counts } = outcome;
   const { doubts, reached } = evidenceOf(outcome.verdicts);
   const line: RunLine = {
@@ -49,23 +47,14 @@ function judged({ cell, trial }: Origin, { seed, outcome, history, took, seen }:
     ...(Object.keys(reached).length === 0 ? {} : { reached }),
     ...(seen === undefined ? {} : { seen }),
   };
-  return { line, took, ...(history === undefined ? {} : { whole: { outcome, history } }) };
+  return { line, took, ...(history === undefined ? {} : { whole: { outcome, history, logs } }) };
 }
 
 /** The line of a run with every kind of anomaly that it shows, so that a frequent bug does not hide a rare one. */
 export function withAllKinds({ line, whole }: RunReport): RunLine {
   if (line.valid !== false || whole === undefined) return line;
-  const kinds = whole.outcome.verdicts.flatMap(violatedKinds);
+  const kinds = whole.outcome.verdicts.flatMap(violationsOf).map(({ kind }) => kind);
   return kinds.length === 0 ? line : { ...line, kinds: [...new Set(kinds)] };
-}
-
-/** A verdict on transactions also lists the anomalies that its model permits. */
-function violatedKinds({ valid, anomalies, details }: Verdict): string[] {
-  if (valid !== false) return [];
-  const model = (details as { readonly model?: ConsistencyModel } | undefined)?.model;
-  return anomalies
-    .map(({ kind }) => kind)
-    .filter((kind) => model === undefined || !(kind in REFUTES) || refutedBy(kind as AnomalyKind).has(model));
 }
 
 /** The kind of the first anomaly of each verdict, or the reasons of the unknown verdicts. */

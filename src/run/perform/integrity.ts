@@ -49,6 +49,7 @@ export function integrityVerdict(
       : [
           {
             kind: 'corrupt-state',
+            subtype: name,
             message: printable(`The integrity check "${name}" failed: ${violation}`),
             ops: [],
           },

@@ -15,6 +15,7 @@ import { type PerformListeners, performTest } from '../perform/perform-test.ts';
 import { confirmedOutcome, seenFromSnapshot } from '../snapshots/confirm.ts';
 import { snapshotUseOf } from '../snapshots/use.ts';
 import { registryWith } from '../user-files/registry-with.ts';
+import { BroughtLogs } from './brought-logs.ts';
 import { Recorder } from './recorder.ts';
 import { HEARTBEAT, isStopped, JUDGING, type RunResult, type RunTask } from './run-task.ts';
 
@@ -35,6 +36,7 @@ export async function recordRun(
   const keep = repeatable || task.keep === 'brought' ? task.keep : 'all';
   const recorder = new Recorder(store, isMutant ? 'brought' : keep);
   const began = performance.now();
+  let logs: BroughtLogs | undefined;
   try {
     const resolved = resolveSpec({ ...task.spec, seed }, await registryWith(task.spec));
     recorder.begin(resolved.spec);
@@ -44,7 +46,12 @@ export async function recordRun(
       unconfirmed !== undefined || task.skipsSnapshots || keep === 'all'
         ? undefined
         : snapshotUseOf(resolved, task.isTrial === true);
-    const performed = await performTest(resolved, { ...watch.listeners, snapshots }).finally(watch.end);
+    const wantsLogs = task.bringsLogs === true && resolved.kind === 'system' && resolved.servers;
+    if (wantsLogs && snapshots === undefined) logs = new BroughtLogs();
+    const folder = logs?.folder ?? recorder.path;
+    const performed = await performTest(resolved, { ...watch.listeners, folder, snapshots }).finally(
+      watch.end,
+    );
     if (watch.stopped()) return { state: 'stopped', seed, run: recorder.run };
     const { history } = performed;
     const { outcome: own, ...mutation } = observeMutant(
@@ -53,7 +60,8 @@ export async function recordRun(
     );
     const outcome = unconfirmed === undefined ? own : confirmedOutcome(own, unconfirmed);
     const { crash, isFromSnapshot } = performed;
-    if (isFromSnapshot && outcome.valid !== true && !task.isTrial)
+    const lacksLogs = wantsLogs && logs === undefined && outcome.valid === false;
+    if ((isFromSnapshot || lacksLogs) && outcome.valid !== true && !task.isTrial)
       return await recordRun(seed, task, store, outcome);
     const took = performance.now() - began;
     // A failing run would fail again in the same way, wherever it is entered.
@@ -71,7 +79,8 @@ export async function recordRun(
       ...mutation,
     } as const;
     if (task.keep === 'brought') {
-      const whole = outcome.valid === true && repeatable ? {} : { history: encodeHistory(history) };
+      const whole =
+        outcome.valid === true && repeatable ? {} : { history: encodeHistory(history), logs: logs?.read() };
       const judged = judgedWith(outcome.verdicts, [], { crashes: [], output: {}, injected: {} });
       return { ...ended, ...whole, judged, run: undefined, notKept: undefined };
     }
@@ -87,6 +96,7 @@ export async function recordRun(
     return { state: 'crashed', seed, error: why, blame: blameOf(error), run: recorder.run };
   } finally {
     recorder.close();
+    logs?.remove();
   }
 }
 
@@ -126,7 +136,6 @@ function watchStop(resolved: ResolvedSpec, { signs }: RunTask, recorder: Recorde
   return {
     listeners: {
       signal: controller.signal,
-      folder: recorder.path,
       onRestart: () => recorder.restart(),
       onEvent(op) {
         // What follows a stop is no part of the run that a replay repeats.

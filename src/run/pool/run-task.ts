@@ -4,6 +4,7 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { CrashReport } from '../../core/world/crash-points.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { Judged } from '../../report/record/judged.ts';
+import type { Logs } from '../../store/run-folder.ts';
 import type { Seen } from '../explore/seen.ts';
 import type { Fate } from '../mutate/fate.ts';
 import type { Survey } from '../mutate/survey.ts';
@@ -34,6 +35,8 @@ export interface SeedRuns {
   readonly isTrial?: boolean | undefined;
   /** Whether these runs neither take nor use snapshots. */
   readonly skipsSnapshots?: boolean | undefined;
+  /** Whether a run that is `brought` comes back with the logs of its servers. */
+  readonly bringsLogs?: boolean | undefined;
 }
 
 /** The task of a worker thread. */
@@ -77,6 +80,7 @@ export interface JudgedRun {
   readonly judged: Judged;
   /** JSON Lines, where the run comes back whole. */
   readonly history?: string | undefined;
+  readonly logs?: Logs | undefined;
   /** Coverage, where the run was steered and no violation was found. */
   readonly seen?: Seen | undefined;
   /** Output of its programs; only of a function test with the seed of its spec, since that of all runs would be too much. */

@@ -58,7 +58,7 @@ test(`every bug is found within ${SEEDS_THAT_FIND} seeds, by the nemeses that it
 test(`no right system is accused in ${SEEDS_THAT_PASS} swarms of faults, and no pass is vacuous`, async () => {
   const right = cells.filter((cell) => !hasBugs(cell)).map(forPassing);
   const { tally } = await run('right', right);
-  expect(tally.failures).toEqual([]);
+  expect(tally.findings.all).toEqual([]);
   expect(tally.blindSpots.all.map(({ text, first }) => [text, first.cell])).toEqual([]);
   expect(tally.total.valid).toBeGreaterThanOrEqual(SYSTEMS.length * SEEDS_THAT_PASS);
 });

@@ -1,12 +1,11 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
+import { endless, type SeedPlan, seedRange } from '../../../src/core/spec/campaign/seed-plan.ts';
 import { beyondAssumptions, resolveSpec, type SystemTest } from '../../../src/core/spec/resolve.ts';
 import { ownSettings } from '../../../src/core/world/server-parameters.ts';
 import { generalCampaign } from '../../../src/run/campaign/general/general-campaign.ts';
 import { Planner } from '../../../src/run/campaign/planner.ts';
 import { withAllKinds } from '../../../src/run/campaign/run-report.ts';
-import { Tally } from '../../../src/run/campaign/tally.ts';
 import { registry } from '../../../src/run/registry.ts';
 import { worldKeyOf } from '../../../src/run/snapshots/snapshot.ts';
 import { linuxSystems } from '../../../src/systems/servers/registry.ts';
@@ -90,26 +89,52 @@ test('a parameter leaves out the variants that contradict it', () => {
   expect(levels('mysql', { 'judged-as': 'serializable' })).toEqual(['serializable as serializable']);
 });
 
-test('cells share the simulator events, and a cell that has found anomalies gets more, unless it always fails', () => {
+test('cells share the simulator events, and a cell that repeats its findings gets less', () => {
   const { cells } = generalCampaign(registry, {
     system: 'etcd',
     parameters: {},
     workloads: ['register', 'set', 'lock', 'lease'],
-    seeds: seedRange(1, 1_000),
+    seeds: endless(1),
   });
   const planner = new Planner(new Map(cells.map((cell) => [cell.resolved.spec.workload, cell])));
   const runs: Record<string, number> = { register: 0, set: 0, lock: 0, lease: 0 };
   for (let i = 0; i < 150; i++) {
     const { cell, seeds } = planner.next(1, 1)!;
     const fails = cell === 'lease' || (cell === 'lock' && runs.lock! % 2 === 0);
-    const found = fails ? { valid: false, kinds: ['a', 'b'] } : { valid: true };
     const events = cell === 'set' ? 200_000 : 50_000;
-    planner.note({ cell, seed: seeds[0]!, operations: 0, faults: 0, events, nanos: 0, ...found });
+    planner.note(
+      { cell, seed: seeds[0]!, operations: 0, faults: 0, events, nanos: 0, valid: !fails },
+      1,
+      fails,
+    );
     runs[cell]!++;
   }
   expect(runs.set! / runs.register!).toBeCloseTo(1 / 4, 1);
-  expect(runs.lock! / runs.register!).toBeCloseTo(2, 0);
-  expect(runs.lease! / runs.register!).toBeCloseTo(1, 1);
+  expect(runs.lock! / runs.register!).toBeLessThan(1 / 2);
+  expect(runs.lease! / runs.register!).toBeCloseTo(1 / 9, 1);
+});
+
+test('seeds whose nemeses only repeat a finding are mostly skipped, unless the seeds have an end', () => {
+  const repeats = (seeds: SeedPlan) => {
+    const [cell] = generalCampaign(registry, {
+      system: 'postgres',
+      parameters: {},
+      workloads: ['set'],
+      seeds,
+    }).cells;
+    const planner = new Planner(new Map([['set', cell!]]));
+    return Array.from({ length: 120 }, () => {
+      const { spec, seeds } = planner.next(1, 1)!;
+      const fails = spec.nemeses.some(({ name }) => name === 'disk');
+      planner.note(
+        { cell: 'set', seed: seeds[0]!, operations: 0, faults: 0, events: 0, nanos: 0, valid: !fails },
+        1,
+        fails,
+      );
+      return fails;
+    }).filter(Boolean).length;
+  };
+  expect(repeats(endless(1))).toBeLessThan(0.7 * repeats(seedRange(1, 1_000)));
 });
 
 test('a cell uses snapshots only while most of its runs have passed', () => {
@@ -139,17 +164,6 @@ test('mistakes are rejected before any run', () => {
   expect(() => campaignOf('etcd', { settings: 'oops' })).toThrow('settings: expected name=value');
   expect(() => campaignOf('etcd', { version: 'etcd-3.5' })).toThrow('expected the absolute path');
   expect(() => campaignOf('etcd', {}, ['watch', 'bank'])).toThrow('does not serve workload bank');
-});
-
-test('each kind of anomaly in a run of a general campaign is a distinct failure', () => {
-  const tally = new Tally(new Map([['cell', drawn('etcd', {}, 1)[0]!.spec]]), true);
-  const line = { cell: 'cell', valid: false, operations: 0, faults: 0, events: 0, nanos: 0 } as const;
-  tally.add({ ...line, seed: 1, kinds: ['early-progress'] });
-  expect(tally.add({ ...line, seed: 2, kinds: ['early-progress', 'watch-gap'] })).toMatchObject({
-    kinds: ['watch-gap'],
-    fastest: { seed: 2 },
-  });
-  expect(tally.failures.map(({ count }) => count)).toEqual([2, 1]);
 });
 
 test('anomalies that the model permits are no failures of a campaign', () => {

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { RunLine } from '../../../src/run/campaign/chunk.ts';
+import type { Chunk, RunLine } from '../../../src/run/campaign/chunk.ts';
 import { CampaignRun } from '../../../src/run/campaign/run-campaign.ts';
 import { Store } from '../../../src/store/store.ts';
 import { temporaryFolder } from '../../histories/temporary.ts';
@@ -63,9 +63,9 @@ test('failures are told apart by system, bugs and kind; the fastest of each is n
   const executor = fakeExecutor((seed, chunk) =>
     hasBug(chunk) ? (Number(seed) % 2 === 0 ? 'stale' : 'lost') : seed === 5 ? 'stale' : undefined,
   );
-  await run.perform(executor, { onFailure: ({ kinds, system, bugs }) => first.push([kinds, system, bugs]) });
+  await run.perform(executor, { onFinding: ({ kinds, system, bugs }) => first.push([kinds, system, bugs]) });
   expect(first).toHaveLength(3);
-  const found = run.tally.failures.map(({ kinds, bugs, count, fastest }) => [
+  const found = run.tally.findings.all.map(({ kinds, bugs, count, fastest }) => [
     kinds[0],
     bugs[0],
     count,
@@ -76,6 +76,17 @@ test('failures are told apart by system, bugs and kind; the fastest of each is n
     ['stale', 'no-write-back', 4, 8],
     ['stale', undefined, 1, 5],
   ]);
+});
+
+test('the time limit stops the runs that are under way', async () => {
+  const run = new CampaignRun(campaignOf(`${TWO}seeds: { until: 1ms }`), newStore(), false);
+  const quick = fakeExecutor(() => undefined);
+  let chunks = 0;
+  let stop = () => {};
+  const stopped = new Promise<[]>((resolve) => (stop = () => resolve([])));
+  const perform = (chunk: Chunk) => (++chunks === 1 ? quick.perform(chunk) : stopped);
+  expect(await run.perform({ ...quick, perform, stop: async () => stop() })).toBe('time');
+  expect(run.tally.total.runs).toBeGreaterThan(0);
 });
 
 test('an interrupted campaign goes on where it stopped; a torn line and repeated lines count for nothing', async () => {

@@ -52,6 +52,23 @@ export const TOOLS: Readonly<Record<string, CommandTool>> = {
       return [command!, ...flags, ...rest];
     },
   }),
+  campaign: tool({
+    description:
+      'Runs many tests and groups their failures into findings. Returns each finding with its ID, the faults that it needs and its smallest stored run, and whether it is new, known or documented.',
+    input: z.object({
+      campaign: z
+        .string()
+        .describe(
+          'a campaign file (nightly.yaml), a built-in server (etcd), or the module of a server (./kv.mjs)',
+        ),
+      budget: z.string().optional().describe('for a server: how long to run (default: 10m)'),
+      seed: z.int().optional().describe('for a server: the first seed'),
+      known: z.string().optional().describe('a known-findings file'),
+    }),
+    isReadOnly: false,
+    commandLine: ({ campaign, budget, seed, known }, store) =>
+      line('campaign', { budget, seed, known, store }, campaign),
+  }),
   show: tool({
     description: 'Shows the result of a stored run: what failed, why, and what to do next.',
     input: z.object({

@@ -1,9 +1,11 @@
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
 import { cut, nameText } from '../../../report/layout.ts';
-import type { CellCounts, DistinctFailure } from '../../../run/campaign/tally.ts';
-import { failuresText, spokenTime } from '../../reports/campaign-progress.ts';
-import { asExpected, failureName } from '../../reports/campaign-report.ts';
+import type { Finding } from '../../../run/campaign/findings/findings.ts';
+import type { CellCounts } from '../../../run/campaign/tally.ts';
+import { failuresText, rateText, spokenTime } from '../../reports/campaign-progress.ts';
+import { asExpected } from '../../reports/campaign-report.ts';
+import { findingName, isFailing, needsOf } from '../../reports/finding-list.ts';
 import { type Markup, markup } from '../markup.ts';
 import type { CampaignSight } from '../watched-campaign.ts';
 import { ago, frame } from './frame.ts';
@@ -14,7 +16,9 @@ const LONGEST = 160;
 /** A campaign among others. */
 export function campaignLine(sight: CampaignSight): Markup {
   const { record, tally } = sight;
-  const failed = tally.failed > 0 && record.expect === 'valid';
+  const failed =
+    tally.findings.all.some((one) => one.valid !== 'unknown' && isFailing(one, record.known !== undefined)) &&
+    record.expect === 'valid';
   return markup`<tr>
 <td class="name"><a href="/campaigns/${encodeURIComponent(record.name)}">${record.name}</a></td>
 <td>${bar(sight)}</td>
@@ -27,29 +31,35 @@ export function campaignLine(sight: CampaignSight): Markup {
 /** The page of a campaign: its progress and the failures found so far. */
 export function campaignPage(store: string, sight: CampaignSight): string {
   const { record, specs, tally, took } = sight;
-  const rate = took === 0 ? '' : `, ${(tally.total.runs / (took / 1e3)).toFixed(1)} runs/s`;
-  const failures = tally.failures;
+  const rate = took === 0 ? '' : `, ${rateText(tally.total.runs / (took / 1e3))}`;
+  const findings = tally.findings.all;
+  const unseen = tally.findings.unseen(new Set(record.subjects));
   return frame(
     { title: record.name, store, live: true },
     markup`<p class="kicker">Campaign, ${stateOf(sight)}</p>
 <h1>${record.name}</h1>
 <p>${bar(sight)} ${progressOf(sight)}${rate}, ${spokenTime(tally.total.nanos)} simulated, ${failuresText(tally)}</p>`,
-    failures.length > 0 &&
-      markup`<section><h2>Distinct failures</h2><table>
-<thead><tr><th>runs</th><th>what</th><th>the fastest to replay</th></tr></thead>
-<tbody>${failures.map(failureLine)}</tbody></table></section>`,
+    findings.length > 0 &&
+      markup`<section><h2>Findings</h2><table>
+<thead><tr><th>ID</th><th>status</th><th>runs</th><th>what</th><th>faults</th><th>smallest run</th></tr></thead>
+<tbody>${findings.map(findingLine)}</tbody></table></section>`,
+    unseen.length > 0 &&
+      markup`<section><h2>Known findings not seen</h2><table>
+<tbody>${unseen.map(({ id, finding, reason, link }) => markup`<tr><td>${id}</td><td>${finding ?? reason ?? link ?? ''}</td></tr>`)}</tbody></table></section>`,
     markup`<section><h2>Tests</h2><table>
 <thead><tr><th></th><th>system</th><th>workload</th><th>nemeses</th><th>runs</th><th>found</th></tr></thead>
 <tbody>${[...specs].map(([id, spec]) => testLine(spec, tally.cells.get(id)!, record))}</tbody></table></section>`,
   );
 }
 
-function failureLine(failure: DistinctFailure): Markup {
-  const { count, fastest } = failure;
-  const seed = `seed ${fastest.seed}`;
-  const run = fastest.run;
-  return markup`<tr><td class="number">${grouped(count)}</td><td class="accent">${failureName(failure, LONGEST)}</td>
-<td>${run === undefined ? seed : markup`<a href="/runs/${encodeURIComponent(run)}">${run}</a>`}</td></tr>`;
+function findingLine(finding: Finding): Markup {
+  const { id, status, count, summary, reference, fastest, smallest: run } = finding;
+  const details = [summary, reference]
+    .filter(Boolean)
+    .map((text) => markup`<br><span class="soft">${text!}</span>`);
+  return markup`<tr><td>${id}</td><td>${status}</td><td class="number">${grouped(count)}</td>
+<td><span class="${status === 'new' ? 'accent' : 'soft'}">${findingName(finding, LONGEST)}</span>${details}</td><td>${needsOf(finding).flat().join(' ')}</td>
+<td>${run === undefined ? `seed ${fastest.seed}` : markup`<a href="/runs/${encodeURIComponent(run)}">${run}</a>`}</td></tr>`;
 }
 
 function testLine(spec: TestSpec, counts: CellCounts, record: CampaignSight['record']): Markup {

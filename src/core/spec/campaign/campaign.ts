@@ -31,7 +31,7 @@ export interface Cell {
 export interface StopRule {
   /** Violations and crashes. */
   readonly failures?: number | undefined;
-  /** Failures that differ in system, bugs or kind of anomaly. */
+  /** Findings that are not known. */
   readonly distinct?: number | undefined;
   readonly runs?: number | undefined;
   /** Of real time. */

@@ -73,6 +73,7 @@ const answerSchema = z.union([
 /** The parts of a whole run that are read again later. Other data of checkers passes through. */
 const wholeSchema = z.object({
   history: z.string(),
+  logs: z.record(z.string(), z.string()).optional(),
   outcome: z.looseObject({
     spec: z.unknown(),
     valid: validity,
@@ -126,13 +127,13 @@ export function readWhole(data: unknown, line: RunLine, chunk: Chunk): WholeRun 
   const parsed = wholeSchema.safeParse(data);
   if (!parsed.success) throw foreign(firstIssue(parsed.error));
   // As it came, not as the schema gives it: keys keep their order, so that files are the same byte for byte.
-  const { outcome, history } = data as WholeRun;
+  const { outcome, history, logs } = data as WholeRun;
   const asked = JSON.parse(JSON.stringify({ ...chunk.spec, seed: line.seed }));
   // A run adds to its spec what it found on its machine, and drops the schedule if it traced nothing.
   const found = { traced: undefined, schedule: undefined, images: undefined, variables: undefined };
   if (!isDeepStrictEqual({ ...outcome.spec, ...found }, { ...asked, ...found }))
     throw foreign('a run of another test');
-  return { outcome, history };
+  return { outcome, history, logs };
 }
 
 function firstIssue(error: z.ZodError): string {

@@ -1,6 +1,15 @@
-import type { System } from '../../../core/world/system.ts';
+import type { System, Weakness } from '../../../core/world/system.ts';
+import { ownSettings } from '../shared/parameters.ts';
 import { natsDeployment } from './deployment.ts';
 import { PARAMETERS, type Settings } from './parameters.ts';
+
+const LAZY_SYNC: Weakness = {
+  about:
+    'JetStream acknowledges messages before it syncs them, so a power loss can lose them unless sync_interval is always',
+  source: 'https://docs.nats.io/nats-concepts/jetstream',
+  anomalies: ['lost data', 'stale data'],
+  after: ['power loss'],
+};
 
 export const nats: System = {
   name: 'nats',
@@ -30,6 +39,8 @@ export const nats: System = {
   serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'], queue: ['enqueue', 'dequeue'] },
   parameters: PARAMETERS,
   variants: [{ reads: 'confirmed' }],
+  weaknesses: (parameters) =>
+    new Map(ownSettings(parameters)).get('jetstream.sync_interval') === 'always' ? [] : [LAZY_SYNC],
   // Blocks of messages, of a stream and of its Raft log.
   checksummedFiles: '*.blk',
   module: import.meta.url,

@@ -1,5 +1,6 @@
 import type { System } from '../../../core/world/system.ts';
 import { PARAMETERS, TUNABLES } from '../shared/redis/parameters.ts';
+import { ASYNCHRONOUS_REPLICATION, DAMAGED_LOG } from '../shared/redis/weaknesses.ts';
 import { redisClusterDeployment } from './deployment.ts';
 
 export const redisCluster: System = {
@@ -26,6 +27,7 @@ export const redisCluster: System = {
   serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'] },
   parameters: PARAMETERS,
   tunables: TUNABLES,
+  weaknesses: () => [ASYNCHRONOUS_REPLICATION, DAMAGED_LOG],
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,
   deploy: redisClusterDeployment,

@@ -1,58 +1,86 @@
 import { join } from 'node:path';
+import { UsageError } from '../../../core/errors/usage-error.ts';
 import { MILLISECOND, SECOND } from '../../../core/world/nanos.ts';
-import type { NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
+import type { Parameters, ParameterValues } from '../../../core/world/parameters.ts';
+import type { Cluster, NodeSite, ProcessDeployment } from '../../../core/world/process-deployment.ts';
 import type { DeployOptions } from '../../../core/world/system.ts';
 import { ownSettings } from '../shared/parameters.ts';
 import { RedisClient } from '../shared/redis/client.ts';
 import { IOREDIS, REDIS_PORT } from '../shared/redis/connection.ts';
 import { MAINTENANCE } from '../shared/redis/maintenance.ts';
-import type { Settings } from '../shared/redis/parameters.ts';
+import { PARAMETERS } from '../shared/redis/parameters.ts';
 import { answers, isPrimary, REDIS_SERVER, serverTime } from '../shared/redis/server.ts';
 import { userAdministration } from '../shared/redis/users.ts';
 import { watchTogether } from './bootstrap.ts';
-import { SENTINEL_PORT, SentinelLocator } from './locator.ts';
+import { PrimaryLocator, SENTINEL_PORT } from './locator.ts';
+
+export const SENTINEL_PARAMETERS = {
+  ...PARAMETERS,
+  standalone: {
+    type: 'boolean',
+    default: false,
+    about: 'one server with appendfsync always; writes also wait for WAITAOF if the server has it',
+  },
+} as const satisfies Parameters;
 
 export function redisSentinelDeployment({ parameters }: DeployOptions): ProcessDeployment {
-  const { wait } = parameters as Settings;
+  const { wait, standalone } = parameters as ParameterValues<typeof SENTINEL_PARAMETERS>;
+  if (standalone && wait > 0)
+    throw new UsageError('redis-sentinel: a standalone server has no replica to wait for');
+  const bootstrap = standalone ? startAlone : watchTogether;
   const own = ownSettings(parameters).map(([name, value]) => `${name} ${value}\n`);
   const users = userAdministration(ownSettings(parameters));
   return {
     requires: [REDIS_SERVER],
     npm: [IOREDIS],
-    nodes: { default: 3, min: 3, max: 9 },
+    nodes: standalone ? { default: 1, min: 1, max: 1 } : { default: 3, min: 3, max: 9 },
     // A fail-over takes some seconds, the way back of the old primary some more.
-    defaults: { settle: 20 * SECOND },
+    ...(!standalone && { defaults: { settle: 20 * SECOND } }),
     startsWithin: 20 * SECOND,
     // Both programs rewrite their own file when the roles change.
     files: (node, nodes) => ({
-      'redis.conf': redisConfiguration(node, nodes[0]!) + own.join(''),
+      'redis.conf': redisConfiguration(node, nodes[0]!, standalone) + own.join(''),
       'sentinel.conf': sentinelConfiguration(node),
     }),
     processes: ({ home }) => [
       { name: 'redis', command: ['redis-server', join(home, 'redis.conf')] },
-      { name: 'sentinel', command: ['redis-server', join(home, 'sentinel.conf'), '--sentinel'] },
+      ...(standalone
+        ? []
+        : [
+            {
+              name: 'sentinel',
+              command: ['redis-server', join(home, 'sentinel.conf'), '--sentinel'] as const,
+            },
+          ]),
     ],
     bootstrap:
       users === undefined
-        ? watchTogether
-        : (cluster) => users.createFiles(cluster).then(() => watchTogether(cluster)),
+        ? bootstrap
+        : (cluster) => users.createFiles(cluster).then(() => bootstrap(cluster)),
     ready: answers,
     maintenance: { ...MAINTENANCE, ...users?.maintenance },
     ...(users && { integrity: users.integrity }),
     leads: isPrimary,
     wallClock: { ask: serverTime, granularity: MILLISECOND },
-    newClient: (context) => new RedisClient(context, new SentinelLocator(), { wait, parts: 1 }),
+    newClient: (context) =>
+      new RedisClient(context, new PrimaryLocator(standalone), { wait, parts: 1, waitsForSync: standalone }),
   };
 }
 
-function redisConfiguration({ address, data }: NodeSite, primary: NodeSite): string {
+async function startAlone(cluster: Cluster): Promise<void> {
+  const { id } = cluster.nodes[0]!;
+  await cluster.start(id);
+  await cluster.ready(id);
+}
+
+function redisConfiguration({ address, data }: NodeSite, primary: NodeSite, isStandalone: boolean): string {
   const settings = [
     `bind ${address}`,
     'protected-mode no',
     `port ${REDIS_PORT}`,
     `dir ${data}`,
     'appendonly yes',
-    'appendfsync everysec',
+    `appendfsync ${isStandalone ? 'always' : 'everysec'}`,
     'repl-diskless-sync-delay 0',
     'repl-timeout 10',
     ...(address === primary.address ? [] : [`replicaof ${primary.address} ${REDIS_PORT}`]),

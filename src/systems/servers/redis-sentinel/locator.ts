@@ -10,11 +10,17 @@ export const GROUP = 'momus';
 export const SENTINEL_PORT = 26379;
 
 /** Asks the sentinel on the node at hand who the primary is, and stays with that one until an error. */
-export class SentinelLocator implements Locator {
+export class PrimaryLocator implements Locator {
+  private readonly isStandalone: boolean;
   private primary: Redis | null = null;
 
+  /** `isStandalone`: there is no sentinel, and the node itself is the primary. */
+  constructor(isStandalone: boolean) {
+    this.isStandalone = isStandalone;
+  }
+
   async locate(node: NodeSite): Promise<Redis> {
-    this.primary ??= await connectToPrimary(node);
+    this.primary ??= await (this.isStandalone ? connect(node.address) : connectToPrimary(node));
     return this.primary;
   }
 

@@ -1,6 +1,7 @@
 import type { System } from '../../../core/world/system.ts';
-import { PARAMETERS, TUNABLES } from '../shared/redis/parameters.ts';
-import { redisSentinelDeployment } from './deployment.ts';
+import { TUNABLES } from '../shared/redis/parameters.ts';
+import { ASYNCHRONOUS_REPLICATION, DAMAGED_LOG } from '../shared/redis/weaknesses.ts';
+import { redisSentinelDeployment, SENTINEL_PARAMETERS } from './deployment.ts';
 
 export const redisSentinel: System = {
   name: 'redis-sentinel',
@@ -10,6 +11,7 @@ export const redisSentinel: System = {
     'The primary answers a write at once and sends it to its replicas later. When a majority of the sentinels agree that the primary can not be reached, they make a replica the primary and tell the others to follow it.',
     'A primary that is cut off from the majority keeps accepting writes until the network heals; then it becomes a replica of the new primary and discards its unreplicated writes. So acknowledged writes are lost: Redis says so in its own documentation. The test still checks for linearizability, to show how many writes are lost.',
     'With --param wait=N a write counts as acknowledged once N replicas have it (WAIT), which makes the loss rarer.',
+    'With --param standalone=true there is one server and no sentinel. It syncs every write before it responds, so any loss is a bug.',
   ],
   sources: [
     'Redis, High availability with Redis Sentinel, redis.io/docs/management/sentinel',
@@ -24,9 +26,10 @@ export const redisSentinel: System = {
   },
   bugs: {},
   serves: { register: ['read', 'write', 'cas'], set: ['add', 'read'] },
-  parameters: PARAMETERS,
+  parameters: SENTINEL_PARAMETERS,
   tunables: TUNABLES,
-  variants: [{ settings: 'aclfile=users.acl' }],
+  variants: ['true', 'false'].map((standalone) => ({ standalone, settings: 'aclfile=users.acl' })),
+  weaknesses: ({ standalone }) => (standalone ? [DAMAGED_LOG] : [ASYNCHRONOUS_REPLICATION, DAMAGED_LOG]),
   worlds: ['linux', 'virtual', 'running'],
   module: import.meta.url,
   deploy: redisSentinelDeployment,

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { createServer, type Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { SENTINEL_PORT, SentinelLocator } from '../../../../src/systems/servers/redis-sentinel/locator.ts';
+import { PrimaryLocator, SENTINEL_PORT } from '../../../../src/systems/servers/redis-sentinel/locator.ts';
 import { REDIS_PORT } from '../../../../src/systems/servers/shared/redis/connection.ts';
 
 /** An address of this test alone, so that the usual ports are free. */
@@ -27,13 +27,13 @@ async function answering(port: number, ...words: string[]): Promise<void> {
 test('a server that a sentinel still names, but that is a replica now, is not taken for the primary', async () => {
   await answering(SENTINEL_PORT, ADDRESS, String(REDIS_PORT));
   await answering(REDIS_PORT, 'slave', ADDRESS, String(REDIS_PORT), 'connected', '0');
-  await expect(new SentinelLocator().locate(NODE)).rejects.toThrow('no primary is known');
+  await expect(new PrimaryLocator(false).locate(NODE)).rejects.toThrow('no primary is known');
 });
 
 test('a server that says that it is the primary is taken for it', async () => {
   await answering(SENTINEL_PORT, ADDRESS, String(REDIS_PORT));
   await answering(REDIS_PORT, 'master', '0');
-  const locator = new SentinelLocator();
+  const locator = new PrimaryLocator(false);
   expect((await locator.locate(NODE)).status).toBe('ready');
   locator.close();
 });

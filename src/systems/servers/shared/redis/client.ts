@@ -25,12 +25,15 @@ export interface RedisClientOptions {
   readonly wait: number;
   /** Keys over which the set is spread, so that it lies on several servers. */
   readonly parts: number;
+  /** Whether a write counts only once `WAITAOF` has confirmed its sync. Servers before 7.2 lack that command. */
+  readonly waitsForSync?: boolean;
 }
 
 /** Registers and a set in Redis. A command is sent once, to the server that the node at hand names. */
 export class RedisClient extends ServerClient {
   private readonly locator: Locator;
   private readonly options: RedisClientOptions;
+  private hasWaitAof = true;
 
   constructor(context: ServerClientContext, locator: Locator, options: RedisClientOptions) {
     super(context, REDIS_ERRORS);
@@ -89,9 +92,23 @@ export class RedisClient extends ServerClient {
     return this.at(key, async (redis): Promise<Completion> => {
       attempt.changes = true;
       if ((await write(redis)) === 'mismatch') return { type: 'fail', error: 'mismatch' };
+      if (this.options.waitsForSync && !(await this.isSynced(redis)))
+        return { type: 'info', error: 'not-synced' };
       if (wait === 0 || (await redis.wait(wait, WAIT_TIMEOUT)) >= wait) return { type: 'ok' };
       return { type: 'info', error: 'too-few-replicas' };
     });
+  }
+
+  private async isSynced(redis: Redis): Promise<boolean> {
+    if (!this.hasWaitAof) return true;
+    try {
+      const [local] = (await redis.call('WAITAOF', 1, 0, WAIT_TIMEOUT)) as [number, number];
+      return local === 1;
+    } catch (error) {
+      if (!(error as Error).message.startsWith('ERR unknown command')) throw error;
+      this.hasWaitAof = false;
+      return true;
+    }
   }
 
   private async at<T>(key: string, command: (redis: Redis) => Promise<T>): Promise<T> {

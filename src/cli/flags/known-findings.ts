@@ -1,0 +1,52 @@
+import { existsSync, mkdirSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { UsageError } from '../../core/errors/usage-error.ts';
+import type { Campaign } from '../../core/spec/campaign/campaign.ts';
+import type { Finding } from '../../run/campaign/findings/findings.ts';
+import {
+  type KnownFinding,
+  readKnownFindings,
+  withKnownFindings,
+} from '../../run/campaign/findings/known-findings.ts';
+import { writeAtomically } from '../../store/atomic-write.ts';
+import { findingName, needsOf } from '../reports/finding-list.ts';
+import { writing } from '../reports/report-file.ts';
+import type { CampaignFlags } from './flags.ts';
+
+const LONGEST_NAME = 120;
+
+/** The known findings that the flags name; undefined if they name no file. Throws a `UsageError`. */
+export function knownFindingsOf(
+  { known, updateKnown }: CampaignFlags,
+  { expect }: Campaign,
+): readonly KnownFinding[] | undefined {
+  const file = known ?? updateKnown;
+  if (file === undefined) return undefined;
+  if (expect === 'bugs-found') throw new UsageError('known findings need a campaign file or a server');
+  if (updateKnown !== undefined && resolve(updateKnown) !== resolve(file))
+    throw new UsageError('--update-known reads the file that it updates; leave out --known');
+  if (existsSync(file)) return readKnownFindings(file);
+  if (updateKnown === undefined)
+    throw new UsageError(`--known: ${file}: no such file; --update-known ${file} creates it`);
+  return [];
+}
+
+/** Adds findings to the file, and returns how many were new. A crashed run is never a known finding, and a documented weakness need not be. */
+export function updateKnownFindings(file: string, findings: readonly Finding[]): number {
+  const listed = findings.filter(({ status, valid }) => status !== 'documented' && valid !== 'crashed');
+  const entries = listed.map((finding): KnownFinding => {
+    const { id, subject, summary, also } = finding;
+    const parts = [
+      findingName(finding, LONGEST_NAME),
+      summary,
+      ...needsOf(finding).map((fact) => fact.join(' ')),
+    ];
+    return { id, subject, finding: parts.filter(Boolean).join('; '), reason: 'not triaged yet', also };
+  });
+  const text = withKnownFindings(file, entries);
+  writing('--update-known', file, () => {
+    mkdirSync(dirname(file), { recursive: true });
+    writeAtomically(file, text);
+  });
+  return listed.filter(({ status }) => status === 'new').length;
+}

@@ -1,0 +1,61 @@
+import { counted } from '../../core/text/counts.ts';
+import type { CaseState, Suite, SuiteCase } from '../../report/formats/suite-case.ts';
+import type { Finding } from '../../run/campaign/findings/findings.ts';
+import { type FindingReport, factsOf, findingName, isFailing } from './finding-list.ts';
+
+const LONGEST_NAME = 200;
+
+/** A campaign for JUnit, SARIF and GitHub. */
+export interface ReportedCampaign {
+  readonly name: string;
+  /** The file to which alerts are attached: the campaign file, the system's module, or the known-findings file. */
+  readonly file: string;
+  readonly seconds: number;
+  readonly isInterrupted: boolean;
+}
+
+/** One case for the campaign itself, one for each finding, and one for each known finding that was not seen. */
+export function findingSuite(
+  report: FindingReport,
+  { name, file, seconds, isInterrupted }: ReportedCampaign,
+): Suite {
+  const { findings, unseen, runs, hasKnown } = report;
+  const plain = { file, kind: '', explanation: '', seconds: 0 };
+  const caseOf = (finding: Finding): SuiteCase => {
+    const { id, status, summary, count, valid, kinds } = finding;
+    const found = findingName(finding, LONGEST_NAME);
+    const isAccepted = !isFailing(finding, hasKnown);
+    return {
+      ...plain,
+      state: isAccepted ? 'known' : STATES[String(valid)]!,
+      found: `${hasKnown || status === 'documented' ? `${status}: ` : ''}${found}`,
+      kind: valid === false ? kinds[0]! : String(valid),
+      explanation: `${found}, ${count} of ${counted(runs, 'run')}${summary && `: ${summary}`}`,
+      look: factsOf(finding, report),
+      finding: { id, baseline: !hasKnown ? undefined : isAccepted ? 'unchanged' : 'new' },
+    };
+  };
+  return {
+    name,
+    noun: 'check',
+    cases: [
+      { ...plain, state: isInterrupted ? 'stopped' : 'passed', found: counted(runs, 'run'), seconds },
+      ...findings.map(caseOf),
+      ...unseen.map(
+        ({ id, finding = id }): SuiteCase => ({
+          ...plain,
+          state: 'passed',
+          found: `not seen: ${finding}`,
+          kind: 'known-finding',
+          finding: { id, baseline: 'absent' },
+        }),
+      ),
+    ],
+  };
+}
+
+const STATES: Readonly<Record<string, CaseState>> = {
+  false: 'failed',
+  crashed: 'crashed',
+  unknown: 'unknown',
+};

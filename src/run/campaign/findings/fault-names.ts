@@ -1,0 +1,64 @@
+import { faultsOf } from '../../../../checkers/history/fault-spans.ts';
+import type { History } from '../../../../histories/history.ts';
+import type { FaultKind } from '../../../core/faults/fault.ts';
+import { own } from '../../../core/world/own.ts';
+
+// These names are part of the IDs of findings, which users commit. Do not change them.
+
+export const POWER_LOSS = 'power loss';
+export const KILL = 'kill';
+
+/** Faults that destroy state or break an assumption. Each kind exposes different bugs. */
+const DAMAGE: Readonly<Partial<Record<FaultKind, string>>> = {
+  'disk/lose-unsynced': POWER_LOSS,
+  'process/kill': KILL,
+  'maintenance/restart': 'restart',
+  'maintenance/upgrade': 'upgrade',
+  'disk/eio': 'disk error',
+  'disk/enospc': 'full disk',
+  'disk/bit-flip': 'corruption',
+  'disk/corrupt': 'corruption',
+  'clock/step': 'clock skew',
+  'clock/drift': 'clock skew',
+  'clock/strobe': 'clock skew',
+  'members/leave': 'membership change',
+  'process/lie': 'Byzantine node',
+};
+
+/** Faults that only delay or drop messages. A bug that needs one of them can usually be triggered by the others too. */
+const DELAYS: Readonly<Partial<Record<FaultKind, string>>> = {
+  'network/cut': 'partition',
+  'network/shape': 'slow links',
+  'network/reset': 'connection reset',
+  'process/pause': 'pause',
+  'disk/slow': 'slow disk',
+};
+
+const MAINTENANCE = ' (maintenance)';
+
+/** The name of a fault in a finding; undefined for a repair. */
+export function faultName(kind: string, value: unknown): string | undefined {
+  if (kind === 'maintenance/run')
+    return `${(value as { readonly operation?: string }).operation}${MAINTENANCE}`;
+  return own<string>({ ...DAMAGE, ...DELAYS }, kind);
+}
+
+/** The names of the faults that began before the last of these events, or of all faults if there is no event. */
+export function faultsBefore(events: readonly number[], history: History): string[] {
+  // An operation may take effect at any time until it completes.
+  const last = events.reduce((latest, i) => Math.max(latest, i, history.pair[i] ?? i), -1);
+  const spans = faultsOf(history).spans.filter(({ from }) => last < 0 || from <= last);
+  return [...new Set(spans.flatMap(({ kind, from }) => faultName(kind, history.value(from)) ?? []))].sort();
+}
+
+export function isDamage(name: string): boolean {
+  return Object.values(DAMAGE).includes(name);
+}
+
+/** The part of these faults that distinguishes bugs: the kinds of damage, or else whether there is any delay, or else any maintenance. */
+export function identifyingFaults(names: readonly string[]): string[] {
+  // A power loss includes a kill.
+  const damage = names.filter((name) => isDamage(name) && (name !== KILL || !names.includes(POWER_LOSS)));
+  if (damage.length > 0 || names.length === 0) return damage;
+  return names.every((name) => name.endsWith(MAINTENANCE)) ? ['maintenance'] : ['delay'];
+}

@@ -1,0 +1,222 @@
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import { isSmaller, type RunLine } from '../chunk.ts';
+import { type Cause, findingId, narrowerIds, systemOf } from './causes.ts';
+import type { KnownFinding } from './known-findings.ts';
+import { normalized } from './symptoms.ts';
+
+/** The result of reducing a cause's run. It is empty if no script reproduced the symptom. Plain JSON data. */
+export interface Reduction {
+  /** The cause of the reduced run, whose faults are those that are needed. */
+  readonly cause?: Cause | undefined;
+  /** The drawn server settings, if the symptom did not appear without them. */
+  readonly settings?: readonly string[] | undefined;
+  /** The reduced run's ID in the store, and its simulator events. */
+  readonly run?: string | undefined;
+  readonly events?: number | undefined;
+}
+
+/** Failures that most likely have the same cause. Plain JSON data. */
+export interface Finding {
+  /** Stable across seeds, directories and releases. */
+  readonly id: string;
+  /** `known`: the known-findings file lists it. `documented`: the system's documentation allows it. */
+  readonly status: 'new' | 'known' | 'documented';
+  readonly system: string;
+  readonly bugs: readonly string[];
+  /** The system with its bugs and parameters. */
+  readonly subject: string;
+  readonly valid: RunLine['valid'];
+  /** The kinds of anomalies, starting with the smallest run's; or the reason for an unknown verdict, or the error of a crashed run. */
+  readonly kinds: readonly string[];
+  /** See `Symptom.key`. */
+  readonly symptom: string;
+  readonly summary: string;
+  /** The faults and settings that it needs if `isReduced`; otherwise the faults that preceded it in the fastest run. */
+  readonly needs: readonly string[];
+  readonly isReduced: boolean;
+  /** The number of runs that show it. */
+  readonly count: number;
+  /** The campaign's run whose replay takes the fewest events. */
+  readonly fastest: RunLine;
+  /** The ID of the smallest stored run: a reduced one, or else the fastest. */
+  readonly smallest: string | undefined;
+  /** The IDs of other causes that turned out to be this finding. */
+  readonly also: readonly string[];
+  /** Why it is known, or where it is documented. */
+  readonly reference?: string | undefined;
+}
+
+/** The runs that share a cause. */
+interface Group {
+  readonly spec: TestSpec;
+  readonly kinds: Set<string>;
+  count: number;
+  cause: Cause;
+  fastest: RunLine;
+}
+
+const RANK: Readonly<Record<string, number>> = { false: 0, crashed: 1, unknown: 2 };
+
+/** Groups the failing runs of a campaign into findings. The result does not depend on the order of the runs. */
+export class Findings {
+  /** By the ID of the cause that was reduced. */
+  readonly reductions = new Map<string, Reduction>();
+  readonly known: readonly KnownFinding[];
+  private readonly knownById = new Map<string, KnownFinding>();
+  private readonly groups = new Map<string, Group>();
+  private cached: readonly Finding[] | undefined;
+
+  constructor(known: readonly KnownFinding[] = []) {
+    this.known = known;
+    for (const entry of known) for (const id of entry.also ?? []) this.knownById.set(id, entry);
+    for (const entry of known) this.knownById.set(entry.id, entry);
+  }
+
+  /** Counts a failing run. Returns the findings that it is the first to show. */
+  add(line: RunLine, spec: TestSpec, causes: readonly Cause[]): Finding[] {
+    const isFirst = causes.some((cause) => !this.groups.has(keyOf(cause)));
+    const before = isFirst ? new Set(this.all.map(({ id }) => id)) : undefined;
+    for (const cause of causes) {
+      const group = this.groups.get(keyOf(cause)) ?? {
+        spec,
+        kinds: new Set(),
+        count: 0,
+        cause,
+        fastest: line,
+      };
+      this.groups.set(keyOf(cause), group);
+      group.count++;
+      group.kinds.add(cause.kind);
+      if (isSmaller(line, group.fastest)) Object.assign(group, { cause, fastest: line });
+    }
+    this.cached = undefined;
+    return before === undefined ? [] : this.all.filter(({ id }) => !before.has(id));
+  }
+
+  addReduction(id: string, reduction: Reduction): void {
+    this.reductions.set(id, reduction);
+    this.cached = undefined;
+  }
+
+  /** Whether these causes say nothing new: each is known, documented, or was seen in an earlier run. */
+  areRepeated(causes: readonly Cause[]): boolean {
+    const isRepeated = (cause: Cause) =>
+      cause.documented !== undefined || this.knownById.has(cause.id) || this.groups.has(keyOf(cause));
+    return causes.length > 0 && causes.every(isRepeated);
+  }
+
+  needsReduction({ id, follows }: Cause): boolean {
+    return follows === undefined && !this.reductions.has(id) && this.knownById.get(id)?.id !== id;
+  }
+
+  /** Whether a known finding lists this cause, or a run with the same symptom has been reduced. */
+  hasExplanation({ id, subject, symptom }: Cause): boolean {
+    if (this.knownById.has(id)) return true;
+    return [...this.reductions.values()].some(
+      ({ cause }) => cause?.subject === subject && cause.symptom === symptom,
+    );
+  }
+
+  /** Violations first, then crashed runs, then unknown verdicts; within these, the fastest to replay first. */
+  get all(): readonly Finding[] {
+    if (this.cached !== undefined) return this.cached;
+    const byId = new Map<string, Group[]>();
+    for (const group of this.groups.values()) {
+      const id = this.findingOf(group.cause);
+      byId.set(id, [...(byId.get(id) ?? []), group]);
+    }
+    this.cached = [...byId]
+      .map(([id, groups]) => this.merge(id, groups))
+      .sort(
+        (a, b) =>
+          RANK[String(a.valid)]! - RANK[String(b.valid)]! ||
+          a.fastest.events - b.fastest.events ||
+          (a.id < b.id ? -1 : 1),
+      );
+    return this.cached;
+  }
+
+  /** The finding to which a cause belongs. */
+  of(causeId: string): Finding | undefined {
+    return this.all.find(({ id, also }) => id === causeId || also.includes(causeId));
+  }
+
+  /** The known findings of these subjects that no run has shown. */
+  unseen(subjects: ReadonlySet<string>): KnownFinding[] {
+    const seen = new Set(this.all.map(({ id }) => id));
+    return this.known.filter(
+      ({ id, subject }) => !seen.has(id) && (subject === undefined || subjects.has(subject)),
+    );
+  }
+
+  private findingOf(cause: Cause): string {
+    if (cause.follows !== undefined) {
+      const leader = this.findingOf(this.groups.get(cause.follows)!.cause);
+      // A known finding absorbs only the consequences that its entry lists, and a documented one only documented consequences.
+      const isAbsorbed =
+        this.knownById.get(leader)?.id === leader
+          ? this.knownById.has(cause.id)
+          : !this.isDocumented(cause.follows);
+      if (isAbsorbed) return leader;
+    }
+    const reduced = this.reductions.get(cause.id)?.cause;
+    const { id, subject, documented } = reduced ?? cause;
+    if (documented !== undefined) return findingId(subject, 'documented', documented.source);
+    if (reduced !== undefined) return id;
+    // Until a cause is reduced, it belongs to the entry that lists it, or to a finding that needs only some of its faults.
+    const isTested = (other: string) =>
+      this.knownById.get(other)?.id === other ||
+      [...this.reductions.values()].some(({ cause }) => cause?.id === other);
+    return this.knownById.get(id)?.id ?? [id, ...narrowerIds(cause)].find(isTested) ?? id;
+  }
+
+  private isDocumented(id: string): boolean {
+    return (this.reductions.get(id)?.cause ?? this.groups.get(id)!.cause).documented !== undefined;
+  }
+
+  private merge(id: string, groups: readonly Group[]): Finding {
+    const bySize = groups.toSorted((a, b) => (isSmaller(a.fastest, b.fastest) ? -1 : 1));
+    const leaders = bySize.filter(({ cause }) => cause.follows === undefined);
+    const counted = leaders.length > 0 ? leaders : bySize;
+    const { spec, fastest, cause: seen } = counted[0]!;
+    const [reduction] = counted
+      .flatMap(({ cause }) => this.reductions.get(cause.id) ?? [])
+      .filter(({ cause }) => cause !== undefined)
+      .sort((a, b) => a.cause!.faults.length - b.cause!.faults.length || a.events! - b.events!);
+    const { subject, symptom, kind, summary, faults, documented } = reduction?.cause ?? seen;
+    const entry = fastest.valid === 'crashed' ? undefined : this.known.find((one) => one.id === id);
+    return {
+      id,
+      status: entry !== undefined ? 'known' : documented !== undefined ? 'documented' : 'new',
+      system: spec.system,
+      bugs: spec.bugs,
+      subject,
+      valid: fastest.valid,
+      kinds: [...new Set([kind, ...groups.flatMap(({ kinds }) => [...kinds]).sort()])],
+      symptom,
+      summary: documented?.about ?? summary,
+      needs: [...faults, ...(reduction?.settings ?? [])],
+      isReduced: reduction !== undefined,
+      count: counted.reduce((sum, { count }) => sum + count, 0),
+      fastest,
+      smallest: reduction?.run ?? fastest.run,
+      also: [...new Set(groups.map(({ cause }) => cause.id))].filter((other) => other !== id).sort(),
+      reference:
+        entry === undefined ? documented?.source : [entry.reason, entry.link].filter(Boolean).join(' '),
+    };
+  }
+}
+
+function keyOf({ id, follows }: Cause): string {
+  return follows === undefined ? id : `${id} ${follows}`;
+}
+
+/** The causes of a run without anomalies, or of a line that release 0.3.0 or earlier stored. `splitsKinds`: each kind is a cause of its own. */
+export function plainCauses({ valid, kinds = [] }: RunLine, spec: TestSpec, splitsKinds: boolean): Cause[] {
+  const subject = systemOf(spec);
+  const some = splitsKinds && valid === false ? kinds : kinds.slice(0, 1);
+  return (some.length > 0 ? some : ['failure']).map((kind) => {
+    const symptom = `${valid} ${valid === false ? kind : normalized(kind)}`;
+    return { id: findingId(subject, symptom), subject, symptom, kind, summary: '', faults: [] };
+  });
+}

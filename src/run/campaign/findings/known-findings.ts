@@ -1,0 +1,77 @@
+import { existsSync } from 'node:fs';
+import { type Document, isMap, isScalar, isSeq, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
+import * as z from 'zod';
+import { UsageError } from '../../../core/errors/usage-error.ts';
+import { readText } from '../../../core/spec/file/read-text.ts';
+import { readYaml } from '../../../core/spec/file/yaml-file.ts';
+
+const WHAT = 'known-findings file';
+
+const ID = /^[\da-f]{8}$/;
+const id = z.string().regex(ID, 'expected the ID of a finding, eight hexadecimal digits');
+
+const entrySchema = z.strictObject({
+  id,
+  /** The system that has it. An entry without one applies to every campaign. */
+  subject: z.string().optional(),
+  /** A description for the reader. It has no effect. */
+  finding: z.string().optional(),
+  reason: z.string().optional(),
+  link: z.string().optional(),
+  /** Further IDs that stand for the same finding. */
+  also: z.array(id).readonly().optional(),
+});
+
+const fileSchema = z.strictObject({
+  findings: z
+    .array(entrySchema.refine(({ reason, link }) => reason || link, 'give it a reason or a link'))
+    .nullish(),
+});
+
+/** An entry of a known-findings file. */
+export type KnownFinding = z.output<typeof entrySchema>;
+
+const HEADER = `# Findings that do not fail \`momus campaign --known\`. Give each a reason or a link, and delete it once it is fixed.
+findings:
+`;
+
+/** Reads a known-findings file. Throws a `UsageError` with a line for each mistake. */
+export function readKnownFindings(file: string): readonly KnownFinding[] {
+  const { data, locate } = readYaml(fileSchema, withQuotedIds(readText(file, WHAT)), file);
+  const findings = data.findings ?? [];
+  const repeated = findings.findIndex(({ id }, i) => findings.findIndex((other) => other.id === id) < i);
+  if (repeated >= 0)
+    throw new UsageError(
+      `${locate(['findings', repeated, 'id'])}: ${findings[repeated]!.id} is listed twice`,
+    );
+  return findings;
+}
+
+/** YAML reads an unquoted ID such as `01234567` or `1234e567` as a number. */
+function withQuotedIds(text: string): string {
+  return text.replace(/^([\s-]*(?:id:|also:|-)\s*)([^#\n]*)/gm, (_, key: string, value: string) =>
+    /^[\s\da-f,[\]"']*$/.test(value)
+      ? key + value.replace(/(?<![\w"'])[\da-f]{8}(?![\w"'])/g, '"$&"')
+      : key + value,
+  );
+}
+
+/** The text of the file with these entries added. An entry that exists only gains IDs in `also`. Comments and other entries are kept. */
+export function withKnownFindings(file: string, entries: readonly KnownFinding[]): string {
+  const text = existsSync(file) ? withQuotedIds(readText(file, WHAT)) : '';
+  const document: Document = parseDocument(text.trim() === '' ? HEADER : text);
+  if (!isSeq(document.get('findings'))) document.set('findings', document.createNode([]));
+  const list = document.get('findings') as YAMLSeq;
+  list.flow = false;
+  for (const { also = [], ...entry } of entries) {
+    let node = list.items.find((item): item is YAMLMap => isMap(item) && item.get('id') === entry.id);
+    if (node === undefined) list.add((node = document.createNode(entry) as YAMLMap));
+    const listed = node.get('also');
+    const before = isSeq(listed)
+      ? listed.items.map((item) => String(isScalar(item) ? item.value : item))
+      : [];
+    if (also.some((other) => !before.includes(other)))
+      node.set('also', document.createNode([...new Set([...before, ...also])], { flow: true }));
+  }
+  return document.toString({ lineWidth: 0, flowCollectionPadding: false });
+}

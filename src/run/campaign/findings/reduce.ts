@@ -1,0 +1,156 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { History } from '../../../../histories/history.ts';
+import { REPAIRS } from '../../../core/faults/repair.ts';
+import type { ResolvedSpec } from '../../../core/spec/resolve.ts';
+import type { Script, ScriptedFault } from '../../../core/spec/script.ts';
+import type { TestSpec } from '../../../core/spec/test-spec.ts';
+import { SECOND } from '../../../core/world/nanos.ts';
+import { ownSettings } from '../../../core/world/server-parameters.ts';
+import { scriptOf } from '../../perform/script-of.ts';
+import { endedAt, startOf } from '../../shrink/less-time.ts';
+import { seedsLike } from '../../shrink/shrink.ts';
+import { historyOf } from '../../shrink/shrink-run.ts';
+import { withoutPace } from '../../shrink/without-pace.ts';
+import type { WholeRun } from '../chunk.ts';
+import { type Cause, causesOf } from './causes.ts';
+import { faultName, identifyingFaults, isDamage, KILL, POWER_LOSS } from './fault-names.ts';
+import { symptomsOf } from './symptoms.ts';
+
+/** Seeds with which a smaller test is tried before the part that it lacks counts as needed. A run of traced programs takes seconds. */
+const SEEDS = { simulated: 8, traced: 2 };
+
+/** How long a trial continues after the time of the original violation. */
+const MARGIN = 2 * SECOND;
+
+type Scripted = TestSpec & { readonly script: Script };
+
+/** A failing run to reduce. */
+export interface Failing {
+  /** The campaign's test, without the settings that were drawn for this run. */
+  readonly test: ResolvedSpec;
+  readonly cause: Cause;
+  readonly whole: WholeRun;
+}
+
+/** The smallest run with the same symptom. */
+export interface Reduced {
+  readonly cause: Cause;
+  readonly whole: WholeRun;
+  /** The drawn server settings, if the symptom did not appear without them. */
+  readonly settings: readonly string[];
+}
+
+/**
+ * Finds the kinds of faults that a symptom needs, by replaying the run as a script without them. Resolves to undefined if no script reproduces the
+ * symptom. `perform` resolves to the run if it is invalid.
+ */
+export async function reduce(
+  { test, cause, whole }: Failing,
+  perform: (spec: TestSpec) => Promise<WholeRun | undefined>,
+): Promise<Reduced | undefined> {
+  const isTraced = isSlow(whole);
+  const seeds = isTraced ? SEEDS.traced : SEEDS.simulated;
+  let spec = scripted(whole, cause);
+  let best: Omit<Reduced, 'settings'> | undefined;
+  const tried = new Set<string>();
+  const attempt = async (candidate: Scripted, tries = seeds): Promise<boolean> => {
+    const key = JSON.stringify([candidate.script.faults, candidate.systemParameters]);
+    if (tried.has(key)) return false;
+    tried.add(key);
+    // The seed that failed last is the most likely to fail again.
+    for (const seed of [...new Set([spec.seed, ...seedsLike(whole.outcome.spec.seed)])].slice(0, tries)) {
+      const run = await perform({ ...candidate, seed });
+      // A replaced fault may be one that the system does not claim to tolerate.
+      if (run === undefined || run.outcome.beyond.length > whole.outcome.beyond.length) continue;
+      const same = causesOf(test, run.outcome, historyOf(run)).find(
+        ({ symptom, follows }) => symptom === cause.symptom && follows === undefined,
+      );
+      if (same === undefined) continue;
+      spec = { ...candidate, seed };
+      best = { cause: same, whole: run };
+      return true;
+    }
+    return false;
+  };
+  const names = () =>
+    [...new Set(spec.script.faults.flatMap((fault) => faultName(fault.kind, fault) ?? []))].sort();
+  const remove = async (some: readonly string[], tries = seeds) =>
+    some.length > 0 && (await attempt(without(spec, some), tries));
+
+  await remove(names(), isTraced ? 1 : seeds);
+  await remove(names().filter(isDamage));
+  for (const name of names().filter(isDamage)) await remove([name]);
+  if (names().includes(POWER_LOSS)) await attempt(replaced(spec, { 'disk/lose-unsynced': 'process/kill' }));
+  if (names().includes(KILL) && !names().includes(POWER_LOSS))
+    await attempt(replaced(spec, { 'process/kill': 'process/pause', 'process/start': 'process/resume' }));
+  for (const name of names().filter((one) => !isDamage(one))) {
+    const changesId = !isDeepStrictEqual(
+      identifyingFaults(names()),
+      identifyingFaults(names().filter((one) => one !== name)),
+    );
+    await remove([name], isTraced && !changesId ? 1 : seeds);
+  }
+  const plain = test.spec.systemParameters;
+  if (drawnSettings(spec, test).length > 0) await attempt({ ...spec, systemParameters: plain });
+  // No removal has failed. That proves something only if the complete script fails.
+  if (best === undefined && !(await attempt(spec))) return undefined;
+  return { ...best!, settings: drawnSettings(spec, test) };
+}
+
+/** Whether the run traced programs, so that each trial takes seconds. */
+export function isSlow({ outcome: { spec, programs = [] } }: WholeRun): boolean {
+  return spec.world === 'virtual' || programs.length > 0;
+}
+
+/** The run as a script that ends soon after the violation. In steady mode, removing a fault leaves unrelated messages unchanged. */
+function scripted(whole: WholeRun, cause: Cause): Scripted {
+  const { outcome } = whole;
+  const spec = withoutPace(outcome.spec);
+  if (spec.written)
+    return { ...spec, script: { ...spec.script, faults: outcome.faults ?? [], steady: true } };
+  const history = historyOf(whole);
+  const complete = { ...spec, script: { ...scriptOf(history, spec), steady: true } };
+  const end =
+    endOf(symptomsOf(outcome, history).find(({ key }) => key === cause.symptom)!.anomaly.ops, history) +
+    MARGIN;
+  const { operations, faults } = complete.script;
+  const script = {
+    operations: operations.filter(({ at }) => at <= end),
+    faults: faults.filter(({ at }) => at <= end),
+    steady: true,
+  };
+  const { timeLimit } = endedAt(complete, end, spec.world === 'virtual' ? startOf(complete) : 0);
+  return { ...complete, timeLimit, script };
+}
+
+function endOf(events: readonly number[], history: History): number {
+  if (events.length === 0) return Number.POSITIVE_INFINITY;
+  return events.reduce((end, i) => Math.max(end, history.time[Math.max(i, history.pair[i]!)]!), 0);
+}
+
+/** The test without these faults, and without repairs that have nothing left to repair. */
+function without(spec: Scripted, names: readonly string[]): Scripted {
+  const kept = spec.script.faults.filter((fault) => !names.includes(faultName(fault.kind, fault) ?? ''));
+  const kinds = new Set(kept.map(({ kind }) => kind));
+  const faults = kept.filter(({ kind }) => REPAIRS[kind]?.some((repaired) => kinds.has(repaired)) ?? true);
+  return { ...spec, script: { ...spec.script, faults } };
+}
+
+/** The test with milder faults on the same nodes at the same moments. */
+function replaced(spec: Scripted, kinds: Readonly<Record<string, string>>): Scripted {
+  const faults = spec.script.faults.map((fault) => {
+    if (!Object.hasOwn(kinds, fault.kind) || !('node' in fault)) return fault;
+    const { at, node, on, nth, within, optional, after } = fault;
+    return JSON.parse(
+      JSON.stringify({ at, kind: kinds[fault.kind], node, on, nth, within, optional, after }),
+    ) as ScriptedFault;
+  });
+  return { ...spec, script: { ...spec.script, faults } };
+}
+
+function drawnSettings({ systemParameters }: TestSpec, test: ResolvedSpec): string[] {
+  const given = ownSettings(test.spec.systemParameters).map(([name]) => name);
+  return ownSettings(systemParameters).flatMap(([name, value]) =>
+    given.includes(name) ? [] : [`${name}=${value}`],
+  );
+}

@@ -1,0 +1,155 @@
+import { readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { programEnds } from '../../../../checkers/any-run/crashes.ts';
+import type { Anomaly, Verdict } from '../../../../checkers/checker.ts';
+import { ANOMALIES, type AnomalyName } from '../../../../checkers/glossary/anomalies.ts';
+import { type AnomalyKind, REFUTES, refutedBy } from '../../../../checkers/transactions/anomalies.ts';
+import type { ConsistencyModel } from '../../../../checkers/transactions/models.ts';
+import type { History } from '../../../../histories/history.ts';
+import type { Outcome } from '../../../core/spec/outcome.ts';
+import { own } from '../../../core/world/own.ts';
+
+/** What a run shows of one bug. Anomalies that are different views of the same defect share a symptom. */
+export interface Symptom {
+  /** Identifies the symptom across runs, seeds and releases. It contains no counterexample and no wording of a checker. */
+  readonly key: string;
+  /** Whether the symptom alone identifies a bug, as the message of a crash does. Otherwise the faults that it needs are part of the identity. */
+  readonly isSpecific: boolean;
+  /** The first anomaly with this symptom. */
+  readonly anomaly: Anomaly;
+  /** One sentence that holds for every run with this symptom. */
+  readonly summary: string;
+  /** The key of another symptom of the run that explains this one. */
+  readonly follows?: string | undefined;
+}
+
+/** Keys of the symptoms that span several kinds of anomalies. Which kind a bug produces depends mostly on the workload. */
+const LOSS = 'lost data';
+const STALENESS = 'stale data';
+const ISOLATION = 'isolation';
+
+const LOSSES: ReadonlySet<string> = new Set([
+  'lost',
+  'lost-write',
+  'lost-append',
+  'lost-commit',
+  'lost-update',
+  'missing',
+  'incompatible-order',
+  'divergence',
+  'version-divergence',
+  'unconverged',
+  'revision-conflict',
+  'wrong-version',
+] satisfies AnomalyName[]);
+
+const STALE: ReadonlySet<string> = new Set([
+  'stale',
+  'stale-read',
+  'nonlinearizable',
+  'false-mismatch',
+  'revision-order',
+] satisfies AnomalyName[]);
+
+/** Each of these breaks one rule of a protocol, so few bugs share it. */
+const SPECIFIC = /^(watch-|early-progress$|lock-without-lease$|lease-revived$)/;
+
+const LONGEST_MESSAGE = 200;
+
+/** The symptoms of an invalid run, each once, in the order of its verdicts. */
+export function symptomsOf(
+  { spec, verdicts }: Pick<Outcome, 'spec' | 'verdicts'>,
+  history: History,
+): Symptom[] {
+  const found = new Map<string, Symptom & { readonly isLiveness: boolean }>();
+  for (const verdict of verdicts)
+    for (const anomaly of violationsOf(verdict)) {
+      const symptom = symptomOf(anomaly, verdict, history, dirname(spec.system));
+      if (!found.has(symptom.key))
+        found.set(symptom.key, { ...symptom, isLiveness: verdict.property === 'liveness' });
+    }
+  const crash = [...found.values()].find(({ anomaly }) => anomaly.kind === 'crashed');
+  return [...found.values()].map(({ isLiveness, ...symptom }) => {
+    const { key, anomaly } = symptom;
+    if (crash !== undefined && (isLiveness || anomaly.kind === 'failed'))
+      return { ...symptom, follows: crash.key };
+    // Once replicas have lost data or diverged, reads, transactions, watches and integrity checks all show it.
+    const showsLoss = key === STALENESS || key === ISOLATION || /^(watch-|corrupt-state$)/.test(anomaly.kind);
+    return showsLoss && found.has(LOSS) ? { ...symptom, follows: LOSS } : symptom;
+  });
+}
+
+/** The key by which a symptom that needs these faults is identified. After a fault that destroys state, a stale read is one more view of lost data. */
+export function keyAfter({ key }: Pick<Symptom, 'key'>, hasDamage: boolean): string {
+  return hasDamage && key === STALENESS ? LOSS : key;
+}
+
+/** The anomalies of a verdict that violate its property. A verdict on transactions also lists those that its model permits. */
+export function violationsOf({ valid, anomalies, details }: Verdict): readonly Anomaly[] {
+  if (valid !== false) return [];
+  const model = modelOf(details);
+  return anomalies.filter(
+    ({ kind }) => model === undefined || !(kind in REFUTES) || refutedBy(kind as AnomalyKind).has(model),
+  );
+}
+
+function modelOf(details: Verdict['details']): ConsistencyModel | undefined {
+  return (details as { readonly model?: ConsistencyModel } | undefined)?.model;
+}
+
+function symptomOf(anomaly: Anomaly, verdict: Verdict, history: History, directory: string): Symptom {
+  const { kind, subtype, message, ops } = anomaly;
+  if (verdict.checker === 'promises')
+    return { key: `invariant ${kind}`, isSpecific: false, anomaly, summary: 'the invariant did not hold' };
+  if (kind === 'crashed') {
+    const error = programEnds(history).find(({ first }) => first === ops[0])?.error ?? message;
+    return { key: `crashed ${normalized(error)}`, isSpecific: true, anomaly, summary: firstLine(error) };
+  }
+  if (kind === 'failed') {
+    // Assertions often share a message, and line numbers change. The text of the failing line distinguishes them.
+    const key = `failed ${normalized(message.replace(/"[^"]*"|'[^']*'/g, '""'))} ${sourceLine(message, directory)}`;
+    return { key, isSpecific: false, anomaly, summary: firstLine(message) };
+  }
+  const definition = own(ANOMALIES as Readonly<Record<string, string>>, kind) ?? firstLine(message);
+  const key = familyOf(anomaly, verdict) ?? (subtype === undefined ? kind : `${kind} ${subtype}`);
+  const summary = subtype === undefined ? definition : `${definition} (${subtype})`;
+  return { key, isSpecific: SPECIFIC.test(kind), anomaly, summary };
+}
+
+function familyOf({ kind, loss }: Anomaly, { details }: Verdict): string | undefined {
+  const isTransactional = kind in REFUTES && modelOf(details) !== undefined;
+  if (isTransactional && kind !== 'incompatible-order')
+    return kind.endsWith('-realtime') ? STALENESS : ISOLATION;
+  if (loss !== undefined || LOSSES.has(kind)) return LOSS;
+  return STALE.has(kind) ? STALENESS : undefined;
+}
+
+function firstLine(text: string): string {
+  return text
+    .trim()
+    .split('\n', 1)[0]!
+    .slice(0, 2 * LONGEST_MESSAGE);
+}
+
+/** The first line of an error without what varies between runs and machines: directories, and words that contain a digit. */
+export function normalized(error: string): string {
+  return firstLine(error)
+    .replace(/[\w.@+:-]*(\/[\w.@+-]*)*\/(?=[\w.@+-])/g, '')
+    .replace(/[\w.+-]+/g, (word) => (/\d/.test(word) && !/^[a-z]\w*\.[a-z]+$/i.test(word) ? '#' : word))
+    .replace(/#[#\s,:]*#/g, '#')
+    .slice(0, LONGEST_MESSAGE);
+}
+
+/** The text of the line at the end of a message such as `... at shop.test.mjs:12:5`; empty if it cannot be read. */
+function sourceLine(message: string, directory: string): string {
+  const [, file, line] = / at (\S+):(\d+):\d+$/.exec(message) ?? [];
+  if (file === undefined) return '';
+  try {
+    return (readFileSync(resolve(directory, file), 'utf8').split('\n')[Number(line) - 1] ?? '').replace(
+      /\s+/g,
+      '',
+    );
+  } catch {
+    return '';
+  }
+}

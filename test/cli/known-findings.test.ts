@@ -1,0 +1,91 @@
+// @module-tag slow
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { WatchedCampaign } from '../../src/cli/serve/watched-campaign.ts';
+import { project } from '../worlds/node/project.ts';
+import { momus } from './momus.ts';
+
+/** A test that loses an unsynced file in a power loss. `extra` runs after that check. */
+const source = (extra = '', sync = false) => `import fs from 'node:fs';
+import { test } from 'momus/test';
+
+const NAMES = [...'abcdefgh'];
+
+test('store', async ({ host, faults, always }) => {
+  const db = host('db');
+  await db.run(async () => {
+    for (const name of NAMES) fs.writeFileSync(name, 'saved', { flush: ${sync} });
+    fs.fsyncSync(fs.openSync('.', 'r'));
+  });
+  await faults({ for: '2 s', 'disk:kinds=lose-unsynced,interval=200ms,duration=100ms': 'db', 'pause:interval=200ms,duration=100ms': 'db' });
+  always('the file survives', await db.run(async () => NAMES.every((name) => fs.readFileSync(name, 'utf8') === 'saved')));
+  ${extra}
+});
+`;
+
+async function campaign(directory: string, seeds: string, ...flags: string[]) {
+  const file = join(directory, 'nightly.yaml');
+  writeFileSync(file, `systems: [${join(directory, 'store.test.mjs')}]\nseeds: ${seeds}\n`);
+  const own = flags.map((flag) => (flag.startsWith('--') ? flag : join(directory, flag)));
+  return momus('campaign', file, '--threads', '1', '--store', join(directory, '.momus'), ...own);
+}
+
+test('a campaign fails only on findings that are new, also in a copy of the project with other seeds', async () => {
+  const first = project({ 'store.test.mjs': source() });
+  const found = await campaign(first, '1..2', '--update-known', 'known.yaml');
+  expect(found).toMatchObject({ code: 0, err: expect.stringContaining('added 1 finding') });
+  // The pauses are not needed, and a kill instead of the power loss is not enough.
+  expect(found.out).toMatch(/needs +power loss\n +replay +momus replay \S+-reduced/);
+
+  const copy = project({ 'store.test.mjs': `// Lines have moved.\n${source()}` });
+  cpSync(join(first, 'known.yaml'), join(copy, 'known.yaml'));
+  const again = await campaign(copy, '3..4', '--known', 'known.yaml');
+  expect([again.code, again.out]).toEqual([
+    0,
+    expect.stringMatching(/known findings\n[\s\S]*no new finding/),
+  ]);
+
+  writeFileSync(join(copy, 'store.test.mjs'), source("always('another invariant', false);"));
+  const worse = await campaign(
+    copy,
+    '3..4',
+    '--known',
+    'known.yaml',
+    '--sarif',
+    'out.sarif',
+    '--junit',
+    'out.xml',
+  );
+  expect([worse.code, worse.out]).toEqual([
+    1,
+    expect.stringMatching(/new findings\n +\w{8} +another invariant.*\n.*\n +needs +no fault/),
+  ]);
+  const { results } = JSON.parse(readFileSync(join(copy, 'out.sarif'), 'utf8')).runs[0];
+  const states = results.map(
+    (one: Record<string, string>) => `${one.ruleId}: ${one.baselineState} ${one.level}`,
+  );
+  expect(states.sort()).toEqual(['another invariant: new error', 'the file survives: unchanged note']);
+  expect(readFileSync(join(copy, 'out.xml'), 'utf8')).toContain(
+    'tests="3" failures="1" errors="0" skipped="1"',
+  );
+  const { tally } = new WatchedCampaign(join(copy, '.momus'), 'nightly').look();
+  expect(tally.findings.all.map(({ status }) => status).sort()).toEqual(['known', 'new']);
+
+  writeFileSync(join(copy, 'store.test.mjs'), source('', true));
+  const fixed = await campaign(copy, '3..4', '--known', 'known.yaml');
+  expect([fixed.code, fixed.out]).toEqual([
+    0,
+    expect.stringMatching(/not seen in 2 runs\n.*the file survives/),
+  ]);
+});
+
+test('mistakes are reported before any run', async () => {
+  const directory = project({ 'store.test.mjs': source() });
+  const missing = await campaign(directory, '1', '--known', 'known.yaml');
+  expect(missing).toMatchObject({ code: 64, err: expect.stringContaining('no such file; --update-known') });
+  expect(await momus('campaign', 'redis')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('"redis-sentinel"'),
+  });
+});
