@@ -1,6 +1,5 @@
 import { History } from '../../histories/history.ts';
-import { type MemberListOptions, memberTranslation } from './member-lists.ts';
-import type { Members } from './members.ts';
+import type { MemberListOptions, MemberLists } from './member-lists.ts';
 import { isMemberStep, type ListStep, rowsOf, type Step, type TransactionEvent } from './steps.ts';
 import type { Writes } from './writes.ts';
 
@@ -12,12 +11,12 @@ import type { Writes } from './writes.ts';
 export function asLists(
   history: History,
   events: readonly TransactionEvent[],
-  { writes, members }: { readonly writes: Writes; readonly members: Members },
+  { writes, lists }: { readonly writes: Writes; readonly lists: MemberLists },
   options: MemberListOptions,
 ): History {
-  const translateMemberStep = memberTranslation(members, events, options);
-  const translate = (step: Step, transaction: TransactionEvent): ListStep[] => {
-    if (isMemberStep(step)) return translateMemberStep(step, transaction);
+  const translateMemberStep = lists.translation(options);
+  const translate = (step: Step, transaction: TransactionEvent, place: number): ListStep[] => {
+    if (isMemberStep(step)) return translateMemberStep(step, transaction, place);
     if (step[0] === 'append') return [['append', step[1], step[2]]];
     if (!transaction.isAcknowledged) return [];
     const rows = new Map(rowsOf(step));
@@ -30,6 +29,8 @@ export function asLists(
   };
   const values = history.columns.values.slice();
   for (const transaction of events)
-    values[transaction.event] = transaction.steps.flatMap((step) => translate(step, transaction));
+    values[transaction.event] = transaction.steps.flatMap((step, place) =>
+      translate(step, transaction, place),
+    );
   return new History({ ...history.columns, values });
 }

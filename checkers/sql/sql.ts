@@ -6,8 +6,15 @@ import { Rechecking } from '../online.ts';
 import { type AnomalyKind, REFUTES, readsProveCommits, refutedBy } from '../transactions/anomalies.ts';
 import { listAppend } from '../transactions/list-append.ts';
 import { type ConsistencyModel, impliedBy } from '../transactions/models.ts';
+import { resolveAmbiguities } from './ambiguities.ts';
 import { asLists } from './as-lists.ts';
-import { isMemberList, MEMBER_LISTS } from './member-lists.ts';
+import {
+  type Ambiguity,
+  isMemberList,
+  MEMBER_LISTS,
+  type MemberListOptions,
+  MemberLists,
+} from './member-lists.ts';
 import { Members } from './members.ts';
 import { checkRows } from './rows.ts';
 import { checkSelections } from './selections.ts';
@@ -31,6 +38,9 @@ const WITH_PREDICATES: Readonly<Record<string, AnomalyName>> = {
   'G-nonadjacent-item': 'G-nonadjacent-predicate',
   internal: 'PMP',
 };
+
+const UNDECIDED =
+  'too many selects may have either missed the insert of a row or seen its change, so not all cases were checked';
 
 const ABSENT_ROWS = ' A scan that did not return a key in its range counts as a read of an empty list.';
 
@@ -73,8 +83,11 @@ function checkSql(history: History, model: ConsistencyModel, options: CheckOptio
   }
 
   const isAtomic = impliedBy(model).has('read-atomic');
-  const { reason, ...isolation } = checkIsolation(model, options, (predicates) =>
-    asLists(history, events, checks, { predicates, isAtomic }),
+  const lists = new MemberLists(history, members, events, isAtomic);
+  // Under weaker models, a select may always have missed the insert.
+  const ambiguities = isAtomic ? lists.ambiguities : [];
+  const { reason, ...isolation } = checkIsolation(history, model, options, ambiguities, (how) =>
+    asLists(history, events, { writes, lists }, how),
   );
   const counts: Record<string, number> = { ...isolation.counts };
   for (const [kind, count] of Object.entries(findings.counts())) counts[kind] = (counts[kind] ?? 0) + count;
@@ -107,15 +120,34 @@ function checkSql(history: History, model: ConsistencyModel, options: CheckOptio
 
 /** Anomalies of single rows take precedence, so that a predicate is blamed only where the violation needs it. */
 function checkIsolation(
+  history: History,
   model: ConsistencyModel,
   options: CheckOptions,
-  translate: (predicates: boolean) => History,
+  ambiguities: readonly Ambiguity[],
+  translate: (how: MemberListOptions) => History,
 ): Verdict {
   const check = (lists: History): Verdict => listAppend({ model }).check(lists, options);
-  if (ALLOW_PHANTOMS.includes(model)) return check(translate(false));
-  const full = check(translate(true));
+  if (ALLOW_PHANTOMS.includes(model)) return check(translate({ predicates: false }));
+  const full = check(translate({ predicates: true }));
+  if (full.valid === true && ambiguities.length > 0) {
+    const found = resolveAmbiguities(history, ambiguities, (assumptions) =>
+      check(translate({ predicates: true, assumptions })),
+    );
+    if (found === 'undecided') return { ...full, vacuous: [...full.vacuous, UNDECIDED] };
+    // Any other anomalies of the verdict would rest on assumptions.
+    if ('verdict' in found)
+      return found.verdict.valid === true ? full : { ...full, vacuous: [...full.vacuous, UNDECIDED] };
+    return {
+      checker: 'sql',
+      valid: false,
+      anomalies: [found.anomaly],
+      counts: { phantom: 1 },
+      vacuous: full.vacuous,
+      details: { model },
+    };
+  }
   if (full.valid !== false) return full;
-  const rows = translate(false);
+  const rows = translate({ predicates: false });
   const items = check(rows);
   if (items.valid === false) {
     const phantoms = cyclesWithPredicates(full.anomalies, rows, model).map(asPhantom);
