@@ -9,7 +9,10 @@ import { groupBy, type Operation } from './operations.ts';
 import { phrase } from './phrase.ts';
 
 /** Nemesis events after which every node still knows all that it did. */
-const HARMLESS = /^(network\/|clock\/|process\/(pause|resume)$|heal$)/;
+const HARMLESS = /^(network\/|clock\/|(process\/(pause|resume)|disk\/(slow|heal)|heal|note|promise)$)/;
+
+/** Nemesis events that end a process, and have no effect on its later runs. */
+const MOMENTARY = /^(process\/|(disk\/lose-unsynced|maintenance\/(restart|upgrade))$)/;
 
 /** Whether a node surely kept its memory between two events: nothing killed it, damaged its disk or made it lie. */
 export type IsSteady = (node: string, from: number, to: number) => boolean;
@@ -20,7 +23,7 @@ export function steadiness(history: History): IsSteady {
   for (let at = 0; at < history.length; at++) {
     if (history.process[at] !== NEMESIS || HARMLESS.test(history.fName(at))) continue;
     const named = (history.value(at) as { readonly node?: unknown } | null)?.node;
-    upsets.push({ at, node: named ?? history.node(at), lasts: !history.fName(at).startsWith('process/') });
+    upsets.push({ at, node: named ?? history.node(at), lasts: !MOMENTARY.test(history.fName(at)) });
   }
   const concerns = (named: unknown, node: string) =>
     named === undefined || named === node || node.startsWith('process ');
