@@ -15,6 +15,8 @@ export interface WorkloadOptions {
   /** The liveness properties that the system guarantees, each with its time bound. */
   readonly inTime: readonly Promised[];
   readonly parameters: AnyParameterValues;
+  /** Set for built-in workloads when a stored run replays with the operations of release 0.3. */
+  readonly legacyOperations?: boolean | undefined;
 }
 
 /** Operations that clients perform, and the checkers for them. */

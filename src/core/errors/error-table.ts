@@ -25,15 +25,16 @@ export const CONNECTION_ERRORS: readonly KnownError[] = [
 /**
  * Converts a thrown error to a completion, using the first table entry that matches the error or one of its
  * causes. An unrecognized error gives `info`. A read-only operation always gives `fail`, since it has no
- * effect.
+ * effect. With `exactCodes`, a `match` of one word must be the error's whole code or message, so that `503` does not
+ * match "wrong last sequence: 1503".
  */
 export function failedBy(
   error: unknown,
   table: readonly KnownError[],
-  { reads = false }: { readonly reads?: boolean } = {},
+  { reads = false, exactCodes = false }: { readonly reads?: boolean; readonly exactCodes?: boolean } = {},
 ): Completion {
   const chain = [...errorsBehind(error)];
-  const known = table.find(({ match }) => chain.some((one) => matches(one, match)));
+  const known = table.find(({ match }) => chain.some((one) => matches(one, match, exactCodes)));
   const type = reads || known?.definite === true ? 'fail' : 'info';
   return { type, error: known?.name ?? chain.map(({ message }) => message).join(': ') };
 }
@@ -51,7 +52,8 @@ function* errorsBehind(error: unknown): Generator<PlainError> {
   if (Array.isArray(errors)) for (const one of errors) yield* errorsBehind(one);
 }
 
-function matches({ code, message }: PlainError, match: string | RegExp): boolean {
+function matches({ code, message }: PlainError, match: string | RegExp, exactCodes: boolean): boolean {
   if (typeof match !== 'string') return match.test(code) || match.test(message);
-  return code === match || message.includes(match);
+  if (code === match || message === match) return true;
+  return !(exactCodes && /^\w+$/.test(match)) && message.includes(match);
 }

@@ -8,7 +8,7 @@ import { SECOND } from '../world/nanos.ts';
 import { own } from '../world/own.ts';
 import type { AnyParameterValues } from '../world/parameters.ts';
 import type { Seed } from '../world/random.ts';
-import { NEWEST_SEMANTICS } from '../world/semantics.ts';
+import { NEWEST_SEMANTICS, semanticsOf } from '../world/semantics.ts';
 import { installationOf } from '../world/server-parameters.ts';
 import { type Guarantee, type System, worldsOf } from '../world/system.ts';
 import { BENIGN, beyond, type SystemModel, wilder } from '../world/system-model.ts';
@@ -317,6 +317,7 @@ function resolveWorkload(
         input.workloadParameters ?? {},
         `workload ${workload.name}`,
       ),
+      ...(semanticsOf({ semantics: input.semantics }).legacyOperations && { legacyOperations: true }),
     };
     workload.generator(workloadOptions);
     return { workload, workloadOptions };

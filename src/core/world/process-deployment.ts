@@ -261,4 +261,6 @@ export interface ServerClientContext {
   readonly timeout: Nanos;
   /** As in `DeployOptions`. */
   readonly legacyClients?: boolean | undefined;
+  /** Set for built-in servers when a stored run replays with the outcomes and results of release 0.3. */
+  readonly legacyOperations?: boolean | undefined;
 }

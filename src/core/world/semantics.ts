@@ -70,6 +70,11 @@ export interface Semantics {
    * and `finally_` commands run after a command was killed.
    */
   readonly looseCompose: boolean;
+  /**
+   * Built-in clients report some indeterminate errors as definite failures, and find error codes anywhere in a message. The `watch` and `lease`
+   * workloads have fewer kinds of operations, record less of each result, and do not wait for watches to catch up or for leases to expire.
+   */
+  readonly legacyOperations: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -106,6 +111,7 @@ export const NEWEST: Semantics = {
   pastEvents: false,
   incompleteTracing: false,
   looseCompose: false,
+  legacyOperations: false,
   wording: [],
 };
 
@@ -159,7 +165,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 4.
   () => ({ defaultFileLimit: true }),
   // Version 5: release 0.3.0.
-  () => ({ pastEvents: true, incompleteTracing: true, looseCompose: true }),
+  () => ({ pastEvents: true, incompleteTracing: true, looseCompose: true, legacyOperations: true }),
 ];
 
 /** The version of stored specs that record none. */

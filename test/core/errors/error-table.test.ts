@@ -24,6 +24,14 @@ test('the first entry that matches wins, in the message too', () => {
   expect(failedBy(error, TABLE)).toEqual({ type: 'fail', error: 'read-only' });
 });
 
+test('exactCodes keeps a code from matching inside a message', () => {
+  const table = [{ match: '503', name: 'unavailable', definite: true }];
+  const typeOf = (error: Error) => failedBy(error, table, { exactCodes: true }).type;
+  expect(typeOf(new Error('wrong last sequence: 503'))).toBe('info');
+  expect(typeOf(Object.assign(new Error('no responders'), { code: 503 }))).toBe('fail');
+  expect(failedBy(new Error('HTTP 503'), table).type).toBe('fail');
+});
+
 test('an unknown error leaves the outcome open, but a read has no effect however it ends', () => {
   const error = new Error('odd', { cause: new Error('odder') });
   expect(failedBy(error, TABLE)).toEqual({ type: 'info', error: 'odd: odder' });

@@ -1,16 +1,19 @@
-import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
+import { CONNECTION_ERRORS } from '../../../core/errors/error-table.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
 import { ask as askHttp, type Question } from '../shared/http.ts';
+import { NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts';
 
 export const CLIENT_PORT = 2379;
 
 /** Errors that etcd answers. Any other leaves the outcome of a write open. */
-export const ERRORS: readonly KnownError[] = [
+export const ERRORS: readonly ServerError[] = [
   { match: 'request timed out', name: 'timed-out', definite: false },
   { match: 'leader changed', name: 'leader-changed', definite: false },
   { match: 'server stopped', name: 'stopped', definite: false },
+  // Rejected before the request is proposed.
   { match: 'too many requests', name: 'too-many-requests', definite: true },
-  { match: 'database space exceeded', name: 'no-space', definite: true },
+  // A member that is over its quota applies the request, and then replaces the response with this error.
+  { match: 'database space exceeded', name: 'no-space', ...NOW_INDETERMINATE },
   { match: 'requested lease not found', name: 'lease-not-found', definite: true },
   ...CONNECTION_ERRORS,
 ];

@@ -1,15 +1,15 @@
-import type { KnownError } from '../../../core/errors/error-table.ts';
 import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
 import { GrpcConnection } from '../shared/grpc.ts';
 import type { Message } from '../shared/protobuf.ts';
+import type { ServerError } from '../shared/server-client.ts';
 import { ERRORS, urlOf } from './api.ts';
 
 /** Field numbers are those of etcd's `rpc.proto` and `kv.proto`. */
 export const RANGE = 'etcdserverpb.KV/Range';
 export const PUT = 'etcdserverpb.KV/Put';
 
-const HTTP2_ERRORS: readonly KnownError[] = [
+const HTTP2_ERRORS: readonly ServerError[] = [
   { match: /^ERR_HTTP2_/, name: 'connection-reset', definite: false },
 ];
 
@@ -17,7 +17,7 @@ const HTTP2_ERRORS: readonly KnownError[] = [
 export abstract class EtcdGrpcClient extends ConnectedClient<GrpcConnection> {
   private last: GrpcConnection | undefined;
 
-  constructor(context: ServerClientContext, errors: readonly KnownError[]) {
+  constructor(context: ServerClientContext, errors: readonly ServerError[]) {
     super(context, [...errors, ...HTTP2_ERRORS, ...ERRORS]);
   }
 

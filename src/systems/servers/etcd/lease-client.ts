@@ -30,6 +30,7 @@ export class LeaseClient extends EtcdGrpcClient {
       case 'grant': {
         const { ttl } = value as { readonly ttl: number };
         await connection.call('etcdserverpb.Lease/LeaseGrant', { 1: Math.ceil(ttl / SECOND), 2: id });
+        attempt.tookEffect = true;
         await connection.call(PUT, { 1: `lease/${id}`, 3: id });
         return { type: 'ok' };
       }

@@ -1,21 +1,22 @@
 import type { NatsConnection } from 'nats';
-import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
+import { CONNECTION_ERRORS } from '../../../core/errors/error-table.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
-import type { Attempt } from '../shared/server-client.ts';
+import { type Attempt, NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts';
 import { ask, connect, JetStreamError } from './connection.ts';
 import type { Settings } from './parameters.ts';
 import { dequeue, QUEUE } from './queue.ts';
 import { STREAM } from './stream.ts';
 
 /** Errors of JetStream (by their numbers) and its client. Any other leaves the outcome open. */
-const ERRORS: readonly KnownError[] = [
+export const ERRORS: readonly ServerError[] = [
   // The leader compares with what it has proposed too, which may yet come to nothing: so this says nothing of the value.
   { match: '10071', name: 'conflict', definite: true },
-  { match: '10008', name: 'unavailable', definite: true },
-  { match: '10039', name: 'not-enabled', definite: true },
-  { match: '10076', name: 'not-enabled', definite: true },
+  // These are errors of the JetStream API. The server does not define their meaning for a publish.
+  { match: '10008', name: 'unavailable', ...NOW_INDETERMINATE },
+  { match: '10039', name: 'not-enabled', ...NOW_INDETERMINATE },
+  { match: '10076', name: 'not-enabled', ...NOW_INDETERMINATE },
   // Nobody listened for the request.
   { match: '503', name: 'no-responders', definite: true },
   { match: 'TIMEOUT', name: 'timeout', definite: false },

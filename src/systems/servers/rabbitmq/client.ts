@@ -1,18 +1,18 @@
 import type { ChannelModel, ConfirmChannel } from 'amqplib';
-import { CONNECTION_ERRORS, type KnownError } from '../../../core/errors/error-table.ts';
+import { CONNECTION_ERRORS } from '../../../core/errors/error-table.ts';
 import type { Completion, Invocation } from '../../../core/world/client.ts';
 import type { ServerClientContext } from '../../../core/world/process-deployment.ts';
 import { ConnectedClient } from '../shared/connected-client.ts';
-import type { Attempt } from '../shared/server-client.ts';
+import { type Attempt, NOW_INDETERMINATE, type ServerError } from '../shared/server-client.ts';
 import { connect, QUEUE } from './connection.ts';
 
 /** Errors of RabbitMQ's client. Any other leaves the outcome of an enqueue open. */
-const ERRORS: readonly KnownError[] = [
+const ERRORS: readonly ServerError[] = [
   { match: 'connect ETIMEDOUT', name: 'connect-timeout', definite: true },
   { match: 'unroutable', name: 'unroutable', definite: true },
   { match: 'message nacked', name: 'nacked', definite: false },
-  // The server that has the queue is down, or about to hand it over.
-  { match: 'NOT_FOUND', name: 'not-found', definite: true },
+  // The server that has the queue is down, or about to hand it over. It says nothing about a publish in progress.
+  { match: /\bNOT_FOUND\b/, name: 'not-found', ...NOW_INDETERMINATE },
   { match: /^channel (closed|ended)/i, name: 'connection-closed', definite: false },
   { match: 'Connection clos', name: 'connection-closed', definite: false },
   { match: 'Heartbeat timeout', name: 'heartbeat-timeout', definite: false },

@@ -1,12 +1,13 @@
-/** A message to encode, by field number: an integer, a text, or a nested message. Undefined fields are left out. */
+/** A message to encode, by field number: an integer, a text, a nested message, or repeated messages. Undefined fields are left out. */
 export interface Fields {
-  readonly [field: number]: number | string | Fields | undefined;
+  readonly [field: number]: number | string | Fields | readonly Fields[] | undefined;
 }
 
 /** Encodes a message in the wire format of Protocol Buffers. Integers must not be negative. */
 export function encode(fields: Fields): Buffer {
   const parts = Object.entries(fields).flatMap(([field, value]) => {
     if (value === undefined) return [];
+    if (Array.isArray(value)) return value.map((one: Fields) => encode({ [field]: one }));
     if (typeof value === 'number') return [varint(Number(field) * 8), varint(value)];
     const bytes = typeof value === 'string' ? Buffer.from(value) : encode(value);
     return [varint(Number(field) * 8 + 2), varint(bytes.length), bytes];

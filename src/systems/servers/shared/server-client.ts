@@ -7,7 +7,18 @@ import type { NodeSite, ServerClientContext } from '../../../core/world/process-
 export interface Attempt {
   /** Whether something was asked for that may change anything. */
   changes: boolean;
+  /** Whether a request of the operation has taken effect. No error of a later request is then a definite failure. */
+  tookEffect?: boolean;
 }
+
+/** An entry in the error table of a built-in client. */
+export interface ServerError extends KnownError {
+  /** The fields that were different under the semantics `legacyOperations`. */
+  readonly legacy?: Partial<KnownError>;
+}
+
+/** For an error that release 0.3 reported as a definite failure. */
+export const NOW_INDETERMINATE = { definite: false, legacy: { definite: true } } as const;
 
 /**
  * A client that turns to the server of one node, and asks nothing twice. An operation that threw had no effect if nothing
@@ -18,9 +29,9 @@ export abstract class ServerClient implements Client {
   protected node!: NodeSite;
   private readonly errors: readonly KnownError[];
 
-  constructor(context: ServerClientContext, errors: readonly KnownError[]) {
+  constructor(context: ServerClientContext, errors: readonly ServerError[]) {
     this.context = context;
-    this.errors = errors;
+    this.errors = context.legacyOperations ? errors.map((known) => ({ ...known, ...known.legacy })) : errors;
   }
 
   async open(node: NodeId): Promise<void> {
@@ -32,11 +43,19 @@ export abstract class ServerClient implements Client {
     try {
       return await this.perform(operation, attempt);
     } catch (error) {
-      return failedBy(error, this.errors, { reads: !attempt.changes });
+      const completion = this.completionOf(error, attempt);
+      return attempt.tookEffect && !this.context.legacyOperations
+        ? { ...completion, type: 'info' }
+        : completion;
     }
   }
 
   abstract close(): Promise<void>;
 
   protected abstract perform(operation: Invocation, attempt: Attempt): Promise<Completion>;
+
+  /** Looks an error up in the client's table. */
+  protected completionOf(error: unknown, { changes }: Attempt): Completion {
+    return failedBy(error, this.errors, { reads: !changes, exactCodes: !this.context.legacyOperations });
+  }
 }

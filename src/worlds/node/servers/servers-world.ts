@@ -224,6 +224,7 @@ class ServersRun {
       nodes: this.sites,
       ignoresStackTraces: this.sim.semantics.ignoresStackTraces,
       legacyClients: this.sim.semantics.legacyClients,
+      legacyOperations: this.sim.semantics.legacyOperations,
       defaultFileLimit: this.sim.semantics.defaultFileLimit,
       unlimitedWork: this.sim.semantics.unlimitedWork,
     };

@@ -77,7 +77,7 @@ describe('a client with one connection', () => {
     };
     client.performing = says('the line went dead');
     expect(await client.invoke(WRITE)).toEqual({ type: 'info', error: 'the line went dead' });
-    client.performing = says('refused by somebody');
+    client.performing = says('refused');
     expect(await client.invoke(WRITE)).toEqual({ type: 'fail', error: 'refused' });
   });
 

@@ -92,6 +92,7 @@ export class RedisClient extends ServerClient {
     return this.at(key, async (redis): Promise<Completion> => {
       attempt.changes = true;
       if ((await write(redis)) === 'mismatch') return { type: 'fail', error: 'mismatch' };
+      attempt.tookEffect = true;
       if (this.options.waitsForSync && !(await this.isSynced(redis)))
         return { type: 'info', error: 'not-synced' };
       if (wait === 0 || (await redis.wait(wait, WAIT_TIMEOUT)) >= wait) return { type: 'ok' };

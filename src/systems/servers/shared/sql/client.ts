@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { failedBy, type KnownError } from '../../../../core/errors/error-table.ts';
 import type { Completion, Invocation } from '../../../../core/world/client.ts';
 import type { NodeSite, ServerClientContext } from '../../../../core/world/process-deployment.ts';
-import { type Attempt, ServerClient } from '../server-client.ts';
+import { type Attempt, ServerClient, type ServerError } from '../server-client.ts';
 import { WRITE_CONFLICT } from './appends.ts';
 import type { Dialect } from './dialects.ts';
 import { runAll, type SqlSession } from './session.ts';
@@ -14,7 +13,7 @@ export type Access = 'write' | 'read' | 'replica' | 'latest';
 /** Adapts the workload `sql` to one database. */
 export interface SqlDriver {
   readonly dialect: Dialect;
-  readonly errors: readonly KnownError[];
+  readonly errors: readonly ServerError[];
   /** Connects a client of this node to a server that accepts writes. */
   connect(node: NodeSite): Promise<SqlSession>;
   /** Connects to the node's own replica. If present, read-only transactions run there. */
@@ -68,7 +67,7 @@ export class SqlClient extends ServerClient {
       await session.query('COMMIT');
       return { type: 'ok', value: done, node: session.node };
     } catch (error) {
-      if (CONFLICTS.has(failedBy(error, this.driver.errors).error))
+      if (CONFLICTS.has(this.completionOf(error, attempt).error))
         await session.query('ROLLBACK').catch(() => this.disconnect(onReplica));
       else this.disconnect(onReplica);
       throw error;

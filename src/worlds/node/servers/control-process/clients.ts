@@ -17,9 +17,16 @@ export class Clients {
   }
 
   async open(number: number, process: number, node: NodeId): Promise<void> {
-    const { nodes, timeout, seed, legacyClients } = this.task;
+    const { nodes, timeout, seed, legacyClients, legacyOperations } = this.task;
     const random = randomOf(`${seed}/${process}`);
-    const client = this.deployment.newClient({ process, nodes, timeout, random, legacyClients });
+    const client = this.deployment.newClient({
+      process,
+      nodes,
+      timeout,
+      random,
+      legacyClients,
+      legacyOperations,
+    });
     this.clients.set(number, client);
     await client.open(node);
   }

@@ -21,6 +21,7 @@ export interface ControlTask {
   /** As in the semantics of the run. */
   readonly ignoresStackTraces: boolean;
   readonly legacyClients: boolean;
+  readonly legacyOperations: boolean;
   readonly defaultFileLimit: boolean;
   readonly unlimitedWork: boolean;
 }

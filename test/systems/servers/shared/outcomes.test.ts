@@ -1,0 +1,64 @@
+import type { Redis } from 'ioredis';
+import { expect, test } from 'vitest';
+import type { Completion } from '../../../../src/core/world/client.ts';
+import type { ServerClientContext } from '../../../../src/core/world/process-deployment.ts';
+import { randomOf } from '../../../../src/core/world/random.ts';
+import { ERRORS as ETCD } from '../../../../src/systems/servers/etcd/api.ts';
+import { ERRORS as NATS } from '../../../../src/systems/servers/nats/client.ts';
+import { ERRORS as POSTGRES } from '../../../../src/systems/servers/postgres/errors.ts';
+import { RedisClient } from '../../../../src/systems/servers/shared/redis/client.ts';
+import {
+  type Attempt,
+  ServerClient,
+  type ServerError,
+} from '../../../../src/systems/servers/shared/server-client.ts';
+
+const contextOf = (legacyOperations: boolean): ServerClientContext => ({
+  process: 0,
+  nodes: [],
+  random: randomOf(1),
+  timeout: 1e9,
+  legacyOperations,
+});
+
+/** A client whose operations send a write, and then throw their argument. */
+class Failing extends ServerClient {
+  async close(): Promise<void> {}
+
+  protected async perform({ value }: { readonly value: unknown }, attempt: Attempt): Promise<Completion> {
+    attempt.changes = true;
+    throw value;
+  }
+}
+
+test.each<[string, readonly ServerError[], string, string, string]>([
+  ['etcd', ETCD, '', 'etcdserver: mvcc: database space exceeded', 'info'],
+  ['etcd', ETCD, '', 'etcdserver: too many requests', 'fail'],
+  ['etcd', ETCD, 'ECONNREFUSED', 'connect ECONNREFUSED', 'fail'],
+  ['etcd', ETCD, '', 'the proxy got ECONNREFUSED on its second try', 'info'],
+  ['PostgreSQL', POSTGRES, '53100', 'could not write to log file: No space left on device', 'info'],
+  ['PostgreSQL', POSTGRES, '58030', 'could not fdatasync file "000000010000000000040001"', 'info'],
+  ['PostgreSQL', POSTGRES, '40001', 'could not serialize access', 'fail'],
+  ['NATS', NATS, '10077', 'JetStream: cannot write block 503', 'info'],
+  ['NATS', NATS, '10008', 'JetStream: JetStream system temporarily unavailable', 'info'],
+  ['NATS', NATS, '503', '503', 'fail'],
+])('%s: a write with an error', async (_, errors, code, message, type) => {
+  const invocation = { f: 'write', value: Object.assign(new Error(message), { code }) };
+  expect((await new Failing(contextOf(false), errors).invoke(invocation)).type, message).toBe(type);
+  // Release 0.3 reported all of them as definite failures.
+  expect((await new Failing(contextOf(true), errors).invoke(invocation)).type, message).toBe('fail');
+});
+
+test.each([
+  ['set', false, 'fail'],
+  ['wait', false, 'info'],
+  ['wait', true, 'fail'],
+])('Redis: an error from %s (legacy: %s) is %s', async (failing, isLegacy, type) => {
+  const redis = {
+    set: async () => 'OK',
+    [failing]: () => Promise.reject(new Error('MASTERDOWN Link with MASTER is down')),
+  };
+  const locator = { locate: async () => redis as unknown as Redis, forget() {}, close() {} };
+  const client = new RedisClient(contextOf(isLegacy), locator, { wait: 1, parts: 1 });
+  expect(await client.invoke({ f: 'write', key: 1, value: 1 })).toEqual({ type, error: 'masterdown' });
+});
