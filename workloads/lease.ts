@@ -1,18 +1,37 @@
 import { stats } from '../checkers/any-run/stats.ts';
-import { lease as leaseChecker } from '../checkers/locks/lease.ts';
+import { EXPIRY_GRACE, lease as leaseChecker } from '../checkers/locks/lease.ts';
 import type { Generator } from '../src/core/generator/generator.ts';
+import { timeLimit } from '../src/core/generator/limits.ts';
 import { type Draft, operations } from '../src/core/generator/operations.ts';
+import { sleep } from '../src/core/generator/pace.ts';
+import { chain, phases, sequence } from '../src/core/generator/sequence.ts';
+import { eachThread } from '../src/core/generator/threads.ts';
 import { SECOND } from '../src/core/world/nanos.ts';
 import type { Parameters, ParameterValues } from '../src/core/world/parameters.ts';
 import type { RandomStream } from '../src/core/world/random.ts';
-import { readEverywhere } from './shared/final-reads.ts';
-import type { Workload } from './shared/workload.ts';
+import { readEverywhere, stepwise } from './shared/final-reads.ts';
+import type { Workload, WorkloadOptions } from './shared/workload.ts';
 
 const PARAMETERS = {
   leases: { type: 'integer', default: 4, min: 1, max: 1_000, about: 'leases in use at a time' },
   ttl: { type: 'duration', default: 2 * SECOND, about: 'time to live of a lease' },
   renewals: { type: 'probability', default: 0.3, about: 'share of renewals among the operations' },
+  grace: {
+    type: 'duration',
+    default: EXPIRY_GRACE,
+    about: 'for how long a lease may outlive its time to live',
+  },
+  'stale-renewals': {
+    type: 'boolean',
+    default: false,
+    about: 'whether a renewal may succeed shortly after the revocation, as in etcd 3.7',
+  },
 } as const satisfies Parameters;
+
+/** Share of the operations that use the long-lived lease. */
+const KEPT = 0.2;
+
+type Values = ParameterValues<typeof PARAMETERS>;
 
 /** Leases, each under its number as the key. The values of the operations are described in `checkers/locks/lease.ts`. */
 export const lease: Workload = {
@@ -20,16 +39,53 @@ export const lease: Workload = {
   about: 'grants, renews and revokes leases, lets others expire, and waits for a lock with them',
   parameters: PARAMETERS,
   shapes: { leases: [1, 3, 8], ttl: ['2s', '4s'], renewals: [0.1, 0.3, 0.6] },
-  generator: ({ parameters, functions }) =>
-    leaseOperations(parameters as ParameterValues<typeof PARAMETERS>, functions.includes('lock')),
-  finale: (options) => readEverywhere(options, [{ f: 'exists', key: 1, value: null }]),
-  checkers: () => [leaseChecker(), stats()],
+  generator: leaseOperations,
+  finale(options) {
+    const reads = readEverywhere(options, [{ f: 'exists', key: 1, value: null }]);
+    return options.legacyOperations ? reads : phases(awaitExpiry(options), reads);
+  },
+  checkers({ parameters }) {
+    const { grace, 'stale-renewals': staleRenewals } = parameters as Values;
+    return [leaseChecker({ grace, staleRenewals }), stats()];
+  },
 };
 
-function leaseOperations(
-  { leases, ttl, renewals }: ParameterValues<typeof PARAMETERS>,
-  locks: boolean,
-): Generator {
+/** Reads each lease that was never seen to end, until it has expired or is provably late. */
+function awaitExpiry({ parameters, concurrency }: WorkloadOptions): Generator {
+  const { ttl, grace } = parameters as Values;
+  const alive = new Set<number>();
+  const rounds = eachThread((thread) => {
+    let isFirst = true;
+    return chain(() => {
+      const keys = [...alive].filter((key) => key % concurrency === thread);
+      if (keys.length === 0) return null;
+      const pause = sleep(isFirst ? 0 : SECOND);
+      isFirst = false;
+      return sequence(
+        pause,
+        stepwise(() => (keys.length === 0 ? undefined : { f: 'exists', key: keys.pop(), value: null })),
+      );
+    });
+  });
+  // Twice the grace, because the last fault may also postpone an expiry.
+  const bounded = timeLimit(ttl + 2 * grace, rounds);
+  return {
+    next: (context) => bounded.next(context),
+    observe(event, context) {
+      const { type, f, key, value } = event;
+      if (type === 'ok' && f === 'grant') alive.add(key as number);
+      if (type === 'ok' && (f === 'revoke' || (f === 'exists' && value === false)))
+        alive.delete(key as number);
+      bounded.observe?.(event, context);
+    },
+  };
+}
+
+function leaseOperations({ parameters, functions, legacyOperations }: WorkloadOptions): Generator {
+  const { leases, ttl, renewals } = parameters as Values;
+  const locks = functions.includes('lock');
+  /** A lease that is never revoked, and is renewed until it ends, so that faults strike between its renewals. */
+  let kept: number | undefined;
   const granted: number[] = [];
   /** The leases that have asked for the lock; each asks once. */
   const contenders: number[] = [];
@@ -40,6 +96,7 @@ function leaseOperations(
 
   const { next } = operations(({ random, concurrency }) => {
     if (granted.length === 0 || random.chance(0.15)) return { f: 'grant', key: ++requested, value: { ttl } };
+    if (kept !== undefined && random.chance(KEPT)) return on(random.chance(0.5) ? 'renew' : 'exists', kept);
     const key = amongLast(random, granted, leases);
     if (random.chance(renewals)) return on('renew', key);
     if (random.chance(0.25))
@@ -57,8 +114,12 @@ function leaseOperations(
   });
   return {
     next,
-    observe({ type, f, key }) {
-      if (f === 'grant' && type === 'ok') granted.push(key as number);
+    observe({ type, f, key, value }) {
+      if (f === 'grant' && type === 'ok') {
+        if (kept === undefined && granted.length > 0 && !legacyOperations) kept = key as number;
+        else granted.push(key as number);
+      }
+      if (f === 'exists' && type === 'ok' && key === kept && value === false) kept = undefined;
       if (f === 'lock') waiting += type === 'invoke' ? 1 : -1;
     },
   };

@@ -1,8 +1,14 @@
 import { stats } from '../checkers/any-run/stats.ts';
 import { revisions } from '../checkers/watches/revisions.ts';
-import { watch as watchChecker } from '../checkers/watches/watch.ts';
+import { MAX_STALL, watch as watchChecker } from '../checkers/watches/watch.ts';
 import type { Op } from '../histories/op.ts';
-import type { PollRequest, PollResult, WatchRequest } from '../histories/watch-operations.ts';
+import type {
+  BatchRequest,
+  PollRequest,
+  PollResult,
+  Revised,
+  WatchRequest,
+} from '../histories/watch-operations.ts';
 import type { Generator, GeneratorContext } from '../src/core/generator/generator.ts';
 import { type Draft, once, operations } from '../src/core/generator/operations.ts';
 import { phases, sequence } from '../src/core/generator/sequence.ts';
@@ -12,13 +18,24 @@ import type { Parameters, ParameterValues } from '../src/core/world/parameters.t
 import type { RandomStream } from '../src/core/world/random.ts';
 import { readEverywhere } from './shared/final-reads.ts';
 import { drawSkewed, SKEW } from './shared/skew.ts';
-import type { Workload } from './shared/workload.ts';
+import type { Workload, WorkloadOptions } from './shared/workload.ts';
+import { catchingUp } from './watch-finale.ts';
 
 const PARAMETERS = {
   keys: { type: 'integer', default: 4, min: 1, max: 1_000, about: 'keys that are changed and watched' },
   skew: SKEW,
   deletes: { type: 'probability', default: 0.3, about: 'share of deletions among the changes' },
   reads: { type: 'probability', default: 0.2, about: 'share of reads among the operations of writers' },
+  batches: {
+    type: 'probability',
+    default: 0.2,
+    about: 'share of transactions on several keys among the changes',
+  },
+  compactions: {
+    type: 'probability',
+    default: 0,
+    about: 'share of compactions among the operations of writers',
+  },
   watches: { type: 'integer', default: 4, min: 1, max: 200, about: 'maximum watches on one stream' },
   progress: {
     type: 'probability',
@@ -27,13 +44,18 @@ const PARAMETERS = {
   },
   slow: { type: 'probability', default: 0.2, about: 'share of streams whose client reads slowly' },
   padding: { type: 'integer', default: 0, min: 0, max: 100_000, about: 'bytes that are added to each value' },
+  stall: {
+    type: 'duration',
+    default: MAX_STALL,
+    about: 'time after which a watch that withholds a change has stalled',
+  },
 } as const satisfies Parameters;
 
 type Values = ParameterValues<typeof PARAMETERS>;
 
 /**
- * A key-value store with revisions, and its change feed. A third of the threads watch, and the others write and read. The values of
- * `put`, `delete`, `get`, `watch` and `poll` are described in `watch-operations.ts`.
+ * A key-value store with revisions, and its change feed. A third of the threads watch, and the others write and read. The operations
+ * are described in `watch-operations.ts`. `batch`, `scan` and `compact` are optional for a system.
  */
 export const watch: Workload = {
   name: 'watch',
@@ -50,22 +72,29 @@ export const watch: Workload = {
     progress: [0.05, 0.3],
     slow: [0.1, 0.4],
     padding: [0, 1_000, 4_000],
+    compactions: [0, 0, 0.01],
   },
-  generator: ({ parameters }) => watchOperations(parameters as Values),
+  generator: watchOperations,
   finale(options) {
-    const keys = Array.from({ length: (options.parameters as Values).keys }, (_, i) => keyOf(i));
-    const reads = keys.map((key) => ({ f: 'get', key, value: null }));
-    // One client also replays whatever history is left.
+    const { keys, stall, progress } = options.parameters as Values;
+    const gets = Array.from({ length: keys }, (_, i) => ({ f: 'get', key: keyOf(i), value: null }));
+    const scans = options.functions.includes('scan') && !options.legacyOperations;
+    const reads = readEverywhere(options, scans ? [...gets, { f: 'scan', value: { at: null } }] : gets);
+    if (!options.legacyOperations) return catchingUp(options, reads, { stall, probes: progress > 0 });
     const replay = sequence(
       once({ f: 'watch', value: { stream: 0, watches: [{ from: 1, key: null }] } }),
       once({ f: 'poll', value: { stream: 0, wait: 300 * MILLISECOND, progress: false } }),
     );
     return phases(
-      readEverywhere(options, reads),
+      reads,
       eachThread((thread) => (thread === 0 ? replay : sequence())),
     );
   },
-  checkers: () => [watchChecker(), revisions(), stats()],
+  checkers: ({ parameters }) => [
+    watchChecker({ within: (parameters as Values).stall }),
+    revisions(),
+    stats(),
+  ],
 };
 
 /** The state of one watching thread. */
@@ -80,7 +109,15 @@ interface Watcher {
   resume?: number;
 }
 
-function watchOperations(values: Values): Generator {
+function watchOperations({ parameters, functions, legacyOperations }: WorkloadOptions): Generator {
+  const values = parameters as Values;
+  /** Whether to use an optional function. */
+  const draws = (f: string, share: number, random: RandomStream): boolean =>
+    !legacyOperations && functions.includes(f) && random.chance(share);
+  // Previous values and errors for future revisions are optional too, and come with `scan`.
+  const isDetailed = (share: number, random: RandomStream): boolean => draws('scan', share, random);
+  /** The revision at which each key was last seen to be modified; 0 if it was absent. */
+  const modified = new Map<unknown, number>();
   const watchers = new Map<number, Watcher>();
   let [written, streams, newest] = [0, 0, 1];
   /** The oldest revision that is not known to be compacted. */
@@ -92,11 +129,28 @@ function watchOperations(values: Values): Generator {
 
   function write(random: RandomStream): Draft {
     const key = drawKey(random);
-    if (random.chance(values.reads))
-      return { f: 'get', key, value: random.chance(0.25) ? past(random) : null };
+    if (draws('compact', values.compactions, random)) return { f: 'compact', value: past(random) };
+    if (random.chance(values.reads)) return read(key, random);
+    if (draws('batch', values.batches, random)) return { f: 'batch', value: batch(key, random) };
     if (random.chance(values.deletes)) return { f: 'delete', key, value: null };
     const { padding } = values;
     return { f: 'put', key, value: { value: ++written, ...(padding > 0 && { padding }) } };
+  }
+
+  function read(key: string, random: RandomStream): Draft {
+    let at = random.chance(0.25) ? past(random) : null;
+    if (isDetailed(0.05, random)) at = newest + distance(random);
+    if (!draws('scan', 0.25, random)) return { f: 'get', key, value: at };
+    return {
+      f: 'scan',
+      value: { at, ...(random.chance(0.5) && { limit: random.between(1, values.keys) }) },
+    };
+  }
+
+  function batch(first: string, random: RandomStream): BatchRequest {
+    const keys = new Set([first, drawKey(random), drawKey(random)]);
+    const writes = [...keys].map((key) => [key, random.chance(values.deletes) ? null : ++written] as const);
+    return { writes, ...(random.chance(0.5) && { guard: [first, modified.get(first) ?? 0] }) };
   }
 
   function follow(watcher: Watcher, { random, nodes, concurrency }: GeneratorContext): Draft {
@@ -120,14 +174,22 @@ function watchOperations(values: Values): Generator {
     const node = concurrency === 1 ? undefined : preferred;
     const [least, most] = slow ? [3, 5] : isBrief ? [1, 2] : [5, 9];
     watcher.stream = { id: ++streams, node, slow, pollsLeft: 2 ** random.between(least, most) };
-    const value: WatchRequest = { stream: streams, watches, slow };
+    const value: WatchRequest = {
+      stream: streams,
+      watches,
+      slow,
+      ...(isDetailed(0.5, random) && { previous: true }),
+    };
     return { f: 'watch', node, value };
   }
 
-  function observe({ process, type, f, value }: Op, { concurrency }: GeneratorContext): void {
+  function observe({ process, type, f, key, value }: Op, { concurrency }: GeneratorContext): void {
     if (process === 'nemesis' || type === 'invoke') return;
     if (f !== 'watch' && f !== 'poll') {
-      if (type === 'ok') newest = Math.max(newest, (value as { readonly revision: number }).revision);
+      if (type !== 'ok' || f === 'compact') return;
+      const { revision } = value as Revised;
+      newest = Math.max(newest, revision);
+      if (f === 'put' || f === 'delete') modified.set(key, f === 'put' ? revision : 0);
       return;
     }
     const watcher = watchers.get(process % concurrency);

@@ -148,11 +148,22 @@ const OTHERS = {
   'watch-order': 'a watch delivered an event twice, out of order, or from before its start revision',
   'watch-gap': 'a watch skipped a change',
   'early-progress': 'a progress notification overtook an event that it covers',
+  'progress-order': 'a progress notification had an older revision than an earlier event or notification',
+  'watch-split': 'a message of a watch had only some of the changes of a revision',
+  'watch-stalled': 'an open watch stopped delivering changes although no fault held it back',
+  'wrong-previous': 'an event had a wrong or missing previous value, or was wrong about creating its key',
+  'wrong-compaction':
+    'a revision was reported as compacted although it was not, or was used after its compaction',
+  'future-revision':
+    'an existing revision was rejected as being in the future, or a future revision was read',
+  'revision-gap': 'the revision increased by more than the writes account for',
   'revision-order': 'an operation reported an older revision than one that had completed before it began',
-  'revision-conflict': 'two different changes have the same revision',
-  'wrong-version': 'a read returned another value than the key had at the revision of the read',
+  'revision-conflict': 'two writes have the same revision, or one write has two revisions',
+  'wrong-version': 'a read, a deletion or a guard contradicts the state of a key at its revision',
   'lease-revived': 'a lease was renewed or still existed after it had been revoked or had expired',
   'early-expiry': 'a lease expired before its time to live had passed',
+  'late-expiry':
+    'a lease was still alive long after its time to live, although no renewal or fault extended it',
   'lock-without-lease': 'a lock was granted to a lease that did not own it at that revision',
   // Replicas.
   'corrupt-state': "an integrity check of the server failed, such as a comparison of its replicas' data",
@@ -196,6 +207,8 @@ const LIVENESS: ReadonlySet<string> = new Set([
   'missing',
   'unavailable',
   'no-progress',
+  'watch-stalled',
+  'late-expiry',
 ] satisfies (keyof typeof OTHERS)[]);
 
 /** Which kind of property an anomaly breaks. */

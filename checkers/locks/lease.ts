@@ -1,12 +1,42 @@
 import type { History } from '../../histories/history.ts';
+import type { Nanos } from '../../histories/op.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
 import { describeOp, formatTime } from '../history/describe.ts';
-import { type FaultSpan, faultsOf } from '../history/fault-spans.ts';
 import { type Operation, operationsByKey } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
+import { LeaseFaults } from './lease-faults.ts';
 
 const FUNCTIONS = ['grant', 'renew', 'revoke', 'exists', 'lock'];
+
+/** Leaves time for an election, and for a second attempt to revoke the lease. */
+export const EXPIRY_GRACE: Nanos = 10e9;
+
+/** Options of `lease`. */
+export interface LeaseOptions {
+  /** For how long a lease may outlive its time to live, in ns. Default: 10 s. */
+  readonly grace?: Nanos | undefined;
+  /**
+   * Whether a renewal may succeed within `grace` after the lease was revoked. With `FastLeaseKeepAlive`, the default since etcd 3.7, the
+   * leader renews a lease without first applying the committed revocations.
+   */
+  readonly staleRenewals?: boolean | undefined;
+}
+
+/** The state that the checks of all leases share. */
+interface Checks {
+  readonly history: History;
+  readonly findings: Findings;
+  readonly faults: LeaseFaults;
+  readonly grace: Nanos;
+  readonly staleRenewals: boolean;
+}
+
+/** An acknowledged grant, and the operations on its lease that began after it. */
+interface Lease {
+  readonly grant: Operation;
+  readonly later: readonly Operation[];
+}
 
 /**
  * Checks leases. The key of an operation is the number of its lease, which is granted once.
@@ -18,19 +48,26 @@ const FUNCTIONS = ['grant', 'renew', 'revoke', 'exists', 'lock'];
  * | `exists` | null | whether a key that was attached to the lease still exists |
  * | `lock` | null | `{ revision, owner }`: the lease that owned the lock at the revision of the grant, or null |
  *
- * A lease that has ended stays ended, a lease lasts for its time to live unless it is revoked, and a lock is granted only to its owner.
+ * A lease that has ended stays ended, a lease lasts for its time to live unless it is revoked, it expires soon after that, and a
+ * lock is granted only to its owner.
  */
-export function lease(): Checker {
+export function lease(options: LeaseOptions = {}): Checker {
   return {
     name: 'lease',
-    about: 'a lease lasts for its time to live, never returns once it has ended, and gets no lock after that',
+    about: options.staleRenewals
+      ? 'as lease, but a renewal may succeed shortly after the revocation, as in etcd 3.7'
+      : 'a lease lasts for its time to live, then expires, never returns once it has ended, and gets no lock after that',
     looksAt: FUNCTIONS,
-    check: checkLeases,
+    check: (history) => checkLeases(history, options),
   };
 }
 
-function checkLeases(history: History): Verdict {
+function checkLeases(
+  history: History,
+  { grace = EXPIRY_GRACE, staleRenewals = false }: LeaseOptions,
+): Verdict {
   const findings = new Findings(history);
+  const checks = { history, findings, faults: new LeaseFaults(history), grace, staleRenewals };
   const counts = { granted: 0, ended: 0 };
   for (const [key, operations] of operationsByKey(history, FUNCTIONS)) {
     for (const op of operations) {
@@ -47,23 +84,41 @@ function checkLeases(history: History): Verdict {
     counts.granted++;
     const later = operations.filter(({ begin }) => begin > grant.end);
     const [end] = later.filter((op) => showsEnd(history, op)).sort((a, b) => a.end - b.end);
+    checkLateExpiry(checks, {
+      grant,
+      later: later.filter(({ begin }) => begin < (end?.end ?? history.length)),
+    });
     if (end === undefined) continue;
     counts.ended++;
-    // A deposed leader answers renewals from its own state, until it learns that it was deposed.
-    const isDoubtful = (op: Operation) => op.f === 'renew' && faultsDuring(history, grant, op).length > 0;
-    const revived = later.find((op) => op.begin > end.end && showsLife(op) && !isDoubtful(op));
-    if (revived !== undefined)
-      findings.add(
-        'lease-revived',
-        [end.event, revived.event],
-        () =>
-          phrase`Lease ${key} had ended, as ${describeOp(history, end.event)} shows, but was alive later: ${describeOp(history, revived.event)}.`,
-        key,
-      );
-    if (!operations.some(({ f, outcome, begin }) => f === 'revoke' && outcome !== 'fail' && begin < end.end))
-      checkExpiry(history, { grant, later, end }, findings);
+    const isRevoked = operations.some(
+      ({ f, outcome, begin }) => f === 'revoke' && outcome !== 'fail' && begin < end.end,
+    );
+    checkRevival(checks, { grant, later }, end, isRevoked);
+    if (!isRevoked) checkEarlyExpiry(checks, { grant, later }, end);
   }
   return findings.verdict('lease', { counts, vacuous: counts.ended === 0 ? ['no lease ever ended'] : [] });
+}
+
+function checkRevival(checks: Checks, { grant, later }: Lease, end: Operation, isRevoked: boolean): void {
+  const { history, findings, faults, grace, staleRenewals } = checks;
+  const mayBeStale = (op: Operation): boolean =>
+    op.f === 'renew' && isRevoked && op.startTime <= end.endTime + grace;
+  // A deposed leader answers renewals from its own state, until it learns that it was deposed.
+  const isExcused = (op: Operation): boolean =>
+    (staleRenewals && mayBeStale(op)) ||
+    (op.f === 'renew' && faults.mayHaveDeposed(op.startTime, op.endTime));
+  const revived = later.find((op) => op.begin > end.end && showsLife(op) && !isExcused(op));
+  if (revived === undefined) return;
+  const hint = mayBeStale(revived)
+    ? ' If the server permits this, as etcd 3.7 does, set the workload parameter stale-renewals or use the checker lease-stale-renewals.'
+    : '';
+  findings.add(
+    'lease-revived',
+    [end.event, revived.event],
+    () =>
+      phrase`Lease ${grant.key} had ended, as ${describeOp(history, end.event)} shows, but was alive later: ${describeOp(history, revived.event)}.${hint}`,
+    grant.key,
+  );
 }
 
 /** A renewal that fails proves nothing: a new leader may still extend a lease that has expired but is not yet revoked. */
@@ -78,33 +133,64 @@ function showsLife({ f, outcome, result }: Operation): boolean {
   return outcome === 'ok' && (f !== 'exists' || result === true);
 }
 
-/** The faults between the invocation of one operation and the completion of another. */
-function faultsDuring(history: History, first: Operation, last: Operation): FaultSpan[] {
-  return faultsOf(history).spans.filter(({ begin, end }) => begin <= last.endTime && end >= first.startTime);
-}
-
-/** The operations of a lease that nobody revoked. */
-interface Expired {
-  readonly grant: Operation;
-  readonly later: readonly Operation[];
-  readonly end: Operation;
-}
-
-function checkExpiry(history: History, { grant, later, end }: Expired, findings: Findings): void {
-  const faults = faultsDuring(history, grant, end);
-  if (faults.some(({ kind }) => kind.startsWith('clock/'))) return;
-  // Renewals need not be replicated, so a fault may lose them.
-  const renewals =
-    faults.length > 0 ? [] : later.filter(({ f, outcome }) => f === 'renew' && outcome === 'ok');
-  const last = renewals.findLast((renewal) => renewal.begin < end.end) ?? grant;
-  const due = last.startTime + (grant.argument as { readonly ttl: number }).ttl;
-  if (end.endTime >= due) return;
+/** An acknowledged renewal holds through crashes, partitions and pauses. Only a clock that gains time excuses an early expiry, by that gain. */
+function checkEarlyExpiry(
+  { history, findings, faults }: Checks,
+  { grant, later }: Lease,
+  end: Operation,
+): void {
+  const renewals = later.filter(
+    ({ f, outcome, begin }) => f === 'renew' && outcome === 'ok' && begin < end.end,
+  );
+  const last = renewals.at(-1) ?? grant;
+  const due = last.startTime + ttlOf(grant);
+  const gain = faults.clockGain(last.startTime, end.endTime);
+  if (end.endTime + gain >= due) return;
+  const clocks = gain === 0 ? '' : ` Clock faults explain at most ${formatTime(gain)} of the difference.`;
   findings.add(
     'early-expiry',
     [last.event, end.event],
     () =>
       phrase`Lease ${grant.key} was valid until ${formatTime(due)} by ${describeOp(history, last.event)}, and nobody revoked it,
-        but it had ended earlier: ${describeOp(history, end.event)}.`,
+        but it had ended earlier: ${describeOp(history, end.event)}.${clocks}`,
     grant.key,
   );
+}
+
+/** Follows the latest time at which the lease can expire. Renewals and faults postpone that time only if they begin before it. */
+function checkLateExpiry({ history, findings, faults, grace }: Checks, { grant, later }: Lease): void {
+  const ttl = ttlOf(grant);
+  let last = grant;
+  /** The latest time at which the time to live can have been restarted. */
+  let restarted = grant.endTime;
+  let next = 0;
+  for (const op of later) {
+    const { extensions } = faults;
+    for (; next < extensions.length && extensions[next]!.begin <= restarted + ttl + grace; next++)
+      restarted = Math.max(restarted, extensions[next]!.end);
+    if (op.startTime > restarted + ttl + grace) {
+      if (!showsLife(op)) continue;
+      const [by, due] = [last, restarted + ttl];
+      findings.add(
+        'late-expiry',
+        [by.event, op.event],
+        () =>
+          phrase`Lease ${grant.key} had a time to live of ${formatTime(ttl)}, and was last extended by ${describeOp(history, by.event)}.
+            Allowing for faults, it was due to expire by ${formatTime(due)}, but it was alive more than ${formatTime(grace)} later:
+            ${describeOp(history, op.event)}.`,
+        grant.key,
+      );
+      return;
+    }
+    // A lock service may keep the lease of a waiting client alive.
+    if (op.f !== 'lock' && (op.f !== 'renew' || op.outcome === 'fail')) continue;
+    last = op;
+    // A request without a response may arrive just before the expiry.
+    restarted =
+      op.outcome === 'info' ? Math.max(restarted + ttl, op.startTime) : Math.max(restarted, op.endTime);
+  }
+}
+
+function ttlOf({ argument }: Operation): Nanos {
+  return (argument as { readonly ttl: Nanos }).ttl;
 }

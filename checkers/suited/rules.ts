@@ -163,7 +163,9 @@ const SCHEMA_CHANGES = ['create-table', 'drop-table', 'add-column', 'drop-column
 export const RULES: readonly Rule[] = [
   ...ALGORITHM_RULES,
   {
-    when: (all) => only('put', 'delete', 'get', 'watch', 'poll')(all) && all.functions.has('watch'),
+    when: (all) =>
+      only('put', 'delete', 'batch', 'get', 'scan', 'compact', 'watch', 'poll')(all) &&
+      all.functions.has('watch'),
     judges: suited('watches of a store with revisions', watch, revisions),
   },
   {

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../histories/history.ts';
-import type { PollResult, Revised } from '../../histories/watch-operations.ts';
+import type { PollResult, WatchEvent } from '../../histories/watch-operations.ts';
 import { describeOp, formatValue } from '../history/describe.ts';
 import { groupBy, type Operation } from '../history/operations.ts';
 import { type Phrase, phrase } from '../history/phrase.ts';
+import { idOf, madeBy, revisionOf } from './writes.ts';
 
 /** A change of one key, and the operation that shows it: the acknowledged write, or else a poll. */
 export interface Change {
@@ -16,42 +17,139 @@ export interface Change {
 
 /** The changes that a history shows. Writes with an unknown outcome are among them only if a watch has reported them. */
 export class ChangeLog {
-  /** Pairs of different changes with the same revision, one pair per revision. */
+  /** Pairs of changes that have the same revision but not the same writer, one pair per revision. */
   readonly conflicts: (readonly [Change, Change])[] = [];
+  /** Pairs of changes that write one value at two revisions. */
+  readonly repeats: (readonly [Change, Change])[] = [];
+  /** The writes with an unknown outcome, except those whose revision a watch has revealed. */
+  readonly indeterminate: readonly Operation[];
+  /** The revisions with a known change, in ascending order. */
+  readonly revisions: readonly number[];
   private readonly all: readonly Change[];
   private readonly byKey: ReadonlyMap<string, readonly Change[]>;
+  private readonly byRevision = new Map<number, Change[]>();
+  private readonly contested = new Set<number>();
+  /** The operations that may have made each change, by `idOf`, in the order of invocation. */
+  private readonly writers = new Map<string, Operation[]>();
+  /** The change that wrote each value, by `idOf`. */
+  private readonly located = new Map<string, Change>();
+  /** The revisions of which every change is known, in ascending order. */
+  private readonly complete: readonly number[];
 
   constructor(operations: readonly Operation[]) {
-    const byRevision = new Map<number, Change>();
-    const contested = new Set<number>();
-    const succeeded = operations.filter(({ outcome }) => outcome === 'ok');
-    for (const change of [...succeeded.flatMap(acknowledged), ...succeeded.flatMap(reported)]) {
-      const known = byRevision.get(change.revision);
-      if (known === undefined) byRevision.set(change.revision, change);
-      else if (!isSame(known, change) && !contested.has(change.revision)) {
-        contested.add(change.revision);
-        this.conflicts.push([known, change]);
+    for (const op of operations)
+      for (const [key, value] of madeBy(op)) {
+        const id = idOf(key, value);
+        if (!this.writers.has(id)) this.writers.set(id, []);
+        this.writers.get(id)!.push(op);
       }
-    }
-    this.all = [...byRevision.values()].sort((a, b) => a.revision - b.revision);
+    const succeeded = operations.filter(({ outcome }) => outcome === 'ok');
+    for (const witness of succeeded)
+      for (const [key, value] of madeBy(witness))
+        this.add({ revision: revisionOf(witness), key, value, witness });
+    for (const witness of succeeded)
+      for (const [revision, key, value] of eventsOf(witness)) this.add({ revision, key, value, witness });
+    this.revisions = [...this.byRevision.keys()].sort((a, b) => a - b);
+    for (const revision of this.revisions) this.inferSiblings(revision);
+    this.all = this.revisions.flatMap((revision) => this.at(revision));
     this.byKey = groupBy(this.all, ({ key }) => key);
+    this.complete = this.revisions.filter((revision) => this.isComplete(revision));
+    this.indeterminate = operations.filter(
+      (op) => op.outcome === 'info' && madeBy(op).length > 0 && this.revisionOfWriter(op) === undefined,
+    );
+  }
+
+  /** The keys with a known change. */
+  get keys(): string[] {
+    return [...this.byKey.keys()];
+  }
+
+  /** The changes of one key or (null) of all, in the order of their revisions. */
+  of(key: string | null): readonly Change[] {
+    return key === null ? this.all : (this.byKey.get(key) ?? []);
+  }
+
+  at(revision: number): readonly Change[] {
+    return this.byRevision.get(revision) ?? [];
   }
 
   /** The first change after this revision, of one key or (null) of any. */
   after(revision: number, key: string | null): Change | undefined {
-    const changes = key === null ? this.all : (this.byKey.get(key) ?? []);
+    const changes = this.of(key);
     return changes[countUpTo(changes, revision)];
-  }
-
-  /** Whether a revision after `from`, up to `to`, has no known change. */
-  hasGap(from: number, to: number): boolean {
-    return countUpTo(this.all, to) - countUpTo(this.all, from) < to - from;
   }
 
   /** The last change of a key up to this revision. */
   upTo(revision: number, key: string): Change | undefined {
-    const changes = this.byKey.get(key) ?? [];
+    const changes = this.of(key);
     return changes[countUpTo(changes, revision) - 1];
+  }
+
+  /** Whether a revision after `from`, up to `to`, may have an unknown change. */
+  hasGap(from: number, to: number): boolean {
+    return countUpTo(this.complete, to) - countUpTo(this.complete, from) < to - from;
+  }
+
+  /** The number of revisions after `from`, up to `to`, without any known change. */
+  unknownIn(from: number, to: number): number {
+    return to - from - (countUpTo(this.revisions, to) - countUpTo(this.revisions, from));
+  }
+
+  /** The operations that may have made this change, in the order of invocation. */
+  writersOf(key: string, value: unknown): readonly Operation[] {
+    return this.writers.get(idOf(key, value)) ?? [];
+  }
+
+  /** The revision of a write with an unknown outcome, if a watch has reported one of its values. */
+  revisionOfWriter(op: Operation): number | undefined {
+    return madeBy(op).flatMap(([key, value]) => this.located.get(idOf(key, value)) ?? [])[0]?.revision;
+  }
+
+  private add(change: Change): void {
+    const { revision, key, value, witness } = change;
+    const known = this.at(revision);
+    const isReported = witness.f === 'poll';
+    if (isReported && known.some((one) => one.key === key && isDeepStrictEqual(one.value, value))) return;
+    const [first] = known;
+    if (first !== undefined) {
+      const isSameWriter = isReported
+        ? first.witness.f === 'poll' && this.batchesOf([...known, change]).length > 0
+        : first.witness === witness;
+      if (!isSameWriter) {
+        if (!this.contested.has(revision)) this.conflicts.push([first, change]);
+        this.contested.add(revision);
+        return;
+      }
+    }
+    this.byRevision.set(revision, [...known, change]);
+    if (value === null || this.writersOf(key, value).length !== 1) return;
+    const earlier = this.located.get(idOf(key, value));
+    if (earlier === undefined) this.located.set(idOf(key, value), change);
+    else this.repeats.push([earlier, change]);
+  }
+
+  /** The batches with an unknown outcome that may have made all of these changes. */
+  private batchesOf(changes: readonly Change[]): Operation[] {
+    return changes
+      .map(({ key, value }) => this.writersOf(key, value))
+      .reduce((common, writers) => common.filter((op) => writers.includes(op)))
+      .filter(({ f, outcome }) => f === 'batch' && outcome === 'info');
+  }
+
+  /** A batch is atomic, so one of its values reveals the revision of the others. */
+  private inferSiblings(revision: number): void {
+    const known = this.at(revision);
+    const written = known.find(({ key, value }) => value !== null && this.writersOf(key, value).length === 1);
+    if (written?.witness.f !== 'poll') return;
+    for (const batch of this.batchesOf(known))
+      for (const [key, value] of madeBy(batch)) if (value !== null) this.add({ ...written, key, value });
+  }
+
+  private isComplete(revision: number): boolean {
+    const known = this.at(revision);
+    if (known[0]!.witness.f !== 'poll') return true;
+    const isKnown = (key: string): boolean => known.some((change) => change.key === key);
+    return this.batchesOf(known).every((batch) => madeBy(batch).every(([key]) => isKnown(key)));
   }
 }
 
@@ -61,35 +159,18 @@ export function describeChange(history: History, { revision, key, value, witness
   return phrase`${what} ${formatValue(key)} at revision ${revision}, shown by ${describeOp(history, witness.event)}`;
 }
 
-/** The value that a `put` writes. */
-export function writtenBy({ argument }: Operation): unknown {
-  return (argument as { readonly value?: unknown } | null)?.value;
+/** The events that a successful operation delivered. */
+export function eventsOf({ f, result }: Operation): WatchEvent[] {
+  if (f !== 'poll') return [];
+  return (result as PollResult).messages.flatMap((message) => ('events' in message ? message.events : []));
 }
 
-function acknowledged(op: Operation): Change[] {
-  if (op.f !== 'put' && op.f !== 'delete') return [];
-  const { revision, deleted } = op.result as Revised;
-  if (op.f === 'delete' && !deleted) return [];
-  return [{ revision, key: String(op.key), value: op.f === 'put' ? writtenBy(op) : null, witness: op }];
-}
-
-function reported(op: Operation): Change[] {
-  if (op.f !== 'poll') return [];
-  return (op.result as PollResult).messages
-    .flatMap((message) => ('events' in message ? message.events : []))
-    .map(([revision, key, value]) => ({ revision, key, value, witness: op }));
-}
-
-/** Two acknowledged writes are never the same change, even if both delete one key. */
-function isSame(known: Change, other: Change): boolean {
-  return other.witness.f === 'poll' && known.key === other.key && isDeepStrictEqual(known.value, other.value);
-}
-
-function countUpTo(changes: readonly Change[], revision: number): number {
-  let [low, high] = [0, changes.length];
+function countUpTo(sorted: readonly (Change | number)[], revision: number): number {
+  let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (changes[middle]!.revision <= revision) low = middle + 1;
+    const one = sorted[middle]!;
+    if ((typeof one === 'number' ? one : one.revision) <= revision) low = middle + 1;
     else high = middle;
   }
   return low;

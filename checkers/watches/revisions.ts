@@ -1,103 +1,214 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../histories/history.ts';
-import type { Revised } from '../../histories/watch-operations.ts';
+import type { ScanRequest, ScanResult, WatchResult } from '../../histories/watch-operations.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp } from '../history/describe.ts';
-import { groupBy, type Operation, operationsOf } from '../history/operations.ts';
+import { count, describeOp } from '../history/describe.ts';
+import { type Operation, operationsOf } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
-import { ChangeLog, describeChange, writtenBy } from './change-log.ts';
-
-const FUNCTIONS = ['put', 'delete', 'get'];
+import { ChangeLog, describeChange, eventsOf } from './change-log.ts';
+import { claimsOf, requestedRevision } from './claims.ts';
+import { Compactions, UNRECORDED } from './compactions.ts';
+import { describeClaim, KeyStates } from './key-states.ts';
+import { madeBy, REVISED, revisionOf } from './writes.ts';
 
 /**
- * Checks that revisions are a linearization: each change has a revision of its own, revisions never decrease in real time, and a read returns
- * the value of the last change up to its revision. `watch-operations.ts` describes the operations.
+ * Checks that revisions are a linearization: each write has a revision of its own, revisions never decrease in real time, a read returns
+ * the state at its revision, and a revision is reported as compacted or as future exactly when it is. `watch-operations.ts` describes the
+ * operations.
  */
 export function revisions(): Checker {
   return {
     name: 'revisions',
-    about: 'revisions never decrease, name one change each, and determine what reads return',
-    looksAt: FUNCTIONS,
-    check: checkRevisions,
+    about: 'revisions never decrease, name one write each, and determine what reads return',
+    looksAt: [...REVISED, 'compact'],
+    check: (history) => new RevisionCheck(history).verdict(),
   };
 }
 
-function checkRevisions(history: History): Verdict {
-  const findings = new Findings(history);
-  const operations = operationsOf(history);
-  const log = new ChangeLog(operations);
-  const succeeded = operations.filter(({ f, outcome }) => outcome === 'ok' && FUNCTIONS.includes(f));
-  checkOrder(history, succeeded, findings);
-  for (const [one, other] of log.conflicts)
-    findings.add(
-      'revision-conflict',
-      [one.witness.event, other.witness.event],
-      () =>
-        phrase`One revision names two changes: ${describeChange(history, one)}, and ${describeChange(history, other)}.`,
-    );
-  const indeterminate = groupBy(
-    operations.filter(({ outcome }) => outcome === 'info'),
-    ({ key }) => key,
-  );
-  // Once revisions were reused, they no longer say which value a key had.
-  for (const op of findings.any ? [] : succeeded)
-    if (!changes(op)) checkRead(history, op, log, indeterminate.get(op.key) ?? [], findings);
-  const vacuous = succeeded.some(changes) ? [] : ['no change was acknowledged'];
-  return findings.verdict('revisions', { counts: { operations: succeeded.length }, vacuous });
+/** A revision that the store had reached when an operation completed. */
+interface Reached {
+  readonly revision: number;
+  readonly by: Operation;
 }
 
-function checkOrder(history: History, succeeded: readonly Operation[], findings: Findings): void {
-  const byEnd = succeeded.toSorted((a, b) => a.end - b.end);
-  let ended = 0;
-  let newest: Operation | undefined;
-  for (const op of succeeded) {
-    for (; byEnd[ended]!.end < op.begin; ended++)
-      if (newest === undefined || revisionOf(byEnd[ended]!) > revisionOf(newest)) newest = byEnd[ended];
-    const before = newest;
-    if (before === undefined || revisionOf(op) >= revisionOf(before) + (changes(op) ? 1 : 0)) continue;
-    findings.add(
-      'revision-order',
-      [before.event, op.event],
-      () =>
-        phrase`${describeOp(history, op.event)} returned revision ${revisionOf(op)}, but the store had reached revision
-          ${revisionOf(before)} before it began: ${describeOp(history, before.event)}.`,
-    );
+class RevisionCheck {
+  private readonly history: History;
+  private readonly findings: Findings;
+  private readonly operations: readonly Operation[];
+  /** The acknowledged operations that returned a revision. */
+  private readonly revised: readonly Operation[];
+  private readonly log: ChangeLog;
+
+  constructor(history: History) {
+    this.history = history;
+    this.findings = new Findings(history);
+    this.operations = operationsOf(history);
+    this.revised = this.operations.filter(({ f, outcome }) => outcome === 'ok' && REVISED.includes(f));
+    this.log = new ChangeLog(this.operations);
+  }
+
+  verdict(): Verdict {
+    const { findings, revised } = this;
+    this.checkOrder();
+    this.checkUniqueness();
+    // Once revisions were reused, they no longer say which value a key had.
+    if (!findings.any) {
+      this.checkResults();
+      this.checkIncrements();
+      this.checkCompactions();
+    }
+    const vacuous = revised.some((op) => madeBy(op).length > 0) ? [] : ['no change was acknowledged'];
+    return findings.verdict('revisions', { counts: { operations: revised.length }, vacuous });
+  }
+
+  private checkOrder(): void {
+    const { history, findings } = this;
+    const byEnd = this.operations.flatMap(reachedBy).sort((a, b) => a.by.end - b.by.end);
+    let ended = 0;
+    let newest: Reached | undefined;
+    for (const op of this.operations) {
+      for (; ended < byEnd.length && byEnd[ended]!.by.end < op.begin; ended++)
+        if (newest === undefined || byEnd[ended]!.revision > newest.revision) newest = byEnd[ended];
+      if (newest === undefined) continue;
+      const { revision, by } = newest;
+      const explain = (what: string) => () =>
+        phrase`${describeOp(history, op.event)} ${what}, but the store had reached revision ${revision} before it began:
+          ${describeOp(history, by.event)}.`;
+      if (op.outcome === 'ok' && REVISED.includes(op.f)) {
+        if (revisionOf(op) < revision + (madeBy(op).length > 0 ? 1 : 0))
+          findings.add(
+            'revision-order',
+            [by.event, op.event],
+            explain(`returned revision ${revisionOf(op)}`),
+          );
+      } else if (this.failedWith(op, 'future-revision')) {
+        const wanted = op.f === 'compact' ? (op.argument as number) : requestedRevision(op);
+        if ((wanted ?? revision) <= revision)
+          findings.add(
+            'future-revision',
+            [by.event, op.event],
+            explain(`was rejected because revision ${wanted ?? revision} was in the future`),
+          );
+      }
+    }
+  }
+
+  private checkUniqueness(): void {
+    const { history, findings, log } = this;
+    for (const [pairs, what] of [
+      [log.conflicts, 'One revision names changes of two writes'],
+      [log.repeats, 'One write has two revisions'],
+    ] as const)
+      for (const [one, other] of pairs)
+        findings.add(
+          'revision-conflict',
+          [one.witness.event, other.witness.event],
+          () => phrase`${what}: ${describeChange(history, one)}, and ${describeChange(history, other)}.`,
+        );
+  }
+
+  private checkResults(): void {
+    const { history, findings } = this;
+    const states = new KeyStates(this.log, this.operations);
+    const { keys } = this.log;
+    for (const op of this.revised) {
+      const wanted = requestedRevision(op) ?? 0;
+      if (wanted > revisionOf(op)) {
+        const message = () =>
+          phrase`${describeOp(history, op.event)} read revision ${wanted}, but the store had only reached revision ${revisionOf(op)}.`;
+        findings.add('future-revision', [op.event], message, op.key);
+        continue;
+      }
+      const claim = claimsOf(op, keys).find((one) => !states.allows(one, op));
+      if (claim !== undefined) {
+        const { events, words } = states.refutation(history, claim);
+        const message = () =>
+          phrase`${describeOp(history, op.event)} implies that ${describeClaim(claim)}, but ${words}.`;
+        findings.add('wrong-version', [...events, op.event], message, claim.key);
+      } else if (op.f === 'scan') this.checkScan(op, states);
+    }
+  }
+
+  /** The order of the entries, the limit and the count. */
+  private checkScan(op: Operation, states: KeyStates): void {
+    const { at, limit = Number.POSITIVE_INFINITY } = op.argument as ScanRequest;
+    const { revision: current, count: total, entries } = op.result as ScanResult;
+    const revision = at ?? current;
+    const keys = new Set([...this.log.keys, ...this.log.indeterminate.flatMap(madeBy).map(([key]) => key)]);
+    const may = (exists: boolean): number =>
+      [...keys].filter((key) => states.allows({ key, revision, exists }, op)).length;
+    const [least, most] = [keys.size - may(false), may(true)];
+    let wrong: string | undefined;
+    if (entries.some(([key], i) => i > 0 && key <= entries[i - 1]![0]))
+      wrong = 'returned keys twice or out of order';
+    else if (total < least || total > most)
+      wrong = `counted ${count(total, 'key')} at revision ${revision}, but the changes up to then leave ${least === most ? least : `${least} to ${most}`}`;
+    else if (entries.length !== Math.min(limit, total))
+      wrong = `returned ${count(entries.length, 'key')} instead of ${Math.min(limit, total)}`;
+    if (wrong !== undefined)
+      this.findings.add(
+        'wrong-version',
+        [op.event],
+        () => phrase`${describeOp(this.history, op.event)} ${wrong}.`,
+      );
+  }
+
+  /** In a store with consecutive revisions, each revision without a known change needs a write with an unknown outcome. */
+  private checkIncrements(): void {
+    const { history, log } = this;
+    const isConsecutive = ({ f, outcome, result }: Operation): boolean =>
+      f === 'watch' && outcome === 'ok' && (result as WatchResult).consecutive === true;
+    const [first] = log.of(null);
+    if (first === undefined || !this.operations.some(isConsecutive)) return;
+    let begun = 0;
+    for (const op of this.revised.toSorted((a, b) => a.end - b.end)) {
+      while (begun < log.indeterminate.length && log.indeterminate[begun]!.begin < op.end) begun++;
+      const unknown = log.unknownIn(first.revision, revisionOf(op));
+      if (unknown <= begun) continue;
+      this.findings.add(
+        'revision-gap',
+        [first.witness.event, op.event],
+        () =>
+          phrase`${describeOp(history, op.event)} returned revision ${revisionOf(op)}. No known write accounts for ${count(unknown, 'revision')}
+            since ${describeChange(history, first)}, and ${count(begun, 'write')} with an unknown outcome had begun by then.`,
+      );
+      return;
+    }
+  }
+
+  private checkCompactions(): void {
+    const { history, findings } = this;
+    const compactions = new Compactions(history, this.operations);
+    for (const op of this.operations) {
+      // A compaction needs a revision to discard.
+      const needed = op.f === 'compact' ? (op.argument as number) - 1 : requestedRevision(op);
+      const revision = needed ?? Number.POSITIVE_INFINITY;
+      if (this.failedWith(op, 'compacted') && !compactions.mayHaveDiscarded(revision, op)) {
+        const what = needed === null ? 'the current revision' : `revision ${needed}`;
+        const message = () =>
+          phrase`${describeOp(history, op.event)} was rejected as compacted, but no compaction that had begun by then discards ${what}. ${UNRECORDED}`;
+        findings.add('wrong-compaction', [op.event], message, op.key);
+      }
+      if (op.outcome !== 'ok' || needed === null) continue;
+      const earlier = compactions.thatDiscarded(needed, op);
+      if (earlier !== undefined) {
+        const message = () =>
+          phrase`${describeOp(history, op.event)} succeeded, but revision ${needed} had been discarded before it began: ${describeOp(history, earlier.event)}.`;
+        findings.add('wrong-compaction', [earlier.event, op.event], message, op.key);
+      }
+    }
+  }
+
+  private failedWith({ outcome, event }: Operation, error: string): boolean {
+    return outcome === 'fail' && this.history.error(event) === error;
   }
 }
 
-/** A deletion that deleted nothing is a read of null. */
-function checkRead(
-  history: History,
-  op: Operation,
-  log: ChangeLog,
-  indeterminate: readonly Operation[],
-  findings: Findings,
-): void {
-  const value = op.f === 'get' ? (op.result as Revised).value : null;
-  const revision = op.f === 'get' && typeof op.argument === 'number' ? op.argument : revisionOf(op);
-  const last = log.upTo(revision, String(op.key));
-  if (isDeepStrictEqual(last?.value ?? null, value)) return;
-  const explains = (write: Operation): boolean =>
-    write.begin < op.end &&
-    (value === null ? write.f === 'delete' : write.f === 'put' && isDeepStrictEqual(writtenBy(write), value));
-  // A write with an unknown outcome needs a revision of its own.
-  if (log.hasGap(last?.revision ?? 0, revision) && indeterminate.some(explains)) return;
-  findings.add(
-    'wrong-version',
-    [...(last === undefined ? [] : [last.witness.event]), op.event],
-    () =>
-      last === undefined
-        ? phrase`${describeOp(history, op.event)} found a value at revision ${revision}, before any was written.`
-        : phrase`${describeOp(history, op.event)} read revision ${revision}, but the last change up to then was ${describeChange(history, last)}.`,
-    op.key,
-  );
-}
-
-function revisionOf({ result }: Operation): number {
-  return (result as Revised).revision;
-}
-
-function changes({ f, result }: Operation): boolean {
-  return f === 'put' || (f === 'delete' && (result as Revised).deleted === true);
+/** Events are committed changes, and only a revision that exists can be compacted. */
+function reachedBy(by: Operation): Reached[] {
+  if (by.outcome !== 'ok') return [];
+  if (REVISED.includes(by.f)) return [{ revision: revisionOf(by), by }];
+  if (by.f === 'compact') return [{ revision: by.argument as number, by }];
+  const revision = eventsOf(by).reduce((most, [one]) => Math.max(most, one), 0);
+  return revision === 0 ? [] : [{ revision, by }];
 }

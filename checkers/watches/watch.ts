@@ -1,4 +1,5 @@
 import type { History } from '../../histories/history.ts';
+import type { Nanos } from '../../histories/op.ts';
 import type {
   PollRequest,
   PollResult,
@@ -8,23 +9,38 @@ import type {
 } from '../../histories/watch-operations.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { Findings } from '../findings.ts';
-import { describeOp, formatValue } from '../history/describe.ts';
+import type { AnomalyName } from '../glossary/anomalies.ts';
+import { describeOp, formatTime, formatValue } from '../history/describe.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
-import { phrase } from '../history/phrase.ts';
-import { ChangeLog, describeChange, writtenBy } from './change-log.ts';
+import { type Phrase, phrase } from '../history/phrase.ts';
+import { ChangeLog, describeChange } from './change-log.ts';
+import { Compactions, UNRECORDED } from './compactions.ts';
+import { type Claim, describeClaim, KeyStates } from './key-states.ts';
+import { type Polled, Stalls, takenAt } from './stalls.ts';
+
+/** For how long a watch may deliver nothing although a change is due and no fault holds it back. */
+export const MAX_STALL: Nanos = 10e9;
 
 /**
  * Checks the guarantees of a change feed (etcd, "KV API guarantees"): each watch delivers changes in the order of their revisions, once,
- * and without gaps from its start revision on, and a progress notification follows all events up to its revision. A watch may lag by any
- * amount, and may end when its revisions were compacted. `watch-operations.ts` describes the operations.
+ * in whole revisions, with their previous values, and without gaps from its start revision on. A progress notification follows all events
+ * up to its revision, and never goes back. A watch ends only if its revisions were compacted, and does not stall for `within` (ns).
+ * `watch-operations.ts` describes the operations.
  */
-export function watch(): Checker {
+export function watch({ within = MAX_STALL }: { readonly within?: Nanos } = {}): Checker {
   return {
     name: 'watch',
-    about: 'watches deliver every change once and in order, and progress notifications never overtake events',
+    about:
+      'watches deliver every change once, in order and in time, and progress notifications never overtake events',
     looksAt: ['watch', 'poll'],
-    check: (history) => new WatchCheck(history).verdict(),
+    check: (history) => new WatchCheck(history, within).verdict(),
   };
+}
+
+/** A revision that a watch has reached, and the operation that shows it. */
+interface Mark {
+  readonly revision: number;
+  readonly by: Operation;
 }
 
 /** How far one watch has come. */
@@ -32,128 +48,278 @@ interface Position {
   readonly name: string;
   readonly key: string | null;
   readonly opened: Operation;
-  /** No later event may have this revision or an older one. */
-  floor: number;
-  /** The operation that set the floor. */
-  floorBy: Operation;
+  /** No event may have this revision or an older one. */
+  readonly start: Mark;
+  lastEvent?: Mark;
+  /** The last event or progress notification. */
+  reached?: Mark;
   /** Every change after this revision is still due. */
   covered: number;
   /** It was cancelled or has shown a violation, so that nothing more is required of it. */
   isOver: boolean;
+  hasStalled?: boolean;
+}
+
+interface Stream extends Polled {
+  readonly positions: readonly Position[];
 }
 
 class WatchCheck {
   private readonly history: History;
+  private readonly within: Nanos;
   private readonly findings: Findings;
   private readonly log: ChangeLog;
-  /** The changes that clients may have made, as JSON of key and value. */
-  private readonly attempted = new Set<string>();
+  private readonly states: KeyStates;
+  private readonly compactions: Compactions;
+  private readonly stalls: Stalls;
   private readonly counts = { watches: 0, events: 0, notifications: 0, compacted: 0 };
+  /** The highest revision that any watch delivered. */
+  private delivered = 0;
 
-  constructor(history: History) {
+  constructor(history: History, within: Nanos) {
     const operations = operationsOf(history);
     this.history = history;
+    this.within = within;
     this.findings = new Findings(history);
     this.log = new ChangeLog(operations);
-    for (const op of operations)
-      if (op.outcome !== 'fail' && (op.f === 'put' || op.f === 'delete'))
-        this.attempted.add(JSON.stringify([String(op.key), op.f === 'put' ? writtenBy(op) : null]));
-    const streams = new Map<number, Position[]>();
+    this.states = new KeyStates(this.log, operations);
+    this.compactions = new Compactions(history, operations);
+    this.stalls = new Stalls(history, operations);
+    const streams = new Map<number, Stream>();
     for (const op of operations) {
-      if (op.outcome !== 'ok') continue;
-      if (op.f === 'watch') streams.set((op.argument as WatchRequest).stream, this.open(op));
-      if (op.f === 'poll') this.poll(op, streams.get((op.argument as PollRequest).stream) ?? []);
+      if (op.f !== 'watch' && op.f !== 'poll') continue;
+      const { stream: id } = op.argument as WatchRequest | PollRequest;
+      if (op.f === 'watch' && op.outcome === 'ok') streams.set(id, this.open(op));
+      if (op.f === 'poll' && op.outcome === 'ok' && streams.has(id)) this.poll(op, streams.get(id)!);
     }
   }
 
   verdict(): Verdict {
-    const { counts } = this;
-    return this.findings.verdict('watch', {
-      counts,
-      vacuous: counts.events === 0 ? ['no watch ever delivered an event'] : [],
-    });
+    const { counts, delivered } = this;
+    const vacuous: string[] = [];
+    if (counts.events === 0) vacuous.push('no watch ever delivered an event');
+    else if (this.log.after(delivered, null) !== undefined)
+      vacuous.push('no watch caught up with the last acknowledged change');
+    return this.findings.verdict('watch', { counts, vacuous });
   }
 
-  private open(op: Operation): Position[] {
-    const { stream, watches } = op.argument as WatchRequest;
-    const { created } = op.result as WatchResult;
+  private open(opened: Operation): Stream {
+    const { stream, watches, slow } = opened.argument as WatchRequest;
+    const { created } = opened.result as WatchResult;
     this.counts.watches += watches.length;
-    return watches.map(({ from, key }, i) => ({
+    const positions = watches.map(({ from, key }, i) => ({
       name: `Watch ${i} of stream ${stream}`,
       key,
-      opened: op,
+      opened,
       // A watch from now begins at some moment before its creation is confirmed.
-      floor: from === null ? 0 : from - 1,
-      floorBy: op,
+      start: { revision: from === null ? 0 : from - 1, by: opened },
       covered: from === null ? created[i]! : from - 1,
       isOver: false,
     }));
+    return { opened, positions, readingSince: slow ? Number.POSITIVE_INFINITY : 0, probes: [] };
   }
 
-  private poll(op: Operation, positions: readonly Position[]): void {
-    for (const message of (op.result as PollResult).messages) {
+  private poll(op: Operation, stream: Stream): void {
+    const { drain, progress } = op.argument as PollRequest;
+    const { messages, closed } = op.result as PollResult;
+    const { positions } = stream;
+    if (drain) stream.readingSince = Math.min(stream.readingSince, op.startTime);
+    if (progress) stream.probes.push(op.startTime);
+    for (const message of messages) {
       const addressed =
         message.watch === undefined ? positions : positions.slice(message.watch, message.watch + 1);
       for (const position of addressed) {
-        if ('events' in message) {
-          for (const event of message.events) if (!position.isOver) this.event(position, event, op);
-        } else if ('compacted' in message) {
-          this.counts.compacted++;
-          position.isOver = true;
-        } else if (!position.isOver) this.progress(position, message.progress, op);
+        if (position.isOver) continue;
+        if ('events' in message) this.events(position, message.events, op);
+        else if ('compacted' in message) this.compacted(position, message.compacted, op);
+        else this.progress(position, message.progress, op);
       }
     }
+    if (closed) stream.readingSince = Number.POSITIVE_INFINITY;
+    for (const position of positions)
+      if (!position.isOver && !position.hasStalled) this.checkStall(stream, position, op);
   }
 
-  private event(position: Position, [revision, key, value]: WatchEvent, op: Operation): void {
-    const { history, findings } = this;
-    const { name, floor, floorBy } = position;
-    const got = () => phrase`${name} delivered revision ${revision} in ${describeOp(history, op.event)}`;
+  /** The events of one message. */
+  private events(position: Position, events: readonly WatchEvent[], op: Operation): void {
+    /** The keys that the message has delivered in the current revision. */
+    const keys = new Set<string>();
+    for (const [i, event] of events.entries()) {
+      const [revision, key] = event;
+      this.counts.events++;
+      this.delivered = Math.max(this.delivered, revision);
+      this.checkEvent(position, event, op, keys.has(key));
+      if (position.isOver) return;
+      this.checkPrevious(position, event, op);
+      keys.add(key);
+      if (events[i + 1]?.[0] === revision) continue;
+      const missing = this.log
+        .at(revision)
+        .find((change) => watches(position, change.key) && !keys.has(change.key));
+      if (missing !== undefined) {
+        const why = () =>
+          phrase`that message lacks ${describeChange(this.history, missing)}. A revision must be delivered in one message`;
+        this.reject('watch-split', position, revision, [missing.witness, op], why);
+        return;
+      }
+      keys.clear();
+      position.lastEvent = position.reached = { revision, by: op };
+      position.covered = revision;
+    }
+  }
+
+  private checkEvent(
+    position: Position,
+    [revision, key, value]: WatchEvent,
+    op: Operation,
+    isRepeated: boolean,
+  ): void {
+    const { history } = this;
+    const { start, reached, opened } = position;
+    const reject = (kind: AnomalyName, ops: readonly Operation[], why: () => Phrase, about?: string): void =>
+      this.reject(kind, position, revision, [...ops, op], why, about);
+    const change = () => `it sets ${formatValue(key)} to ${formatValue(value)}`;
     const skipped = this.log.after(position.covered, position.key);
-    const isWatched = position.key === null || position.key === key;
-    this.counts.events++;
-    position.isOver = true;
-    if (revision <= floor) {
-      const before =
-        floorBy.f === 'watch'
-          ? `it was to start at revision ${floor + 1}`
-          : `it had reached revision ${floor}`;
-      const message = () => phrase`${got()}, but ${before}: ${describeOp(history, floorBy.event)}.`;
-      findings.add('watch-order', [floorBy.event, op.event], message);
-    } else if (!isWatched || !this.attempted.has(JSON.stringify([key, value]))) {
-      const why = isWatched ? 'no client made that change' : 'it does not watch that key';
-      const message = () =>
-        phrase`${got()}, which sets ${formatValue(key)} to ${formatValue(value)}, but ${why}.`;
-      findings.add('unexpected', [op.event], message);
-    } else if (skipped !== undefined && skipped.revision < revision) {
-      const message = () => phrase`${got()}, but skipped ${describeChange(history, skipped)}.`;
-      findings.add(
+    if (reached !== undefined && reached.revision > start.revision && revision <= reached.revision)
+      reject(
+        'watch-order',
+        [reached.by],
+        () => phrase`it had reached revision ${reached.revision}: ${describeOp(history, reached.by.event)}`,
+      );
+    else if (revision <= start.revision)
+      reject(
+        'watch-order',
+        [opened],
+        () => phrase`it was to start at revision ${start.revision + 1}: ${describeOp(history, opened.event)}`,
+      );
+    else if (isRepeated)
+      reject('watch-order', [], () => phrase`that message has the change of ${formatValue(key)} twice`);
+    else if (!watches(position, key))
+      reject('unexpected', [], () => phrase`${change()}, a key that it does not watch`);
+    else if ((this.log.writersOf(key, value)[0]?.begin ?? op.end) >= op.end)
+      reject('unexpected', [], () => phrase`${change()}, and no client had made that change`);
+    else if (skipped !== undefined && skipped.revision < revision)
+      reject(
         'watch-gap',
-        [position.opened.event, skipped.witness.event, op.event],
-        message,
+        [opened, skipped.witness],
+        () => phrase`skipped ${describeChange(history, skipped)}`,
         skipped.key,
       );
-    } else Object.assign(position, { floor: revision, floorBy: op, covered: revision, isOver: false });
   }
 
-  private progress(position: Position, revision: number, op: Operation): void {
-    const { history } = this;
-    const due = this.log.after(position.covered, position.key);
-    this.counts.notifications++;
-    if (due !== undefined && due.revision <= revision) {
-      const message = () =>
-        phrase`${position.name} was notified of progress to revision ${revision} in ${describeOp(history, op.event)},
-          but had not delivered ${describeChange(history, due)}.`;
-      this.findings.add(
-        'early-progress',
-        [position.opened.event, due.witness.event, op.event],
-        message,
-        due.key,
-      );
-      // The events that follow are still checked, as if the notification had not been sent.
-      return;
-    }
-    position.covered = Math.max(position.covered, revision);
-    if (revision > position.floor) Object.assign(position, { floor: revision, floorBy: op });
+  /** Reports a delivery, and ends the checks of its watch. The last of `ops` is the poll. */
+  private reject(
+    kind: AnomalyName,
+    position: Position,
+    revision: number,
+    ops: readonly Operation[],
+    why: () => Phrase,
+    key?: string,
+  ): void {
+    position.isOver = true;
+    const message = () =>
+      phrase`${position.name} delivered revision ${revision} in ${describeOp(this.history, ops.at(-1)!.event)}, but ${why()}.`;
+    this.findings.add(
+      kind,
+      ops.map(({ event }) => event),
+      message,
+      key,
+    );
   }
+
+  /** Checks the statements of an event about the state of its key before the change. */
+  private checkPrevious(
+    position: Position,
+    [revision, key, value, isCreation, previous]: WatchEvent,
+    op: Operation,
+  ): void {
+    // Once revisions were reused, they no longer say which value a key had.
+    if (this.log.conflicts.length > 0 || (isCreation === undefined && previous === undefined)) return;
+    const { history, states } = this;
+    const before = { key, revision: revision - 1 };
+    const claims: Claim[] = [
+      ...(previous === undefined ? [] : [{ ...before, modified: previous[0], value: previous[1] }]),
+      ...(isCreation === undefined ? [] : [{ ...before, exists: value === null || !isCreation }]),
+    ];
+    const got = () =>
+      phrase`${position.name} delivered revision ${revision} in ${describeOp(history, op.event)}`;
+    const claim = claims.find((one) => !states.allows(one, op));
+    if (claim !== undefined) {
+      const { events, words } = states.refutation(history, claim);
+      const message = () => phrase`${got()}. The event says that ${describeClaim(claim)}, but ${words}.`;
+      this.findings.add('wrong-previous', [...events, op.event], message, key);
+    } else if (
+      (position.opened.argument as WatchRequest).previous &&
+      previous === undefined &&
+      !isCreation &&
+      !this.compactions.mayHaveDiscarded(before.revision, op)
+    ) {
+      const message = () =>
+        phrase`${got()} without the previous value of ${formatValue(key)}, although the watch requested it and no compaction had discarded it.`;
+      this.findings.add('wrong-previous', [position.opened.event, op.event], message, key);
+    }
+  }
+
+  private compacted(position: Position, oldest: number, op: Operation): void {
+    const { history } = this;
+    const { revision, by } = position.lastEvent ?? position.start;
+    this.counts.compacted++;
+    position.isOver = true;
+    const cancelled = () =>
+      phrase`${position.name} was cancelled in ${describeOp(history, op.event)} because the revisions before ${oldest} were compacted`;
+    if (oldest <= revision + 1) {
+      const message = () =>
+        phrase`${cancelled()}, but it needed only those from ${revision + 1} on: ${describeOp(history, by.event)}.`;
+      this.findings.add('wrong-compaction', [by.event, op.event], message);
+    } else if (!this.compactions.mayHaveKeptFrom(oldest, op)) {
+      const message = () => phrase`${cancelled()}, but no such compaction had begun. ${UNRECORDED}`;
+      this.findings.add('wrong-compaction', [position.opened.event, op.event], message);
+    }
+  }
+
+  /** After a wrong notification, the events that follow are checked as if it had not been sent. */
+  private progress(position: Position, revision: number, op: Operation): void {
+    const { history, findings } = this;
+    const { reached, opened } = position;
+    const due = this.log.after(position.covered, position.key);
+    const notified = () =>
+      phrase`${position.name} was notified of progress to revision ${revision} in ${describeOp(history, op.event)}`;
+    this.counts.notifications++;
+    if (reached !== undefined && revision < reached.revision) {
+      const where = () =>
+        reached.by === op ? 'earlier in that poll' : phrase`in ${describeOp(history, reached.by.event)}`;
+      const message = () =>
+        phrase`${notified()}, but had already reached revision ${reached.revision} ${where()}. Progress must never go back.`;
+      findings.add('progress-order', [reached.by.event, op.event], message);
+    } else if (due !== undefined && due.revision <= revision) {
+      const message = () => phrase`${notified()}, but had not delivered ${describeChange(history, due)}.`;
+      findings.add('early-progress', [opened.event, due.witness.event, op.event], message, due.key);
+    } else {
+      position.covered = Math.max(position.covered, revision);
+      position.reached = { revision, by: op };
+    }
+  }
+
+  private checkStall(stream: Stream, position: Position, op: Operation): void {
+    const { history, within } = this;
+    const due = this.log.after(position.covered, position.key);
+    const lastDelivery = position.lastEvent?.by.endTime ?? 0;
+    const now = takenAt(op);
+    if (due === undefined || now - Math.max(lastDelivery, due.witness.endTime) < within) return;
+    const since = this.stalls.owedSince(stream, op, due, lastDelivery);
+    if (now - since < within) return;
+    position.hasStalled = true;
+    this.findings.add(
+      'watch-stalled',
+      [position.opened.event, due.witness.event, op.event],
+      () =>
+        phrase`${position.name} had still not delivered ${describeChange(history, due)}, in ${describeOp(history, op.event)}. Its stream was open,
+          and for ${formatTime(now - since)} it had delivered no event although no fault held it back; ${formatTime(within)} are allowed.`,
+      due.key,
+    );
+  }
+}
+
+function watches(position: Position, key: string): boolean {
+  return position.key === null || position.key === key;
 }

@@ -572,6 +572,14 @@ export const PLANTED: Readonly<Record<string, Planted>> = {
     ],
     blamed: (i) => [`revision-order: ${10 * i} put, ${10 * i + 1} get`],
   },
+  'lease-stale-renewals': {
+    round: (i, wrong) => [
+      op(10 * i, 'grant', { ttl: 1e9 }, { key: i }),
+      op(10 * i, 'revoke', null, { key: i }),
+      op(10 * i + 1, wrong ? 'exists' : 'renew', null, { key: i, result: true }),
+    ],
+    blamed: (i) => [`lease-revived: ${10 * i} revoke, ${10 * i + 1} exists`],
+  },
   lease: {
     round: (i, wrong) => [
       op(10 * i, 'grant', { ttl: 1e9 }, { key: i }),

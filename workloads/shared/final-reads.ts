@@ -1,8 +1,9 @@
 import type { Generator } from '../../src/core/generator/generator.ts';
 import { limit, timeLimit } from '../../src/core/generator/limits.ts';
-import { type Draft, repeat } from '../../src/core/generator/operations.ts';
+import { type Draft, once, repeat } from '../../src/core/generator/operations.ts';
 import { delay } from '../../src/core/generator/pace.ts';
 import { sequence } from '../../src/core/generator/sequence.ts';
+import { WAIT } from '../../src/core/generator/step.ts';
 import { eachThread } from '../../src/core/generator/threads.ts';
 import { untilOk } from '../../src/core/generator/until-ok.ts';
 import { MILLISECOND, SECOND } from '../../src/core/world/nanos.ts';
@@ -17,6 +18,24 @@ export const FINALE_BOUND = 60 * SECOND;
 /** Repeats the operation until it succeeds, within bounds. */
 export function persistent(operation: Draft): Generator {
   return untilOk(limit(TRIES, delay(BETWEEN_TRIES, repeat(operation))));
+}
+
+/** For one thread: asks for each operation only after the previous one has completed, until there is none. */
+export function stepwise(following: () => Draft | undefined): Generator {
+  let current: Generator | undefined;
+  return {
+    next(context) {
+      if (context.free.length === 0) return WAIT;
+      if (current === undefined) {
+        const draft = following();
+        if (draft === undefined) return 'done';
+        current = once(draft);
+      }
+      const step = current.next(context);
+      if (step !== 'done' && 'op' in step) current = undefined;
+      return step;
+    },
+  };
 }
 
 /** Performs each of these reads on every node until it succeeds, within bounds; the threads share them out. */

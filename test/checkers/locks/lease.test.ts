@@ -16,7 +16,13 @@ const at = (from: number, f: string, more: Partial<StoryOp> = {}): StoryOp => ({
 });
 const GRANT = at(0, 'grant', { argument: { ttl: 2e9 } });
 const gone = (from: number) => at(from, 'exists', { result: false });
-const fault = (f: string): StoryOp => ({ process: 'nemesis', f, argument: { node: 'n1' }, from: 50 });
+const alive = (from: number) => at(from, 'exists', { result: true });
+const fault = (f: string, from = 50, fields: object = {}): StoryOp => ({
+  process: 'nemesis',
+  f,
+  argument: { node: 'n1', ...fields },
+  from,
+});
 
 test.each<[string, StoryOp[], string[]]>([
   ['an expiry in time', [at(100, 'exists', { result: true }), gone(2_100)], []],
@@ -30,7 +36,50 @@ test.each<[string, StoryOp[], string[]]>([
     [at(100, 'revoke', { outcome: 'info' }), at(200, 'renew'), gone(300)],
     [],
   ],
-  ['a renewal that a crash may have lost', [fault('process/kill'), at(1_000, 'renew'), gone(2_100)], []],
+  [
+    'a renewal that a crash lost',
+    [at(1_000, 'renew'), fault('process/kill', 1_100), gone(2_100)],
+    ['early-expiry'],
+  ],
+  [
+    'a renewal that a partition lost',
+    [fault('network/cut'), at(1_000, 'renew'), gone(2_100)],
+    ['early-expiry'],
+  ],
+  ['an expiry within the drift', [fault('clock/drift', 50, { ppm: 100_000 }), gone(1_900)], []],
+  ['an expiry beyond the drift', [fault('clock/drift', 50, { ppm: 100_000 }), gone(1_000)], ['early-expiry']],
+  ['an expiry within a clock step', [fault('clock/step', 50, { by: 1.5e9 }), gone(1_000)], []],
+  ['an expiry beyond a clock step', [fault('clock/step', 50, { by: 0.5e9 }), gone(1_000)], ['early-expiry']],
+  [
+    'a renewal of a revoked lease after a crash',
+    [fault('process/kill'), at(100, 'revoke'), at(200, 'renew')],
+    ['lease-revived'],
+  ],
+  [
+    'a renewal long after a pause',
+    [fault('process/pause'), fault('heal', 60), at(100, 'revoke'), at(5_000, 'renew')],
+    ['lease-revived'],
+  ],
+  ['an expiry within the grace', [alive(11_000)], []],
+  ['a lease that does not expire', [alive(13_000)], ['late-expiry']],
+  ['a lease that was renewed', [at(1_500, 'renew'), alive(13_000)], []],
+  ['a renewal that may have been delayed', [at(100, 'renew', { outcome: 'info' }), alive(13_000)], []],
+  ['a renewal long after the expiry', [at(60_000, 'renew')], ['late-expiry']],
+  ['a lease during a partition', [fault('network/cut'), alive(60_000)], []],
+  ['a lease soon after a pause', [fault('process/pause'), fault('heal', 50_000), alive(60_000)], []],
+  [
+    'a lease long after a partition',
+    [fault('network/cut'), fault('heal', 5_000), alive(60_000)],
+    ['late-expiry'],
+  ],
+  ['a fault after the deadline', [fault('network/cut', 59_000), alive(60_000)], ['late-expiry']],
+  ['a crash that may have cost the quorum', [fault('process/kill'), alive(60_000)], []],
+  [
+    'a crash that left a quorum',
+    [fault('process/kill'), { ...GRANT, key: 2, from: 3_000 }, alive(60_000)],
+    ['late-expiry'],
+  ],
+  ['a clock that was set back', [fault('clock/step', 50, { by: -60e9 }), alive(60_000)], []],
   ['an early expiry under a fast clock', [fault('clock/drift'), gone(1_000)], []],
   ['a lock of its owner', [at(100, 'lock', { result: { revision: 5, owner: 1 } })], []],
   ['a renewal by a deposed leader', [fault('process/pause'), at(100, 'revoke'), at(200, 'renew')], []],
@@ -47,9 +96,31 @@ test.each<[string, StoryOp[], string[]]>([
   expect(check(lease(), historyWith(GRANT, ...story)).anomalies.map(({ kind }) => kind)).toEqual(kinds);
 });
 
+test('staleRenewals permits only renewals, and only soon after a revocation', () => {
+  const isValid = (...story: StoryOp[]) =>
+    check(lease({ staleRenewals: true }), historyWith(GRANT, ...story)).valid;
+  expect(isValid(at(100, 'revoke'), at(200, 'renew'))).toBe(true);
+  expect(isValid(at(100, 'revoke'), alive(200))).toBe(false);
+  expect(isValid(at(100, 'revoke'), at(20_000, 'renew'))).toBe(false);
+  expect(isValid(gone(2_100), at(2_200, 'renew'))).toBe(false);
+});
+
+test('the finale reads a lease for long enough to prove that it does not expire', () => {
+  const revoked = new Set<unknown>();
+  const history = referenceHistory('lease', 1, {
+    bug({ f, key }, completion) {
+      if (f === 'revoke') revoked.add(key);
+      return f === 'exists' && !revoked.has(key) ? { type: 'ok', value: true } : completion;
+    },
+  });
+  const { counts } = check(lease(), history);
+  expect(counts['late-expiry']).toBe(counts.granted! - counts.ended!);
+  expect(counts['late-expiry']).toBeGreaterThan(0);
+});
+
 test('histories of a correct lessor pass, also when responses are lost', () => {
   for (const seed of seeds(20))
-    expect(check(lease(), referenceHistory('lease', seed, (seed % 3) / 10))).toMatchObject({
+    expect(check(lease(), referenceHistory('lease', seed, { lost: (seed % 3) / 10 }))).toMatchObject({
       valid: true,
       vacuous: [],
     });

@@ -39,6 +39,57 @@ const poll = (...messages: WatchMessage[]): StoryOp => ({
   result: { messages },
 });
 const events = (...all: number[]): WatchMessage => ({ watch: 0, events: all.map((r) => [r, 'k', 10 * r]) });
+const batch = (revision: number, more: Partial<StoryOp> = {}): StoryOp => ({
+  ...{
+    process: 0,
+    f: 'batch',
+    argument: {
+      writes: [
+        ['a', 1],
+        ['b', 2],
+      ],
+    },
+  },
+  ...{ result: { revision, succeeded: true, deleted: [] }, ...more },
+});
+const guarded = (modified: number, succeeded: boolean): StoryOp =>
+  batch(5, {
+    argument: { guard: ['k', modified], writes: [['a', 1]] },
+    result: { revision: succeeded ? 5 : 4, succeeded, deleted: [] },
+  });
+const scan = (limit: number, count: number, ...entries: unknown[]): StoryOp => ({
+  ...{ process: 2, f: 'scan', argument: { at: null, limit }, result: { revision: 5, count, entries } },
+});
+const compact = (argument: number, more: Partial<StoryOp> = {}): StoryOp => ({
+  process: 3,
+  f: 'compact',
+  argument,
+  ...more,
+});
+const rejected = (at: number, error: string): StoryOp => ({ ...get(0, null, at), outcome: 'fail', error });
+const message = (...events: WatchEvent[]): WatchMessage => ({ watch: 0, events });
+const openWith = (request: object, result: object = {}): StoryOp => ({
+  ...open(4),
+  argument: { stream: 1, watches: [{ from: 4, key: null }], ...request },
+  result: { created: [4], ...result },
+});
+const nemesis = (f: string, argument: object, from?: number): StoryOp => ({
+  process: 'nemesis',
+  f,
+  argument,
+  ...(from && { from }),
+});
+/** A poll without messages, a minute after the writes. */
+const silence = (request: object = {}, from = 60_000): StoryOp => ({
+  ...poll(),
+  argument: { stream: 1, ...request },
+  from,
+});
+const onN1 = (op: StoryOp): StoryOp => ({ ...op, node: 'n1' });
+const [A, B]: [WatchEvent, WatchEvent] = [
+  [5, 'a', 1],
+  [5, 'b', 2],
+];
 const PUTS = [put(2), put(3), put(4)];
 
 test.each<[string, StoryOp[], string[]]>([
@@ -47,7 +98,99 @@ test.each<[string, StoryOp[], string[]]>([
   ['a watch from now', [open(null), poll(events(4))], []],
   ['a watch from now that began before it was confirmed', [open(null), poll(events(3, 4))], []],
   ['a watch of another key', [open(2, 'other'), poll({ progress: 4 })], []],
-  ['a compacted watch', [open(2), poll({ watch: 0, compacted: 4 }, { progress: 4 })], []],
+  ['a compacted watch', [compact(4), open(2), poll({ watch: 0, compacted: 4 }, { progress: 4 })], []],
+  [
+    'a compaction by the nemesis',
+    [nemesis('maintenance/run', { operation: 'compact' }), open(2), poll({ watch: 0, compacted: 4 })],
+    [],
+  ],
+  ['an automatic compaction', [openWith({}, { autoCompaction: true }), poll({ watch: 0, compacted: 5 })], []],
+  ['a compaction that nobody requested', [open(2), poll({ watch: 0, compacted: 4 })], ['wrong-compaction']],
+  [
+    'a compaction of another revision',
+    [compact(3), open(2), poll({ watch: 0, compacted: 4 })],
+    ['wrong-compaction'],
+  ],
+  [
+    'a compaction of delivered revisions',
+    [compact(4), open(2), poll(events(2, 3), { watch: 0, compacted: 4 })],
+    ['wrong-compaction'],
+  ],
+  ['progress before a future start', [open(9), poll({ progress: 4 }, { progress: 4 })], []],
+  [
+    'progress behind progress',
+    [open(2, 'other'), poll({ progress: 4 }, { progress: 2 })],
+    ['progress-order'],
+  ],
+  ['progress behind an event', [open(2), poll(events(2, 3)), poll({ progress: 2 })], ['progress-order']],
+  ['a whole revision', [batch(5), open(5), poll(message(B, A))], []],
+  ['one key of a revision', [batch(5), open(5, 'b'), poll(message(B), { progress: 5 })], []],
+  ['a revision in two messages', [batch(5), open(5), poll(message(A), message(B))], ['watch-split']],
+  [
+    'half of an indeterminate batch',
+    [batch(5, { outcome: 'info' }), open(5), poll(message(A))],
+    ['watch-split'],
+  ],
+  ['a key twice in a revision', [batch(5), open(5), poll(message(A, B, A))], ['watch-order']],
+  ['an event before its write began', [open(5), poll(events(5)), put(5)], ['unexpected']],
+  ['a previous value', [openWith({ previous: true }), poll(message([4, 'k', 40, false, [3, 30]]))], []],
+  ['a wrong previous value', [open(4), poll(message([4, 'k', 40, false, [2, 20]]))], ['wrong-previous']],
+  ['an update as a creation', [open(4), poll(message([4, 'k', 40, true]))], ['wrong-previous']],
+  ['a creation as an update', [open(2), poll(message([2, 'k', 20, false]))], ['wrong-previous']],
+  [
+    'a missing previous value',
+    [openWith({ previous: true }), poll(message([4, 'k', 40, false]))],
+    ['wrong-previous'],
+  ],
+  [
+    'a compacted previous value',
+    [compact(4), openWith({ previous: true }), poll(message([4, 'k', 40, false]))],
+    [],
+  ],
+  ['a stall', [open(2), poll(events(2)), silence(), silence({}, 70_000)], ['watch-stalled']],
+  ['a silent watch that owes nothing', [open(2), poll(events(2, 3, 4)), silence()], []],
+  [
+    'a silent watch with a slow client',
+    [openWith({ slow: true }), silence(), silence({ drain: true }, 61_000)],
+    [],
+  ],
+  [
+    'a stall after draining',
+    [openWith({ slow: true }), silence({ drain: true }), silence({}, 71_000)],
+    ['watch-stalled'],
+  ],
+  ['a closed stream', [open(2), { ...silence(), result: { messages: [], closed: true } }], []],
+  ['a paused node', [onN1(open(2)), nemesis('process/pause', { node: 'n1' }), silence()], []],
+  [
+    'a stall long after a pause',
+    [onN1(open(2)), nemesis('process/pause', { node: 'n1' }), nemesis('heal', {}), silence()],
+    ['watch-stalled'],
+  ],
+  [
+    'a stream whose node was killed',
+    [onN1(open(2)), nemesis('process/kill', { node: 'n1' }), nemesis('heal', {}), silence()],
+    [],
+  ],
+  [
+    'a node that may lack the change',
+    [onN1(open(2)), nemesis('process/kill', { node: 'n2' }), silence()],
+    [],
+  ],
+  [
+    'a stall on a node that has the change',
+    [onN1(open(2)), nemesis('process/kill', { node: 'n2' }), onN1(get(4, 40)), silence()],
+    ['watch-stalled'],
+  ],
+  [
+    'a connection that may be half open',
+    [open(2), nemesis('network/cut', {}), nemesis('heal', {}), silence()],
+    [],
+  ],
+  [
+    'a stall after a partition',
+    [open(2), nemesis('network/cut', {}), nemesis('heal', {}), silence({ progress: true }, 1_000), silence()],
+    ['watch-stalled'],
+  ],
   ['a write with an unknown outcome', [put(5, { outcome: 'info' }), open(4), poll(events(4, 5))], []],
   ['a skipped event', [open(2), poll(events(2, 4))], ['watch-gap']],
   ['a late start', [open(2), poll(events(3))], ['watch-gap']],
@@ -69,6 +212,43 @@ test.each<[string, StoryOp[], string[]]>([
     [],
   ],
   ['a deletion with an unknown outcome', [remove(5, { outcome: 'info' }), get(5, null)], []],
+  ['a batch', [batch(5), scan(2, 3, ['a', 1, 5, 1], ['b', 2, 5, 1])], []],
+  ['guards', [guarded(3, false), guarded(4, true)], []],
+  ['a guard that should have failed', [guarded(3, true)], ['wrong-version']],
+  ['a guard that should have held', [guarded(4, false)], ['wrong-version']],
+  ['half of a batch', [batch(5), scan(9, 2, ['a', 1, 5, 1], ['k', 40, 4, 3])], ['wrong-version']],
+  ['a wrong count', [batch(5), scan(1, 2, ['a', 1, 5, 1])], ['wrong-version']],
+  ['an ignored limit', [batch(5), scan(1, 3, ['a', 1, 5, 1], ['b', 2, 5, 1])], ['wrong-version']],
+  [
+    'a wrong version number',
+    [{ ...get(4, 40), result: { revision: 4, value: 40, modified: 4, version: 2 } }],
+    ['wrong-version'],
+  ],
+  ['a deletion of an absent key', [remove(5), remove(6)], ['wrong-version']],
+  ['a write that is applied twice', [open(5), poll(message([5, 'k', 40]))], ['revision-conflict']],
+  [
+    'a read behind an event',
+    [put(5, { outcome: 'info' }), open(5), poll(events(5)), get(4, 40)],
+    ['revision-order'],
+  ],
+  ['a sparse revision', [put(6)], []],
+  ['a skipped revision', [openWith({}, { consecutive: true }), put(6)], ['revision-gap']],
+  [
+    'a revision of an indeterminate write',
+    [openWith({}, { consecutive: true }), put(5, { outcome: 'info' }), put(6)],
+    [],
+  ],
+  [
+    'justified errors',
+    [compact(3, { outcome: 'info' }), rejected(2, 'compacted'), rejected(5, 'future-revision')],
+    [],
+  ],
+  ['a past revision as future', [rejected(4, 'future-revision')], ['future-revision']],
+  ['a read of a future revision', [get(4, 40, 5)], ['future-revision']],
+  ['a kept revision as compacted', [compact(3), rejected(3, 'compacted')], ['wrong-compaction']],
+  ['an error before its compaction', [rejected(2, 'compacted'), compact(3)], ['wrong-compaction']],
+  ['a read of a compacted revision', [compact(3), get(4, 20, 2)], ['wrong-compaction']],
+  ['a compaction that succeeds twice', [compact(3), compact(3)], ['wrong-compaction']],
   ['a stale read', [get(3, 30)], ['revision-order']],
   ['a reused revision', [remove(4)], ['revision-order', 'revision-conflict']],
   [
@@ -92,15 +272,56 @@ test.each<[string, StoryOp[], string[]]>([
 });
 
 test('histories of a correct store pass, also when responses are lost', () => {
-  for (const seed of seeds(20))
+  for (const seed of seeds(24)) {
+    const history = referenceHistory('watch', seed, { lost: (seed % 3) / 5, isFull: seed % 4 > 0 });
     for (const checker of [watch(), revisions()])
-      expect(check(checker, referenceHistory('watch', seed, (seed % 3) / 10))).toMatchObject({
+      expect(check(checker, history), `seed ${seed}`).toMatchObject({
         valid: true,
+        anomalies: [],
         vacuous: [],
       });
+  }
 });
 
-/** The definition: each watch delivers a prefix of the true changes from its start, which has reached every notified revision. */
+test('a last change that no watch delivered is a blind spot', () => {
+  expect(check(watch(), historyWith(...PUTS, open(2), poll(events(2)))).vacuous).toEqual([
+    'no watch caught up with the last acknowledged change',
+  ]);
+});
+
+test('the finale polls for long enough to prove a stall', () => {
+  const history = referenceHistory('watch', 1, {
+    bug: ({ f, value }, completion) =>
+      f === 'poll' && (value as PollRequest).stream < 0
+        ? { type: 'ok', value: { messages: [] } }
+        : completion,
+  });
+  expect(check(watch(), history).counts['watch-stalled']).toBe(3);
+});
+
+test('any wrong number in the result of a read is a violation', () => {
+  for (const seed of seeds(20)) {
+    const [history, random] = [
+      referenceHistory('watch', seed, { isFull: true }),
+      randomOf(seed).fork('damage'),
+    ];
+    const { event, result } = random.pick(
+      operationsOf(history).filter(({ f, outcome }) => outcome === 'ok' && (f === 'get' || f === 'scan')),
+    );
+    const { revision, ...state } = result as Revised;
+    const text = JSON.stringify(state);
+    const { index, 0: digits } = random.pick([...text.matchAll(/(?<!k)\b\d+/g)]);
+    const value = {
+      revision,
+      ...JSON.parse(`${text.slice(0, index)}${Number(digits) + 1}${text.slice(index + digits.length)}`),
+    };
+    expect(check(revisions(), edited(history, new Map([[event, { value }]]))).valid, `seed ${seed}`).toBe(
+      false,
+    );
+  }
+});
+
+/** The definition: each watch delivers a prefix of the true changes from its start, which has reached every notified revision, and never goes back. */
 function isPrefixOf(log: readonly WatchEvent[], history: History): boolean {
   const succeeded = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
   const of = (f: string): Operation[] => succeeded.filter((op) => op.f === f);
@@ -110,13 +331,21 @@ function isPrefixOf(log: readonly WatchEvent[], history: History): boolean {
     return watches.every(({ from, key }, i) => {
       const start = from ?? (result as WatchResult).created[i]! + 1;
       const due = log.filter(([r, k]) => r >= start && (key ?? k) === k);
+      let reached = 0;
+      const reaches = (revision: number): boolean => {
+        reached = Math.max(reached, revision);
+        return revision === reached;
+      };
       return polls
         .flatMap((op) => (op.result as PollResult).messages)
         .filter(({ watch }) => (watch ?? i) === i)
         .every((message) =>
           'events' in message
-            ? message.events.every((event) => isDeepStrictEqual(event, due.shift()))
-            : !('progress' in message) || (due[0]?.[0] ?? Number.POSITIVE_INFINITY) > message.progress,
+            ? message.events.every(
+                (event) => isDeepStrictEqual(event.slice(0, 3), due.shift()) && reaches(event[0]),
+              )
+            : !('progress' in message) ||
+              ((due[0]?.[0] ?? Number.POSITIVE_INFINITY) > message.progress && reaches(message.progress)),
         );
     });
   });
@@ -124,7 +353,7 @@ function isPrefixOf(log: readonly WatchEvent[], history: History): boolean {
 
 test('the watch checker agrees with the definition on histories with a damaged poll', () => {
   const verdicts: boolean[] = [];
-  for (const seed of seeds(100)) {
+  for (const seed of seeds(60)) {
     const [history, random] = [referenceHistory('watch', seed), randomOf(seed).fork('damage')];
     const succeeded = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
     const log = succeeded

@@ -32,7 +32,7 @@ test('each field keeps its old value up to the same version', () => {
     ],
     ['unbrokenClockLoops'],
     ['defaultFileLimit'],
-    ['incompleteTracing', 'looseCompose', 'pastEvents'],
+    ['incompleteTracing', 'legacyOperations', 'looseCompose', 'pastEvents'],
   ]);
 });
 

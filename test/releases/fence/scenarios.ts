@@ -52,6 +52,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     fences: ['defaultFileLimit', 'legacyClients', 'stopsForFiles'],
     installed: ['postgres'],
   },
+  'etcd-watch': {
+    command: `etcd --world virtual --workload watch --nodes 1 ${QUIET} --concurrency 3 --rate 40 --seed 1`,
+    fences: ['legacyOperations'],
+    installed: ['etcd'],
+  },
   galera: {
     command: `mariadb-galera --world virtual ${QUIET} --seed 1`,
     fences: ['legacyClients'],

@@ -18,6 +18,7 @@ export function etcdDeployment({ parameters, workload, legacyClients }: DeployOp
   const polling = legacyClients ? {} : { agent: new HttpPool() };
   const settings = parameters as Settings;
   const own = ownSettings(parameters);
+  const autoCompacts = own.some(([name, value]) => /auto.compaction.retention/i.test(name) && value !== '0');
   return {
     requires: [ETCD],
     nodes: { default: 5, min: 1, max: 9 },
@@ -42,7 +43,7 @@ export function etcdDeployment({ parameters, workload, legacyClients }: DeployOp
     },
     wallClock: httpDate((node) => `${urlOf(node)}/version`),
     newClient(context) {
-      if (workload === 'watch') return new WatchClient(context);
+      if (workload === 'watch') return new WatchClient(context, autoCompacts);
       return workload === 'lease' ? new LeaseClient(context) : new EtcdClient(context, settings);
     },
   };

@@ -28,7 +28,7 @@ export const etcd: System = {
     append: ['txn'],
     set: ['add', 'read'],
     lock: ['acquire', 'write', 'release'],
-    watch: ['put', 'delete', 'get', 'watch', 'poll'],
+    watch: ['put', 'delete', 'batch', 'get', 'scan', 'compact', 'watch', 'poll'],
     lease: ['grant', 'renew', 'revoke', 'exists', 'lock'],
   },
   parameters: PARAMETERS,

@@ -1,0 +1,31 @@
+import type { History } from '../../histories/history.ts';
+import type { Nanos } from '../../histories/op.ts';
+import { faultCalled } from '../../src/core/faults/kinds.ts';
+import { type FaultSpan, faultsOf } from './fault-spans.ts';
+
+/** The longest retransmission timeout of Linux's TCP. */
+const MAX_BACKOFF: Nanos = 120e9;
+
+/** A fault, with the time for which it can delay a server. */
+export interface Disturbance extends FaultSpan {
+  /** The end of its effect. */
+  readonly until: Nanos;
+  /** Whether it ends the processes of its node, and with them their connections and their memory. */
+  readonly kills: boolean;
+}
+
+/** The faults of a history, in the order of their injection. */
+export function disturbancesOf(history: History): Disturbance[] {
+  return faultsOf(history).spans.map((span) => {
+    const { kind, begin, end } = span;
+    const kills =
+      faultCalled(kind)?.process === 'killed' || /kill$|^maintenance\/(restart|upgrade)$/.test(kind);
+    // Damage to files is never repaired.
+    if (kind === 'disk/bit-flip' || kind === 'disk/corrupt')
+      return { ...span, until: Number.POSITIVE_INFINITY, kills };
+    // TCP doubles its retransmission timeout, so a connection can stay silent for as long again as it was cut.
+    const backoff =
+      kind.startsWith('network/') || faultCalled(kind) === undefined ? Math.min(end - begin, MAX_BACKOFF) : 0;
+    return { ...span, until: end + backoff, kills };
+  });
+}

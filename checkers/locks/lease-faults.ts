@@ -1,0 +1,83 @@
+import type { History } from '../../histories/history.ts';
+import type { Nanos } from '../../histories/op.ts';
+import { type Disturbance, disturbancesOf } from '../history/disturbances.ts';
+import { type Operation, operationsOf } from '../history/operations.ts';
+
+/** The time that a deposed leader may need to step down, once it can communicate again. */
+const STEP_DOWN: Nanos = 3e9;
+
+/** The faults that change clocks, Jepsen's included. */
+const CLOCK_FAULTS = /^(bump|strobe)|clock/;
+
+/** A time in which a lease may be extended, because a new leader restarts every time to live. */
+export interface Extension {
+  readonly begin: Nanos;
+  readonly end: Nanos;
+}
+
+/** The faults of a history, with the effects that each kind can have on a lease. */
+export class LeaseFaults {
+  /** In the order of their beginning. */
+  readonly extensions: readonly Extension[];
+  private readonly history: History;
+  private readonly faults: readonly Disturbance[];
+
+  constructor(history: History) {
+    this.history = history;
+    this.faults = disturbancesOf(history);
+    const grants = operationsOf(history).filter(({ f, outcome }) => f === 'grant' && outcome === 'ok');
+    this.extensions = this.faults
+      .flatMap((fault) => this.extensionsBy(fault, grants))
+      .sort((a, b) => a.begin - b.begin);
+  }
+
+  /** The most that a server's clock can have gained on true time between two times. Infinite if a fault does not state its size. */
+  clockGain(from: Nanos, to: Nanos): Nanos {
+    let gain = 0;
+    for (const fault of this.faults) {
+      if (!CLOCK_FAULTS.test(fault.kind) || fault.begin > to || fault.end < from) continue;
+      gain += this.clockError(fault, to);
+    }
+    return gain;
+  }
+
+  /** Whether there may have been two leaders between two times. That takes a fault which isolates a node and leaves it running. */
+  mayHaveDeposed(from: Nanos, to: Nanos): boolean {
+    return this.faults.some(
+      ({ kind, kills, begin, until }) =>
+        !kills &&
+        kind !== 'clock/step' &&
+        kind !== 'clock/strobe' &&
+        begin <= to &&
+        until + STEP_DOWN >= from,
+    );
+  }
+
+  /** The size of a clock fault at a time. Its injection and its repair each move the clock by at most this much. */
+  private clockError({ from, begin, end }: Disturbance, time: Nanos): Nanos {
+    const { by, ppm } = (this.history.value(from) ?? {}) as { readonly by?: unknown; readonly ppm?: unknown };
+    if (typeof by === 'number') return Math.abs(by);
+    if (typeof ppm !== 'number') return Number.POSITIVE_INFINITY;
+    return (Math.abs(ppm) / 1e6) * (Math.min(end, time) - begin);
+  }
+
+  private extensionsBy(fault: Disturbance, grants: readonly Operation[]): Extension[] {
+    const { kind, kills, from, begin, end, until } = fault;
+    if (CLOCK_FAULTS.test(kind)) {
+      // A clock that is set back delays an expiry by the size of the step.
+      const error = this.clockError(fault, end);
+      if (kind !== 'clock/step') return [{ begin, end: end + error }];
+      return [begin, end].map((time) => ({ begin: time, end: time + error }));
+    }
+    if (!kills) return [{ begin, end: until }];
+    // A grant shows that the other nodes have a leader again. The restart may cause another election.
+    const struck = this.history.pair[from]! < 0 ? this.history.length : this.history.pair[from]!;
+    const recovered = grants.find((grant) => grant.begin > struck)?.endTime ?? until;
+    const isAimed =
+      (this.history.value(from) as { readonly afterCalls?: number } | null)?.afterCalls !== undefined;
+    return [
+      { begin, end: isAimed ? until : Math.min(until, recovered) },
+      { begin: until, end: until },
+    ];
+  }
+}

@@ -1,0 +1,83 @@
+import type { History } from '../../histories/history.ts';
+import { MAINTENANCE_DONE } from '../../histories/maintenance-events.ts';
+import { INVOKE, NEMESIS } from '../../histories/op.ts';
+import type { WatchResult } from '../../histories/watch-operations.ts';
+import type { Operation } from '../history/operations.ts';
+import { REVISED, revisionOf } from './writes.ts';
+
+/** A compaction that may have taken effect. It keeps the revisions from some `least` to `most` on. */
+interface Compaction {
+  readonly begin: number;
+  readonly least: number;
+  readonly most: number;
+}
+
+/** The sentence for users whose store compacts without a request. */
+export const UNRECORDED =
+  'If the store compacts on its own, the client must set `autoCompaction` in the result of `watch`.';
+
+/** The compactions of a history: those of clients, and those of the nemesis, whose revision is not recorded. */
+export class Compactions {
+  private readonly possible: Compaction[] = [];
+  private readonly acknowledged: readonly Operation[];
+
+  constructor(history: History, operations: readonly Operation[]) {
+    const requests = operations.filter(({ f, outcome }) => f === 'compact' && outcome !== 'fail');
+    this.acknowledged = requests.filter(({ outcome }) => outcome === 'ok');
+    for (const { begin, argument } of requests)
+      this.possible.push({ begin, least: argument as number, most: argument as number });
+    const succeeded = operations.filter(({ outcome }) => outcome === 'ok');
+    if (succeeded.some(({ f, result }) => f === 'watch' && (result as WatchResult).autoCompaction))
+      this.possible.push({ begin: -1, least: 0, most: Number.POSITIVE_INFINITY });
+    const revised = succeeded.filter(({ f }) => REVISED.includes(f));
+    for (const [begin, done] of compactionsByNemesis(history)) {
+      // It cannot discard the revision of an operation that began after it.
+      const later = revised.find((op) => op.begin > done);
+      this.possible.push({
+        begin,
+        least: 0,
+        most: later === undefined ? Number.POSITIVE_INFINITY : revisionOf(later),
+      });
+    }
+  }
+
+  /** Whether a compaction other than `op` may have discarded a revision before `op` completed. */
+  mayHaveDiscarded(revision: number, op: Operation): boolean {
+    return this.possible.some(({ begin, most }) => begin < op.end && begin !== op.begin && most > revision);
+  }
+
+  /** Whether a compaction may have made this revision the oldest before `op` completed. */
+  mayHaveKeptFrom(revision: number, op: Operation): boolean {
+    return this.possible.some(
+      ({ begin, least, most }) => begin < op.end && least <= revision && revision <= most,
+    );
+  }
+
+  /** A compaction that had certainly discarded a revision when `op` began. */
+  thatDiscarded(revision: number, op: Operation): Operation | undefined {
+    return this.acknowledged.find(({ end, argument }) => end < op.begin && (argument as number) > revision);
+  }
+}
+
+/** The first and the last event of each. The last is infinite unless the compaction is known to have ended. */
+function compactionsByNemesis(history: History): [begin: number, done: number][] {
+  const all: [number, number][] = [];
+  const running = new Map<string, [number, number][]>();
+  for (let i = 0; i < history.length; i++) {
+    if (history.process[i] !== NEMESIS) continue;
+    const f = history.fName(i);
+    const { operation = f, node = history.node(i) } = (history.value(i) ?? {}) as {
+      operation?: string;
+      node?: string;
+    };
+    if (!/compact/i.test(operation)) continue;
+    const task = `${node} ${operation}`;
+    const open = running.get(task) ?? [];
+    if (history.type[i] === INVOKE) {
+      all.push([i, Number.POSITIVE_INFINITY]);
+      running.set(task, [...open, all.at(-1)!]);
+    } else if (f === MAINTENANCE_DONE && open.length > 0)
+      open.pop()![1] = open.length === 0 ? i : Number.POSITIVE_INFINITY;
+  }
+  return all;
+}

@@ -1,0 +1,66 @@
+import type { History } from '../../histories/history.ts';
+import type { Nanos } from '../../histories/op.ts';
+import type { PollRequest } from '../../histories/watch-operations.ts';
+import { type Disturbance, disturbancesOf } from '../history/disturbances.ts';
+import { groupBy, type Operation } from '../history/operations.ts';
+import type { Change } from './change-log.ts';
+import { REVISED, revisionOf } from './writes.ts';
+
+/** The polls of an open stream so far. */
+export interface Polled {
+  readonly opened: Operation;
+  /** Since when its client has read at full speed; infinite while the client is slow. */
+  readingSince: Nanos;
+  /** The start times of the polls that sent a progress request. */
+  readonly probes: Nanos[];
+}
+
+/** Measures for how long a stream owed a change while no fault could have held it back. */
+export class Stalls {
+  private readonly faults: readonly Disturbance[];
+  private readonly byNode: ReadonlyMap<string | undefined, readonly Operation[]>;
+
+  constructor(history: History, operations: readonly Operation[]) {
+    this.faults = disturbancesOf(history).filter(
+      ({ kind }) => kind !== 'clock/step' && kind !== 'clock/strobe',
+    );
+    this.byNode = groupBy(
+      operations.filter(({ f, outcome }) => outcome === 'ok' && REVISED.includes(f)),
+      ({ node }) => node,
+    );
+  }
+
+  /** The start of the undisturbed time that ends with this poll. `lastDelivery`: when the watch last delivered an event. */
+  owedSince(stream: Polled, poll: Operation, due: Change, lastDelivery: Nanos): Nanos {
+    const { opened, readingSince, probes } = stream;
+    let since = Math.max(opened.endTime, readingSince, due.witness.endTime, lastDelivery);
+    for (const fault of this.faults) {
+      if (fault.begin > poll.endTime) break;
+      const isLocal = fault.node === undefined || opened.node === undefined || fault.node === opened.node;
+      const metStream = fault.end >= opened.startTime;
+      // A client need not notice that the other end of its connection is gone.
+      if (isLocal && fault.kills && metStream) return Number.POSITIVE_INFINITY;
+      if (fault.node === undefined && metStream)
+        since = Math.max(since, probes.find((time) => time >= fault.end) ?? Number.POSITIVE_INFINITY);
+      // A fault of another node can only keep the change from reaching this node.
+      if (fault.until > since)
+        since = Math.max(
+          since,
+          isLocal ? fault.until : Math.min(fault.until, this.arrival(due, opened.node)),
+        );
+    }
+    return since;
+  }
+
+  /** A time at which a node had applied a change. */
+  private arrival({ revision }: Change, node: string | undefined): Nanos {
+    return (
+      this.byNode.get(node)?.find((op) => revisionOf(op) >= revision)?.endTime ?? Number.POSITIVE_INFINITY
+    );
+  }
+}
+
+/** The earliest time at which a poll can have taken the stream's messages. */
+export function takenAt({ argument, startTime, endTime }: Operation): Nanos {
+  return Math.min(endTime, startTime + ((argument as Partial<PollRequest>).wait ?? 0));
+}
