@@ -6,7 +6,7 @@ import { sentences, type Words } from './history/phrase.ts';
 import { inWhole } from './renumbered.ts';
 
 /** Evidence of a proof besides its operations. Operations that are not on a cycle are its witnesses. */
-export type Evidence = Pick<Anomaly, 'keys' | 'witnesses' | 'entries' | 'loss'> & {
+export type Evidence = Pick<Anomaly, 'keys' | 'witnesses' | 'entries' | 'loss' | 'subtype'> & {
   readonly edges?: readonly Edge<Words>[] | undefined;
 };
 
@@ -79,11 +79,12 @@ export class Findings {
 
 function withWitnesses(
   ops: readonly number[],
-  { keys = [], edges = [], witnesses, entries, loss }: Evidence = {},
-): Pick<Anomaly, 'keys' | 'edges' | 'witnesses' | 'entries' | 'loss'> {
+  { keys = [], edges = [], witnesses, entries, loss, subtype }: Evidence = {},
+): Pick<Anomaly, 'keys' | 'edges' | 'witnesses' | 'entries' | 'loss' | 'subtype'> {
   const onCycle = new Set(edges.flatMap(({ from, to }) => [from, to]));
   const others = witnesses ?? (edges.length === 0 ? [] : ops.filter((i) => !onCycle.has(i)));
   return {
+    ...(subtype !== undefined && { subtype }),
     ...(keys.length === 0 ? {} : { keys: [...new Set(keys)] }),
     ...(edges.length === 0
       ? {}

@@ -18,6 +18,9 @@ import { Compactions, UNRECORDED } from './compactions.ts';
 import { type Claim, describeClaim, KeyStates } from './key-states.ts';
 import { type Polled, Stalls, takenAt } from './stalls.ts';
 
+/** A kind of anomaly, alone or with its subtype. */
+type Kind = AnomalyName | readonly [AnomalyName, subtype: string];
+
 /** For how long a watch may deliver nothing although a change is due and no fault holds it back. */
 export const MAX_STALL: Nanos = 10e9;
 
@@ -176,31 +179,35 @@ class WatchCheck {
   ): void {
     const { history } = this;
     const { start, reached, opened } = position;
-    const reject = (kind: AnomalyName, ops: readonly Operation[], why: () => Phrase, about?: string): void =>
+    const reject = (kind: Kind, ops: readonly Operation[], why: () => Phrase, about?: string): void =>
       this.reject(kind, position, revision, [...ops, op], why, about);
     const change = () => `it sets ${formatValue(key)} to ${formatValue(value)}`;
     const skipped = this.log.after(position.covered, position.key);
     if (reached !== undefined && reached.revision > start.revision && revision <= reached.revision)
       reject(
-        'watch-order',
+        ['watch-order', 'old revision'],
         [reached.by],
         () => phrase`it had reached revision ${reached.revision}: ${describeOp(history, reached.by.event)}`,
       );
     else if (revision <= start.revision)
       reject(
-        'watch-order',
+        ['watch-order', 'before its start'],
         [opened],
         () => phrase`it was to start at revision ${start.revision + 1}: ${describeOp(history, opened.event)}`,
       );
     else if (isRepeated)
-      reject('watch-order', [], () => phrase`that message has the change of ${formatValue(key)} twice`);
+      reject(
+        ['watch-order', 'duplicate'],
+        [],
+        () => phrase`that message has the change of ${formatValue(key)} twice`,
+      );
     else if (!watches(position, key))
       reject('unexpected', [], () => phrase`${change()}, a key that it does not watch`);
     else if ((this.log.writersOf(key, value)[0]?.begin ?? op.end) >= op.end)
       reject('unexpected', [], () => phrase`${change()}, and no client had made that change`);
     else if (skipped !== undefined && skipped.revision < revision)
       reject(
-        'watch-gap',
+        ['watch-gap', skipped.value === null ? 'deletion' : 'write'],
         [opened, skipped.witness],
         () => phrase`skipped ${describeChange(history, skipped)}`,
         skipped.key,
@@ -209,7 +216,7 @@ class WatchCheck {
 
   /** Reports a delivery, and ends the checks of its watch. The last of `ops` is the poll. */
   private reject(
-    kind: AnomalyName,
+    named: Kind,
     position: Position,
     revision: number,
     ops: readonly Operation[],
@@ -217,6 +224,7 @@ class WatchCheck {
     key?: string,
   ): void {
     position.isOver = true;
+    const [kind, subtype] = typeof named === 'string' ? [named] : named;
     const message = () =>
       phrase`${position.name} delivered revision ${revision} in ${describeOp(this.history, ops.at(-1)!.event)}, but ${why()}.`;
     this.findings.add(
@@ -224,6 +232,7 @@ class WatchCheck {
       ops.map(({ event }) => event),
       message,
       key,
+      () => ({ subtype }),
     );
   }
 

@@ -41,6 +41,7 @@ const LOSSES: ReadonlySet<string> = new Set([
   'unconverged',
   'revision-conflict',
   'wrong-version',
+  'revision-gap',
 ] satisfies AnomalyName[]);
 
 const STALE: ReadonlySet<string> = new Set([
@@ -52,7 +53,8 @@ const STALE: ReadonlySet<string> = new Set([
 ] satisfies AnomalyName[]);
 
 /** Each of these breaks one rule of a protocol, so few bugs share it. */
-const SPECIFIC = /^(watch-|early-progress$|lock-without-lease$|lease-revived$)/;
+const SPECIFIC =
+  /^(watch-.*|early-progress|progress-order|wrong-previous|wrong-compaction|future-revision|lock-without-lease|lease-revived|(early|late)-expiry)$/;
 
 const LONGEST_MESSAGE = 200;
 
