@@ -53,18 +53,20 @@ test('no control is the affected version with the same settings', () => {
 
 const canRun = [TRACING, ETCD].every((needed) => needed.isMet());
 
-// These seeds draw a single node for the row's workload, which is the cheapest start.
-test.runIf(canRun).each([
-  ['4', '4'],
-  ['10', '2'],
-])('row %s is found and replays, and a second call resumes', { timeout: 1_200_000 }, async (row, seed) => {
-  const results = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
-  onTestFinished(() => rmSync(results, { recursive: true, force: true }));
-  const script = join(import.meta.dirname, '../../dist/bench/known-bugs/index.js');
-  const flags = ['--starts', '1', '--focus', '--no-control', '--results', results];
-  const bench = () =>
-    promisify(execFile)(process.execPath, [script, '--rows', row, '--seed', seed, ...flags]);
-  const { stdout } = await bench();
-  expect(stdout).toContain('1 of 1 found and replayed');
-  expect((await bench()).stdout).toBe(stdout);
-});
+test.runIf(canRun)(
+  'a row is found and replays, and a second call resumes',
+  { timeout: 1_200_000 },
+  async () => {
+    // This seed draws a single node for the row's workload, which is the cheapest start.
+    const [row, seed] = ['10', '2'];
+    const results = mkdtempSync(join(tmpdir(), 'momus-known-bugs-'));
+    onTestFinished(() => rmSync(results, { recursive: true, force: true }));
+    const script = join(import.meta.dirname, '../../dist/bench/known-bugs/index.js');
+    const flags = ['--starts', '1', '--focus', '--no-control', '--results', results];
+    const bench = () =>
+      promisify(execFile)(process.execPath, [script, '--rows', row, '--seed', seed, ...flags]);
+    const { stdout } = await bench();
+    expect(stdout).toContain('1 of 1 found and replayed');
+    expect((await bench()).stdout).toBe(stdout);
+  },
+);

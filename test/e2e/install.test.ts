@@ -30,7 +30,8 @@ test('npm installs it globally', async () => {
   await expectWorking(project, 'bin/momus');
 });
 
-test.runIf(isCheckout)('npm installs it from a Git URL', async () => {
+// npm downloads every development dependency to build it.
+test.runIf(isCheckout)('npm installs it from a Git URL', { tags: ['nightly'] }, async () => {
   const project = empty();
   await project.install(`git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`);
   await expectWorking(project);

@@ -26,19 +26,23 @@ describe.runIf(MICROMAMBA.isMet())('other versions of Node', () => {
     await project.violation('test ./shop.test.mjs --runs 2 --no-report');
   });
 
-  test.each(TESTED_NODES.others)('Node %s gives the same fingerprints', async (version) => {
-    const checkout = await onNode(version, new Project(ROOT));
-    await checkout.run([
-      'vitest',
-      'run',
-      '--maxWorkers=1',
-      ...COMPARISONS,
-      ...(version === '24.3' ? REMOVAL : []),
-      ...(version === '26' ? FORKING : []),
-    ]);
-  });
+  // Each version is a large download, so only one is compared on every commit.
+  for (const version of TESTED_NODES.others)
+    test(`Node ${version} gives the same fingerprints`, {
+      tags: version === '24.3' ? [] : ['nightly'],
+    }, async () => {
+      const checkout = await onNode(version, new Project(ROOT));
+      await checkout.run([
+        'vitest',
+        'run',
+        '--maxWorkers=1',
+        ...COMPARISONS,
+        ...(version === '24.3' ? REMOVAL : []),
+        ...(version === '26' ? FORKING : []),
+      ]);
+    });
 
-  test('Node 22 runs simulations in vitest 5', async () => {
+  test('Node 22 runs simulations in vitest 5', { tags: ['nightly'] }, async () => {
     const project = await onNode('22', empty());
     await project.install('vitest@5');
     await project.install(TARBALL);

@@ -132,7 +132,10 @@ test.each(['no-commit-wait', 'epsilon-understated', 'ignores-safe-time', 'locks-
 
 test.each(['append', 'bank'])('the right one is never accused (%s)', async (workload) => {
   for (const seed of seeds(1))
-    expect(findings(await run({ ...SHORT, workload, seed }))).toEqual({ anomalies: [], vacuous: [] });
+    expect(findings(await run({ ...SHORT, timeLimit: 3 * SECOND, workload, seed }))).toEqual({
+      anomalies: [],
+      vacuous: [],
+    });
 });
 
 test('clocks that are worse than the model says break it, and the verdict says whose fault that is', async () => {

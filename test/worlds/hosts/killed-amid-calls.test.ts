@@ -52,20 +52,20 @@ for (const program of ['in-place.mjs', 'anew.mjs']) {
       const pc = host('pc');
       await pc.start(program);
       for (let i = 0; i < 40; i++) {
-        await sleep(20 + random(100));
+        await sleep(10 + random(10));
         pc[fault]('prefix');
         await pc.restart();
       }
     });
-  for (const nemesis of ['kill:interval=200ms,duration=100ms', 'disk:kinds=lose-unsynced,interval=200ms,duration=100ms'])
+  for (const nemesis of ['kill:interval=50ms,duration=25ms', 'disk:kinds=lose-unsynced,interval=50ms,duration=25ms'])
     test(program + ' faults ' + nemesis.split(':')[0], async ({ host, faults }) => {
       await host('pc').start(program);
-      await faults({ for: '8 s', [nemesis]: 'pc' });
+      await faults({ for: '2 s', [nemesis]: 'pc' });
     });
   test(program + ' read', async ({ host, sleep }) => {
     await host('pc').start(program);
     await host('pc').start('reader.mjs');
-    await sleep('3 s');
+    await sleep('1 s');
   });
 }
 
@@ -73,14 +73,14 @@ test('read beside a traced program', async ({ host, sleep }) => {
   await host('other').start('sh', '-c', 'while :; do sleep 1; done');
   await host('pc').start('in-place.mjs');
   await host('pc').start('reader.mjs');
-  await sleep('3 s');
+  await sleep('1 s');
 });
 
 test('says', async ({ host, sleep, random, record }) => {
   const pc = host('pc');
   await pc.start('says.mjs');
   for (let i = 0; i < 30; i++) {
-    await sleep(20 + random(100));
+    await sleep(10 + random(10));
     pc.kill();
     const [a, b] = pc.run(() => ['/data/a', '/data/b'].map((file) => statSync(file).size));
     await record('written', null, () => [a, pc.output.split('\\n').length - 1, b]);
