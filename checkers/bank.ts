@@ -9,7 +9,7 @@ import {
 } from './bank-totals.ts';
 import type { Checker, OnlineChecker, Verdict } from './checker.ts';
 import { Findings } from './findings.ts';
-import { describeOp, formatValue } from './history/describe.ts';
+import { describeOp, formatValue, ofKey } from './history/describe.ts';
 import { malformed } from './history/malformed.ts';
 import { type Operation, operationsByKey } from './history/operations.ts';
 import { type Phrase, phrase, type Words } from './history/phrase.ts';
@@ -56,13 +56,20 @@ function checkBanks(history: History, { total, negativeBalances = false }: BankO
   const findings = new Findings(history);
   const counts = { reads: 0, transfers: 0 };
   let explained = 0;
-  for (const [, ops] of operationsByKey(history, FUNCTIONS)) {
+  let compared = 0;
+  const unanchored: string[] = [];
+  for (const [key, ops] of operationsByKey(history, FUNCTIONS)) {
     const transfers = ops.filter((op) => op.f === 'transfer' && op.outcome !== 'fail');
     const reads = ops.filter((op) => op.f === 'read' && op.outcome === 'ok');
     const statements = reads.map((read) => statementOf(history, read));
     counts.reads += reads.length;
     counts.transfers += transfers.filter((op) => op.outcome === 'ok').length;
     const usual = total === undefined ? rightStatement(statements, transfers) : undefined;
+    compared += reads.length - (usual === undefined ? 0 : 1);
+    if (usual !== undefined && !isAnchored(reads, transfers))
+      unanchored.push(
+        `bank inferred the total${ofKey(key)} from ${reads.length === 1 ? 'its only read' : 'reads with no transfer between them'}, so lost money would go unnoticed; pass the total, as in bank({ total: 100 })`,
+      );
     const lastRight = statements.findLastIndex((statement) => statement.total === (total ?? usual?.total));
     let lost: LostTransfer | undefined;
     for (const [at, statement] of statements.entries()) {
@@ -76,7 +83,15 @@ function checkBanks(history: History, { total, negativeBalances = false }: BankO
   }
   const vacuous = counts.transfers === 0 ? ['no transfer succeeded'] : [];
   if (counts.reads === 0) vacuous.push('no read succeeded');
-  return findings.verdict('bank', { counts, vacuous });
+  if (counts.transfers > 0) vacuous.push(...unanchored.slice(0, 1));
+  return findings.verdict('bank', { compared: { count: compared, unit: 'read' }, counts, vacuous });
+}
+
+/** Whether a transfer may have taken effect between two reads. Otherwise a total that is inferred from the reads is always right. */
+function isAnchored(reads: readonly Operation[], transfers: readonly Operation[]): boolean {
+  if (reads.length < 2) return transfers.length === 0;
+  const last = reads.reduce((latest, { end }) => Math.max(latest, end), 0);
+  return transfers.length === 0 || transfers.some(({ begin, end }) => begin < last && end > reads[0]!.begin);
 }
 
 function statementOf(history: History, read: Operation): Statement {

@@ -64,6 +64,27 @@ export interface Anomaly {
   readonly stack?: readonly string[] | undefined;
 }
 
+/** Something that a passing run did not verify. */
+export interface BlindSpot {
+  /** The stable name by which a test accepts it: `unverified-writes`, `idle-nemesis:kill`. */
+  readonly name: string;
+  /** Its description, which may change in any release. */
+  readonly text: string;
+}
+
+/** A blind spot that the test has accepted. */
+export interface AcceptedBlindSpot extends BlindSpot {
+  /** The reason that the test gave. */
+  readonly reason: string;
+}
+
+/** How many observations a checker compared with what its property allows. */
+export interface Compared {
+  readonly count: number;
+  /** A noun in the singular: `read`, `transaction`. */
+  readonly unit: string;
+}
+
 /** The findings of a checker. Plain data. */
 export interface Verdict {
   readonly checker: string;
@@ -73,6 +94,8 @@ export interface Verdict {
   /** The violations, smallest counterexample first. */
   readonly anomalies: readonly Anomaly[];
   readonly counts: Readonly<Record<string, number>>;
+  /** The observations that could have shown a violation. A pass with none is a blind spot. */
+  readonly compared?: Compared | undefined;
   /** Blind spots, which are the reasons why a pass may mean little: no read saw a value, a function never succeeded ... */
   readonly vacuous: readonly string[];
   /**
@@ -80,6 +103,12 @@ export interface Verdict {
    * whether this run did.
    */
   readonly reached?: Readonly<Record<string, boolean>> | undefined;
+  /** Stable names for the entries of `vacuous` and `reached`, by their text. Defaults: `vacuous-check:CHECKER` and `unreached`. */
+  readonly names?: Readonly<Record<string, string>> | undefined;
+  /** Blind spots that the test has accepted. They are not in `vacuous` or `reached`. */
+  readonly accepted?: readonly AcceptedBlindSpot[] | undefined;
+  /** Standing limits of the world that apply to this run. They are no blind spots, since no test can remove them. */
+  readonly limits?: readonly string[] | undefined;
   /** When `unknown`: what stopped the checker, and how far it had come. */
   readonly reason?: string | undefined;
   /** Measurements in sentences, for a person. */
@@ -112,6 +141,8 @@ export interface Checker {
   readonly looksAt?: readonly string[] | undefined;
   /** The functions whose operations it verifies, if these differ from `looksAt`; `*` stands for all. Any other operation is a blind spot. */
   readonly covers?: readonly string[] | undefined;
+  /** True if the user's code selects the parts of a value that are compared. */
+  readonly selectsValues?: boolean | undefined;
   /** Checks a complete history. */
   check(history: History, options: CheckOptions): Verdict;
   /** Creates a checker that runs during the test. Absent if the check needs the complete history. */

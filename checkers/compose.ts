@@ -2,6 +2,7 @@ import type { History } from '../histories/history.ts';
 import { INVOKE, NEMESIS } from '../histories/op.ts';
 import { printable } from '../histories/text/printable.ts';
 import { withoutUnsupportedEffects } from './any-run/unsupported.ts';
+import { blindSpotsIn, listing } from './blind-spot.ts';
 import type { Checker, CheckOptions, Validity, Verdict } from './checker.ts';
 import { formatValue, list } from './history/describe.ts';
 import type { Part } from './history/phrase.ts';
@@ -34,13 +35,23 @@ function verdictOf(checker: Checker, history: History, options: CheckOptions): V
     return undecided(checker, `${checker.name} looks at ${its}, but the clients did only ${theirs}`);
   }
   try {
-    return checker.check(history, options);
+    return withEmptyComparison(checker.check(history, options));
   } catch (error) {
     return {
       ...undecided(checker, `the checker ${checker.name} failed: ${String(error)}`),
       ...(error instanceof Error ? { details: { stack: error.stack } } : {}),
     };
   }
+}
+
+/** Adds a blind spot to a pass that compared nothing, unless the checker has said why. */
+function withEmptyComparison(verdict: Verdict): Verdict {
+  const { checker, valid, compared, vacuous } = verdict;
+  if (valid !== true || compared?.count !== 0 || vacuous.length > 0) return verdict;
+  return {
+    ...verdict,
+    vacuous: [`${checker} had no ${compared.unit} to compare, so it could not have failed`],
+  };
 }
 
 /** The verdict `unknown` of a checker that can't decide, with the reason why. */
@@ -59,7 +70,7 @@ function overlooked({ looksAt }: Checker, history: History): string[] {
 
 /** A verdict whose sentences can be shown anywhere, though names and values of the history stand in them. */
 export function inPrint(verdict: Verdict): Verdict {
-  const { anomalies, vacuous, reason, notes } = verdict;
+  const { anomalies, vacuous, names, reason, notes } = verdict;
   return {
     ...verdict,
     anomalies: anomalies.map((anomaly) => ({
@@ -69,9 +80,22 @@ export function inPrint(verdict: Verdict): Verdict {
       ...(anomaly.edges && { edges: anomaly.edges.map((edge) => ({ ...edge, text: printable(edge.text) })) }),
     })),
     vacuous: vacuous.map(printable),
+    ...(names && { names: namesInPrint(names, vacuous) }),
     ...(reason === undefined ? {} : { reason: printable(reason) }),
     ...(notes === undefined ? {} : { notes: notes.map(printable) }),
   };
+}
+
+function namesInPrint(
+  names: Readonly<Record<string, string>>,
+  vacuous: readonly string[],
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(names).map(([text, name]) => [
+      vacuous.includes(text) ? printable(text) : text,
+      printable(name),
+    ]),
+  );
 }
 
 function partInPrint(part: Part): Part {
@@ -98,6 +122,7 @@ export function compose(name: string, checkers: readonly Checker[]): Checker {
     name,
     about: `all of ${checkers.map((checker) => checker.name).join(', ')}`,
     covers: checkers.flatMap(({ covers, looksAt }) => covers ?? looksAt ?? ['*']),
+    selectsValues: checkers.some(({ selectsValues }) => selectsValues),
     check: (history, options) => merged(name, runCheckers(checkers, history, options)),
   };
 }
@@ -106,13 +131,20 @@ function merged(name: string, verdicts: readonly Verdict[]): Verdict {
   const counts = verdicts.flatMap((verdict) =>
     Object.entries(verdict.counts).map(([what, n]) => [`${verdict.checker}: ${what}`, n] as const),
   );
+  const compared = verdicts.flatMap((verdict) => verdict.compared ?? []);
   const reasons = verdicts.flatMap(({ reason }) => (reason === undefined ? [] : [reason]));
   return {
     checker: name,
     valid: together(verdicts.map(({ valid }) => valid)),
     anomalies: verdicts.flatMap(({ anomalies }) => anomalies).sort((a, b) => a.ops.length - b.ops.length),
     counts: Object.fromEntries(counts),
-    vacuous: [...new Set(verdicts.flatMap(({ vacuous }) => vacuous))],
+    ...(compared.length > 0 && {
+      compared: {
+        count: compared.reduce((sum, { count }) => sum + count, 0),
+        unit: compared.every(({ unit }) => unit === compared[0]!.unit) ? compared[0]!.unit : 'observation',
+      },
+    }),
+    ...listing(verdicts.flatMap(blindSpotsIn)),
     reason: reasons.length === 0 ? undefined : reasons.join('; '),
     details: { verdicts },
   };

@@ -73,7 +73,11 @@ function checkConsensus(history: History, termination: Deadline | undefined): Ve
     ...whyVacuous(counts, termination !== undefined),
     ...tooEarly(early, termination ?? AT_ONCE, 'last proposal'),
   ];
-  return findings.verdict('consensus', { counts, vacuous });
+  return findings.verdict('consensus', {
+    compared: { count: counts.answers, unit: 'answer' },
+    counts,
+    vacuous,
+  });
 }
 
 function whyVacuous(

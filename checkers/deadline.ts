@@ -1,5 +1,6 @@
 import type { History } from '../histories/history.ts';
 import type { Nanos } from '../histories/op.ts';
+import { blindSpotsIn, listing } from './blind-spot.ts';
 import type { Checker, CheckOptions, Verdict } from './checker.ts';
 import { propertyOf } from './glossary/anomalies.ts';
 import { count, formatTime, list } from './history/describe.ts';
@@ -52,8 +53,15 @@ export function apart(checker: Checker, property: string, deadline: Deadline): r
     looksAt: checker.looksAt,
     covers: checker.covers,
     check(history, options) {
-      const { valid, anomalies, counts, vacuous, reason } = half(judged(history, options), 'liveness');
-      return livenessVerdict(history, property, deadline, { valid, anomalies, counts, vacuous, reason });
+      const { valid, anomalies, counts, vacuous, names, reason } = half(judged(history, options), 'liveness');
+      return livenessVerdict(history, property, deadline, {
+        valid,
+        anomalies,
+        counts,
+        vacuous,
+        names,
+        reason,
+      });
     },
   };
   return [safety, liveness];
@@ -99,5 +107,6 @@ function half(verdict: Verdict, property: 'safety' | 'liveness'): Verdict {
     Object.entries(verdict.counts).filter(([kind]) => propertyOf(kind) === property),
   );
   const valid = verdict.valid === 'unknown' ? 'unknown' : anomalies.length === 0;
-  return { ...verdict, valid, anomalies, counts };
+  // Both halves have the same blind spots, so one name must accept them in both.
+  return { ...verdict, valid, anomalies, counts, ...listing(blindSpotsIn(verdict)) };
 }

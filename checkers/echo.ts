@@ -29,7 +29,11 @@ function checkEcho(history: History): Verdict {
     );
   }
   const vacuous = answered.length === 0 ? ['nothing ever came back'] : [];
-  return findings.verdict('echo', { counts: { answered: answered.length }, vacuous });
+  return findings.verdict('echo', {
+    compared: { count: answered.length, unit: 'response' },
+    counts: { answered: answered.length },
+    vacuous,
+  });
 }
 
 function echoIn(answer: unknown): unknown {

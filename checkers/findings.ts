@@ -66,7 +66,7 @@ export class Findings {
   }
 
   /** The verdict of a checker that ran to its end: valid when nothing was found. */
-  verdict(checker: string, rest: Pick<Verdict, 'counts' | 'vacuous' | 'details'>): Verdict {
+  verdict(checker: string, rest: Pick<Verdict, 'counts' | 'compared' | 'vacuous' | 'details'>): Verdict {
     return {
       checker,
       valid: this.totals.size === 0,

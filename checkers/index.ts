@@ -24,10 +24,13 @@ export { type CausalLevel, causal, pram } from './causal/causal.ts';
 export type { SessionGuarantee } from './causal/guarantee-violations.ts';
 export { sessionGuarantees } from './causal/session-guarantees.ts';
 export {
+  type AcceptedBlindSpot,
   type Anomaly,
+  type BlindSpot,
   type Budget,
   type Checker,
   type CheckOptions,
+  type Compared,
   DEFAULT_BUDGET,
   type Edge,
   type OnlineChecker,

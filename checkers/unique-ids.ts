@@ -44,5 +44,5 @@ function checkIds(history: History): Verdict {
   }
   const counts = { attempted: operations.length, acknowledged, distinct: first.size };
   const vacuous = acknowledged < 2 ? ['fewer than two ids were generated'] : [];
-  return findings.verdict('unique-ids', { counts, vacuous });
+  return findings.verdict('unique-ids', { compared: { count: acknowledged, unit: 'id' }, counts, vacuous });
 }

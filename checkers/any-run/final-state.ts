@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
 import { FAIL, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import { blindSpot, listing } from '../blind-spot.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { count, formatTime } from '../history/describe.ts';
 import { faultsOf } from '../history/fault-spans.ts';
@@ -35,7 +36,11 @@ export function finalState({ finalReads, lenient = false }: FinalStateOptions): 
       const errors = new CommonErrors();
       for (const read of reads) errors.add(history, read);
       if (lenient || goneForGood(history).size > 0)
-        return { ...verdict, valid: true, vacuous: [`every final read failed; ${errors.describe()}`] };
+        return {
+          ...verdict,
+          valid: true,
+          ...listing([blindSpot('unverified-writes', `every final read failed; ${errors.describe()}`)]),
+        };
       const failed = reads.length === 1 ? 'the final read failed' : `all ${reads.length} final reads failed`;
       const reason = `${failed}; ${errors.describe()}. ${conclusion(history, errors, reads)}`;
       return { ...verdict, valid: 'unknown', reason };

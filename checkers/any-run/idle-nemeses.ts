@@ -1,4 +1,6 @@
 import type { History } from '../../histories/history.ts';
+import { blindSpot } from '../blind-spot.ts';
+import type { BlindSpot } from '../checker.ts';
 import { faultsOf } from '../history/fault-spans.ts';
 
 /** A nemesis that a test declared. */
@@ -9,11 +11,13 @@ export interface DeclaredNemesis {
 }
 
 /** Describes the nemeses that injected no fault, as blind spots. */
-export function idleNemeses(history: History, nemeses: readonly DeclaredNemesis[]): string[] {
+export function idleNemeses(history: History, nemeses: readonly DeclaredNemesis[]): BlindSpot[] {
   const { spans, refused } = faultsOf(history);
   const attempted = new Set([...spans.map(({ kind }) => kind), ...refused.keys()]);
   const idle = nemeses.filter(
     ({ kinds }) => kinds.size > 0 && ![...kinds].some((kind) => attempted.has(kind)),
   );
-  return [...new Set(idle.map(({ name }) => `the ${name} nemesis injected no fault`))];
+  return [...new Set(idle.map(({ name }) => name))].map((name) =>
+    blindSpot(`idle-nemesis:${name}`, `the ${name} nemesis injected no fault`),
+  );
 }

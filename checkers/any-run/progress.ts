@@ -89,7 +89,11 @@ function checkProgress(history: History, { within, tolerates, faultsExpected }: 
     );
   if (faults === 0 && faultsExpected === true) vacuous.push('no fault came before progress was due');
   const counts = { due: due.length, faults };
-  const verdict = findings.verdict('progress', { counts, vacuous });
+  const verdict = findings.verdict('progress', {
+    compared: { count: due.length, unit: 'operation' },
+    counts,
+    vacuous,
+  });
   const took = late === undefined ? 0 : history.time[late.begin]! - over;
   const notes = attempts.length === 0 ? [] : [measured(attempts, took, faults)];
   const details = { recoveryTime: late === undefined ? 0 : took };

@@ -61,6 +61,7 @@ export function promises(): Checker {
 function checkPromises(history: History): Verdict {
   const anomalies: Anomaly[] = [];
   const reached = new Map<string, boolean>();
+  const names = new Map<string, string>();
   const held = new Map<string, number>();
   for (let i = 0; i < history.length; i++) {
     if (history.process[i] !== NEMESIS || history.fName(i) !== PROMISE) continue;
@@ -71,6 +72,8 @@ function checkPromises(history: History): Verdict {
       const never = `"${name}" ${unreached}`;
       const isReached = promise === 'sometimes' ? said.held === true : said.held !== undefined;
       reached.set(never, isReached || reached.get(never) === true);
+      if (reached.get(never)) names.delete(never);
+      else names.set(never, `unreached:${name}`);
     }
     const time = history.time[i]!;
     if (isBroken(said)) {
@@ -90,6 +93,7 @@ function checkPromises(history: History): Verdict {
     counts: { promises: reached.size, broken: anomalies.length },
     vacuous: [],
     reached: Object.fromEntries(reached),
+    ...(names.size > 0 && { names: Object.fromEntries(names) }),
   };
 }
 

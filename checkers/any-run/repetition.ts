@@ -1,6 +1,8 @@
 import type { History } from '../../histories/history.ts';
 import { NEMESIS } from '../../histories/op.ts';
-import type { Checker, Verdict } from '../checker.ts';
+import { blindSpot, listing } from '../blind-spot.ts';
+import type { BlindSpot, Checker, Verdict } from '../checker.ts';
+import { list } from '../history/describe.ts';
 
 /** Events by which a world reports a thread that ran for seconds without a system call, and an unsupported system call. */
 const SPIN = 'process/spin';
@@ -20,41 +22,44 @@ export function repetition(): Checker {
     about: 'lists programs that may make a run in virtual time nondeterministic, or unlike a real machine',
     check: (history) =>
       blindSpots('repetition', [
-        ...observed(history, SPIN).map(
-          (program) =>
+        ...observed(history, SPIN).map((program) =>
+          blindSpot(
+            'nondeterminism',
             `a replay may differ: ${program} ran for seconds without a system call, and was preempted at a point that is not reproducible`,
+          ),
         ),
-        ...observed(history, REFUSED).map(unsupportedSentence),
+        ...observed(history, REFUSED).map(unsupportedFeature),
       ]),
   };
 }
 
-/** The blind spots that the counts of a run in virtual time report: threads that were not preempted, and unsupported features. */
+/** Reads the counts of a run in virtual time. Reports unsupported features as blind spots, and threads that were not preempted as a standing limit. */
 export function tracingLimits(
   counts: Readonly<Record<string, number>>,
   switches: 'instructions' | undefined,
 ): Verdict[] {
   const named = (prefix: string) =>
     Object.keys(counts).flatMap((name) => (name.startsWith(prefix) ? [name.slice(prefix.length)] : []));
-  const sentences = [
-    ...named(THREADS).map((program) =>
-      switches === 'instructions'
-        ? `threads of ${program} were preempted only shortly after system calls, so a data race in a longer computation goes unnoticed; use a race detector`
-        : `threads of ${program} were not preempted between system calls, so a data race there goes unnoticed; try --switches instructions, or a race detector`,
-    ),
-    ...named(UNSUPPORTED).map(unsupportedSentence),
+  const [threaded, spots] = [named(THREADS), named(UNSUPPORTED).map(unsupportedFeature)];
+  if (threaded.length === 0) return spots.length === 0 ? [] : [blindSpots('tracing', spots)];
+  const where = switches === 'instructions' ? 'near' : 'at';
+  const limits = [
+    `threads of ${list(threaded)} switched only ${where} system calls, so data races may be missed`,
   ];
-  return sentences.length === 0 ? [] : [blindSpots('tracing', sentences)];
+  return [{ ...blindSpots('tracing', spots), limits }];
 }
 
 /** `use`: `semget, for which postgres asked`. */
-function unsupportedSentence(use: string): string {
+function unsupportedFeature(use: string): BlindSpot {
   const [, what = use, program = 'a program'] = /^(.*), for which (.*) asked$/s.exec(use) ?? [];
-  return `${program} tried to use ${what}, which is not supported in virtual time; it may behave differently on a real machine`;
+  return blindSpot(
+    `unsupported-feature:${what}`,
+    `${program} tried to use ${what}, which is not supported in virtual time; it may behave differently on a real machine`,
+  );
 }
 
-function blindSpots(checker: string, sentences: readonly string[]): Verdict {
-  return { checker, valid: true, anomalies: [], counts: {}, vacuous: [...new Set(sentences)] };
+function blindSpots(checker: string, spots: readonly BlindSpot[]): Verdict {
+  return { checker, valid: true, anomalies: [], counts: {}, ...listing(spots) };
 }
 
 function observed(history: History, f: string): string[] {

@@ -1,5 +1,6 @@
 import type { History } from '../../histories/history.ts';
-import type { Checker, Verdict } from '../checker.ts';
+import { blindSpot, listing } from '../blind-spot.ts';
+import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { operationsOf } from '../history/operations.ts';
 import { isSomething, valuesRead } from './reads.ts';
 
@@ -33,10 +34,11 @@ function checkStats(history: History): Verdict {
       sawValue ||= isSomething(value);
     }
   }
-  const vacuous: string[] = [];
-  if (byFunction.size === 0) vacuous.push('no client performed an operation');
-  for (const [f, tally] of byFunction) if (tally.ok === 0) vacuous.push(`no ${f} ever succeeded`);
-  if (reads > 0 && !sawValue) vacuous.push('no read ever saw a value');
+  const spots: BlindSpot[] = [];
+  if (byFunction.size === 0) spots.push(blindSpot('no-operations', 'no client performed an operation'));
+  for (const [f, tally] of byFunction)
+    if (tally.ok === 0) spots.push(blindSpot(`never-succeeded:${f}`, `no ${f} ever succeeded`));
+  if (reads > 0 && !sawValue) spots.push(blindSpot('empty-reads', 'no read ever saw a value'));
   const counts: Record<string, number> = { ...total };
   for (const [f, tally] of byFunction) {
     for (const outcome of ['ok', 'fail', 'info'] as const) counts[`${f} ${outcome}`] = tally[outcome];
@@ -46,7 +48,7 @@ function checkStats(history: History): Verdict {
     valid: true,
     anomalies: [],
     counts,
-    vacuous,
+    ...listing(spots),
     details: { byFunction: Object.fromEntries(byFunction) },
   };
 }

@@ -1,8 +1,10 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import { blindSpot, listing } from '../blind-spot.ts';
 import type { Checker, Verdict } from '../checker.ts';
 import { killedForGood } from '../history/faulty-nodes.ts';
 import { CommonErrors } from './common-errors.ts';
+import { mostlyFailed } from './mostly-failed.ts';
 import { isSomething, valuesRead, writes } from './reads.ts';
 
 /**
@@ -18,7 +20,7 @@ export const LEAST_SHARE_OF_SERVERS = 0.05;
 
 /**
  * Returns `unknown` if hardly any operation succeeded or no read ever saw a write, since a pass would prove
- * nothing. A fraction between `least` and `LEAST_SHARE` is a blind spot. Failures after a node was killed
+ * nothing. A fraction between `least` and `LEAST_SHARE` is a blind spot, and so is a run in which most operations failed. Failures after a node was killed
  * permanently are not counted.
  */
 export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOptions = {}): Checker {
@@ -30,7 +32,13 @@ export function successes({ least = LEAST_SHARE, lenient = false }: SuccessesOpt
       const verdict = checkSuccesses(history, least);
       if (!lenient || verdict.valid === true) return verdict;
       const { reason, ...rest } = verdict;
-      return { ...rest, valid: true, vacuous: [reason!.replace(PROVES_NOTHING, '')] };
+      const name =
+        verdict.counts.operations === 0
+          ? 'no-operations'
+          : BLIND.test(reason!)
+            ? 'empty-reads'
+            : 'failed-operations';
+      return { ...rest, valid: true, ...listing([blindSpot(name, reason!.replace(PROVES_NOTHING, ''))]) };
     },
   };
 }
@@ -45,6 +53,9 @@ export interface SuccessesOptions {
   /** Reports a blind spot in place of `unknown`. */
   readonly lenient?: boolean;
 }
+
+/** Matches the reason that `blindReads` gives. */
+const BLIND = /^none of \d+ reads/;
 
 const PROVES_NOTHING = ', so this run proves nothing';
 
@@ -83,8 +94,10 @@ function checkSuccesses(history: History, least: number): Verdict {
   const blind = least === 0 ? undefined : blindReads(history);
   if (blind !== undefined) return { ...verdict, valid: 'unknown', reason: blind };
   const isFew = ok < LEAST_SHARE * (operations - excused);
-  const vacuous = isFew ? [`${how} succeeded; most often the error was "${errors.sorted[0]![0]}"`] : [];
-  return { ...verdict, valid: true, vacuous };
+  const spots = isFew
+    ? [blindSpot('failed-operations', `${how} succeeded; most often the error was "${errors.sorted[0]![0]}"`)]
+    : mostlyFailed(history, true);
+  return { ...verdict, valid: true, ...listing(spots) };
 }
 
 /** So many reads and writes must have succeeded before it means anything that no read saw a write. */

@@ -1,6 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../histories/op.ts';
-import type { Checker } from '../checker.ts';
+import { blindSpot } from '../blind-spot.ts';
+import type { BlindSpot, Checker } from '../checker.ts';
 import { count, list } from '../history/describe.ts';
 
 /** The operations that one call of a checker examined. Plain data. */
@@ -8,6 +9,8 @@ export interface CheckScope {
   readonly covers: NonNullable<Checker['covers']>;
   /** Length of the history at the time of the call. */
   readonly events: number;
+  /** Whether it compared values as a whole; the user's code may select parts of them. */
+  readonly comparesWhole?: boolean;
 }
 
 /** Number of function names that a message lists. */
@@ -19,7 +22,7 @@ export function scopeOf({ covers, looksAt }: Checker, events = Number.MAX_SAFE_I
 }
 
 /** Describes the successful operations that no checker examined, as blind spots. */
-export function uncheckedOperations(history: History, scopes: readonly CheckScope[]): string[] {
+export function uncheckedOperations(history: History, scopes: readonly CheckScope[]): BlindSpot[] {
   const checkedUpTo = history.fNames.map((f) =>
     scopes.reduce((last, { covers, events }) => (isCovered(covers, f) ? Math.max(last, events) : last), -1),
   );
@@ -33,14 +36,19 @@ export function uncheckedOperations(history: History, scopes: readonly CheckScop
     if (end >= limit) (limit < 0 ? ignored : late).push(history.fName(i));
   }
   return [
-    ...(ignored.length === 0 ? [] : [`no checker examined ${described(ignored)}`]),
-    ...(late.length === 0 ? [] : [`${described(late)} ended after the last check(...)`]),
+    ...(ignored.length === 0
+      ? []
+      : [blindSpot('unchecked-operations', `no checker examined ${described(ignored)}`)]),
+    ...(late.length === 0
+      ? []
+      : [blindSpot('late-operations', `${described(late)} ended after the last check(...)`)]),
   ];
 }
 
 const ALL: readonly string[] = ['*'];
 
-function isCovered(covers: CheckScope['covers'], f: string): boolean {
+/** Whether a checker examines the operations with this name. */
+export function isCovered(covers: CheckScope['covers'], f: string): boolean {
   return covers.includes('*') || covers.includes(f);
 }
 

@@ -1,10 +1,10 @@
 import type { History } from '../../histories/history.ts';
-import { FAIL, INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
-import type { Checker, Verdict } from '../checker.ts';
+import { INFO, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import { blindSpot, listing } from '../blind-spot.ts';
+import type { BlindSpot, Checker, Verdict } from '../checker.ts';
 import { type FaultSpan, type Faults, faultsOf } from '../history/fault-spans.ts';
-import { healingOf } from '../history/final-reads.ts';
-import { isMemberStep, isStep } from '../sql/steps.ts';
 import { setUpNotes } from './setup.ts';
+import { unverifiedWrites } from './unverified-writes.ts';
 
 /**
  * Lists in `vacuous` the reasons why a pass may mean little, most important first. Always valid.
@@ -12,8 +12,8 @@ import { setUpNotes } from './setup.ts';
  * - Reads succeeded, but all returned null or were empty.
  * - A kind of fault was always rejected, or never overlapped an operation.
  * - Nothing was sent over the cut links, or written to the disks that lost power (if the world reports this).
- * - Keys were changed but not read after healing, so a loss would go unnoticed. This applies only to
- * histories with earlier reads and a `heal` event.
+ * - Keys with acknowledged writes had no successful read after the last fault, so a loss would go unnoticed.
+ * This applies only to histories with reads.
  */
 export function vacuity({ hasCheckers = true }: VacuityOptions = {}): Checker {
   return {
@@ -32,43 +32,55 @@ export interface VacuityOptions {
 function checkVacuity(history: History, hasCheckers: boolean): Verdict {
   const harm = harmDone(history);
   const faults = faultsOf(history);
-  const vacuous = [
+  const spots = [
     ...unsuccessful(history, hasCheckers),
     ...(hasCheckers ? [...blind(history), ...unfelt(history, faults)] : []),
     ...neverInjected(faults),
     ...hitNothing(history, faults),
-    ...(sumOf(harm.lostToCuts) === 0 ? ['nobody sent anything over a link while it was cut'] : []),
-    ...(sumOf(harm.changes) === 0 ? ['nothing was written to the disks that lost power'] : []),
-    ...(hasCheckers ? unread(history, faults) : []),
+    ...(sumOf(harm.lostToCuts) === 0
+      ? [blindSpot('ineffective-fault:network/cut', 'nobody sent anything over a link while it was cut')]
+      : []),
+    ...(sumOf(harm.changes) === 0
+      ? [
+          blindSpot(
+            'ineffective-fault:disk/lose-unsynced',
+            'nothing was written to the disks that lost power',
+          ),
+        ]
+      : []),
+    ...unverifiedWrites(history, hasCheckers),
   ];
   const notes = [
     ...setUpNotes(history),
     ...failedAtTimes(faults),
     ...(sumOf(harm.changes) > 0 && sumOf(harm.unsynced) === 0 ? ['no power loss found unsynced data'] : []),
   ];
-  const counts = { warnings: vacuous.length };
+  const counts = { warnings: spots.length };
   return {
     checker: 'vacuity',
     valid: true,
     anomalies: [],
     counts,
-    vacuous,
+    ...listing(spots),
     ...(notes.length > 0 && { notes }),
   };
 }
 
-function unsuccessful(history: History, needsOperations: boolean): string[] {
+function unsuccessful(history: History, needsOperations: boolean): BlindSpot[] {
   const successes = new Map<string, number>();
   for (let i = 0; i < history.length; i++) {
     if (!isOperation(history, i)) continue;
     const f = history.fName(i);
     successes.set(f, (successes.get(f) ?? 0) + (succeeded(history, i) ? 1 : 0));
   }
-  if (successes.size === 0 && needsOperations) return ['no client performed an operation'];
-  return [...successes].flatMap(([f, n]) => (n === 0 ? [`no ${f} ever succeeded`] : []));
+  if (successes.size === 0 && needsOperations)
+    return [blindSpot('no-operations', 'no client performed an operation')];
+  return [...successes].flatMap(([f, n]) =>
+    n === 0 ? [blindSpot(`never-succeeded:${f}`, `no ${f} ever succeeded`)] : [],
+  );
 }
 
-function blind(history: History): string[] {
+function blind(history: History): BlindSpot[] {
   let reads = 0;
   for (let i = 0; i < history.length; i++) {
     if (!isOperation(history, i) || !succeeded(history, i)) continue;
@@ -77,7 +89,7 @@ function blind(history: History): string[] {
       reads++;
     }
   }
-  return reads === 0 ? [] : ['no read ever saw a value'];
+  return reads === 0 ? [] : [blindSpot('empty-reads', 'no read ever saw a value')];
 }
 
 /** The values that the reads in a successful operation returned; event `i` is its completion. */
@@ -101,7 +113,7 @@ function isNothing(value: unknown): boolean {
   return typeof value === 'object' && Object.keys(value).length === 0;
 }
 
-function unfelt(history: History, { spans }: Faults): string[] {
+function unfelt(history: History, { spans }: Faults): BlindSpot[] {
   const lastEnd = lastEndUpTo(history);
   const felt = new Map<string, boolean>();
   for (const span of spans) {
@@ -110,7 +122,9 @@ function unfelt(history: History, { spans }: Faults): string[] {
       : overlapsOperation(span, lastEnd);
     felt.set(span.kind, felt.get(span.kind) === true || isFelt);
   }
-  return [...felt].flatMap(([kind, was]) => (was ? [] : [`no operation was under way during any ${kind}`]));
+  return [...felt].flatMap(([kind, was]) =>
+    was ? [] : [blindSpot(`ineffective-fault:${kind}`, `no operation was under way during any ${kind}`)],
+  );
 }
 
 /** Faults that destroy state, so that later operations test their effect too. */
@@ -121,7 +135,7 @@ function isBetweenOperations(span: FaultSpan, lastEnd: Int32Array): boolean {
 }
 
 /** Kinds of faults that never found a running process. */
-function hitNothing(history: History, { spans }: Faults): string[] {
+function hitNothing(history: History, { spans }: Faults): BlindSpot[] {
   const hasHit = new Map<string, boolean>();
   for (const { kind, from } of spans) {
     const end = history.pair[from]!;
@@ -129,13 +143,15 @@ function hitNothing(history: History, { spans }: Faults): string[] {
   }
   // A restart after a power loss begins with a kill, which finds nothing.
   if (hasHit.has('disk/lose-unsynced')) hasHit.delete('process/kill');
-  return [...hasHit].flatMap(([kind, has]) => (has ? [] : [`no ${kind} hit a running process`]));
+  return [...hasHit].flatMap(([kind, has]) =>
+    has ? [] : [blindSpot(`ineffective-fault:${kind}`, `no ${kind} hit a running process`)],
+  );
 }
 
-function neverInjected({ spans, refused }: Faults): string[] {
+function neverInjected({ spans, refused }: Faults): BlindSpot[] {
   return [...refused]
     .filter(([kind]) => !spans.some((span) => span.kind === kind))
-    .map(([kind, error]) => `${kind} never took effect: ${error}`);
+    .map(([kind, error]) => blindSpot(`ineffective-fault:${kind}`, `${kind} never took effect: ${error}`));
 }
 
 /** Kinds of faults that took effect, but not each time. */
@@ -185,46 +201,6 @@ function lastEndUpTo(history: History): Int32Array {
 function overlapsOperation(span: FaultSpan, lastEnd: Int32Array): boolean {
   const until = Math.min(span.to, lastEnd.length - 1);
   return lastEnd[until]! > span.from;
-}
-
-function unread(history: History, { spans }: Faults): string[] {
-  const { index } = healingOf(history);
-  if (index < 0) return [];
-  // The healing at a run's end repairs nothing where each fault was repaired before.
-  const healed = spans.reduce((last, { to }) => Math.max(last, Math.min(to, index)), -1);
-  const changed = new Set<unknown>();
-  const read = new Set<unknown>();
-  let reads = false;
-  for (let i = 0; i < history.length; i++) {
-    if (!isOperation(history, i)) continue;
-    const failed = history.type[endOf(history, i)] === FAIL;
-    for (const [f, object] of accesses(history, i)) {
-      if (!isRead(f)) {
-        if (!failed) changed.add(object);
-        continue;
-      }
-      reads = true;
-      if (i > healed && succeeded(history, i)) read.add(object);
-    }
-  }
-  const missing = [...changed].filter((object) => !read.has(object)).length;
-  if (!reads || missing === 0) return [];
-  if (missing === changed.size) return ['no read succeeded after the last repair'];
-  return [`${missing} of ${changed.size} keys had no successful read after the last repair`];
-}
-
-/** Which function the operation that event `i` stands for applies to which key; a transaction applies several. */
-function accesses(history: History, i: number): (readonly unknown[])[] {
-  const f = history.fName(i);
-  // Opening and polling a watch accesses no key.
-  if ((f === 'watch' || f === 'poll') && history.key(i) === undefined) return [];
-  if (f !== 'txn') return [[f, history.key(i)]];
-  // A scan names a range instead of a key, and changes nothing.
-  const micros = microOperations(history.value(i)).filter(([micro]) => micro !== 'scan');
-  // A select reads many members, so their table counts as one key.
-  return micros.map((micro) =>
-    isStep(micro) && isMemberStep(micro) ? [micro[0] === 'select' ? 'r' : 'w', 'members'] : micro,
-  );
 }
 
 /** Whether event `i` stands for an operation: an invocation, or a success or failure whose invocation was not recorded. */

@@ -98,6 +98,7 @@ function checkAtomicCommit(history: History, termination: Deadline | undefined):
   }
   const blockingTime = quantiles(blocked);
   const verdict = findings.verdict('atomic-commit', {
+    compared: { count: counts.transactions, unit: 'transaction' },
     counts,
     vacuous: [...whyVacuous(counts), ...tooEarly(early, deadline, 'final log')],
     details: { blockingTime },

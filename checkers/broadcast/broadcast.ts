@@ -105,6 +105,7 @@ function checkBroadcast(history: History, level: BroadcastLevel, deadline: Deadl
   );
   const details = { broken, levels, silentNodes: [...new Set(runs.flatMap(({ silent }) => silent))].sort() };
   return findings.verdict(`${level}-broadcast`, {
+    compared: { count: counts.deliveries, unit: 'delivered message' },
     counts,
     vacuous: whyVacuous(runs, promised, deadline),
     details,

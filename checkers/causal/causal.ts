@@ -101,7 +101,11 @@ export function judge(
     reason = 'the budget ran out while the views of the sessions were computed';
   }
   if (reason !== undefined && !findings.any) return unknown(reason, counts);
-  return findings.verdict(checker, { counts, vacuous: whyVacuous(sessions) });
+  return findings.verdict(checker, {
+    compared: { count: counts.reads!, unit: 'read' },
+    counts,
+    vacuous: whyVacuous(sessions),
+  });
 }
 
 function countOps({ size, count, writer }: Sessions): Record<string, number> {

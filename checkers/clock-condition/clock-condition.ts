@@ -53,7 +53,7 @@ function checkClocks(history: History, name: string, strong: boolean): Verdict {
   if (strong && !findings.any) checkConverse(findings, logs);
   checkLogEntries(history, findings, logs);
   const vacuous = counts.receipts === 0 ? ['no message was received: no event led to another node'] : [];
-  return findings.verdict(name, { counts, vacuous });
+  return findings.verdict(name, { compared: { count: counts.events, unit: 'event' }, counts, vacuous });
 }
 
 function checkForward(findings: Findings, event: LoggedEvent): void {

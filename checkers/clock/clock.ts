@@ -43,7 +43,11 @@ function checkClock(history: History, rules: ClockRules): Verdict {
   const counts = { readings: readings.length, bounded: bounded.length, measured: measured.length };
   const clocks = new Set(bounded.map(({ node }) => node)).size;
   const vacuous = clocks < 2 ? ['fewer than two clocks ever stated a bound'] : [];
-  return findings.verdict('clock', { counts, vacuous });
+  return findings.verdict('clock', {
+    compared: { count: bounded.length, unit: 'bounded reading' },
+    counts,
+    vacuous,
+  });
 }
 
 function checkElapsed(history: History, findings: Findings, op: Operation, { driftPpm }: ClockRules): void {

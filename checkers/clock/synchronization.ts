@@ -40,5 +40,9 @@ function checkClocks(history: History, { within }: Deadline): Verdict {
       : [
           `no clock was read later than ${formatTime(within)} after the last fault, when it was due (--settle)`,
         ];
-  return findings.verdict('synchronization', { counts: { due: due.length }, vacuous });
+  return findings.verdict('synchronization', {
+    compared: { count: due.length, unit: 'reading' },
+    counts: { due: due.length },
+    vacuous,
+  });
 }

@@ -52,7 +52,7 @@ function checkCounter(history: History, initial: number): Verdict {
   const vacuous = [];
   if (counts.reads === 0) vacuous.push('no read ever succeeded');
   if (counts.adds === 0) vacuous.push('nothing was ever added');
-  return findings.verdict('counter', { counts, vacuous });
+  return findings.verdict('counter', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 
 /** By how much an add changes the counter. */

@@ -67,7 +67,11 @@ function checkCounter(history: History, deadline: Deadline, initial: number): Ve
         : 'no final read: none succeeded after the healing and the last add',
     );
   if (counts.adds === 0) vacuous.push('nothing was ever added');
-  return findings.verdict('pn-counter', { counts, vacuous });
+  return findings.verdict('pn-counter', {
+    compared: { count: counts.finalReads, unit: 'final read' },
+    counts,
+    vacuous,
+  });
 }
 
 function checkSum(

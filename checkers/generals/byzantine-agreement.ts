@@ -53,6 +53,7 @@ function checkAgreement(history: History, within: Nanos): Verdict {
   };
   const early = tooEarly(honest.filter((log) => log.early).length, { within }, 'final log');
   return findings.verdict('byzantine-agreement', {
+    compared: { count: counts.honest, unit: 'log' },
     counts,
     vacuous: [...whyVacuous(counts, honest), ...early],
   });

@@ -60,7 +60,11 @@ function checkAttacks(history: History, promised: Deadline | undefined): Verdict
   if (battles.size === 0) vacuous.push('nobody ever attacked');
   if (early === 0 && finals.length < 2) vacuous.push('fewer than two nodes told what they decided');
   const counts = { plans: plans.length, battles: battles.size };
-  return findings.verdict('coordinated-attack', { counts, vacuous });
+  return findings.verdict('coordinated-attack', {
+    compared: { count: battles.size, unit: 'attack' },
+    counts,
+    vacuous,
+  });
 }
 
 function reportLoneAttack(

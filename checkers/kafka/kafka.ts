@@ -65,5 +65,9 @@ function checkLogs(history: History, isolatedWrites: boolean): Verdict {
   const vacuous: string[] = [];
   if (counts.polled === 0) vacuous.push('no message was ever polled');
   else if (counts.unseen > 0) vacuous.push(`${count(counts.unseen, 'acknowledged message')} never polled`);
-  return findings.verdict('kafka', { counts, vacuous });
+  return findings.verdict('kafka', {
+    compared: { count: counts.polled, unit: 'polled message' },
+    counts,
+    vacuous,
+  });
 }

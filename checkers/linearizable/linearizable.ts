@@ -1,5 +1,5 @@
 import { OK } from '../../histories/op.ts';
-import type { Budget, Checker, Verdict } from '../checker.ts';
+import type { Budget, Checker, Compared, Verdict } from '../checker.ts';
 import { Rechecking } from '../online.ts';
 import { inWhole } from '../renumbered.ts';
 import { type Intervals, intervalsOf } from './intervals.ts';
@@ -41,13 +41,15 @@ export function linearizable<S = unknown>({
   return {
     name: 'linearizable',
     about: `Each operation on a ${name} took effect at one instant between its invocation and its completion.`,
+    selectsValues: typeof model !== 'string',
     check(history, { budget }) {
       const intervals = intervalsOf(history);
       const screened =
         chosen === undefined
           ? screenRegisters(intervals, initial)
           : screenModel(intervals, wholeModel(chosen, history));
-      return conclude(intervals, screened, budget);
+      const compared = comparedIn(intervals, typeof model === 'string' ? UPDATES : []);
+      return { ...conclude(intervals, screened, budget), compared };
     },
     online() {
       return new Rechecking(this, 'key');
@@ -82,6 +84,25 @@ function conclude(intervals: Intervals, screened: Screened, budget: Budget): Ver
       ? { details: screened.details(anomalies) }
       : {}),
   };
+}
+
+/** Operations of the built-in models that succeed in every state, so that no order can contradict them. */
+const UPDATES: readonly string[] = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
+
+/** Counts the results that constrain the order: those of successful operations, unless an update only repeats its argument. */
+function comparedIn({ history, call, ret, outcome }: Intervals, updates: readonly string[]): Compared {
+  const isUpdate = history.fNames.map((f) => updates.includes(f));
+  let count = 0;
+  for (let op = 0; op < call.length; op++) {
+    if (outcome[op] !== OK) continue;
+    const [begin, end] = [call[op]!, ret[op]!];
+    if (!isUpdate[history.f[begin]!] || hasOwnResult(history.value(begin), history.value(end))) count++;
+  }
+  return { count, unit: 'result' };
+}
+
+function hasOwnResult(argument: unknown, result: unknown): boolean {
+  return result !== argument && (typeof result === 'boolean' || typeof result === 'number');
 }
 
 function vacuity({ outcome }: Intervals): string[] {

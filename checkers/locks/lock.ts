@@ -77,7 +77,11 @@ function checkLocks(history: History, kind: keyof typeof KINDS): Verdict {
   if (fencing && ok('write') === 0) vacuous.push('no write to the resource passed');
   const counts = { grants: ok('acquire'), releases: ok('release') };
   const fenced = { writes: ok('write'), overlaps: overlaps.total('mutual-exclusion') };
-  return findings.verdict(kind, { counts: fencing ? { ...counts, ...fenced } : counts, vacuous });
+  return findings.verdict(kind, {
+    compared: { count: ok('acquire'), unit: 'grant' },
+    counts: fencing ? { ...counts, ...fenced } : counts,
+    vacuous,
+  });
 }
 
 /** One pass over the grants and releases of one lock, each release at its beginning and each grant at its end. */

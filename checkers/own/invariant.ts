@@ -1,7 +1,8 @@
 import type { History } from '../../histories/history.ts';
 import type { Checker, Verdict } from '../checker.ts';
-import { count } from '../history/describe.ts';
+import { count, list } from '../history/describe.ts';
 import { type Operation, operationsOf } from '../history/operations.ts';
+import { type WatchedOperations, watched } from './watched-operations.ts';
 
 /**
  * Creates a checker from a function of all operations, in invocation order. The function returns whether the
@@ -14,6 +15,7 @@ export function invariant<A, R>(
   return {
     name,
     about: `whether "${name}" holds`,
+    selectsValues: true,
     check: (history) => verdictOf(name, holds as Holds, history),
   };
 }
@@ -22,23 +24,49 @@ type Holds = (operations: readonly Operation[]) => boolean | readonly Operation[
 
 function verdictOf(name: string, holds: Holds, history: History): Verdict {
   const operations = operationsOf(history);
-  const { message, broken } = ask(name, holds, operations);
+  const { message, broken, examined, unknownFields } = askWatching(name, holds, operations);
   const ops = broken.map(({ event }) => history.origin(event));
   return {
     checker: name,
     valid: message === undefined,
     anomalies: message === undefined ? [] : [{ kind: name, message, ops }],
     counts: { operations: operations.length },
-    vacuous: operations.length === 0 ? ['there are no operations'] : [],
+    compared: { count: examined.size, unit: 'operation' },
+    vacuous:
+      operations.length === 0 ? ['there are no operations'] : whyVacuous(name, examined.size, unknownFields),
   };
 }
 
+function whyVacuous(name: string, examined: number, unknownFields: ReadonlySet<string>): string[] {
+  if (unknownFields.size > 0)
+    return [
+      `"${name}" read ${list([...unknownFields].map((field) => `.${field}`))}, which operations do not have; they have f, key, argument, result and outcome`,
+    ];
+  return examined === 0 ? [`"${name}" read no argument, result or outcome of any operation`] : [];
+}
+
 /** The violation, if any, and the operations that break the invariant. */
-function ask(
+interface Answer {
+  readonly message?: string;
+  readonly broken: readonly Operation[];
+}
+
+function askWatching(
   name: string,
   holds: Holds,
   operations: readonly Operation[],
-): { readonly message?: string; readonly broken: readonly Operation[] } {
+): Answer & Omit<WatchedOperations, 'operations'> {
+  const watch = watched(operations);
+  try {
+    return { ...watch, ...ask(name, holds, watch.operations) };
+  } catch (error) {
+    // structuredClone rejects proxies. It reads every field.
+    if ((error as Partial<Error> | null)?.name !== 'DataCloneError') throw error;
+    return { ...ask(name, holds, operations), examined: new Set(operations), unknownFields: new Set() };
+  }
+}
+
+function ask(name: string, holds: Holds, operations: readonly Operation[]): Answer {
   let answer: unknown;
   try {
     answer = holds(operations);

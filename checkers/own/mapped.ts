@@ -32,6 +32,7 @@ export function mapped<A, R>(checker: Checker, mapping: Mapping<A, R>): Checker 
     name: checker.name,
     about: `${checker.about}; of ${Object.keys(mapping).join(', ')}`,
     covers: Object.keys(mapping),
+    selectsValues: true,
     check(history, options) {
       const verdict = checker.check(translated(history, mapping), options);
       const missing = Object.keys(mapping).filter((f) => history.fCode(f) < 0);

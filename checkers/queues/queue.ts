@@ -32,16 +32,27 @@ export function queue(): Checker {
 function checkQueue(history: History): Verdict {
   const findings = new Findings(history);
   const counts = { enqueued: 0, dequeued: 0 };
+  let missing = 0;
   for (const [key, ops] of operationsByKey(history, QUEUE_FUNCTIONS)) {
     for (const element of queueElements(history, ops).values()) {
       counts.enqueued += element.enqueues.length;
       counts.dequeued += element.dequeues.length;
+      const acknowledged = element.enqueues.filter(({ outcome }) => outcome === 'ok').length;
+      missing += Math.max(0, acknowledged - element.dequeues.length);
       reportUnexpected(history, findings, key, element);
       reportDuplicated(history, findings, key, element);
     }
   }
   const vacuous = counts.dequeued === 0 ? ['nothing was ever dequeued'] : [];
-  return findings.verdict('queue', { counts, vacuous });
+  if (counts.dequeued > 0 && missing > 0)
+    vacuous.push(
+      `${missing} of ${count(counts.enqueued, 'element')} never left the queue, and queue() does not check for lost elements; drain the queue, and use totalQueue()`,
+    );
+  return findings.verdict('queue', {
+    compared: { count: counts.dequeued, unit: 'dequeued element' },
+    counts,
+    vacuous,
+  });
 }
 
 /** Reports the first dequeue of an element that can't have been in the queue by then. */

@@ -59,7 +59,11 @@ function checkTotalQueue(history: History, duplicates: boolean): Verdict {
     else reportLost(history, findings, key, ops, lost, empty);
   }
   if (counts.attempted === 0) vacuous.push('nothing was ever enqueued');
-  return findings.verdict('total-queue', { counts, vacuous });
+  return findings.verdict('total-queue', {
+    compared: { count: counts.attempted, unit: 'element' },
+    counts,
+    vacuous,
+  });
 }
 
 function recoveredOf({ dequeues, enqueues }: QueueElement, acknowledged: number): number {

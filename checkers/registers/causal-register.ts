@@ -55,7 +55,11 @@ function checkRegisters(history: History): Verdict {
   }
   const vacuous = counts.writes === 0 ? ['no write succeeded'] : [];
   if (counts.reads === 0) vacuous.push('no read succeeded');
-  return findings.verdict('causal-register', { counts, vacuous });
+  return findings.verdict('causal-register', {
+    compared: { count: counts.reads, unit: 'read' },
+    counts,
+    vacuous,
+  });
 }
 
 /** The links between the operations on one register. */

@@ -50,7 +50,11 @@ function checkCausalReverse(history: History): Verdict {
     vacuous.push(
       `${count(unseen, 'acknowledged write')} missing in the last read, which serializability permits`,
     );
-  return findings.verdict('causal-reverse', { counts, vacuous });
+  return findings.verdict('causal-reverse', {
+    compared: { count: counts.reads, unit: 'read' },
+    counts,
+    vacuous,
+  });
 }
 
 /** How many writes the last read lacks that were acknowledged before it began. */

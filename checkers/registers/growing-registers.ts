@@ -48,7 +48,11 @@ function checkGrowth(history: History): Verdict {
   };
   const vacuous = counts.increments < 2 ? ['fewer than two increments were acknowledged'] : [];
   if (counts.reads === 0) vacuous.push('no read succeeded');
-  return findings.verdict('growing-registers', { counts, vacuous });
+  return findings.verdict('growing-registers', {
+    compared: { count: counts.reads, unit: 'read' },
+    counts,
+    vacuous,
+  });
 }
 
 function sightsOf(history: History, op: Operation, i: number): Sight[] {

@@ -61,7 +61,11 @@ function checkSessions(history: History): Verdict {
   const vacuous =
     counts.increments === 0 && !history.fNames.includes('write') ? ['nothing was incremented'] : [];
   if (counts.reads === 0) vacuous.push('no read succeeded');
-  return findings.verdict('growing-sessions', { counts, vacuous });
+  return findings.verdict('growing-sessions', {
+    compared: { count: counts.reads, unit: 'read' },
+    counts,
+    vacuous,
+  });
 }
 
 function sightsOfSeveral(history: History, op: Operation): (Sight & { readonly register: string })[] {

@@ -72,7 +72,7 @@ function checkLongForks(history: History, initial: InitialValues): Verdict {
   }
   counts.writes = writes.size;
   const vacuous = counts.split === 0 ? ['no read saw one key written and another not yet'] : [];
-  return findings.verdict('long-fork', { counts, vacuous });
+  return findings.verdict('long-fork', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 
 function microsOf(history: History, event: number, value: unknown): readonly Micro[] {

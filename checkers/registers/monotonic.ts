@@ -59,7 +59,7 @@ function checkMonotonic(history: History): Verdict {
   }
   const vacuous = counts.adds < 2 ? ['fewer than two insertions were acknowledged'] : [];
   if (counts.reads === 0) vacuous.push('no read succeeded');
-  return findings.verdict('monotonic', { counts, vacuous });
+  return findings.verdict('monotonic', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 
 function rowOf(history: History, op: Operation, value: unknown): Row {

@@ -47,7 +47,7 @@ function checkRegular(history: History): Verdict {
     checkKey(history, findings, writes, reads);
   }
   const vacuous = sawValue ? [] : ['no read ever saw a value'];
-  return findings.verdict('regular', { counts, vacuous });
+  return findings.verdict('regular', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 
 /** The write that a read can have returned: of all writes of the value that began in time, the one that ended last. */

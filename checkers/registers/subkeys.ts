@@ -55,7 +55,11 @@ function checkSubkeys(history: History): Verdict {
     }
   }
   const vacuous = counts.whole + counts.partial === 0 ? ['no read found any subkey'] : [];
-  return findings.verdict('subkeys', { counts, vacuous });
+  return findings.verdict('subkeys', {
+    compared: { count: counts.whole + counts.partial, unit: 'read' },
+    counts,
+    vacuous,
+  });
 }
 
 interface Gap {

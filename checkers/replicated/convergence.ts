@@ -84,7 +84,12 @@ function checkConvergence(history: History, deadline: Deadline): Verdict {
   };
   const vacuous =
     early > 0 ? tooEarly(early, deadline, 'final read') : whyVacuous(healing, counts, answered.size, silent);
-  return findings.verdict('convergence', { counts, vacuous, details });
+  return findings.verdict('convergence', {
+    compared: { count: counts.finalReads, unit: 'final read' },
+    counts,
+    vacuous,
+    details,
+  });
 }
 
 const NO_READS: FinalReads = { all: [], byNode: new Map(), after: Number.POSITIVE_INFINITY, early: 0 };

@@ -41,7 +41,7 @@ export function replicatedType(name: string, about: string, judge: (object: Case
       const vacuous = [];
       if (counts.reads === 0) vacuous.push('no replica was ever read');
       if (counts.updates === 0) vacuous.push('no update was ever acknowledged');
-      return findings.verdict(name, { counts, vacuous });
+      return findings.verdict(name, { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
     },
   };
 }

@@ -60,7 +60,12 @@ function checkStrongEventual(history: History, deadline: Deadline): Verdict {
   }
   const details = { silentNodes: [...silent].sort() };
   const vacuous = [...whyVacuous(counts), ...tooEarly(tooSoon, deadline, 'final read')];
-  return findings.verdict('strong-eventual', { counts, vacuous, details });
+  return findings.verdict('strong-eventual', {
+    compared: { count: counts.reads, unit: 'read' },
+    counts,
+    vacuous,
+    details,
+  });
 }
 
 function whyVacuous({ reads, updates, comparable }: Readonly<Record<string, number>>): string[] {

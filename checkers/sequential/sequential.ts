@@ -30,7 +30,7 @@ export interface SequentialOptions<S = unknown> {
  */
 export function sequential<S = unknown>({ model = 'register' }: SequentialOptions<S> = {}): Checker {
   const chosen = typeof model === 'string' ? namedModel(model, null) : model;
-  if (chosen !== undefined) return sequentialObjects(chosen);
+  if (chosen !== undefined) return { ...sequentialObjects(chosen), selectsValues: typeof model !== 'string' };
   return {
     name: 'sequential',
     about:

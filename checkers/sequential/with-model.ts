@@ -39,6 +39,7 @@ export function checkWithModel(history: History, model: AnyModel, budget: Budget
   const common = {
     checker: 'sequential',
     counts: { operations, steps: found.steps },
+    compared: { count: operations, unit: 'operation' },
     vacuous: operations === 0 ? ['no operation ever succeeded'] : [],
   };
   if (found.state === 'legal') return { ...common, valid: true, anomalies: [] };

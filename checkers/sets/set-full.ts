@@ -90,7 +90,12 @@ function checkSets(history: History, { linearizable, lastCallDecides }: Required
       `${count(unfollowed, 'element')} not followed, being removed again; --model set judges those too`,
     );
   if (unfinished.length > 0) vacuous.push(describeUnfinished(unfinished, sets));
-  return findings.verdict('set-full', { counts, vacuous, details: { staleLatency: quantiles(latencies) } });
+  return findings.verdict('set-full', {
+    compared: { count: counts.reads, unit: 'read' },
+    counts,
+    vacuous,
+    details: { staleLatency: quantiles(latencies) },
+  });
 }
 
 function reportWrongSights(

@@ -61,7 +61,7 @@ function checkSet(history: History): Verdict {
     counts.recovered += fate.recovered;
   }
   if (sets === 0) vacuous.push('no add and no read');
-  return findings.verdict('set', { counts, vacuous });
+  return findings.verdict('set', { compared: { count: counts.ok, unit: 'element' }, counts, vacuous });
 }
 
 /** The last read of a set, and the findings for its violations. */

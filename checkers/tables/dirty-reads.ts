@@ -57,5 +57,9 @@ function checkDirtyReads(history: History): Verdict {
   const { inconsistent } = counts;
   if (inconsistent > 0)
     vacuous.push(`${count(inconsistent, 'read')} saw rows that differ, which weak isolation permits`);
-  return findings.verdict('dirty-reads', { counts, vacuous });
+  return findings.verdict('dirty-reads', {
+    compared: { count: counts.reads, unit: 'read' },
+    counts,
+    vacuous,
+  });
 }

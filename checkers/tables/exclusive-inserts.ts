@@ -54,5 +54,9 @@ function checkInserts(history: History): Verdict {
     }
   }
   const vacuous = contested === 0 ? ['no two inserts had the same key'] : [];
-  return findings.verdict('exclusive-inserts', { counts, vacuous });
+  return findings.verdict('exclusive-inserts', {
+    compared: { count: contested, unit: 'contested key' },
+    counts,
+    vacuous,
+  });
 }

@@ -43,7 +43,7 @@ function checkGroups(history: History): Verdict {
   }
   const vacuous = counts.groups === 0 ? ['nothing was added'] : [];
   if (counts.reads === 0) vacuous.push('no read succeeded');
-  return findings.verdict('groups', { counts, vacuous });
+  return findings.verdict('groups', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 
 function elementsOf(history: History, event: number, value: unknown): readonly unknown[] {

@@ -58,7 +58,7 @@ function checkLedger(history: History): Verdict {
   const done = transfers.filter(({ op }) => op.outcome === 'ok');
   const counts = { transfers: done.length };
   const vacuous = done.some(({ amount }) => amount < 0) ? [] : ['nothing was taken out'];
-  return findings.verdict('ledger', { counts, vacuous });
+  return findings.verdict('ledger', { compared: { count: done.length, unit: 'transfer' }, counts, vacuous });
 }
 
 function last(ops: readonly Operation[]): Operation {

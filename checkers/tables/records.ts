@@ -46,6 +46,7 @@ function checkRecords(history: History): Verdict {
   }
   const counts = { reads: reads.length, records: read.reduce((sum, { found }) => sum + found.length, 0) };
   return findings.verdict('records', {
+    compared: { count: counts.records, unit: 'record' },
     counts,
     vacuous: counts.records === 0 ? ['no read found a record'] : [],
   });

@@ -47,7 +47,11 @@ function checkStrongReads(history: History): Verdict {
     }
   }
   const vacuous = counts.strongReads === 0 ? ['no strong read succeeded, so nothing could be missed'] : [];
-  return findings.verdict('strong-reads', { counts, vacuous });
+  return findings.verdict('strong-reads', {
+    compared: { count: counts.strongReads, unit: 'strong read' },
+    counts,
+    vacuous,
+  });
 }
 
 interface Found {

@@ -50,5 +50,9 @@ function checkVersions(history: History): Verdict {
     counts.versions += first.size;
   }
   const vacuous = counts.reads > counts.versions ? [] : ['no version was read twice'];
-  return findings.verdict('versions', { counts, vacuous });
+  return findings.verdict('versions', {
+    compared: { count: counts.reads - counts.versions, unit: 'repeated read' },
+    counts,
+    vacuous,
+  });
 }

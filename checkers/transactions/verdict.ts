@@ -45,6 +45,7 @@ export function transactionVerdict(
       committed: searched.committed,
       ...findings.counts(),
     },
+    compared: { count: searched.committed, unit: 'transaction' },
     vacuous,
     ...(undecided.length > 0 ? { notes: [`neither proven nor refuted: ${undecided.join(', ')}`] } : {}),
     ...(valid === 'unknown' ? { reason: reasonOf(model, searched.undecided) } : {}),

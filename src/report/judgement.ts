@@ -1,7 +1,7 @@
 import { formatTime } from '../../checkers/history/describe.ts';
 import type { LastOutput } from '../core/spec/outcome.ts';
 import { counted } from '../core/text/counts.ts';
-import { BLIND_SPOTS } from './blind-spots.ts';
+import { BLIND_SPOTS, blindSpotTexts, remarkLines } from './blind-spots.ts';
 import { faultTable } from './fault-table.ts';
 import { cut, cutMiddle, nameText, wrap } from './layout.ts';
 import { proofTable } from './proof-table.ts';
@@ -24,6 +24,7 @@ const QUIET: ReadonlySet<string> = new Set([
   'transactions',
   'stats',
   'repetition',
+  'tracing',
   'vacuity',
   'performance',
   'errors',
@@ -119,18 +120,25 @@ export function lastOutput(output: LastOutput, { width }: Pick<Style, 'width'>, 
 }
 
 /** A line for each checker that judged something, and one for each blind spot. */
-function summary({ checks, blindSpots }: Judged, { paint, width }: Style): string {
+function summary(judged: Judged, { paint, width }: Style): string {
+  const { checks, blindSpots, acceptedBlindSpots: accepted, limits } = judged;
   const lines: string[] = [];
-  for (const { checker, valid, property, found, reason, notes = [] } of checks) {
+  for (const { checker, valid, property, found, compared, reason, notes = [] } of checks) {
     if (valid === true && notes.length === 0 && QUIET.has(checker)) continue;
     const mark = valid === true ? paint.green('✓') : valid === false ? paint.red('✗') : paint.yellow('?');
     const kind = property === undefined ? '' : paint.dim(` (${property})`);
-    lines.push(wrap(`${mark} ${nameText(checker)}${kind}${tally(found)}`, width, '  '));
+    const amount =
+      judged.valid !== false && compared
+        ? paint.dim(`: compared ${counted(compared.count, compared.unit)}`)
+        : '';
+    lines.push(wrap(`${mark} ${nameText(checker)}${kind}${tally(found) || amount}`, width, '  '));
     if (reason !== undefined) lines.push(wrap(paint.yellow(sentences(reason)), width, '    '));
     for (const note of notes) lines.push(wrap(sentences(note), width, '    '));
   }
   if (blindSpots.length > 0) lines.push(`  ${paint.yellow(BLIND_SPOTS)}`);
-  for (const spot of blindSpots) lines.push(wrap(paint.yellow(`! ${sentences(spot)}`), width, '  '));
+  for (const spot of blindSpotTexts(judged))
+    lines.push(wrap(paint.yellow(`! ${sentences(spot)}`), width, '  '));
+  for (const line of remarkLines({ accepted, limits })) lines.push(wrap(paint.dim(line), width, '  '));
   return lines.join('\n');
 }
 

@@ -1,7 +1,7 @@
 import type { Verdict } from '../../checkers/checker.ts';
-import { BlindSpots, evidenceOf, strictVerdicts } from '../core/spec/blind-spots.ts';
+import { BlindSpots, evidenceOf, type Strictness, strictVerdicts } from '../core/spec/blind-spots.ts';
 import type { Seed } from '../core/world/random.ts';
-import { BLIND_SPOTS, blindSpotLine } from './blind-spots.ts';
+import { BLIND_SPOTS, blindSpotLine, remarkLines } from './blind-spots.ts';
 import { harmless } from './harmless.ts';
 
 /** Aggregates the blind spots of one test in a test runner, where each seed is a test of its own, and prints them once. */
@@ -19,20 +19,21 @@ export class SeedsOfTest {
    * Adds the verdicts of a seed, and prints the blind spots after the last one. Returns the verdict that strict mode then adds for the invariants
    * and goals that no seed reached.
    */
-  add(seed: Seed, verdicts: readonly Verdict[], strict = false): Verdict[] {
+  add(seed: Seed, verdicts: readonly Verdict[], { strict, accept }: Strictness): Verdict[] {
     this.spots.add(evidenceOf(verdicts), seed);
     if (--this.left > 0) return [];
     const { unreached } = this.spots;
     this.print();
-    return strict && verdicts.every(({ valid }) => valid === true) ? strictVerdicts(unreached) : [];
+    return strict && verdicts.every(({ valid }) => valid === true) ? strictVerdicts(unreached, accept) : [];
   }
 
   /** Prints the blind spots that have not been printed. Call it at the end too, because a filter may leave out seeds. */
   readonly print = (): void => {
     const lines = this.spots.all.map((spot) => blindSpotLine(spot, (seed) => `seed ${seed}`));
+    const remarks = remarkLines(this.spots).map((line) => `${this.name}: ${line}`);
+    const all = [...(lines.length > 0 ? [`${this.name}: ${BLIND_SPOTS}`] : []), ...lines, ...remarks];
     this.spots = new BlindSpots();
     // Not by `console`, whose output reporters may hide for tests that pass.
-    if (lines.length > 0)
-      process.stderr.write(`${harmless([`${this.name}: ${BLIND_SPOTS}`, ...lines].join('\n'))}\n`);
+    if (all.length > 0) process.stderr.write(`${harmless(all.join('\n'))}\n`);
   };
 }

@@ -207,7 +207,7 @@ test('a pass that proves little says so, and why, once', () => {
     '',
     '  ✓ c',
     '  blind spots:',
-    '  ! no read saw a value',
+    '  ! no read saw a value [vacuous-check:c]',
   ]);
 });
 

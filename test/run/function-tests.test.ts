@@ -91,7 +91,7 @@ test('a pass in which not all faults of the script were injected is doubted', as
   const own = join(file, '../scripted.test.mjs');
   writeFileSync(
     own,
-    "import { test } from 'momus/test';\ntest('one', ({ faults }) => faults({ for: '10 s' }));",
+    "import { test } from 'momus/test';\ntest('one', async ({ faults, always }) => { await faults({ for: '10 s' }); always('up', true); });",
   );
   const registry = await registryWith({ system: own });
   const doubts = async (...times: readonly number[]) => {

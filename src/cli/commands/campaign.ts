@@ -9,6 +9,7 @@ import { counted, grouped } from '../../core/text/counts.ts';
 import type { Seed } from '../../core/world/random.ts';
 import type { Pointer } from '../../report/judged-run.ts';
 import { wrap } from '../../report/layout.ts';
+import { blindSpotFields } from '../../report/record/judged.ts';
 import type { Style } from '../../report/style.ts';
 import { builtInCampaign } from '../../run/campaign/built-in.ts';
 import type { Executor } from '../../run/campaign/chunk.ts';
@@ -307,14 +308,14 @@ function printJson(
     const { kinds, blindSpots: spots, ...counts } = tally.cells.get(id)!;
     const { seed: _, ...spec } = plainSpec(cell.resolved.spec);
     const good = asExpected(cell.resolved.spec, tally.cells.get(id)!, planned);
-    const blindSpots = spots.all.map(({ text }) => text);
     terminal.out(
       jsonOutput({
         cell: id,
         asExpected: good,
         ...counts,
         kinds: Object.fromEntries(kinds),
-        blindSpots,
+        ...blindSpotFields(spots.all),
+        ...(spots.accepted.length > 0 && { acceptedBlindSpots: spots.accepted }),
         spec,
       }),
     );

@@ -3,7 +3,7 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { InvariantError } from '../../core/faults/invariant.ts';
 import { strictly } from '../../core/spec/resolve.ts';
 import { isSimulated } from '../../core/world/world.ts';
-import { BLIND_SPOTS } from '../../report/blind-spots.ts';
+import { BLIND_SPOTS, blindSpotTexts } from '../../report/blind-spots.ts';
 import { type CaseState, countOf, type Suite, type SuiteCase } from '../../report/formats/suite-case.ts';
 import { caseLine, suiteTotals } from '../../report/formats/suite-text.ts';
 import { columnAfter, nameText, wrap } from '../../report/layout.ts';
@@ -149,9 +149,12 @@ function report(suite: Suite, terminal: Terminal): void {
     terminal.out(`\n${paint.bold(nameText(file))}\n${explanation.replace(/^(?=.)/gm, '  ')}`);
   const doubtful = suite.cases.filter(({ blindSpots }) => blindSpots !== undefined);
   if (doubtful.length > 0) terminal.out(`\n${paint.yellow(BLIND_SPOTS)}`);
-  for (const { file, blindSpots = [] } of doubtful)
-    for (const spot of blindSpots)
-      terminal.out(wrap(paint.yellow(`! ${nameText(file)}: ${spot}`), terminal.width));
+  for (const one of doubtful)
+    for (const spot of blindSpotTexts(one))
+      terminal.out(wrap(paint.yellow(`! ${nameText(one.file)}: ${spot}`), terminal.width));
+  for (const { file, remarks = [] } of suite.cases)
+    for (const remark of remarks)
+      terminal.out(wrap(paint.dim(`${nameText(file)}: ${remark}`), terminal.width));
   const failed = suite.cases.filter(({ state }) => state === 'failed');
   const gone = failed.filter(({ kind }) => kind === NO_LONGER_FAILS).map(({ file }) => file);
   if (failed.length > 0) terminal.out('');

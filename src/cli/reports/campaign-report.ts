@@ -5,7 +5,7 @@ import { shortNemeses, shortWorkload } from '../../core/spec/short-form.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
 import { formatModel } from '../../core/world/system-model.ts';
-import { BLIND_SPOTS, blindSpotLine } from '../../report/blind-spots.ts';
+import { BLIND_SPOTS, blindSpotLine, remarkLines } from '../../report/blind-spots.ts';
 import { cut, nameText, table, wrap } from '../../report/layout.ts';
 import type { Style } from '../../report/style.ts';
 import type { RunLine } from '../../run/campaign/chunk.ts';
@@ -120,12 +120,20 @@ function blindSpots({ tally, cells }: CampaignResult, { paint, width }: Style): 
     .flatMap((cell) => cell.blindSpots.all.filter(({ isUnreached }) => isUnreached))
     .map((spot) => (cells.size === 1 ? spot : { ...spot, text: `${nameOf(spot.first)}: ${spot.text}` }));
   const all = [...unreached, ...tally.blindSpots.all.sort((a, b) => b.runs - a.runs)];
-  if (all.length === 0) return '';
+  const accepted = [...tally.cells.values()].flatMap((cell) => cell.blindSpots.accepted);
+  const byName = new Map(accepted.map((spot) => [`${spot.name} ${spot.reason}`, spot]));
+  const remarks = remarkLines({ accepted: [...byName.values()], limits: tally.blindSpots.limits }).map(
+    (line) => wrap(paint.dim(line), width),
+  );
+  if (all.length === 0) return remarks.join('\n');
   const lines = all
     .slice(0, MAX_BLIND_SPOTS)
     .map((spot) => blindSpotLine(spot, (run) => `${nameOf(run)} seed ${run.seed}`));
   const more = all.length > lines.length ? [`and ${all.length - lines.length} more; --json lists all`] : [];
-  return [BLIND_SPOTS, ...lines, ...more].map((line) => wrap(paint.yellow(line), width)).join('\n');
+  return [
+    ...[BLIND_SPOTS, ...lines, ...more].map((line) => wrap(paint.yellow(line), width)),
+    ...remarks,
+  ].join('\n');
 }
 
 function cellName(resolved: ResolvedSpec): string {

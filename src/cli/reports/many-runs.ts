@@ -2,7 +2,7 @@ import { BlindSpots, evidenceOf } from '../../core/spec/blind-spots.ts';
 import { anomalyKinds } from '../../core/spec/outcome.ts';
 import { counted, stoppedAfter } from '../../core/text/counts.ts';
 import type { Seed } from '../../core/world/random.ts';
-import { BLIND_SPOTS, blindSpotLine } from '../../report/blind-spots.ts';
+import { BLIND_SPOTS, blindSpotLine, remarkLines } from '../../report/blind-spots.ts';
 import { judgedRun } from '../../report/judged-run.ts';
 import { cut, table, wrap } from '../../report/layout.ts';
 import type { RunRecord } from '../../report/record/record.ts';
@@ -83,14 +83,16 @@ function totals(
   return `${of}: ${tallies.join(', ')}${paint.dim(` · ${work}`)}`;
 }
 
-/** The blind spots of the runs of one test, each with the first seed that has it; empty if there are none. */
+/** The blind spots of the runs of one test, each with the first seed that has it, then accepted ones and limits; empty if there are none. */
 export function blindSpotList(results: readonly RunResult[], { paint, width }: Style): string {
   const spots = new BlindSpots<Seed>();
   for (const result of results)
     if (result.state === 'judged') spots.add(evidenceOf(result.outcome.verdicts), result.seed);
   const lines = spots.all.map((spot) => blindSpotLine(spot, (seed) => `seed ${seed}`));
-  if (lines.length === 0) return '';
-  return [BLIND_SPOTS, ...lines].map((line) => wrap(paint.yellow(line), width)).join('\n');
+  const warnings = lines.length === 0 ? [] : [BLIND_SPOTS, ...lines].map((line) => paint.yellow(line));
+  return [...warnings, ...remarkLines(spots).map((line) => paint.dim(line))]
+    .map((line) => wrap(line, width))
+    .join('\n');
 }
 
 function failureTable(

@@ -3,8 +3,10 @@ import { BlindSpots, evidenceOf } from '../../core/spec/blind-spots.ts';
 import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import type { FailureRate } from '../../core/spec/past-failure.ts';
 import { counted, grouped } from '../../core/text/counts.ts';
+import { remarkLines } from '../../report/blind-spots.ts';
 import type { SuiteCase } from '../../report/formats/suite-case.ts';
 import { judgedRun, pointers } from '../../report/judged-run.ts';
+import { blindSpotFields } from '../../report/record/judged.ts';
 import type { RunRecord } from '../../report/record/record.ts';
 import type { Style } from '../../report/style.ts';
 import type { JudgedRun, RunResult } from '../../run/pool/run-task.ts';
@@ -50,8 +52,12 @@ export function caseOf(file: string, tried: TriedTest, wanted: Wanted, wording: 
   const judged = [tried.result, ...(tried.others?.results ?? [])].filter((run) => run?.state === 'judged');
   if (judged.some(({ outcome }) => outcome.valid === false)) return compared;
   for (const { outcome } of judged) spots.add(evidenceOf(outcome.verdicts), null);
-  const blindSpots = spots.all.map(({ text }) => text);
-  return blindSpots.length === 0 ? compared : { ...compared, blindSpots };
+  const remarks = remarkLines({ accepted: spots.accepted });
+  return {
+    ...compared,
+    ...(spots.all.length > 0 && blindSpotFields(spots.all)),
+    ...(remarks.length > 0 && { remarks }),
+  };
 }
 
 function compare(file: string, { result, others }: TriedTest, wanted: Wanted, wording: Wording): SuiteCase {

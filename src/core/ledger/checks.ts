@@ -1,5 +1,6 @@
 import { type CheckScope, scopeOf } from '../../../checkers/any-run/unchecked.ts';
-import { type Checker, DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
+import { blindSpot } from '../../../checkers/blind-spot.ts';
+import { type BlindSpot, type Checker, DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runChecker } from '../../../checkers/compose.ts';
 import type { History } from '../../../histories/history.ts';
 import { CHECKING, THREAD } from '../determinism/thread-state.ts';
@@ -29,7 +30,9 @@ export class Checks {
     const verdict = runChecker(checker, history, { budget: DEFAULT_BUDGET });
     THREAD.signs[CHECKING] = 0;
     const id = `${checker.name}: ${checker.about}`;
-    const check = { verdict, scope: scopeOf(checker, history.length) };
+    // A checker that does not say what it compared is the user's own code.
+    const comparesWhole = verdict.compared !== undefined && checker.selectsValues !== true;
+    const check = { verdict, scope: { ...scopeOf(checker, history.length), comparesWhole } };
     const earlier = this.failed.get(id);
     if (verdict.valid === true) {
       this.passed.set(id, check);
@@ -61,9 +64,12 @@ export class Checks {
     return [...this.passed.values(), ...this.failed.values()].map(({ scope }) => scope);
   }
 
-  get blindSpots(): string[] {
-    return [...this.replaced].map(
-      (name) => `${name} found a violation that the test caught, and passed on a longer history`,
+  get blindSpots(): BlindSpot[] {
+    return [...this.replaced].map((name) =>
+      blindSpot(
+        `caught-violation:${name}`,
+        `${name} found a violation that the test caught, and passed on a longer history`,
+      ),
     );
   }
 

@@ -56,7 +56,12 @@ export function isDiskError(error: unknown): boolean {
 
 /** The ledger entry for an error that was seen at `source`; undefined if the error is ordinary there. */
 export function entryFor(error: unknown, source: ErrorSource): RaisedError | undefined {
-  const entry = (kind: RaisedError['kind'], how: string) => ({ ...thrownBy(error), kind, how });
+  const entry = (kind: RaisedError['kind'], how: string, name?: RaisedError['name']) => ({
+    ...thrownBy(error),
+    kind,
+    how,
+    name,
+  });
   const inTool = () => ({
     ...entry(
       'failed',
@@ -68,18 +73,18 @@ export function entryFor(error: unknown, source: ErrorSource): RaisedError | und
     case 'record':
       if (isBug(error)) return inTool();
       return isTypeError(error)
-        ? entry('blind-spot', 'a package threw a TypeError in record(...)')
+        ? entry('blind-spot', 'a package threw a TypeError in record(...)', 'ignored-error')
         : undefined;
     case 'always':
     case 'clients':
       return isBug(error) ? inTool() : undefined;
     case 'ignored':
       return isThrownByUser(error) || propertyOf(error, 'name') === 'SyntaxError'
-        ? entry('blind-spot', 'an error was ignored although no fault had been injected')
+        ? entry('blind-spot', 'an error was ignored although no fault had been injected', 'ignored-error')
         : undefined;
     case 'caught':
       return isAssertion(error) && isFromUserCode(error)
-        ? entry('blind-spot', 'a failed assertion was caught')
+        ? entry('blind-spot', 'a failed assertion was caught', 'caught-assertion')
         : undefined;
     case 'handler':
       if (isAssertion(error))

@@ -1,4 +1,6 @@
-import type { Anomaly } from '../../../checkers/checker.ts';
+import { blindSpot } from '../../../checkers/blind-spot.ts';
+import type { Anomaly, BlindSpot } from '../../../checkers/checker.ts';
+import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import { formatTime } from '../../../checkers/history/describe.ts';
 import type { History } from '../../../histories/history.ts';
 import { NEMESIS } from '../../../histories/op.ts';
@@ -9,6 +11,8 @@ import { type Nanos, SECOND } from '../world/nanos.ts';
 export interface RaisedError extends Thrown {
   /** `failed` and `crashed` are kinds of violations. A `blind-spot` may be a violation, but Momus cannot know. */
   readonly kind: 'failed' | 'crashed' | 'blind-spot';
+  /** Its name as a blind spot. Default: `uncaught-error`. */
+  readonly name?: BlindSpotName | undefined;
   /** The circumstances, as the subject and verb of a sentence: `a child process crashed`. */
   readonly how: string;
   /** Whether `how` also explains the error if it ends the test. */
@@ -63,9 +67,9 @@ export class RaisedErrors {
     }));
   }
 
-  blindSpots(history: History): string[] {
-    return distinct(this.suspects, history).map(
-      (entry) => `${entry.how} on ${entry.host}: ${described(entry)}`,
+  blindSpots(history: History): BlindSpot[] {
+    return distinct(this.suspects, history).map((entry) =>
+      blindSpot(entry.name ?? 'uncaught-error', `${entry.how} on ${entry.host}: ${described(entry)}`),
     );
   }
 }

@@ -3,13 +3,16 @@ import { type DeclaredNemesis, idleNemeses } from '../../../checkers/any-run/idl
 import { promises } from '../../../checkers/any-run/promises.ts';
 import type { CheckScope } from '../../../checkers/any-run/unchecked.ts';
 import { isUnsupportedEnd, withoutUnsupportedEffects } from '../../../checkers/any-run/unsupported.ts';
-import type { Verdict } from '../../../checkers/checker.ts';
+import { blindSpot, listing } from '../../../checkers/blind-spot.ts';
+import type { BlindSpot, Verdict } from '../../../checkers/checker.ts';
 import { inPrint } from '../../../checkers/compose.ts';
 import { FailFast } from '../../../checkers/fail-fast.ts';
+import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import { faultOfOp } from '../faults/fault.ts';
 import { TESTER } from '../function-test/run/tester.ts';
+import type { ValueFlaw } from '../function-test/run/value-flaws.ts';
 import type { ErrorSource } from '../function-test/tools/backend.ts';
 import type { Nanos } from '../world/nanos.ts';
 import { Checks } from './checks.ts';
@@ -17,6 +20,7 @@ import { entryFor, isDiskError } from './classify.ts';
 import { crashReportIn } from './crash-reports.ts';
 import { DiskFaultLog } from './disk-fault-log.ts';
 import { type RaisedError, RaisedErrors } from './errors.ts';
+import { LastFault } from './last-fault.ts';
 
 /** Characters that are kept of an error in a program's output. */
 const LONGEST_ERROR = 300;
@@ -27,6 +31,10 @@ export interface LedgerEvidence {
   readonly checked: readonly CheckScope[];
   /** The last error of each `always` function that threw, by the name of its invariant. */
   readonly unanswered: Readonly<Record<string, string>>;
+  /** The last fault, if the test verified nothing after it. */
+  readonly uncheckedFault?: string | undefined;
+  /** Values that the history could not record faithfully. */
+  readonly flaws?: readonly ValueFlaw[] | undefined;
 }
 
 /**
@@ -35,6 +43,7 @@ export interface LedgerEvidence {
  */
 export class Ledger {
   readonly checks = new Checks();
+  readonly lastFault = new LastFault();
   /** The injected disk faults that the programs of each host have met. */
   readonly diskFaults = new DiskFaultLog();
   private readonly errors = new RaisedErrors();
@@ -43,7 +52,7 @@ export class Ledger {
   private readonly hadUnsupportedCalls = new Set<string>();
   private hadFaults = false;
   private readonly nemeses: DeclaredNemesis[] = [];
-  private readonly blindSpots = new Set<string>();
+  private readonly blindSpots = new Map<string, BlindSpot>();
   private readonly notes = new Set<string>();
   private readonly unanswered = new Map<string, string>();
   private readonly inHistory = new FailFast([promises(), crashes()]);
@@ -56,6 +65,7 @@ export class Ledger {
   /** Follows the history, for its violations and disk faults. */
   observe(event: Op): void {
     this.inHistory.onEvent(event);
+    this.lastFault.observe(event);
     const { process, type, f, value } = event;
     if (f === 'process/refused') this.hadUnsupportedCalls.add(event.node ?? '');
     if (process !== 'nemesis' || type !== 'invoke') return;
@@ -115,8 +125,8 @@ export class Ledger {
     this.nemeses.push(nemesis);
   }
 
-  addBlindSpot(description: string): void {
-    this.blindSpots.add(description);
+  addBlindSpot(name: BlindSpotName, description: string): void {
+    this.blindSpots.set(description, blindSpot(name, description));
   }
 
   addNote(note: string): void {
@@ -129,7 +139,12 @@ export class Ledger {
   }
 
   get evidence(): LedgerEvidence {
-    return { checked: this.checks.scopes, unanswered: Object.fromEntries(this.unanswered) };
+    const { unchecked, mayCheckUnseen } = this.lastFault;
+    return {
+      checked: this.checks.scopes,
+      unanswered: Object.fromEntries(this.unanswered),
+      uncheckedFault: unchecked === undefined || mayCheckUnseen() ? undefined : unchecked,
+    };
   }
 
   /** The verdicts of the checkers and, if it has entries, that of the ledger. `thrown`: the checker whose error ended the test. */
@@ -138,16 +153,23 @@ export class Ledger {
     // A process that dies of a feature that the simulator lacks has done nothing wrong.
     const unsupported = found.find(({ message }) => isUnsupportedEnd('process/crash', message));
     const anomalies = found.filter(({ message }) => !isUnsupportedEnd('process/crash', message));
-    const vacuous = [
+    const spots = [
       ...this.checks.blindSpots,
       ...this.errors.blindSpots(history),
       ...idleNemeses(history, this.nemeses),
-      ...this.blindSpots,
+      ...this.blindSpots.values(),
     ];
     const notes = [...this.notes];
     const verdicts = this.checks.verdicts(thrown);
-    if (found.length + vacuous.length + notes.length === 0) return verdicts;
-    const own = { checker: 'ledger', valid: anomalies.length === 0, anomalies, counts: {}, vacuous, notes };
+    if (found.length + spots.length + notes.length === 0) return verdicts;
+    const own = {
+      checker: 'ledger',
+      valid: anomalies.length === 0,
+      anomalies,
+      counts: {},
+      ...listing(spots),
+      notes,
+    };
     const undecided = own.valid && unsupported && { valid: 'unknown' as const, reason: unsupported.message };
     return [...verdicts, inPrint(withoutUnsupportedEffects({ ...own, ...undecided }, history))];
   }

@@ -1,4 +1,7 @@
-import type { Verdict } from '../../../checkers/checker.ts';
+import { blindSpotsIn, listing, nameIn, unreachedIn } from '../../../checkers/blind-spot.ts';
+import type { AcceptedBlindSpot, BlindSpot, Verdict } from '../../../checkers/checker.ts';
+import { printable } from '../../../histories/text/printable.ts';
+import { type Accept, misspellingOf, reasonFor } from './accept.ts';
 
 /** States that at least one run should reach (`sometimes`), each by the sentence that reports that no run has. */
 export type Reached = Readonly<Record<string, boolean>>;
@@ -9,31 +12,50 @@ export interface Evidence {
   readonly doubts?: readonly string[] | undefined;
   /** An invariant or goal is a blind spot only if no run of the test reached it. */
   readonly reached?: Reached | undefined;
+  /** The names of the blind spots in `doubts` and `reached`, by their descriptions. */
+  readonly names?: Verdict['names'];
+  readonly accepted?: readonly AcceptedBlindSpot[] | undefined;
+  /** Standing limits of the world. */
+  readonly limits?: readonly string[] | undefined;
 }
 
-/** The evidence in the verdicts of a run. A run with a violation has no blind spots, but the states that it reached count. */
-export function evidenceOf(verdicts: readonly Verdict[]): {
-  readonly doubts: readonly string[];
-  readonly reached: Reached;
-} {
-  const isInvalid = verdicts.some(({ valid }) => valid === false);
-  return {
-    doubts: isInvalid ? [] : [...new Set(verdicts.flatMap(({ vacuous }) => vacuous))],
-    reached: Object.assign({}, ...verdicts.map(({ reached = {} }) => reached)),
+/** The evidence in the verdicts of a run, without empty fields. A run with a violation has no blind spots, but the states that it reached count. */
+export function evidenceOf(verdicts: readonly Verdict[]): Evidence {
+  const passes = verdicts.some(({ valid }) => valid === false) ? [] : verdicts;
+  const doubts = doubtsOf(verdicts);
+  const reached: Reached = Object.assign({}, ...verdicts.map((verdict) => verdict.reached));
+  const fields = {
+    doubts: doubts.map(({ text }) => text),
+    reached,
+    names: listing([...doubts, ...unreachedIn({ reached, names: namesIn(verdicts) })]).names ?? {},
+    accepted: distinct(passes.flatMap(({ accepted = [] }) => accepted)),
+    limits: passes.flatMap(({ limits = [] }) => limits),
   };
+  return Object.fromEntries(Object.entries(fields).filter(([, field]) => Object.keys(field).length > 0));
 }
 
-/** All blind spots of a single run. */
-export function blindSpotsOf(verdicts: readonly Verdict[]): string[] {
+/** The blind spots of a run that do not depend on other runs. */
+export function doubtsOf(verdicts: readonly Verdict[]): BlindSpot[] {
+  return verdicts.some(({ valid }) => valid === false) ? [] : distinct(verdicts.flatMap(blindSpotsIn));
+}
+
+/** All blind spots of a single run that are not accepted. */
+export function blindSpotsOf(verdicts: readonly Verdict[]): BlindSpot[] {
   if (verdicts.some(({ valid }) => valid === false)) return [];
-  const { doubts, reached } = evidenceOf(verdicts);
-  return [...doubts, ...Object.keys(reached).filter((sentence) => !reached[sentence])];
+  return [...doubtsOf(verdicts), ...unreachedIn(evidenceOf(verdicts))];
 }
 
-/** A blind spot of several runs. */
-export interface BlindSpot<Run> {
-  /** Its description in the first of these runs. */
-  readonly text: string;
+/** A verdict may repeat the goals of another without their names, as that of a search of crash points does. */
+function namesIn(verdicts: readonly Verdict[]): Verdict['names'] {
+  return Object.assign({}, ...verdicts.map(({ names }) => names));
+}
+
+function distinct<Spot extends BlindSpot>(spots: readonly Spot[]): Spot[] {
+  return spots.filter(({ text }, i) => spots.findIndex((other) => other.text === text) === i);
+}
+
+/** A blind spot of several runs, with its description in the first of them. */
+export interface SharedBlindSpot<Run> extends BlindSpot {
   readonly runs: number;
   readonly first: Run;
   /** Whether it is an invariant or goal that no run reached. */
@@ -42,57 +64,111 @@ export interface BlindSpot<Run> {
 
 /** Aggregates blind spots over the runs of one test. Descriptions that differ only in their numbers are the same blind spot. */
 export class BlindSpots<Run> {
-  private readonly spots = new Map<string, BlindSpot<Run>>();
+  /** Standing limits of the world. */
+  readonly limits = new Set<string>();
+  private readonly spots = new Map<string, SharedBlindSpot<Run>>();
+  private readonly acceptedSpots = new Map<string, AcceptedBlindSpot>();
   private readonly reached = new Set<string>();
 
-  add({ doubts = [], reached = {} }: Evidence, run: Run): void {
-    const keyed = new Map(doubts.map((text) => [kindOfBlindSpot(text), text]));
-    for (const [key, text] of keyed) this.count(key, { text, runs: 1, first: run, isUnreached: false });
-    for (const [text, isReached] of Object.entries(reached))
-      if (isReached) this.reached.add(text);
-      else this.count(text, { text, runs: 1, first: run, isUnreached: true });
+  add({ doubts = [], reached = {}, names, accepted = [], limits = [] }: Evidence, run: Run): void {
+    // Campaigns of earlier releases stored no names.
+    const named = doubts.map((text) => ({ name: nameIn(names, text) ?? 'vacuous-check', text }));
+    for (const [key, spot] of new Map(named.map((spot) => [groupOf(spot), spot])))
+      this.count(key, { ...spot, runs: 1, first: run, isUnreached: false });
+    for (const text of Object.keys(reached)) if (reached[text]) this.reached.add(text);
+    for (const spot of unreachedIn({ reached, names }))
+      this.count(spot.text, { ...spot, runs: 1, first: run, isUnreached: true });
+    for (const spot of accepted) {
+      const key = `${groupOf(spot)} ${spot.reason}`;
+      if (!this.acceptedSpots.has(key)) this.acceptedSpots.set(key, spot);
+    }
+    for (const limit of limits) this.limits.add(limit);
   }
 
-  /** The blind spots in the order in which they first appeared; unreached states last. */
-  get all(): BlindSpot<Run>[] {
+  /** The blind spots that are not accepted, in the order in which they first appeared; unreached states last. */
+  get all(): SharedBlindSpot<Run>[] {
     return [...this.spots.values()]
       .filter(({ text, isUnreached }) => !(isUnreached && this.reached.has(text)))
       .sort((a, b) => Number(a.isUnreached) - Number(b.isUnreached));
   }
 
-  /** The descriptions of the states that no run reached. */
-  get unreached(): string[] {
-    return this.all.flatMap(({ text, isUnreached }) => (isUnreached ? [text] : []));
+  /** The states that no run reached. */
+  get unreached(): BlindSpot[] {
+    return this.all.filter(({ isUnreached }) => isUnreached);
   }
 
-  private count(key: string, spot: BlindSpot<Run>): void {
+  /** The accepted blind spots, without states that another run reached. */
+  get accepted(): AcceptedBlindSpot[] {
+    return [...this.acceptedSpots.values()].filter(({ text }) => !this.reached.has(text));
+  }
+
+  private count(key: string, spot: SharedBlindSpot<Run>): void {
     const known = this.spots.get(key);
     this.spots.set(key, known === undefined ? spot : { ...known, runs: known.runs + 1 });
   }
 }
 
+/** Blind spots whose descriptions list keys and errors, which differ from run to run. */
+const GROUPED_BY_NAME: readonly string[] = ['unverified-writes', 'failed-operations'];
+
+function groupOf({ name, text }: BlindSpot): string {
+  return GROUPED_BY_NAME.includes(name) ? name : `${name} ${kindOfBlindSpot(text)}`;
+}
+
 /** A description without the counts and times that vary between runs. Digits in names (`n1`) and line numbers stay. */
-export function kindOfBlindSpot(text: string): string {
+function kindOfBlindSpot(text: string): string {
   return text.replace(/(?<![\w:.])\d[\d,.]*( \w+?)?s?\b/g, '#$1');
 }
 
+/** The settings that decide what a blind spot does to a verdict. */
+export interface Strictness {
+  readonly strict?: boolean | undefined;
+  readonly accept?: Accept | undefined;
+}
+
 /** The verdict that strict mode adds to a pass with these blind spots; none if there are none. */
-export function strictVerdicts([first, ...others]: readonly string[]): Verdict[] {
-  if (first === undefined) return [];
-  const reason = `strict mode allows no blind spot: ${first}${others.length === 0 ? '' : ` (and ${others.length} more)`}`;
+export function strictVerdicts(spots: readonly BlindSpot[], accept: Accept = {}): Verdict[] {
+  if (spots.length === 0) return [];
+  const names = [...new Set(spots.map(({ name }) => name))];
+  const hints = names.flatMap((name) => {
+    const typed = misspellingOf(name, accept);
+    return typed === undefined ? [] : [`; the test accepts "${typed}" (did you mean "${name}"?)`];
+  });
+  const reason = printable(
+    `strict mode allows no blind spot; fix or accept ${names.join(', ')}${hints.join('')}`,
+  );
   return [{ checker: 'strict', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason }];
 }
 
-/** The verdicts of a run, with that of strict mode if the spec asks for it. Unreached states are left to `acrossRuns`. */
+/** Marks the blind spots that a test accepts, and adds the verdict of strict mode if the test asks for it. Unreached states are left to `acrossRuns`. */
 export function withStrictVerdict(
-  verdicts: readonly Verdict[],
-  strict: boolean | undefined,
+  given: readonly Verdict[],
+  { strict, accept }: Strictness,
 ): readonly Verdict[] {
+  const verdicts =
+    accept === undefined ? given : given.map((verdict) => withAccepted(verdict, accept, namesIn(given)));
   const isPass = verdicts.every(({ valid }) => valid === true);
-  return strict && isPass ? [...verdicts, ...strictVerdicts(evidenceOf(verdicts).doubts)] : verdicts;
+  return strict && isPass ? [...verdicts, ...strictVerdicts(doubtsOf(verdicts), accept)] : verdicts;
+}
+
+/** Moves the accepted blind spots of a verdict from `vacuous` and `reached` to `accepted`. */
+function withAccepted(verdict: Verdict, accept: Accept, names: Verdict['names']): Verdict {
+  const accepted = [...blindSpotsIn(verdict), ...unreachedIn({ ...verdict, names })].flatMap((spot) => {
+    const reason = reasonFor(spot.name, accept);
+    return reason === undefined ? [] : [{ ...spot, reason: printable(reason) }];
+  });
+  if (accepted.length === 0) return verdict;
+  const isOpen = (text: string) => !accepted.some((spot) => spot.text === text);
+  const { vacuous, reached } = verdict;
+  return {
+    ...verdict,
+    vacuous: vacuous.filter(isOpen),
+    ...(reached && { reached: Object.fromEntries(Object.entries(reached).filter(([text]) => isOpen(text))) }),
+    accepted: [...(verdict.accepted ?? []), ...accepted],
+  };
 }
 
 /** A verdict that only reports blind spots; none if there are none. */
-export function blindSpotVerdicts(checker: string, vacuous: readonly string[]): Verdict[] {
-  return vacuous.length === 0 ? [] : [{ checker, valid: true, anomalies: [], counts: {}, vacuous }];
+export function blindSpotVerdicts(checker: string, spots: readonly BlindSpot[]): Verdict[] {
+  return spots.length === 0 ? [] : [{ checker, valid: true, anomalies: [], counts: {}, ...listing(spots) }];
 }

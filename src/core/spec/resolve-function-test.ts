@@ -13,6 +13,7 @@ import type { Branch, Seed } from '../world/random.ts';
 import { NEWEST_SEMANTICS } from '../world/semantics.ts';
 import type { SystemModel } from '../world/system-model.ts';
 import { AUTO, isSimulated, type WorldKind } from '../world/world.ts';
+import { accepting } from './accept.ts';
 import { chosenWorld } from './auto-world.ts';
 import type { Mistakes } from './mistakes.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
@@ -99,6 +100,7 @@ export function resolveFunctionTest(
     images: input.images,
     variables: input.variables,
     failFast: input.failFast,
+    ...accepting(test.accept, input.accept),
     ...choicesOf({
       ...input,
       traced: world === 'sim' ? traced : undefined,
@@ -163,6 +165,7 @@ export function functionTestSpec({
   variables,
   timeLimit = usualTimeLimit(world),
   failFast = false,
+  accept,
   ...choices
 }: Pick<TestSpec, 'system' | 'workload' | 'seed' | 'world'> & {
   readonly systemParameters?: TestSpec['systemParameters'] | undefined;
@@ -175,6 +178,7 @@ export function functionTestSpec({
   readonly steering?: TestSpec['steering'] | undefined;
   readonly crash?: TestSpec['crash'] | undefined;
   readonly failFast?: boolean | undefined;
+  readonly accept?: TestSpec['accept'] | undefined;
 } & Partial<Choices>): TestSpec {
   return {
     system,
@@ -194,6 +198,7 @@ export function functionTestSpec({
     ...(steering && { steering }),
     ...(crash && { crash }),
     ...choicesInFunctions(choices),
+    ...accepting(accept),
     written: true,
     world,
     semantics,

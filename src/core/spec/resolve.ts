@@ -13,6 +13,7 @@ import { installationOf } from '../world/server-parameters.ts';
 import { type Guarantee, type System, worldsOf } from '../world/system.ts';
 import { BENIGN, beyond, type SystemModel, wilder } from '../world/system-model.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
+import { accepting } from './accept.ts';
 import { autoWorld, chosenWorld } from './auto-world.ts';
 import { defaultNemeses } from './default-nemeses.ts';
 import type { DataPath } from './file/yaml-file.ts';
@@ -181,6 +182,7 @@ export function resolveSpec(
     world,
     semantics: input.semantics ?? NEWEST_SEMANTICS,
     ...choicesOf(input),
+    ...accepting(input.accept),
     ...(input.hosts && { hosts: input.hosts }),
     ...(input.images === undefined ? {} : { images: input.images }),
     ...(world === 'linux' || input.linux !== undefined

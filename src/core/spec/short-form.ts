@@ -53,6 +53,7 @@ function functionArguments({ spec, declared }: FunctionTest): string[] {
     ...others.flatMap(([name, value]) => ['--param', `${name}=${value}`]),
     ...flagsFor(spec, {
       ...(sizesOf(spec) as RunSettings),
+      ...(declared.accept && { accept: declared.accept }),
       model: spec.model,
       timeLimit,
       semantics: NEWEST_SEMANTICS,
@@ -94,6 +95,10 @@ function flagsFor(spec: TestSpec, usual: Partial<TestSpec>): string[] {
     if (flag === undefined || value === undefined || WITH_OWN_FORM.has(path)) return [];
     if (value === (valueAt(usual, path) ?? byDefault)) return [];
     const name = flagName(flag);
+    if (path === 'accept')
+      return Object.entries(spec.accept ?? {})
+        .filter(([spot, reason]) => usual.accept?.[spot] !== reason)
+        .flatMap((entry) => [name, entry.join('=')]);
     if (value === true) return [name];
     return [value].flat().flatMap((one) => [name, String(plainValue(path, one))]);
   });

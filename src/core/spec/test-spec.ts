@@ -4,6 +4,7 @@ import type { Branch, Seed } from '../world/random.ts';
 import type { Steering } from '../world/steering.ts';
 import type { SystemModel } from '../world/system-model.ts';
 import { isSimulated, type WorldKind } from '../world/world.ts';
+import type { Accept } from './accept.ts';
 import type { NemesisSpec } from './nemesis-text.ts';
 import type { PlainParameters } from './plain-parameters.ts';
 import type { Script } from './script.ts';
@@ -26,6 +27,8 @@ export interface TestSpec extends RunSettings, Choices {
   readonly beyondModel: boolean;
   /** Whether the run stops at the first violation that an online checker detects. */
   readonly failFast: boolean;
+  /** Blind spots that do not count against a pass: the reason for each, by its name. It has no effect on the run. */
+  readonly accept?: Accept;
   /** Names or paths of checkers besides those of the workload. */
   readonly checkers?: readonly string[];
   /** A fixed schedule of operations and faults, used instead of generating them. */

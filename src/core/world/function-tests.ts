@@ -33,6 +33,8 @@ export interface DeclaredTest {
   readonly parameters?: Counts | undefined;
   /** Whether a pass with a blind spot is `unknown`. */
   readonly strict?: boolean | undefined;
+  /** The blind spots that it accepts: the reason for each, by its name. */
+  readonly accept?: Readonly<Record<string, string>> | undefined;
   /** Whether a run passes although no operation succeeded. */
   readonly fewSuccesses?: boolean | undefined;
   /** Whether its crash points are searched; a number limits the crash states. */

@@ -1,4 +1,5 @@
 import { counted, grouped } from '../../core/text/counts.ts';
+import { blindSpotTexts } from '../blind-spots.ts';
 import { cut } from '../layout.ts';
 import {
   type CaseState,
@@ -101,8 +102,10 @@ const MARKS: Readonly<Partial<Record<CaseState, string>>> = {
 };
 
 function row(one: SuiteCase): string {
-  const { state, found, blindSpots = [] } = one;
-  const spots = blindSpots.map((spot) => `<br>blind spot: ${name(spot)}`).join('');
+  const { state, found, remarks = [] } = one;
+  const spots = [...blindSpotTexts(one).map((spot) => `blind spot: ${spot}`), ...remarks]
+    .map((line) => `<br>${name(line)}`)
+    .join('');
   return `<tr><td>${MARKS[state] ?? '❌'}</td><td>${name(nameOf(one))}</td><td>${name(found)}${spots}</td></tr>\n`;
 }
 

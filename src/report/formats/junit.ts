@@ -1,3 +1,4 @@
+import { blindSpotTexts } from '../blind-spots.ts';
 import { nameText } from '../layout.ts';
 import { type CaseState, countOf, nameOf, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
 import { xmlText } from './xml.ts';
@@ -37,13 +38,13 @@ export function junit(suite: Suite): string {
 }
 
 function testcase({ name }: Suite, one: SuiteCase): string {
-  const { file, state, found, kind, explanation, seconds, blindSpots = [] } = one;
+  const { file, state, found, kind, explanation, seconds, remarks = [] } = one;
   const element = ELEMENTS[state];
   const open = `    <testcase${attributes({ name: nameOf(one), classname: name, file, time: seconds.toFixed(3) })}`;
   const message = nameText(found);
   const what = element === 'skipped' ? { message } : { message, type: nameText(kind) };
   const text = explanation === '' ? '' : xmlText(whyOf(one));
-  const lines = blindSpots.map((spot) => `blind spot: ${spot}`).join('\n');
+  const lines = [...blindSpotTexts(one).map((spot) => `blind spot: ${spot}`), ...remarks].join('\n');
   const children = [
     ...(element === undefined ? [] : [`<${element}${attributes(what)}>${text}</${element}>`]),
     ...(lines === '' ? [] : [`<system-out>${xmlText(lines)}</system-out>`]),

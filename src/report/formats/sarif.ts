@@ -1,4 +1,5 @@
 import { printableLines } from '../../../histories/text/printable.ts';
+import { blindSpotTexts } from '../blind-spots.ts';
 import { cut } from '../layout.ts';
 import { isTrouble, type Suite, type SuiteCase, whyOf } from './suite-case.ts';
 
@@ -41,10 +42,11 @@ export function sarif({ cases }: Suite, version: string): string {
 }
 
 /** The blind spots of a case as one finding of its own. */
-function blindSpotsOf({ file, blindSpots, seconds }: SuiteCase): SuiteCase[] {
+function blindSpotsOf(one: SuiteCase): SuiteCase[] {
+  const { file, blindSpots, seconds } = one;
   if (blindSpots === undefined) return [];
   return [
-    { file, state: 'passed', kind: BLIND_SPOT, found: blindSpots.join('\n'), explanation: '', seconds },
+    { file, state: 'passed', kind: BLIND_SPOT, found: blindSpotTexts(one).join('\n'), explanation: '', seconds },
   ];
 }
 

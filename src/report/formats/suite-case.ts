@@ -20,6 +20,10 @@ export interface SuiteCase {
   readonly explanation: string;
   /** The blind spots of a test that found no violation, aggregated over its seeds. */
   readonly blindSpots?: readonly string[] | undefined;
+  /** The stable name of each entry of `blindSpots`. */
+  readonly blindSpotNames?: readonly string[] | undefined;
+  /** Its accepted blind spots, with their reasons. */
+  readonly remarks?: readonly string[] | undefined;
   /** Where its run is kept, the page that shows it, the command that repeats it. */
   readonly look?: readonly Pointer[] | undefined;
   /** Set if the case is a finding of a campaign. `baseline` compares it with the known findings, in SARIF's terms. */

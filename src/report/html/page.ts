@@ -1,10 +1,11 @@
 import type { Validity, Verdict } from '../../../checkers/checker.ts';
 import { isUntimed } from '../../../checkers/history/describe.ts';
 import type { History } from '../../../histories/history.ts';
-import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
+import { blindSpotsOf, evidenceOf } from '../../core/spec/blind-spots.ts';
 import type { Inevitability } from '../../core/spec/inevitability.ts';
 import type { DataTrail } from '../../core/world/data-trail.ts';
 import type { Happening } from '../../core/world/happening.ts';
+import { blindSpotText, remarkLines } from '../blind-spots.ts';
 import type { Check, Command, Fact, Turn } from '../browser/format/header.ts';
 import { sentencesOf } from '../inevitable.ts';
 import { nameText } from '../layout.ts';
@@ -91,7 +92,8 @@ export class PageMaker {
         valid,
         findings,
         checks: verdicts.map(checkOf),
-        doubts: blindSpotsOf(verdicts),
+        doubts: blindSpotsOf(verdicts).map(blindSpotText),
+        remarks: remarkLines(evidenceOf(verdicts)),
         end,
         timed: !isUntimed(history),
         near: near.near,

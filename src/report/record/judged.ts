@@ -1,13 +1,21 @@
 import { type Ends, programEnds } from '../../../checkers/any-run/crashes.ts';
 import { lastOutput } from '../../../checkers/any-run/failures.ts';
-import type { Anomaly, Edge, Validity, Verdict } from '../../../checkers/checker.ts';
+import type {
+  AcceptedBlindSpot,
+  Anomaly,
+  BlindSpot,
+  Compared,
+  Edge,
+  Validity,
+  Verdict,
+} from '../../../checkers/checker.ts';
 import { together } from '../../../checkers/compose.ts';
 import { ANOMALIES, propertyOf } from '../../../checkers/glossary/anomalies.ts';
 import { faultsOf } from '../../../checkers/history/fault-spans.ts';
 import { operationsAbout } from '../../../checkers/history/subjects.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Key } from '../../../histories/op.ts';
-import { blindSpotsOf } from '../../core/spec/blind-spots.ts';
+import { blindSpotsOf, evidenceOf } from '../../core/spec/blind-spots.ts';
 import type { LastOutput } from '../../core/spec/outcome.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 import { own } from '../../core/world/own.ts';
@@ -28,6 +36,12 @@ export interface Judged {
   readonly findings: readonly Finding[];
   /** Descriptions of what the run did not verify; empty if it found a violation. */
   readonly blindSpots: readonly string[];
+  /** The stable name of each entry of `blindSpots`, in the same order. */
+  readonly blindSpotNames?: readonly string[] | undefined;
+  /** The blind spots that the test has accepted, with its reasons. They are not in `blindSpots`. */
+  readonly acceptedBlindSpots?: readonly AcceptedBlindSpot[] | undefined;
+  /** Standing limits of the world that apply to the run. */
+  readonly limits?: readonly string[] | undefined;
   /** Each checker's verdict. */
   readonly checks: readonly Check[];
   /** Programs that exited without being killed, grouped by cause, most frequent first. */
@@ -87,6 +101,8 @@ export interface Check {
   readonly property?: 'liveness' | undefined;
   /** How often it found each kind of anomaly, the most frequent first. */
   readonly found: Readonly<Record<string, number>>;
+  /** The observations that could have shown a violation. */
+  readonly compared?: Compared | undefined;
   /** Blind spots: reasons why a pass may mean little. */
   readonly vacuous: readonly string[];
   /** When unknown: what stopped it. */
@@ -126,13 +142,21 @@ export function judgedWith(
   findings: readonly (Finding | undefined)[],
   traces: Traces,
 ): Judged {
+  const { accepted, limits } = evidenceOf(verdicts);
   return {
     valid: together(verdicts.map(({ valid }) => valid)),
     findings: findings.filter((finding) => finding !== undefined).sort(crashesFirst),
-    blindSpots: blindSpotsOf(verdicts),
+    ...blindSpotFields(blindSpotsOf(verdicts)),
+    ...(accepted && { acceptedBlindSpots: accepted }),
+    ...(limits && { limits }),
     checks: verdicts.map(checkOf).sort(crashesFirst),
     ...traces,
   };
+}
+
+/** The fields of a record that list these blind spots. */
+export function blindSpotFields(spots: readonly BlindSpot[]): Pick<Judged, 'blindSpots' | 'blindSpotNames'> {
+  return { blindSpots: spots.map(({ text }) => text), blindSpotNames: spots.map(({ name }) => name) };
 }
 
 export function tracesOf(history: History): Traces {
@@ -182,12 +206,14 @@ function placed({ edges, witnesses }: Anomaly, { operations }: Proof): Pick<Find
   };
 }
 
-function checkOf({ checker, valid, property, anomalies, counts, vacuous, reason, notes }: Verdict): Check {
+function checkOf(verdict: Verdict): Check {
+  const { checker, valid, property, anomalies, counts, compared, vacuous, reason, notes } = verdict;
   return {
     checker,
     valid,
     ...(property && { property }),
     found: tally(anomalies, counts),
+    ...(compared && { compared }),
     vacuous,
     ...(reason === undefined ? {} : { reason }),
     ...(notes === undefined || notes.length === 0 ? {} : { notes }),

@@ -1,5 +1,5 @@
 import type { Validity } from '../../../checkers/checker.ts';
-import type { Reached } from '../../core/spec/blind-spots.ts';
+import type { Evidence } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import type { Seed } from '../../core/world/random.ts';
@@ -23,7 +23,7 @@ export interface Chunk {
 }
 
 /** A run as a line of the campaign's index. */
-export interface RunLine {
+export interface RunLine extends Evidence {
   /** The cell's id. Together with the seed, or the trial where there is one, it identifies the run. */
   readonly cell: string;
   readonly seed: Seed;
@@ -43,10 +43,6 @@ export interface RunLine {
   readonly causes?: readonly Cause[] | undefined;
   /** Whether the run crashed through a mistake of the user's, which the error names. */
   readonly mistake?: true | undefined;
-  /** Blind spots of the run. */
-  readonly doubts?: readonly string[] | undefined;
-  /** States that some run of the test should reach, and whether this one did. */
-  readonly reached?: Reached | undefined;
   /** Its id in the store, where it was kept whole. */
   readonly run?: string | undefined;
   /** Coverage of a trial, as far as it can still lead to new ones. */

@@ -31,7 +31,6 @@ export function crashLine({ cell, trial }: Origin, seed: RunLine['seed'], error:
 
 function judged({ cell, trial }: Origin, { seed, outcome, history, logs, took, seen }: JudgedRun): RunReport {
   const { valid, fingerprint, counts } = outcome;
-  const { doubts, reached } = evidenceOf(outcome.verdicts);
   const line: RunLine = {
     cell,
     seed,
@@ -43,8 +42,7 @@ function judged({ cell, trial }: Origin, { seed, outcome, history, logs, took, s
     events: counts.events ?? 0,
     nanos: counts.nanos ?? 0,
     ...(valid === true ? {} : { kinds: failureKinds(outcome) }),
-    ...(doubts.length === 0 ? {} : { doubts }),
-    ...(Object.keys(reached).length === 0 ? {} : { reached }),
+    ...evidenceOf(outcome.verdicts),
     ...(seen === undefined ? {} : { seen }),
   };
   return { line, took, ...(history === undefined ? {} : { whole: { outcome, history, logs } }) };

@@ -56,7 +56,7 @@ export class Tally {
     total.faults += line.faults;
     total.nanos += line.nanos;
     cell.blindSpots.add(line, line);
-    this.blindSpots.add({ doubts: line.doubts }, line);
+    this.blindSpots.add({ doubts: line.doubts, names: line.names, limits: line.limits }, line);
     if (line.valid === true) return [];
     const spec = this.specs.get(line.cell)!;
     return this.findings.add(line, spec, line.causes ?? plainCauses(line, spec, this.isGeneral));

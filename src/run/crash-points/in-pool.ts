@@ -55,7 +55,7 @@ export async function searchInPool(resolved: ResolvedSpec, options: PoolSearchOp
   const { outcome, judged } = shown;
   const verdict = verdictOf(search, history === undefined ? undefined : historyOf({ history }));
   const doubts = failure?.trial?.outcome.verdicts.filter(({ checker }) => checker === SNAPSHOT_CHECKER) ?? [];
-  const verdicts = withStrictVerdict([...outcome.verdicts, ...doubts, verdict], outcome.spec.strict);
+  const verdicts = withStrictVerdict([...outcome.verdicts, ...doubts, verdict], outcome.spec);
   const { crashes, output, injected, findings } = judged;
   return {
     ...shown,

@@ -1,3 +1,4 @@
+import { blindSpot, listing } from '../../../checkers/blind-spot.ts';
 import type { Verdict } from '../../../checkers/checker.ts';
 import { inPrint } from '../../../checkers/compose.ts';
 import { formatTime } from '../../../checkers/history/describe.ts';
@@ -56,7 +57,7 @@ export function verdictOf(search: SearchResult<Trial>, history?: History): Verdi
   return verdict({
     valid: true,
     notes: [`${vacuous.length === 0 ? all : some} (${where})`],
-    vacuous,
+    ...listing(vacuous.map((gap) => blindSpot('untried-crash-points', gap))),
     reached,
   });
 }

@@ -1,5 +1,5 @@
-import { BlindSpots, evidenceOf, strictVerdicts } from '../../core/spec/blind-spots.ts';
-import { judgedWith } from '../../report/record/judged.ts';
+import { BlindSpots, doubtsOf, evidenceOf, strictVerdicts } from '../../core/spec/blind-spots.ts';
+import { blindSpotFields, judgedWith } from '../../report/record/judged.ts';
 import type { RunResult } from '../pool/run-task.ts';
 
 /**
@@ -9,20 +9,20 @@ import type { RunResult } from '../pool/run-task.ts';
 export function acrossRuns(results: readonly RunResult[]): RunResult[] {
   const all = new BlindSpots<null>();
   for (const result of results)
-    if (result.state === 'judged') all.add({ reached: evidenceOf(result.outcome.verdicts).reached }, null);
+    if (result.state === 'judged') all.add(evidenceOf(result.outcome.verdicts), null);
   const { unreached } = all;
   return results.map((result) => {
     if (result.state !== 'judged' || result.outcome.valid === false) return result;
     const { outcome, judged } = result;
-    const blindSpots = [...evidenceOf(outcome.verdicts).doubts, ...unreached];
+    const fields = blindSpotFields([...doubtsOf(outcome.verdicts), ...unreached]);
     if (!outcome.spec.strict || outcome.valid !== true || unreached.length === 0)
-      return { ...result, judged: { ...judged, blindSpots } };
-    const verdicts = [...outcome.verdicts, ...strictVerdicts(unreached)];
+      return { ...result, judged: { ...judged, ...fields } };
+    const verdicts = [...outcome.verdicts, ...strictVerdicts(unreached, outcome.spec.accept)];
     const { crashes, output, injected } = judged;
     return {
       ...result,
       outcome: { ...outcome, valid: 'unknown', verdicts },
-      judged: { ...judgedWith(verdicts, [], { crashes, output, injected }), blindSpots },
+      judged: { ...judgedWith(verdicts, [], { crashes, output, injected }), ...fields },
     };
   });
 }

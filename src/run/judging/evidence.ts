@@ -1,6 +1,7 @@
 import { idleNemeses } from '../../../checkers/any-run/idle-nemeses.ts';
 import { maintenanceReached } from '../../../checkers/any-run/maintenance.ts';
 import { scopeOf, uncheckedOperations } from '../../../checkers/any-run/unchecked.ts';
+import { listing } from '../../../checkers/blind-spot.ts';
 import type { Checker } from '../../../checkers/checker.ts';
 import { healingOf } from '../../../checkers/history/final-reads.ts';
 import type { History } from '../../../histories/history.ts';
@@ -21,16 +22,18 @@ export function evidence({ spec, nemeses, servers }: SystemTest, checkers: reado
     name: 'evidence',
     about: 'lists operations that no checker examined and nemeses that injected no fault; always valid',
     check(history) {
-      const vacuous = [...uncheckedOperations(history, scopes), ...idleNemeses(history, declared)];
+      const spots = [...uncheckedOperations(history, scopes), ...idleNemeses(history, declared)];
       const reached = servers ? maintenanceReached(history, retries) : {};
-      const hasGoals = Object.keys(reached).length > 0;
+      const goals = Object.keys(reached).map((text) => [text, 'unreached:maintenance']);
+      const { vacuous, names } = listing(spots);
       return {
         checker: 'evidence',
         valid: true,
         anomalies: [],
         counts: {},
         vacuous,
-        ...(hasGoals && { reached }),
+        ...(goals.length + spots.length > 0 && { names: { ...names, ...Object.fromEntries(goals) } }),
+        ...(goals.length > 0 && { reached }),
       };
     },
   };

@@ -122,7 +122,7 @@ export function outcomeOf(
     withHints(found, isCutShort ? [CRASH_LOOP] : []).map((verdict) =>
       withoutImpatience(verdict, history, resolved.spec.timeout),
     ),
-    resolved.spec.strict,
+    resolved.spec,
   );
   return {
     spec: images === undefined ? resolved.spec : inStoredOrder({ ...resolved.spec, images }),

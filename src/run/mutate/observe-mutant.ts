@@ -1,3 +1,4 @@
+import { blindSpot } from '../../../checkers/blind-spot.ts';
 import { inPrint } from '../../../checkers/compose.ts';
 import { blindSpotVerdicts } from '../../core/spec/blind-spots.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
@@ -20,7 +21,10 @@ export function observeMutant(outcome: Outcome, performed: Performed): Observed 
   if (sabotage === undefined || log === undefined) return { outcome };
   if (sabotage.kind === 'observe') return { outcome, survey: surveyOf(performed.history, log) };
   const fate = fateOf(sabotage, log, performed, outcome);
-  const spots = fate.status === 'not-applicable' ? [`the sabotage had no effect: ${fate.reason}`] : [];
+  const spots =
+    fate.status === 'not-applicable'
+      ? [blindSpot('ineffective-fault:sabotage', `the sabotage had no effect: ${fate.reason}`)]
+      : [];
   const verdicts = [...outcome.verdicts, ...blindSpotVerdicts('evidence', spots).map(inPrint)];
   return { outcome: { ...outcome, verdicts }, fate };
 }

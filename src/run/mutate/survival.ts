@@ -63,7 +63,7 @@ function causeOf(
   const later = reads.length === 1 ? 'later read' : count(reads.length, 'later read');
   if (evidence?.checked.length === 0) return `it calls no checker, and no assertion objected to the ${later}`;
   const [unchecked] = evidence === undefined ? [] : uncheckedOperations(history, evidence.checked);
-  return unchecked ?? `${effect}, and the checkers accepted the ${later}${excuseFor(sabotage, log)}`;
+  return unchecked?.text ?? `${effect}, and the checkers accepted the ${later}${excuseFor(sabotage, log)}`;
 }
 
 /** The successful operations whose results depend on the state of the system. */

@@ -127,7 +127,7 @@ async function performHere(
     },
   });
   const findings = world.findings?.();
-  for (const spot of findings?.blindSpots ?? []) ledger.addBlindSpot(spot);
+  for (const spot of findings?.blindSpots ?? []) ledger.addBlindSpot('ineffective-fault:event', spot);
   return {
     history,
     counts: { ...activity(history), ...artifacts.counts },

@@ -1,6 +1,7 @@
 import { promises } from '../../../checkers/any-run/promises.ts';
 import { DEFAULT_BUDGET, type Verdict } from '../../../checkers/checker.ts';
 import { runChecker } from '../../../checkers/compose.ts';
+import type { BlindSpotName } from '../../../checkers/glossary/blind-spots.ts';
 import type { History } from '../../../histories/history.ts';
 import type { Op } from '../../../histories/op.ts';
 import type { Thrown } from '../../core/errors/thrown.ts';
@@ -65,8 +66,8 @@ export class ProgramLedger {
     if (event.process === 'nemesis') this.ledger.observe(event);
   }
 
-  addBlindSpot(description: string): void {
-    this.ledger.addBlindSpot(description);
+  addBlindSpot(name: BlindSpotName, description: string): void {
+    this.ledger.addBlindSpot(name, description);
   }
 
   private addLine(node: NodeId, line: string): void {

@@ -35,7 +35,7 @@ export async function performAsDeclared(
     search.failure === undefined ? search.passed! : await perform(search.failure.spec);
   const verdict = verdictOf(search, performed.history);
   if (verdict.valid === true) console.log(harmless(`${spec.workload}: ${verdict.notes![0]}`));
-  const verdicts = withStrictVerdict([...outcome.verdicts, verdict], spec.strict);
+  const verdicts = withStrictVerdict([...outcome.verdicts, verdict], spec);
   return {
     performed,
     outcome: { ...outcome, verdicts, valid: together(verdicts.map(({ valid }) => valid)) },

@@ -7,13 +7,14 @@ import type { ThrownInside } from '../../core/function-test/run/failure.ts';
 import type { TestResult, TestTask } from '../../core/function-test/run/task.ts';
 import { TestRun } from '../../core/function-test/run/test-run.ts';
 import type { Declared } from '../../core/function-test/test-file/declared-tests.ts';
-import { evidenceOf } from '../../core/spec/blind-spots.ts';
+import { doubtsOf } from '../../core/spec/blind-spots.ts';
 import type { Printed } from '../../core/spec/outcome.ts';
 import { quoted } from '../../core/spec/quoted.ts';
 import { functionTestSpec, usualTracing } from '../../core/spec/resolve-function-test.ts';
 import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { type DeclaredTest, type TestWorld, worldOfTest } from '../../core/world/function-tests.ts';
+import { blindSpotText } from '../../report/blind-spots.ts';
 import { harmless } from '../../report/harmless.ts';
 import { pointers } from '../../report/judged-run.ts';
 import { judgement, lastOutput } from '../../report/judgement.ts';
@@ -78,6 +79,7 @@ export async function runAsTest(
     world,
     ...(traced && { traced }),
     ...((test.strict ?? isStrictByEnvironment()) && { strict: true }),
+    accept: test.accept,
     ...(test.fewSuccesses && { fewSuccesses: true }),
   });
   const perform = async ({ script, crash, fileSystem: tried }: TestSpec): Promise<TestResult> => {
@@ -97,10 +99,10 @@ export async function runAsTest(
   // A test in this process has printed its output already.
   if (here === undefined || !isReal(world)) showPrinted(task.test, performed.printed);
   showServers(performed);
-  const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec.strict)];
+  const verdicts = [...judged.verdicts, ...seeds.add(task.seed, judged.verdicts, spec)];
   const outcome = { ...judged, verdicts, valid: together(verdicts.map(({ valid }) => valid)) };
   if (outcome.valid === true) {
-    for (const spot of evidenceOf(verdicts).doubts) await context.onBlindSpot?.(harmless(spot));
+    for (const spot of doubtsOf(verdicts)) await context.onBlindSpot?.(harmless(blindSpotText(spot)));
     return;
   }
   const { history, thrown } = performed;

@@ -4,7 +4,7 @@ import type * as z from 'zod';
 import { together } from '../../../checkers/compose.ts';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
-import { evidenceOf } from '../../core/spec/blind-spots.ts';
+import { doubtsOf } from '../../core/spec/blind-spots.ts';
 import { readSpecFile, readSpecFlags } from '../../core/spec/file/read-spec.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
 import { quoted } from '../../core/spec/quoted.ts';
@@ -13,6 +13,7 @@ import type { specSchema } from '../../core/spec/schema.ts';
 import { testArguments } from '../../core/spec/short-form.ts';
 import { isStrictByEnvironment } from '../../core/spec/strict-environment.ts';
 import type { Seed } from '../../core/world/random.ts';
+import { blindSpotText } from '../../report/blind-spots.ts';
 import { annotateBlindSpot, annotateReport } from '../../report/formats/annotation.ts';
 import { harmless } from '../../report/harmless.ts';
 import { wholeRun } from '../../report/judged-run.ts';
@@ -56,7 +57,7 @@ function each(seeds: readonly Seed[]) {
       test(title, { timeout: TIMEOUT }, async (context) => {
         const resolved = await resolve(spec, seed);
         const { history, outcome } = await runSpec(resolved);
-        const verdicts = [...outcome.verdicts, ...all.add(seed, outcome.verdicts, resolved.spec.strict)];
+        const verdicts = [...outcome.verdicts, ...all.add(seed, outcome.verdicts, resolved.spec)];
         const simulated = {
           history,
           outcome: { ...outcome, verdicts, valid: together(verdicts.map(({ valid }) => valid)) },
@@ -65,7 +66,8 @@ function each(seeds: readonly Seed[]) {
         const isOwn = typeof spec !== 'string' && typeof spec.system !== 'string';
         const own = isOwn ? `npx vitest run -t ${quoted(escaped(title))}` : undefined;
         if (simulated.outcome.valid !== true) await fail(simulated, resolved, own, context);
-        for (const spot of evidenceOf(verdicts).doubts) await annotateBlindSpot(context, harmless(spot));
+        for (const spot of doubtsOf(verdicts))
+          await annotateBlindSpot(context, harmless(blindSpotText(spot)));
         await more?.(simulated);
       });
     }

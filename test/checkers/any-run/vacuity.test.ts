@@ -86,8 +86,11 @@ describe('a fault that nothing felt', () => {
     const kill: StoryOp = { process: 'nemesis', f: 'process/kill', argument: { node: 'n1' }, from: 70 };
     expect(warningsOf(write, read, cut, during, heal, finalRead, kill)).toEqual([
       'no operation was under way during any process/kill',
+      expect.stringContaining('no read succeeded after the last fault'),
     ]);
-    expect(warningsOf(write, read, cut, during, heal, finalRead, { ...cut, from: 70 })).toEqual([]);
+    expect(warningsOf(write, read, cut, during, heal, finalRead, { ...cut, from: 70 })).toEqual([
+      expect.stringContaining('no read succeeded after the last fault'),
+    ]);
   });
 
   test('is named with the reason when the world refused it', () => {
@@ -117,9 +120,13 @@ describe('a fault that nothing felt', () => {
 
 describe('final reads', () => {
   test('are missed when none succeeded after the last repair', () => {
-    const missing = ['no read succeeded after the last repair'];
+    const missing = [
+      'no read succeeded after the last fault, so no acknowledged write was verified (key "x")',
+    ];
     expect(warningsOf(write, read, cut, during, heal)).toEqual(missing);
-    expect(warningsOf(write, read, cut, during, heal, { ...finalRead, outcome: 'info' })).toEqual(missing);
+    expect(warningsOf(write, read, cut, during, heal, { ...finalRead, outcome: 'info' })).toEqual([
+      expect.stringContaining(`${missing[0]}; most often the error was`),
+    ]);
     expect(warningsOf(write, read, cut, during, { ...finalRead, from: 49, to: 70 }, heal)).toEqual(missing);
   });
 
@@ -131,7 +138,7 @@ describe('final reads', () => {
   test('are missed for the keys that were changed and not read', () => {
     const other: StoryOp = { ...write, key: 'y', from: 45 };
     expect(warningsOf(write, read, cut, during, other, heal, finalRead)).toEqual([
-      '1 of 2 keys had no successful read after the last repair',
+      '1 of 2 keys with acknowledged writes had no successful read after the last fault (key "y")',
     ]);
     expect(warningsOf(write, read, cut, during, { ...other, outcome: 'fail' }, heal, finalRead)).toEqual([]);
   });
@@ -148,7 +155,7 @@ describe('final reads', () => {
     };
     const final = (...micros: unknown[]): StoryOp => ({ process: 1, f: 'txn', argument: micros, from: 60 });
     expect(warningsOf(append, heal, final(['r', 'x', [1]]))).toEqual([
-      '1 of 2 keys had no successful read after the last repair',
+      '1 of 2 keys with acknowledged writes had no successful read in the whole run (key "y")',
     ]);
     expect(warningsOf(append, heal, final(['r', 'x', [1]], ['r', 'y', [2]]))).toEqual([]);
   });

@@ -115,10 +115,10 @@ test('members are a blind spot only if no select follows the last repair', () =>
   const spots = (...after: Step[]) => {
     const before = { process: 0, f: 'txn', argument: [INSERT, remove(2), ['append', 1, 1]] };
     const history = historyWith(before, { process: 'nemesis', f: 'heal' }, { ...before, argument: after });
-    return check(vacuity(), history).vacuous.filter((spot) => spot.includes('after the last repair'));
+    return check(vacuity(), history).vacuous.filter((spot) => spot.includes('acknowledged write'));
   };
   expect(spots(['r', 1, [1]], latest(0, 0, 4))).toEqual([]);
-  expect(spots(['r', 1, [1]])).toEqual(['1 of 2 keys had no successful read after the last repair']);
+  expect(spots(['r', 1, [1]])).toEqual([expect.stringMatching(/^1 of 2 keys .*"members"/)]);
 });
 
 test('a second change to a member is rejected', () => {

@@ -21,7 +21,7 @@ const WEAK_PASSES = [
   ],
   [
     `await up(); await adds(); await read(); await host('s').restart(); await check(counter());`,
-    'no read succeeded after the last repair',
+    'no read succeeded after the last fault',
   ],
   [`await up(); await eventually('up', () => true); await adds();`, 'no checker examined 6 operations'],
   [
@@ -265,5 +265,8 @@ test('JSON, regress, JUnit, SARIF and the report show the same blind spots', asy
 
   await momusIn(folder, 'replay', run, '--report', 'report.html');
   const page = unpack(new Uint8Array(gunzipSync(runsIn(read('report.html'))[0]!)));
-  expect(new Run(page).header.doubts).toEqual(SPOTS);
+  expect(new Run(page).header.doubts).toEqual([
+    `${SPOTS[0]} [unchecked-operations]`,
+    `${SPOTS[1]} [unreached:unreachable]`,
+  ]);
 });

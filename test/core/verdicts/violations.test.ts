@@ -55,16 +55,19 @@ test.each(FAILING)('%s fails the test', async (_, body, message) => {
 const PASSING = [
   [
     'restarts after a power loss',
-    `await up(); await host('s').run(async () => (await import('node:fs')).writeFileSync('a', 'b')); await host('s').losePower(); await host('s').restart();`,
+    `await up(); await host('s').run(async () => (await import('node:fs')).writeFileSync('a', 'b')); await host('s').losePower(); await host('s').restart(); assert.equal(await get('/'), 0);`,
   ],
   [
     'has a client that is killed before its assertion',
     `await up(); let first = true;
      const act = async () => { if (first) { first = false; await get('/hang').catch(() => { null.killed; }); } };
-     await Promise.all([clients(1, { for: '2 s', on: 'c' }, act), sleep('1 s').then(() => host('c').kill())]);`,
+     await Promise.all([clients(1, { for: '2 s', on: 'c' }, act), sleep('1 s').then(() => host('c').kill())]); assert.ok(!first);`,
   ],
   ['only asserts', `await up(); assert.equal(await get('/'), 0);`],
-  ['only expects no crash', `await up(); await faults({ for: '20 s', kill: ['s'] });`],
+  [
+    'only expects a recovery',
+    `await up(); await faults({ for: '20 s', kill: ['s'] }); await eventually('up', async () => (await get('/')) === 0);`,
+  ],
   ['checks all its operations', `await up(); await adds(); await read(); await check(counter());`],
   ['verifies operations by an invariant', `await up(); await adds(); always('six', (await read()) === 6);`],
   [

@@ -1,4 +1,5 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
+import { accepting } from '../../../core/spec/accept.ts';
 import { autoWorld, chosenWorld } from '../../../core/spec/auto-world.ts';
 import { readSpecFile, readSpecFlags } from '../../../core/spec/file/read-spec.ts';
 import { type ResolvedSpec, resolveSpec } from '../../../core/spec/resolve.ts';
@@ -20,7 +21,12 @@ export async function readTest(system: string | undefined, flags: TestFlags): Pr
     throw new UsageError(`--crash-points cannot be combined with --${other.replace('D', '-d')}`);
   const given = readSpecFlags(settingsOf(system, flags), flagOf);
   const file = flags.spec === undefined ? undefined : readSpecFile(flags.spec);
-  const input = { ...file?.data, ...given, model: { ...file?.data.model, ...given.model } };
+  const input = {
+    ...file?.data,
+    ...given,
+    model: { ...file?.data.model, ...given.model },
+    ...accepting(file?.data.accept, given.accept),
+  };
   const linux = { ...file?.data.linux, ...given.linux };
   const registry = await registryWith(input);
   if (input.system === undefined)

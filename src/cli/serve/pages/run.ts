@@ -1,5 +1,6 @@
 import { propertyOf } from '../../../../checkers/glossary/anomalies.ts';
 import { counted, grouped } from '../../../core/text/counts.ts';
+import { remarkLines } from '../../../report/blind-spots.ts';
 import { headlineOf } from '../../../report/browser/format/headline.ts';
 import { faultName } from '../../../report/browser/format/names.ts';
 import { sentences } from '../../../report/judgement.ts';
@@ -26,7 +27,7 @@ ${command('Run it again', commands.replay)}
 ${command('Find the moment at which it became inevitable', commands.why)}
 ${command('Find the smallest test that still fails', commands.shrink)}
 ${command('After a fix: the same test with more seeds', commands.confirm)}</section>`,
-    markup`<section><h2>Checked</h2><ul class="checks">${checkLines(checks)}</ul></section>`,
+    markup`<section><h2>Checked</h2><ul class="checks">${checkLines(checks)}</ul>${remarks(record)}</section>`,
     Object.keys(record.output).length > 0 &&
       markup`<section><h2>Last output</h2>${outputs(record)}</section>`,
     markup`<section><h2>The run</h2><dl>${facts(record)}</dl></section>`,
@@ -89,6 +90,10 @@ function textOf({ found, vacuous, reason, notes = [] }: Check): string {
     ...vacuous.map((doubt) => `! ${doubt}`),
   ];
   return said.join('; ');
+}
+
+function remarks({ acceptedBlindSpots: accepted, limits }: RunRecord): Part {
+  return remarkLines({ accepted, limits }).map((line) => markup`<p class="soft">${line}</p>`);
 }
 
 function outputs({ output }: RunRecord): Part {

@@ -1,6 +1,8 @@
 import { CommonErrors } from '../../../../checkers/any-run/common-errors.ts';
+import { mostlyFailed } from '../../../../checkers/any-run/mostly-failed.ts';
 import { LEAST_SHARE } from '../../../../checkers/any-run/successes.ts';
-import type { Checker, Verdict } from '../../../../checkers/checker.ts';
+import { blindSpot, listing } from '../../../../checkers/blind-spot.ts';
+import type { BlindSpot, Checker, Verdict } from '../../../../checkers/checker.ts';
 import type { History } from '../../../../histories/history.ts';
 import { INVOKE, NEMESIS, OK } from '../../../../histories/op.ts';
 import { UNFINISHED } from '../tools/clients.ts';
@@ -32,17 +34,22 @@ function checkAttempts(history: History, refused: string | undefined, lenient: b
       else errors.add(history, i);
     }
   }
-  const vacuous = [...unfinished].map((what) => `the test ended before its ${what}, which it did not await`);
-  const verdict = { checker: 'attempts', valid: true, anomalies: [], counts: { operations, ok }, vacuous };
-  if (ok >= LEAST_SHARE * operations) return verdict;
+  const pending = [...unfinished].map((what) =>
+    blindSpot('pending-work', `the test ended before its ${what}, which it did not await`),
+  );
+  const verdictWith = (...spots: readonly BlindSpot[]): Verdict => ({
+    ...{ checker: 'attempts', valid: true, anomalies: [], counts: { operations, ok } },
+    ...listing([...pending, ...spots]),
+  });
+  if (ok >= LEAST_SHARE * operations) return verdictWith(...mostlyFailed(history));
   const [[most], ...others] = errors.sorted as [[string, number], ...[string, number][]];
   if (ok > 0) {
     const few = `only ${ok} of ${operations} operations succeeded; most often the error was "${most}"`;
-    return { ...verdict, vacuous: [...vacuous, few] };
+    return verdictWith(blindSpot('failed-operations', few));
   }
   const why = most === 'ECONNREFUSED' && refused !== undefined ? ` (${refused})` : '';
   const none = `no operation succeeded: ${others.length === 0 ? most : errors.describe()}${why}`;
   return lenient
-    ? { ...verdict, vacuous: [...vacuous, none] }
-    : { ...verdict, valid: 'unknown', reason: none };
+    ? verdictWith(blindSpot('failed-operations', none))
+    : { ...verdictWith(), valid: 'unknown', reason: none };
 }

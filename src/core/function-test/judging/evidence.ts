@@ -2,7 +2,9 @@ import { finalState } from '../../../../checkers/any-run/final-state.ts';
 import { PROMISE, type Said } from '../../../../checkers/any-run/promises.ts';
 import { isObservation } from '../../../../checkers/any-run/reads.ts';
 import { uncheckedOperations } from '../../../../checkers/any-run/unchecked.ts';
-import { DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
+import { unverifiedWrites } from '../../../../checkers/any-run/unverified-writes.ts';
+import { blindSpot } from '../../../../checkers/blind-spot.ts';
+import { type BlindSpot, DEFAULT_BUDGET, type Verdict } from '../../../../checkers/checker.ts';
 import { inPrint, runChecker } from '../../../../checkers/compose.ts';
 import { operationsOf } from '../../../../checkers/history/operations.ts';
 import type { History } from '../../../../histories/history.ts';
@@ -15,13 +17,21 @@ import { unreadWrites } from './unread-writes.ts';
 /** Judges whether a function test verified what it declared. Returns only the verdicts that have something to say. */
 export function evidenceVerdicts(
   history: History,
-  { checked, unanswered }: LedgerEvidence,
+  { checked, unanswered, uncheckedFault }: LedgerEvidence,
   lenient: boolean,
 ): Verdict[] {
   const evaluated = evaluatedInvariants(history);
   const silent = Object.entries(unanswered)
     .filter(([name]) => !evaluated.has(name))
-    .map(([name, error]) => `the function of "${name}" never returned an answer: ${error}`);
+    .map(([name, error]) =>
+      blindSpot(
+        `unanswered-invariant:${name}`,
+        `the function of "${name}" never returned an answer: ${error}`,
+      ),
+    );
+  // The `vacuity` checker reports these keys, which says more than the two rules below.
+  const isReported = unverifiedWrites(history, checked.length > 0).length > 0;
+  const afterFault = isReported || uncheckedFault === undefined ? [] : [nothingChecked(uncheckedFault)];
   if (checked.length > 0) {
     const needsOperations =
       !lenient && evaluated.size === 0 && checked.some(({ covers }) => covers.length > 0);
@@ -31,13 +41,25 @@ export function evidenceVerdicts(
     const isQuiet = final.valid === true && final.vacuous.length === 0;
     return [
       ...(isQuiet ? [] : [final]),
-      ...blindSpots([...uncheckedOperations(history, checked), ...unreadWrites(history), ...silent]),
+      ...blindSpots([
+        ...uncheckedOperations(history, checked),
+        ...(isReported ? [] : unreadWrites(history)),
+        ...afterFault,
+        ...silent,
+      ]),
     ];
   }
   // `always` may verify the results of operations without a checker. `eventually` is often just a health check.
   const unchecked = [...evaluated.values()].includes('always') ? [] : uncheckedOperations(history, []);
-  if (evaluated.size > 0 || silent.length === 0) return blindSpots([...unchecked, ...silent]);
-  return [nothingVerified(silent.join('; ')), ...blindSpots(unchecked)];
+  if (evaluated.size > 0 || silent.length === 0) return blindSpots([...unchecked, ...afterFault, ...silent]);
+  return [nothingVerified(silent.map(({ text }) => text).join('; ')), ...blindSpots(unchecked)];
+}
+
+function nothingChecked(fault: string): BlindSpot {
+  return blindSpot(
+    'unchecked-fault',
+    `nothing was checked after ${fault}: no assertion, always(...) or eventually(...) ran, and no check(...) saw a later operation`,
+  );
 }
 
 function nothingVerified(why: string): Verdict {
@@ -45,8 +67,8 @@ function nothingVerified(why: string): Verdict {
   return inPrint({ checker: 'evidence', valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason });
 }
 
-function blindSpots(descriptions: readonly string[]): Verdict[] {
-  return blindSpotVerdicts('evidence', descriptions).map(inPrint);
+function blindSpots(spots: readonly BlindSpot[]): Verdict[] {
+  return blindSpotVerdicts('evidence', spots).map(inPrint);
 }
 
 /** The kinds of the `always` and `eventually` invariants that were evaluated at least once, by their names. */

@@ -21,6 +21,7 @@ import type { TestSpec } from '../../spec/test-spec.ts';
 import type { TestTask } from '../run/task.ts';
 import { attempts } from './attempts.ts';
 import { evidenceVerdicts } from './evidence.ts';
+import { flawedValues } from './flawed-values.ts';
 import { missedFaults } from './missed-faults.ts';
 import { turns } from './turns.ts';
 import { unended } from './unended.ts';
@@ -91,6 +92,7 @@ export function judgeFunctionTest(
     ...asked,
     ...runCheckers(checkers, history, { budget: DEFAULT_BUDGET }),
     ...unreadLines(history),
+    ...(evidence === undefined ? [] : flawedValues(evidence)),
     ...tracingLimits(counts, spec.switches),
   ];
   // A violation needs no further evidence.
@@ -103,7 +105,7 @@ export function judgeFunctionTest(
           ...unended(history),
           ...missedFaults(spec.script, faults),
         ],
-        spec.strict,
+        spec,
       );
   return {
     spec: asPerformed(spec, { traced, images, variables }),

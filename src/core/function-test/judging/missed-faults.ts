@@ -1,6 +1,8 @@
+import { blindSpot } from '../../../../checkers/blind-spot.ts';
 import type { Verdict } from '../../../../checkers/checker.ts';
 import { identity } from '../../../../checkers/history/identity.ts';
 import { REPAIRS } from '../../faults/repair.ts';
+import { blindSpotVerdicts } from '../../spec/blind-spots.ts';
 import type { Script, ScriptedFault } from '../../spec/script.ts';
 import { formatDuration } from '../../world/nanos.ts';
 
@@ -26,7 +28,7 @@ export function missedFaults(
     missed.size === wanted.length
       ? 'no fault of the script was injected: none falls into the time of a faults(...) of the test'
       : `${missed.size} of ${wanted.length} faults of the script were not injected, since they fall into the time of no faults(...) of the test: ${names.join(', ')}${more}`;
-  return [{ checker: 'vacuity', valid: true, anomalies: [], counts: {}, vacuous: [doubt] }];
+  return blindSpotVerdicts('vacuity', [blindSpot('ineffective-fault:script', doubt)]);
 }
 
 const isFault = ({ kind }: ScriptedFault): boolean => !(kind in REPAIRS);

@@ -1,3 +1,4 @@
+import { blindSpot, listing } from '../../../../checkers/blind-spot.ts';
 import type { Verdict } from '../../../../checkers/checker.ts';
 import type { History } from '../../../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../../../histories/op.ts';
@@ -21,7 +22,11 @@ export function unended(history: History): Verdict[] {
   return [
     {
       ...{ checker: 'operations', valid: true, anomalies: [], counts: { unended: open.length } },
-      vacuous: own.length === 0 ? [] : [`the test did not wait for the end of ${named(history, own)}`],
+      ...listing(
+        own.length === 0
+          ? []
+          : [blindSpot('pending-work', `the test did not wait for the end of ${named(history, own)}`)],
+      ),
       notes: others.length === 0 ? [] : [`still under way when the test ended: ${named(history, others)}`],
     },
   ];

@@ -1,29 +1,49 @@
 import { isObservation, writes } from '../../../../checkers/any-run/reads.ts';
-import { faultsOf } from '../../../../checkers/history/fault-spans.ts';
-import { operationsOf } from '../../../../checkers/history/operations.ts';
+import { lastRepair } from '../../../../checkers/any-run/unverified-writes.ts';
+import { blindSpot } from '../../../../checkers/blind-spot.ts';
+import type { BlindSpot } from '../../../../checkers/checker.ts';
+import { identity } from '../../../../checkers/history/identity.ts';
+import { type Operation, operationsOf } from '../../../../checkers/history/operations.ts';
 import type { History } from '../../../../histories/history.ts';
 
-/** Faults after which only a read shows whether acknowledged data is still there. */
-const DESTROYING: readonly string[] = ['process/kill', 'disk/lose-unsynced'];
+/** Names that tests give to writes, besides those of the built-in checkers. */
+const WRITE_NAME = /^(put|set|insert|store|save|update|upsert)(?![a-z])/i;
 
 /**
- * Describes, as blind spots, acknowledged writes whose loss no checker could notice because nothing read after them. A mixed workload ends with a few
- * such writes, so they count only if they are at least half of all writes, or if nothing read after the last crash.
+ * Reports acknowledged writes whose loss no checker could notice, in the cases that `unverifiedWrites` leaves out: the test never reads, or writes
+ * after its last reads. A mixed workload ends with a few such writes, so they count only if they are at least half of all writes.
  */
-export function unreadWrites(history: History): string[] {
-  const succeeded = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
+export function unreadWrites(history: History): BlindSpot[] {
+  const all = operationsOf(history);
+  const succeeded = all.filter(({ outcome }) => outcome === 'ok');
   const reads = succeeded.filter(({ f }) => isObservation(f));
-  const written = succeeded.filter(({ f, argument }) => f !== 'txn' && writes({ f, argument }));
-  if (reads.length === 0 || written.length === 0) return [];
+  const written = succeeded.filter(isWrite);
+  if (written.length === 0) return [];
+  if (!all.some(({ f }) => isObservation(f))) {
+    const repaired = lastRepair(history);
+    const later = succeeded.filter(({ begin }) => begin > repaired);
+    const isBlind = written[0]!.begin < repaired && later.length > 0 && later.every(showsNothing);
+    return isBlind
+      ? [unverified('only writes succeeded after the last fault, so no acknowledged write was verified')]
+      : [];
+  }
   const lastRead = new Map(reads.map(({ key, begin }) => [key, begin]));
-  // A read without a key may return all keys.
-  const isUnread = ({ key, end }: (typeof written)[number]) =>
-    Math.max(lastRead.get(key) ?? -1, lastRead.get(undefined) ?? -1) < end;
-  const unread = written.filter(isUnread).length;
-  if (2 * unread >= written.length)
-    return [`${unread} of ${written.length} acknowledged writes had no later read`];
-  const crash = faultsOf(history).spans.findLast(({ kind }) => DESTROYING.includes(kind));
-  const isUnverified =
-    crash !== undefined && reads.at(-1)!.begin < crash.from && written[0]!.end < crash.from;
-  return isUnverified ? ['no read succeeded after the last repair'] : [];
+  // An operation without a key may write or return any key.
+  const readOf = ({ key }: Operation) => (key === undefined ? reads.at(-1)?.begin : lastRead.get(key)) ?? -1;
+  const unread = written.filter((op) => Math.max(readOf(op), lastRead.get(undefined) ?? -1) < op.end).length;
+  if (reads.length === 0 || 2 * unread < written.length) return [];
+  return [unverified(`${unread} of ${written.length} acknowledged writes had no later read`)];
+}
+
+function unverified(text: string): BlindSpot {
+  return blindSpot('unverified-writes', text);
+}
+
+function isWrite({ f, argument }: Operation): boolean {
+  return f !== 'txn' && (writes({ f, argument }) || WRITE_NAME.test(f));
+}
+
+/** Whether an operation is a write whose result says nothing about earlier writes. */
+function showsNothing(op: Operation): boolean {
+  return isWrite(op) && op.f !== 'cas' && identity(op.result) === identity(op.argument);
 }

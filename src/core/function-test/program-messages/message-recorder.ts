@@ -1,3 +1,4 @@
+import { PROMISE } from '../../../../checkers/any-run/promises.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { Semantics } from '../../world/semantics.ts';
 import type { Recording } from '../run/recording.ts';
@@ -26,11 +27,13 @@ export function messageRecorder(
   let made = 0;
   return {
     message(program, host, message) {
+      // A real program reports only the first evaluation of an invariant.
+      if ('f' in message && message.f === PROMISE) ledger.lastFault.onHiddenVerification();
       if ('f' in message) recording.note(host, message);
       else if ('raised' in message)
         ledger.raise(message.error, message.source, host, `${host}/${message.raised}`);
       else if ('withdrawn' in message) ledger.withdraw(`${host}/${message.withdrawn}`);
-      else if ('blindSpot' in message) ledger.addBlindSpot(message.blindSpot);
+      else if ('blindSpot' in message) ledger.addBlindSpot(message.name, message.blindSpot);
       else if ('unanswered' in message) ledger.addUnanswered(message.unanswered, message.why);
       else if ('asked' in message)
         operations.set(`${host}/${message.operation}`, recording.begin(program, host, message.asked));

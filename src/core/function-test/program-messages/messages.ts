@@ -1,3 +1,4 @@
+import type { BlindSpotName } from '../../../../checkers/glossary/blind-spots.ts';
 import type { Completion, Invocation } from '../../world/client.ts';
 import type { Note } from '../run/recording.ts';
 import type { ErrorSource } from '../tools/backend.ts';
@@ -13,7 +14,7 @@ export type Message =
 export type LedgerMessage =
   | { readonly raised: string; readonly error: unknown; readonly source: ErrorSource }
   | { readonly withdrawn: string }
-  | { readonly blindSpot: string }
+  | { readonly blindSpot: string; readonly name: BlindSpotName }
   | { readonly unanswered: string; readonly why: string };
 
 /** Marks the lines of a program's standard error that are messages, if it imports `momus/test` of release 0.2. */

@@ -56,7 +56,9 @@ function sendingBackend(send: Send): Backend {
       if (id !== undefined) send({ withdrawn: id });
     },
     unanswered: (unanswered, why) => send({ unanswered, why }),
-    blindSpot: (blindSpot) => send({ blindSpot }),
+    blindSpot: (name, blindSpot) => send({ blindSpot, name }),
+    // A message for each evaluation would be too slow.
+    verified() {},
     // The tool throws the error itself.
     misuse() {},
   };

@@ -8,6 +8,7 @@ import type { Fault } from '../../faults/fault.ts';
 import type { Completion, Invocation } from '../../world/client.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { Observation } from '../../world/world.ts';
+import { ValueFlaws } from './value-flaws.ts';
 
 /** A process of the test by its identity: a program, or the name of a host for which functions of the test act. */
 export type Actor = object | string;
@@ -33,6 +34,7 @@ interface Open {
 
 /** Records the history of a test that is a function. */
 export class Recording {
+  readonly flaws = new ValueFlaws();
   private readonly builder = new HistoryBuilder();
   private readonly now: () => Nanos;
   private readonly onEvent: EventListener;
@@ -65,6 +67,7 @@ export class Recording {
     const number = ++this.operations;
     this.open.set(number, operation);
     this.append({ process, node, type: 'invoke', ...operation.asked });
+    for (const given of [value, key]) this.flaws.onArgument(f, this.builder.length - 1, given);
     return number;
   }
 
@@ -77,6 +80,7 @@ export class Recording {
     const { actor, process, node, asked } = open;
     const given = value === undefined ? asked.value : ofHost(value);
     this.append({ process, node, type, f: asked.f, key: asked.key, value: given, error });
+    if (type === 'ok') this.flaws.onResult(asked.f, this.builder.length - 1, asked.value, value);
     if (type === 'ok') this.keepLocks(actor, asked);
     // An operation with an unknown outcome may still take effect, so its process does nothing more.
     if (type !== 'info')

@@ -12,6 +12,7 @@ import { thrownBy } from '../../errors/thrown.ts';
 import { UsageError } from '../../errors/usage-error.ts';
 import type { Fault } from '../../faults/fault.ts';
 import { checked } from '../../faults/invariant.ts';
+import { REPAIRS } from '../../faults/repair.ts';
 import { Saboteur } from '../../faults/sabotage/saboteur.ts';
 import { isBug, isThrownByUser } from '../../ledger/classify.ts';
 import { Ledger } from '../../ledger/ledger.ts';
@@ -126,6 +127,7 @@ export class TestRun {
     this.crashRun = task.crash && new CrashRun(task.crash, { hosts, recording, isScripted, hasFailed });
     if (task.wantsCrashPoints && task.crash === undefined)
       ledger.addBlindSpot(
+        'untried-crash-points',
         'the test asks for crash points, but this run does not search them; use momus test',
       );
   }
@@ -174,12 +176,12 @@ export class TestRun {
     }
     const isReal = !isSimulated(this.task.world ?? 'sim');
     const findings = isReal ? undefined : hosts.asWorld().findings?.();
-    for (const spot of findings?.blindSpots ?? []) ledger.addBlindSpot(spot);
+    for (const spot of findings?.blindSpots ?? []) ledger.addBlindSpot('ineffective-fault:event', spot);
     const history = atReturn?.history ?? recording.history;
     return {
       history,
       verdicts: ledger.verdicts(history, this.failure?.checker),
-      evidence: ledger.evidence,
+      evidence: { ...ledger.evidence, flaws: recording.flaws.all },
       sabotaged: this.saboteur?.log,
       counts: atReturn === undefined ? counts : { ...counts, nanos: atReturn.time },
       faults: this.drawn.slice(0, atReturn?.faults),
@@ -215,7 +217,10 @@ export class TestRun {
     await awaitPendingWork(hosts, ledger, () => this.failure !== undefined || this.misuse !== undefined);
     const operations = events.filter(({ type, process }) => type === 'invoke' && process !== 'nemesis');
     if (operations.some(({ node }) => node === TESTER))
-      ledger.addBlindSpot(`${count(operations.length, 'operation')} began after the test had returned`);
+      ledger.addBlindSpot(
+        'pending-work',
+        `${count(operations.length, 'operation')} began after the test had returned`,
+      );
     return { ...atReturn, output: this.hasFailed() ? this.lastOutput() : output };
   }
 
@@ -256,7 +261,10 @@ export class TestRun {
     if (this.plan !== null) this.crashRun?.onErrorAmidFaults(error);
     // A client that a test has left open may lose its connection, and that is no violation.
     if (isLate && !isBug(error) && !isThrownByUser(error))
-      this.ledger.addBlindSpot(`work that the test left pending failed: ${thrownBy(error).error}`);
+      this.ledger.addBlindSpot(
+        'pending-work',
+        `work that the test left pending failed: ${thrownBy(error).error}`,
+      );
     else this.end(this.failure ?? this.failureOf(error, how));
   }
 
@@ -309,6 +317,8 @@ export class TestRun {
     const { fault, onStrike } = this.crashRun?.prepare(asked) ?? { fault: asked };
     const begin = () => {
       onStrike?.();
+      if (!(fault.kind in REPAIRS))
+        this.ledger.lastFault.onFault('node' in fault ? `${fault.kind} on ${fault.node}` : fault.kind);
       return this.recording.inject(fault);
     };
     caller.inject(fault, begin, done);
@@ -317,6 +327,7 @@ export class TestRun {
   private playTemplates(plan: TemplatePlan, done: Done): void {
     const { hosts, recording, ledger, signals } = this;
     const random = this.random.fork('templates');
+    ledger.lastFault.onHiddenVerification();
     playTemplates(plan, {
       hosts,
       recording,
@@ -338,7 +349,7 @@ export class TestRun {
     if (this.isOver) return;
     const { hosts, recording, random, task } = this;
     if (nemeses.length === 0 && task.script === undefined)
-      this.ledger.addBlindSpot('faults(...) names no nemesis');
+      this.ledger.addBlindSpot('idle-nemesis', 'faults(...) names no nemesis');
     const plan = { began: hosts.now(), lasts: ms * 1e6 };
     this.plan = plan;
     const call = this.plans.push(plan.began);
@@ -348,6 +359,7 @@ export class TestRun {
     };
     const { world, record } = recordedAtStrike(hosts.asWorld(), (event) => recording.append(event));
     const own = random.fork(`faults/${call}`);
+    const drawnBefore = this.drawn.length;
     playFaults(nemeses, {
       world,
       random: own,
@@ -361,7 +373,9 @@ export class TestRun {
       onNemesis: (nemesis) => this.ledger.addNemesis(nemesis),
       onEvent: ({ index, time, ...event }) => {
         record(event);
+        const isFirst = this.drawn.length === drawnBefore;
         this.noteDrawn(event);
+        if (isFirst && this.drawn.length > drawnBefore) this.ledger.lastFault.onFault('faults(...)');
       },
     }).then(
       () => finish(null),

@@ -36,6 +36,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
   const { hosts, recording, ledger, folder, inject } = options;
   /** Names the host for which the process acts within `host(name).run`; undefined: it acts for its own. */
   let where: () => NodeId | undefined = () => undefined;
+  const started = new Set<string>();
   const here = () => where() ?? caller.host;
   /** Adds the reason to an error of the network that is among the details of a promise. */
   const withHint = (value: { readonly details?: unknown }): object => {
@@ -66,6 +67,9 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     start(host, file, args, env, done) {
       hosts.add(host);
       ledger.diskFaults.start(host);
+      // A program that is not just restarted may be the one that verifies.
+      if (!started.has(`${file} ${args}`)) ledger.lastFault.onVerification();
+      started.add(`${file} ${args}`);
       hosts.start(host, { file, args: [...args], env: { ...env }, folder }, caller.entering(done));
     },
     execute(host, file, args, env, done) {
@@ -74,6 +78,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       const enter = caller.entering(() => done(end));
       hosts.execute(host, { file, args: [...args], env: { ...env }, folder }, (ended) => {
         end = ended;
+        ledger.lastFault.onVerification();
         enter(null);
       });
     },
@@ -105,12 +110,17 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       caller.isAlive() ? recording.begin(where() ?? caller.program, here(), asked) : NOT_RECORDED,
     trickFor: () => null,
     end: (operation, ended) => recording.end(operation, ended),
-    check: (checker) => ledger.checks.run(checker, recording.history, options.semantics),
+    check(checker) {
+      const failure = ledger.checks.run(checker, recording.history, options.semantics);
+      ledger.lastFault.onCheck();
+      return failure;
+    },
     // The code of a killed process fails because its calls do.
     raise: (error, source) => caller.isAlive() && ledger.raise(error, source, here()),
     withdraw: (error) => void ledger.withdraw(error),
     unanswered: (invariant, error) => ledger.addUnanswered(invariant, error),
-    blindSpot: (description) => ledger.addBlindSpot(description),
+    blindSpot: (name, description) => ledger.addBlindSpot(name, description),
+    verified: () => ledger.lastFault.onVerification(),
     misuse: options.misuse,
     note(f, value, place) {
       if (caller.isAlive()) recording.note(here(), { f, value: withHint(value), stack: place?.stack });

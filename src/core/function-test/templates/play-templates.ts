@@ -85,7 +85,10 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
     });
   const record = (command: TestCommand, { exitCode, error, stdout, stderr }: CommandEnd) => {
     if (exitCode === null && !error?.includes('was killed'))
-      ledger.addBlindSpot(`${command.template}/${command.name} could not be started: ${error}`);
+      ledger.addBlindSpot(
+        `unfinished-command:${command.name}`,
+        `${command.template}/${command.name} could not be started: ${error}`,
+      );
     // A command that was killed has not failed.
     if (exitCode === null || (exitCode !== 0 && killed.has(command.kind))) {
       note(command, 'was interrupted', { details: killed.has(command.kind) ? undefined : error });
@@ -114,7 +117,7 @@ function stageOf({ nemeses }: TemplatePlan, commands: readonly TestCommand[], ru
     isLoose: run.semantics.looseCompose,
     now: () => hosts.now(),
     after: (delay, wake) => hosts.after(delay, wake),
-    blindSpot: (description) => ledger.addBlindSpot(description),
+    blindSpot: (description) => ledger.addBlindSpot('unfinished-command', description),
     run: (command) => new Promise((resolve) => execute(command, resolve)),
     kill(kinds) {
       for (const kind of kinds) killed.add(kind);

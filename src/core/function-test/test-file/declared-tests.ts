@@ -1,4 +1,5 @@
 import { FILE_SYSTEMS } from '../../faults/durability.ts';
+import { ACCEPT_FORM, mistakeInAccept } from '../../spec/accept.ts';
 import { chosenWorld } from '../../spec/auto-world.ts';
 import type { Counts, DeclaredTest, FileSystemName, Mark, TestWorld } from '../../world/function-tests.ts';
 import type { Seed } from '../../world/random.ts';
@@ -51,6 +52,11 @@ export interface TestOptions<P extends Counts = Counts> {
   readonly crashPoints?: boolean | number;
   /** Makes a pass with a blind spot `unknown`, as `--strict` does. */
   readonly strict?: boolean;
+  /**
+   * Blind spots that do not count against a pass, each by its name and with a reason that reports show:
+   * `{ 'pending-work': 'the client polls forever' }`.
+   */
+  readonly accept?: Readonly<Record<string, string>>;
   /** Accepts a run in which no operation succeeded, as `--few-successes` does. */
   readonly fewSuccesses?: boolean;
   /** Addresses of hosts that run already, for the `running` world; a function is called when the test first needs one. */
@@ -67,6 +73,7 @@ const OPTIONS = [
   'parameters',
   'serialTransactions',
   'strict',
+  'accept',
   'fewSuccesses',
   'running',
 ] satisfies (keyof TestOptions)[];
@@ -91,6 +98,7 @@ export interface Declared extends DeclaredTest {
   readonly serialTransactions?: boolean | undefined;
   /** The source of the function. */
   readonly text: string;
+  readonly begin: Suites['begin'];
 }
 
 /** Creates what the file of a test imports from `momus/test`: a `test` that collects its tests, and the tools. */
@@ -106,6 +114,7 @@ export function createModule(
         title: string,
         ...rest: readonly [Declared['act']] | readonly [TestOptions, Declared['act']]
       ): void => {
+        suites.refuseNested(`test "${title}"`);
         const [options, act] = rest.length === 2 ? rest : [{}, rest[0]];
         const name = suites.fullName(title);
         if (typeof act !== 'function') throw new TypeError(`test "${name}" has no function`);
@@ -123,6 +132,7 @@ export function createModule(
           ...how,
           act: misuseOf(name, options) ?? suites.withHooks(act),
           text,
+          begin: suites.begin,
         });
       };
     return Object.assign(each(1), { each });
@@ -139,10 +149,20 @@ export function createModule(
 function misuseOf(name: string, options: TestOptions): Declared['act'] | undefined {
   try {
     refuseUnknownOptions(`test "${name}"`, options, OPTIONS, INSTEAD);
+    const mistake = mistakeIn(options);
+    if (mistake !== undefined) throw new MisuseError(`test "${name}": accept: ${mistake}`);
     return undefined;
   } catch (error) {
     return () => Promise.reject(error);
   }
+}
+
+/** The first mistake in the option `accept`; undefined if there is none. */
+function mistakeIn({ accept = {} }: TestOptions): string | undefined {
+  if (typeof accept !== 'object' || accept === null || Array.isArray(accept)) return ACCEPT_FORM;
+  return Object.entries(accept)
+    .map(([name, reason]) => mistakeInAccept(name, reason))
+    .find((mistake) => mistake !== undefined);
 }
 
 /** Gives the seeds for which `each` declares a test: a number stands for so many, from 1 on. */
@@ -184,6 +204,7 @@ function readOptions(options: TestOptions, name: string): Omit<DeclaredTest, 'na
     parameters,
     crashPoints: crashPoints === false ? undefined : crashPoints,
     strict: strict === undefined ? undefined : Boolean(strict),
+    accept: options.accept && mistakeIn(options) === undefined ? { ...options.accept } : undefined,
     fewSuccesses: fewSuccesses === undefined ? undefined : Boolean(fewSuccesses),
   };
 }
@@ -193,17 +214,19 @@ const AFTERWARDS = '10 s';
 
 /** Calls the function of a test with its tools and parameters; `done` gets what it throws, if it does. */
 export function runTest(
-  { act, parameters, text }: Declared,
+  { act, parameters, text, begin }: Declared,
   tools: TestTools,
   backend: Backend,
   given: Counts,
   done: (failure?: { readonly error: unknown }) => void,
 ): void {
+  begin(backend.misuse);
   announcePromises(backend, text);
   Promise.resolve()
     .then(() => act({ ...tools, parameters: { ...parameters, ...given } }))
     .then((result) => {
-      if (result === false) backend.blindSpot('the test returned false, which does not fail it');
+      if (result === false)
+        backend.blindSpot('returned-false', 'the test returned false, which does not fail it');
       if (/Generator\]$/.test(Object.prototype.toString.call(result)))
         throw new MisuseError('the function of a test must not be a generator: its body would never run');
       return allSettled(AFTERWARDS);

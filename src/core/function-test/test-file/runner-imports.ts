@@ -12,8 +12,22 @@ const ignored: Untyped = new Proxy(() => {}, {
   apply: () => ignored,
 });
 
+/** The `test` of a runner, which declares nothing here. Inside a test it is an error, because its assertions would never run. */
+function runnerTest({ refuseNested }: Suites): Untyped {
+  const test: Untyped = new Proxy(() => {}, {
+    get: (target, name) => (name in target ? Reflect.get(target, name) : test),
+    apply(_target, _this, [name]) {
+      refuseNested(typeof name === 'string' ? `test "${name}"` : 'a test');
+      return test;
+    },
+  });
+  return test;
+}
+
 /** Creates the exports that both test runners have. Their own tests run outside the simulation, and not here. */
-function common({ describe, before, after }: Suites): Record<string, unknown> {
+function common(suites: Suites): Record<string, unknown> {
+  const { describe, before, after } = suites;
+  const test = runnerTest(suites);
   const group = (name: string, ...rest: readonly Untyped[]) =>
     describe(
       name,
@@ -23,22 +37,22 @@ function common({ describe, before, after }: Suites): Record<string, unknown> {
   return {
     describe: groups,
     suite: groups,
-    test: ignored,
-    it: ignored,
+    test,
+    it: test,
     beforeEach: before,
     afterEach: after,
   };
 }
 
-/** Creates what a test file imports from `vitest` in the simulation: `expect`, `vi.fn`, groups and hooks. */
-export function createVitest(suites: Suites, load: Load): object {
+/** Creates what a test file imports from `vitest` in the simulation: `expect`, `vi.fn`, groups and hooks. `onExpect` is called for each assertion. */
+export function createVitest(suites: Suites, load: Load, onExpect = () => {}): object {
   const { before, after } = suites;
   return {
     ...common(suites),
     beforeAll: before,
     afterAll: after,
     get expect() {
-      return createExpect(load);
+      return createExpect(load, onExpect);
     },
     get vi() {
       return createVi(load);
@@ -49,21 +63,24 @@ export function createVitest(suites: Suites, load: Load): object {
 /** Creates what it imports from `node:test`: groups and hooks. */
 export function createNodeTest(suites: Suites): object {
   const { before, after } = suites;
-  const whole = () => ignored;
+  const whole = (...declared: readonly unknown[]) => runnerTest(suites)(...declared);
   return Object.assign(whole, common(suites), { before, after, default: whole });
 }
 
 let expected: Untyped;
 
 /** The `expect` of vitest, made of the same parts but for what needs its runner: snapshots, `poll`, `soft`. */
-function createExpect(load: Load): Untyped {
+function createExpect(load: Load, onExpect: () => void): Untyped {
   if (expected !== undefined) return expected;
   const parts = load('@vitest/expect');
   const chai = parts.chai ?? load('chai');
   for (const plugin of [parts.JestExtend, parts.JestChaiExpect, parts.JestAsymmetricMatchers])
     chai.use(plugin);
   const expect = Object.assign(
-    (value: unknown, message?: string) => chai.expect(value, message),
+    (value: unknown, message?: string) => {
+      onExpect();
+      return chai.expect(value, message);
+    },
     chai.expect,
     (globalThis as Untyped)[parts.ASYMMETRIC_MATCHERS_OBJECT],
     { assert: chai.assert, extend: (matchers: object) => chai.expect.extend(expect, matchers) },

@@ -1,3 +1,5 @@
+import { MisuseError } from '../tools/options.ts';
+
 /** A function that runs before or after each test of a group. */
 type Hook = () => unknown;
 
@@ -18,11 +20,28 @@ export interface Suites {
   describe(name: string, define: () => unknown): void;
   before(hook: Hook): void;
   after(hook: Hook): void;
+  /** Ends the declarations, because a test begins. `misuse` ends its run with a usage error. */
+  begin(misuse: (error: Error) => void): void;
+  /** Rejects a declaration that comes after a test has begun, since it would never run. */
+  refuseNested(what: string): void;
 }
 
 export function createSuites(): Suites {
   let current: Suite = { name: '', parent: null, before: [], after: [] };
+  let report: ((error: Error) => void) | undefined;
+  const refuseNested = (what: string) => {
+    if (report === undefined) return;
+    const error = new MisuseError(
+      `${what} is declared inside a test, so it would never run; move it to the top level of the file, or into describe(...)`,
+    );
+    report(error);
+    throw error;
+  };
   return {
+    begin(misuse) {
+      report = misuse;
+    },
+    refuseNested,
     fullName(test) {
       const names = [test];
       for (let suite = current; suite.parent !== null; suite = suite.parent) names.unshift(suite.name);
@@ -41,6 +60,7 @@ export function createSuites(): Suites {
       };
     },
     describe(name, define) {
+      refuseNested(`describe "${name}"`);
       const outer = current;
       current = { name, parent: outer, before: [], after: [] };
       try {
@@ -49,7 +69,10 @@ export function createSuites(): Suites {
         current = outer;
       }
     },
-    before: (hook) => void current.before.push(hook),
+    before(hook) {
+      refuseNested('a hook');
+      current.before.push(hook);
+    },
     after: (hook) => void current.after.unshift(hook),
   };
 }

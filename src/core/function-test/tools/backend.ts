@@ -1,4 +1,5 @@
 import type { Checker } from '../../../../checkers/checker.ts';
+import type { BlindSpotName } from '../../../../checkers/glossary/blind-spots.ts';
 import type { UnsyncedFate } from '../../faults/fault.ts';
 import type { Trick } from '../../faults/sabotage/saboteur.ts';
 import type { Completion, Invocation } from '../../world/client.ts';
@@ -119,7 +120,9 @@ export interface Backend {
   withdraw(error: unknown): void;
   /** Records that the function of an invariant threw, or gave no answer in time. */
   unanswered(invariant: string, error: string): void;
-  blindSpot(description: string): void;
+  blindSpot(name: BlindSpotName, description: string): void;
+  /** Records that an invariant was evaluated. */
+  verified(): void;
   /** Ends the run with a usage error, which the test cannot catch. */
   misuse(error: Error): void;
 }

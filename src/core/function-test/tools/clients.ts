@@ -105,7 +105,7 @@ export function createClients(
     }
     if (hasActed) return;
     const unit = typeof lasts === 'number' ? ` (for: ${lasts} means ${lasts} ms)` : '';
-    backend.blindSpot(`clients(...) ended before any client began an operation${unit}`);
+    backend.blindSpot('no-operations', `clients(...) ended before any client began an operation${unit}`);
   };
 }
 

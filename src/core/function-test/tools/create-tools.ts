@@ -6,6 +6,7 @@ import { createClients } from './clients.ts';
 import type { Connections } from './connections.ts';
 import { crashable } from './crashable.ts';
 import { checkError } from './errors.ts';
+import { FATES, refuseMore, refuseNonNames, refuseOther } from './fault-arguments.ts';
 import { MisuseError, refuseUnknownOptions, validated } from './options.ts';
 import { createPromises } from './promises.ts';
 import { createRecord } from './record.ts';
@@ -137,6 +138,21 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     }
   };
 
+  const prepareLinks = (
+    method: string,
+    name: string | undefined,
+    other: string | undefined,
+    rest: readonly unknown[],
+  ) => {
+    validated(backend.misuse, () => {
+      refuseNonNames(`network.${method}`, name, other);
+      refuseMore(`network.${method}`, rest);
+      if (name === undefined && !method.startsWith('heal'))
+        throw new MisuseError(`network.${method}: needs a host`);
+    });
+    refuseUnknown('name', name, other);
+  };
+
   const hosts = new Map<string, TestHost>();
   const host = (name: string, options: HostOptions = {}): TestHost => {
     validated(backend.misuse, () => refuseUnknownOptions(`host('${name}', ...)`, options, HOST_OPTIONS));
@@ -169,16 +185,19 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
       return Object.fromEntries(services.map((name) => [name, host(name)]));
     },
     network: {
-      cut(name, other, way) {
-        refuseUnknown('name', name, other);
+      cut(name, other, way, ...rest: readonly unknown[]) {
+        validated(backend.misuse, () =>
+          refuseOther('network.cut(host, other, way)', 'way', way, ['in', 'out']),
+        );
+        prepareLinks('cut(host, other, way)', name, other, rest);
         return promised((done) => backend.cut(name, other, way, done));
       },
-      heal(name, other) {
-        refuseUnknown('name', name, other);
+      heal(name, other, ...rest: readonly unknown[]) {
+        prepareLinks('heal(host, other)', name, other, rest);
         return promised((done) => backend.heal(name, other, done));
       },
-      reset(name, other) {
-        refuseUnknown('name', name, other);
+      reset(name, other, ...rest: readonly unknown[]) {
+        prepareLinks('reset(host, other)', name, other, rest);
         return promised((done) => backend.reset(name, other, done));
       },
     },
@@ -247,6 +266,10 @@ type CurrentVisit = AsyncLocalStorage<Visit>;
 type Visiting = <R>(name: string, act: () => R, source: string) => R;
 
 function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => void): TestHost {
+  const prepare = (method: string, rest: readonly unknown[]) => {
+    validated(backend.misuse, () => refuseMore(`host('${name}').${method}`, rest));
+    mustRun();
+  };
   return {
     name,
     address: backend.addressOf(name),
@@ -264,28 +287,29 @@ function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => 
       );
       return followed(promisedEnd((done) => backend.execute(name, act, args.map(String), env, done)));
     }) as TestHost['run'],
-    kill() {
-      mustRun();
+    kill(...rest: readonly unknown[]) {
+      prepare('kill()', rest);
       return promised((done) => backend.kill(name, done));
     },
-    async restart() {
-      mustRun();
+    async restart(...rest: readonly unknown[]) {
+      prepare('restart()', rest);
       await promised((done) => backend.restart(name, done));
     },
-    ready() {
-      mustRun();
+    ready(...rest: readonly unknown[]) {
+      prepare('ready()', rest);
       return promised((done) => backend.ready(name, done));
     },
-    pause() {
-      mustRun();
+    pause(...rest: readonly unknown[]) {
+      prepare('pause()', rest);
       return promised((done) => backend.pause(name, done));
     },
-    resume() {
-      mustRun();
+    resume(...rest: readonly unknown[]) {
+      prepare('resume()', rest);
       return promised((done) => backend.resume(name, done));
     },
-    losePower(fate: UnsyncedFate | null = null) {
-      mustRun();
+    losePower(fate: UnsyncedFate | null = null, ...rest: readonly unknown[]) {
+      validated(backend.misuse, () => refuseOther(`host('${name}').losePower(fate)`, 'fate', fate, FATES));
+      prepare('losePower(fate)', rest);
       return promised((done) => backend.losePower(name, fate, done));
     },
   };
@@ -302,7 +326,10 @@ function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: (
   const end = backend.visit(name, () => {
     visit.isKilled = true;
     if (VERIFIES.test(source))
-      backend.blindSpot(`a function with assertions was killed with ${name} before it ended`);
+      backend.blindSpot(
+        'killed-assertions',
+        `a function with assertions was killed with ${name} before it ended`,
+      );
     killed();
   });
   let result: R;

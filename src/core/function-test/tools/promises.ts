@@ -40,7 +40,7 @@ interface Pauses {
 
 /** Creates the tools by which code makes promises about itself. `plans`: the calls of `faults(...)` that are under way. */
 export function createPromises(
-  backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'misuse'>,
+  backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'verified' | 'misuse'>,
   { sleep, rest }: Pauses,
   plans: ReadonlySet<Promise<void>>,
 ): Pick<TestTools, 'always' | 'eventually' | 'sometimes'> {
@@ -56,6 +56,7 @@ export function createPromises(
   /** Registers a result. Only the first of its kind needs a stack trace, which is expensive to capture. */
   const isFirst = (kind: Kind, name: string, held: boolean): boolean => {
     const what = `${kind} ${name} ${held}`;
+    if (kind !== 'sometimes') backend.verified();
     if (kind === 'always' && held) lastHeld.set(name, performance.now());
     if (recorded.has(what)) return false;
     recorded.add(what);
@@ -123,7 +124,10 @@ export function createPromises(
       if ('holds' in answer) record('always', name, answer.holds, place, answer.why);
       else if (!lastHeld.has(name)) backend.unanswered(name, String(answer.why));
       else if (isLast)
-        backend.blindSpot(`the function of "${name}" gave no answer at the end of the test: ${answer.why}`);
+        backend.blindSpot(
+          `unanswered-invariant:${name}`,
+          `the function of "${name}" gave no answer at the end of the test: ${answer.why}`,
+        );
     };
     watched.add(check);
     const checkAll = async () => {

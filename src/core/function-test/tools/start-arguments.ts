@@ -1,4 +1,4 @@
-import { refuseUnknownOptions } from './options.ts';
+import { MisuseError, refuseUnknownOptions } from './options.ts';
 import type { StartOptions } from './test-tools.ts';
 
 /** Names of all options. */
@@ -22,6 +22,11 @@ export function startArguments(
     );
   if (!hasOptions) return { args, env: {} };
   refuseUnknownOptions(`${tool}('${program}', ...)`, last, OPTIONS);
+  const { args: more = [], env = {} } = last;
+  if (!Array.isArray(more))
+    throw new MisuseError(`${tool}('${program}', ...): args must be a list, as in { args: ['--port', 80] }`);
+  if (typeof env !== 'object' || Array.isArray(env))
+    throw new MisuseError(`${tool}('${program}', ...): env must be an object, as in { env: { PORT: '80' } }`);
   return { args: [...args, ...(last.args ?? [])], env: last.env ?? {} };
 }
 

@@ -4,6 +4,7 @@ import { type FunctionTests, testsToRun } from '../../world/function-tests.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import { own } from '../../world/own.ts';
 import type { System } from '../../world/system.ts';
+import { accepting } from '../accept.ts';
 import { readText } from '../file/read-text.ts';
 import type { DataPath, Locate, YamlFile } from '../file/yaml-file.ts';
 import { readYaml } from '../file/yaml-file.ts';
@@ -182,7 +183,7 @@ function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: numbe
   const chosen = all.filter((name) => named.has(name));
   const { system, parameters } = data.systems[i]!;
   return (chosen.length === 0 ? all : chosen).map((workload) => ({
-    input: { system, systemParameters: parameters, workload, strict: data.strict },
+    input: { system, systemParameters: parameters, workload, strict: data.strict, ...accepting(data.accept) },
     place: (path) => placeOf(path, { i, j: 0, k: 0, l: 0 }),
   }));
 }
@@ -202,7 +203,7 @@ function placeOf(path: DataPath, at: { i: number; j: number; k: number; l: numbe
 function included(data: CampaignInput, locate: Locate): Combination[] {
   refuseTooMany(data.include.length, locate(['include']));
   return data.include.map((entry, i) => ({
-    input: { ...sharedSettings(data), ...entry },
+    input: { ...sharedSettings(data), ...entry, ...accepting(data.accept, entry.accept) },
     place: (path) => ['include', i, ...path],
   }));
 }

@@ -5,7 +5,7 @@ import { NETWORK_MODELS, NODE_MODELS, TIMING_MODELS } from '../../world/system-m
 import { AUTO, WORLD_KINDS } from '../../world/world.ts';
 import { parseNemeses, parseNemesis } from '../nemesis-text.ts';
 import type { SchemaParts, Setting } from './setting.ts';
-import { numberIn, parametersIn, seedIn } from './typed-text.ts';
+import { numberIn, parametersIn, reasonsIn, seedIn } from './typed-text.ts';
 
 /** Schema of a time; `plainValue` knows by it which settings are times. */
 const duration = (parts: SchemaParts) => parts.duration;
@@ -193,6 +193,15 @@ export const SETTINGS = {
     inFunctions: true,
     flag: '--strict',
     help: 'treat a pass with a blind spot as unknown (exit code 2)',
+  },
+  accept: {
+    type: ({ accept }) => accept,
+    inCampaigns: true,
+    inFunctions: true,
+    flag: '--accept <name=reason>',
+    help: 'accept a blind spot, so that it passes --strict; may be repeated',
+    repeated: true,
+    read: reasonsIn,
   },
   sabotage: {
     type: ({ z }) => z.string(),

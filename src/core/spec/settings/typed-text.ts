@@ -21,3 +21,13 @@ export function parametersIn(texts: readonly string[]): Record<string, string> {
     }),
   );
 }
+
+/** Reasons by the names of blind spots, each typed as `name=reason`. The schema rejects a name without a reason. */
+export function reasonsIn(texts: readonly string[]): Record<string, string> {
+  return Object.fromEntries(
+    texts.map((text) => {
+      const [name = '', ...reason] = text.split('=');
+      return [name, reason.join('=')];
+    }),
+  );
+}

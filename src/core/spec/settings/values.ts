@@ -3,6 +3,7 @@ import { UsageError } from '../../errors/usage-error.ts';
 import { didYouMean } from '../../text/did-you-mean.ts';
 import { inQuotes } from '../../text/in-quotes.ts';
 import { type Nanos, parseDuration } from '../../world/nanos.ts';
+import { ACCEPT_FORM, mistakeInAccept } from '../accept.ts';
 import { parseNemeses, parseNemesis } from '../nemesis-text.ts';
 
 const MAX_NEMESES = 100;
@@ -62,6 +63,16 @@ export const parameters = z.preprocess(
   },
   z.record(z.string(), parameter),
 );
+
+/** Reasons by the names of blind spots. */
+export const accept = z.preprocess((given, context) => {
+  if (typeof given !== 'object' || given === null || Array.isArray(given)) return given;
+  for (const [name, reason] of Object.entries(given)) {
+    const message = mistakeInAccept(name, reason);
+    if (message !== undefined) context.addIssue({ code: 'custom', message, path: [name] });
+  }
+  return given;
+}, z.record(z.string(), z.string(), ACCEPT_FORM).readonly());
 
 /** `{ name, parameters }`, or as on the command line: `kill:targets=one`. */
 export const nemesis = z.preprocess(

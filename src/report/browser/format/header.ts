@@ -14,6 +14,8 @@ export interface Header {
   readonly checks: readonly Check[];
   /** Why a run without a violation may prove little. */
   readonly doubts: readonly string[];
+  /** Accepted blind spots, and standing limits of the world. */
+  readonly remarks?: readonly string[];
   readonly commands: readonly Command[];
   /** When the failure became inevitable, where that was looked for. */
   readonly turn?: Turn | undefined;

@@ -103,6 +103,9 @@ function Passed({ run: { header } }: { readonly run: Run }) {
       <p class="kicker">✓ valid</p>
       <h1>No violation found{header.doubts.length > 0 && ', but this pass proves little'}</h1>
       <Doubts doubts={header.doubts} />
+      {header.remarks?.map((remark) => (
+        <p key={remark}>{remark}</p>
+      ))}
     </>
   ) : (
     <>
@@ -114,6 +117,9 @@ function Passed({ run: { header } }: { readonly run: Run }) {
         </p>
       ))}
       <Doubts doubts={header.doubts} />
+      {header.remarks?.map((remark) => (
+        <p key={remark}>{remark}</p>
+      ))}
     </>
   );
 }

@@ -60,6 +60,12 @@ const lineSchema = z.object({
   kinds: z.array(text).readonly().optional(),
   doubts: z.array(text).readonly().optional(),
   reached: z.record(text, z.boolean()).optional(),
+  names: z.record(text, text).optional(),
+  accepted: z
+    .array(z.object({ name: text, text, reason: text }))
+    .readonly()
+    .optional(),
+  limits: z.array(text).readonly().optional(),
   seen: z.object({ features: z.base64(), times: z.base64() }).optional(),
 });
 

@@ -90,7 +90,8 @@ async function handle(request: Request): Promise<ResultOf> {
   const tests = await loadTests(file).catch((error) => {
     throw new UsageError(mistakeIn(file, failureOf(error)));
   });
-  if (request.type === 'listTests') return tests.map(({ act, text, running, ...declared }) => declared);
+  if (request.type === 'listTests')
+    return tests.map(({ act, begin, text, running, ...declared }) => declared);
   const { task } = request;
   const test = tests.find(({ name }) => name === task.test) as Declared;
   const started = new StartedPrograms();

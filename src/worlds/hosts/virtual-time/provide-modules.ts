@@ -4,12 +4,15 @@ import { fileURLToPath } from 'node:url';
 import * as checkers from '../../../../checkers/index.ts';
 import * as histories from '../../../../histories/index.ts';
 import type { Declared, runTest } from '../../../core/function-test/test-file/declared-tests.ts';
+import { mayCheckUnseen } from '../../../core/function-test/test-file/hidden-checks.ts';
 import type { Suites } from '../../../core/function-test/test-file/suites.ts';
 import type { Backend } from '../../../core/function-test/tools/backend.ts';
 import type { Connections } from '../../../core/function-test/tools/connections.ts';
 import type { TestTools } from '../../../core/function-test/tools/test-tools.ts';
+import type { LastFault } from '../../../core/ledger/last-fault.ts';
 import type { Counts } from '../../../core/world/function-tests.ts';
 import type { Process } from '../../node/process/process.ts';
+import { watchAssertions } from './watch-assertions.ts';
 
 /** The file of a test, loaded in its simulated process. */
 export interface TestFile {
@@ -53,6 +56,7 @@ export function provideTestModules(
   process: Process,
   backend: Backend,
   file: string,
+  lastFault: LastFault,
   onLoad: (testFile: TestFile) => void,
 ): void {
   provideModules(process, backend, file);
@@ -63,11 +67,20 @@ export function provideTestModules(
     const { createModule, runTest } = modules.load(FILES.declaredTests);
     const tools = toolsOf(modules, backend);
     const { exports, declared } = createModule(tools, groups());
-    onLoad({ declared, run: (test, given, done) => runTest(test, tools, backend, given, done) });
+    const run: TestFile['run'] = (test, given, done) => {
+      const others = (declared as readonly Declared[]).map(({ text }) => text);
+      lastFault.mayCheckUnseen = () =>
+        mayCheckUnseen({ file, text: test.text, others, reportsAssertions: true });
+      watchAssertions(process, lastFault);
+      runTest(test, tools, backend, given, done);
+    };
+    onLoad({ declared, run });
     return exports;
   });
   const runner = () => modules.load(FILES.runnerImports);
-  modules.provide('vitest', () => runner().createVitest(groups(), packagesOf('vitest', process, file)));
+  modules.provide('vitest', () =>
+    runner().createVitest(groups(), packagesOf('vitest', process, file), () => backend.verified()),
+  );
   modules.provide('test', () => runner().createNodeTest(groups()));
 }
 

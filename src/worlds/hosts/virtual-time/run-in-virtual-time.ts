@@ -116,6 +116,6 @@ export async function declaredIn(
   await run.perform();
   if (run.failure !== undefined) throw new UsageError(mistakeIn(file, run.failure));
   return structuredClone(
-    hosts.tester.testFile.declared.map(({ act, text, running, ...declared }) => declared),
+    hosts.tester.testFile.declared.map(({ act, begin, text, running, ...declared }) => declared),
   );
 }

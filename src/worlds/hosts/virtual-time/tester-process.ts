@@ -45,7 +45,7 @@ export class TesterProcess {
   attach(process: Process, backend: Backend): void {
     this.process = process;
     process.handles.add(this.keepAlive);
-    provideTestModules(process, backend, this.run.task.file, (testFile) => {
+    provideTestModules(process, backend, this.run.task.file, this.run.ledger.lastFault, (testFile) => {
       this.testFile = testFile;
     });
   }

@@ -190,20 +190,23 @@ describe.runIf(canRun)('features that Momus does not support', () => {
     expect(code).toBe(1);
   });
 
-  test('a pass lists them as blind spots, and threads that were not preempted', async () => {
+  test('a pass lists them as blind spots, and notes threads that were not preempted', async () => {
     const { records, code } = await momusTest('passing.test.mjs');
     expect(records.map(blindSpotsOf)).toEqual([
       [],
-      [expect.stringMatching(/^threads of features were not preempted .* try --switches instructions/)],
+      [],
       [
         expect.stringMatching(/^features tried to use semget, which is not supported/),
         expect.stringMatching(/^features tried to use socket family 40, which is not supported/),
       ],
     ]);
+    expect(records[1]!.limits).toEqual([
+      expect.stringMatching(/^threads of features switched only at system/),
+    ]);
     expect(code).toBe(0);
   });
 
-  test('with --switches instructions the blind spot is about long computations', async () => {
+  test('with --switches instructions the note is about long computations', async () => {
     const { records } = await momusTest(
       'passing.test.mjs',
       '--world',
@@ -211,16 +214,14 @@ describe.runIf(canRun)('features that Momus does not support', () => {
       '--switches',
       'instructions',
     );
-    expect(records.slice(0, 2).map(blindSpotsOf)).toEqual([
-      [],
-      [expect.stringMatching(/^threads of features were preempted only shortly after system calls/)],
+    expect(records.slice(0, 2).map(({ limits }) => limits)).toEqual([
+      undefined,
+      [expect.stringMatching(/^threads of features switched only near system calls/)],
     ]);
   });
 
   test('a spec test lists threads too', async () => {
     const { records } = await specTest('threads.mjs');
-    expect(blindSpotsOf(records[0])).toContainEqual(
-      expect.stringMatching(/^threads of features were not preempted/),
-    );
+    expect(records[0]!.limits).toContainEqual(expect.stringMatching(/^threads of features switched only at/));
   });
 });

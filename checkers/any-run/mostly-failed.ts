@@ -1,0 +1,85 @@
+import type { History } from '../../histories/history.ts';
+import { FAIL, INVOKE, NEMESIS, OK } from '../../histories/op.ts';
+import { blindSpot } from '../blind-spot.ts';
+import type { BlindSpot } from '../checker.ts';
+import { faultsOf } from '../history/fault-spans.ts';
+import { killedForGood } from '../history/faulty-nodes.ts';
+import { CommonErrors } from './common-errors.ts';
+import { ANSWERS, YIELDED } from './progress.ts';
+import { PROMISE, type Said } from './promises.ts';
+import { isObservation } from './reads.ts';
+
+/**
+ * Reports a run in which more than half of the operations failed or timed out. A rejection that the workload expects, such as a `cas` that found
+ * another value, is a result and no failure. The polls of `eventually` are not counted, nor are operations after a node was killed permanently.
+ *
+ * `excusesFaults`: the run is reported only if most operations between the faults failed too. Nemeses keep a correct system unavailable for much of a
+ * run, and its quick rejections then outnumber the successes.
+ */
+export function mostlyFailed(history: History, excusesFaults = false): BlindSpot[] {
+  const polls = pollsOfEventually(history);
+  const operations: number[] = [];
+  for (let i = 0; i < history.length && killedForGood(history, i) === undefined; i++)
+    if (
+      history.type[i] === INVOKE &&
+      history.process[i] !== NEMESIS &&
+      history.pair[i]! >= 0 &&
+      !polls.has(i)
+    )
+      operations.push(i);
+  const failed = operations.filter((i) => hasFailed(history, i));
+  if (2 * failed.length <= operations.length) return [];
+  if (excusesFaults) {
+    const isCalm = calmness(history);
+    if (2 * failed.filter(isCalm).length <= operations.filter(isCalm).length) return [];
+  }
+  const errors = new CommonErrors();
+  for (const i of failed) errors.add(history, i);
+  const text = `${failed.length} of ${operations.length} operations failed; ${errors.describe()}`;
+  return [blindSpot('failed-operations', text)];
+}
+
+/** The failed reads and assertions that directly precede an `eventually` that came true: the test was waiting for them to succeed. */
+function pollsOfEventually(history: History): Set<number> {
+  const polls = new Set<number>();
+  let recent: number[] = [];
+  /** The reads that have succeeded. If one of them fails again, the failures before were not part of the wait. */
+  const answered = new Set<string>();
+  for (let i = 0; i < history.length; i++) {
+    const [f, end] = [history.fName(i), history.pair[i]!];
+    if (history.process[i] === NEMESIS) {
+      const said = f === PROMISE ? (history.value(i) as Said) : undefined;
+      if (said?.promise === 'eventually' && said.held) for (const poll of recent.splice(0)) polls.add(poll);
+    } else if (history.type[i] === INVOKE && end >= 0) {
+      const read = `${f} ${history.key(i)}`;
+      const isOk = history.type[end] === OK;
+      const isPoll = isObservation(f) || history.error(end) === 'ERR_ASSERTION';
+      const isRetry = isOk && recent.length > 0 && history.fName(recent.at(-1)!) === f;
+      if (!(isPoll || isRetry) || (!isOk && answered.has(read))) {
+        recent = [];
+        answered.clear();
+      }
+      if (isOk) answered.add(read);
+      else if (isPoll) recent.push(i);
+    }
+  }
+  return polls;
+}
+
+function hasFailed(history: History, invocation: number): boolean {
+  const end = history.pair[invocation]!;
+  const error = history.error(end) ?? '';
+  return (
+    history.type[end] !== OK && !(history.type[end] === FAIL && (ANSWERS.has(error) || YIELDED.has(error)))
+  );
+}
+
+/** Time after a repair in which a system may still elect a leader or replay its log, ns. */
+const RECOVERY = 2e9;
+
+/** Returns a test of whether an operation overlaps neither a fault nor the recovery from it. A wrong clock excuses nothing. */
+function calmness(history: History): (invocation: number) => boolean {
+  const spans = faultsOf(history).spans.filter(({ kind }) => !kind.startsWith('clock/'));
+  const { time, pair } = history;
+  return (i) => spans.every(({ begin, end }) => time[pair[i]!]! < begin || time[i]! > end + RECOVERY);
+}

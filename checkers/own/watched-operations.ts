@@ -1,0 +1,36 @@
+import type { Operation } from '../history/operations.ts';
+
+/** Fields that the language and libraries probe on any object. */
+const PROBED = /^(then|toJSON|inspect|length|size|nodeType|tagName|asymmetricMatch|href|[^a-z].*)$/;
+
+/** Operations that record how the user's code reads them. */
+export interface WatchedOperations {
+  readonly operations: readonly Operation[];
+  /** The operations of which it has read more than the name. */
+  readonly examined: ReadonlySet<Operation>;
+  /** Fields that it has read, and that no operation has. */
+  readonly unknownFields: ReadonlySet<string>;
+}
+
+/** Wraps operations in proxies, to find out whether a function that passed has looked at them. */
+export function watched(operations: readonly Operation[]): WatchedOperations {
+  const examined = new Set<Operation>();
+  const unknownFields = new Set<string>();
+  const handler: ProxyHandler<Operation> = {
+    get(operation, field) {
+      if (field in operation) {
+        if (field !== 'f') examined.add(operation);
+      } else if (typeof field === 'string' && !PROBED.test(field)) unknownFields.add(field);
+      return Reflect.get(operation, field);
+    },
+    set(operation, field, value) {
+      unknownFields.delete(String(field));
+      return Reflect.set(operation, field, value);
+    },
+  };
+  return {
+    operations: operations.map((operation) => new Proxy(operation, handler)),
+    examined,
+    unknownFields,
+  };
+}

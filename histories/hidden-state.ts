@@ -1,0 +1,83 @@
+import { types } from 'node:util';
+import { hasToJson } from './plain-text.ts';
+
+/** An object whose state a history cannot record, so that different objects of its class look equal. */
+export interface HiddenState {
+  /** The name of its class. */
+  readonly className: string;
+  /** `all`: nothing of the value is recorded. `part`: nothing of one of its parts. `fields`: only private fields are left out. */
+  readonly extent: 'all' | 'part' | 'fields';
+}
+
+/** Objects of one value that are searched. The elements of a larger value are most likely alike. */
+const MAX_OBJECTS = 1_000;
+
+/** Matches the declaration of a private field in the source of a class. */
+const PRIVATE_FIELD = /[{};\n]\s*#[\w$]+\s*[=;}\n]/;
+
+/** Finds the part of a value that `nearestValue` cannot record. The value may be of another realm. Calls no getters and no methods of the user's. */
+export function hiddenStateOf(value: unknown): HiddenState | undefined {
+  if (typeof value === 'function') return { className: 'Function', extent: 'all' };
+  if (typeof value !== 'object' || value === null) return undefined;
+  const seen = new Set<object>([value]);
+  let found: HiddenState | undefined;
+  for (const object of seen) {
+    if (types.isProxy(object)) continue;
+    const { parts, hides } = inspected(object);
+    if (hides === 'all') return { className: classOf(object), extent: object === value ? 'all' : 'part' };
+    if (hides === 'fields') found ??= { className: classOf(object), extent: 'fields' };
+    for (const part of parts) {
+      if (seen.size >= MAX_OBJECTS) break;
+      if (typeof part === 'object' && part !== null) seen.add(part);
+    }
+  }
+  return found;
+}
+
+function inspected(object: object): { readonly parts: Iterable<unknown>; readonly hides?: 'all' | 'fields' } {
+  if (Array.isArray(object)) return { parts: object.slice(0, MAX_OBJECTS) };
+  if (types.isMap(object)) return { parts: [...Map.prototype.entries.call(object)].flat() };
+  if (types.isSet(object)) return { parts: Set.prototype.values.call(object) };
+  const isRecorded = [
+    ArrayBuffer.isView,
+    types.isAnyArrayBuffer,
+    types.isNativeError,
+    types.isBoxedPrimitive,
+    hasToJson,
+  ];
+  if (isRecorded.some((is) => is(object))) return { parts: [] };
+  const parts = Object.keys(object).map((name) => Object.getOwnPropertyDescriptor(object, name)!.value);
+  const prototypes = prototypesOf(object);
+  if (prototypes.length === 0) return { parts };
+  if (parts.length > 0) return prototypes.some(hasPrivateFields) ? { parts, hides: 'fields' } : { parts };
+  // An object without fields is recorded as its text. A class without members is a mere tag, which its name describes.
+  const hasText = prototypes.some((prototype) => Object.hasOwn(prototype, 'toString'));
+  const isTag = prototypes.every(
+    (prototype) => Reflect.ownKeys(prototype).length === 1 && !hasPrivateFields(prototype),
+  );
+  return hasText || (isTag && Reflect.ownKeys(object).length === 0) ? { parts } : { parts, hides: 'all' };
+}
+
+/** The prototypes of an object, without the last one, which is that of all objects. */
+function prototypesOf(object: object): object[] {
+  const chain: object[] = [];
+  for (let one = Object.getPrototypeOf(object); one !== null; one = Object.getPrototypeOf(one))
+    chain.push(one);
+  return chain.slice(0, -1);
+}
+
+const privateFields = new WeakMap<object, boolean>();
+
+function hasPrivateFields(prototype: object): boolean {
+  let has = privateFields.get(prototype);
+  if (has === undefined) {
+    const type = prototype.constructor;
+    has = typeof type === 'function' && PRIVATE_FIELD.test(Function.prototype.toString.call(type));
+    privateFields.set(prototype, has);
+  }
+  return has;
+}
+
+function classOf(object: object): string {
+  return String(object.constructor?.name || 'anonymous class');
+}

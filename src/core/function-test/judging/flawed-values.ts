@@ -1,0 +1,38 @@
+import { isCovered } from '../../../../checkers/any-run/unchecked.ts';
+import { blindSpot, listing } from '../../../../checkers/blind-spot.ts';
+import type { BlindSpot, Verdict } from '../../../../checkers/checker.ts';
+import { inPrint } from '../../../../checkers/compose.ts';
+import type { LedgerEvidence } from '../../ledger/ledger.ts';
+
+const ADVICE = 'record plain data, or give the class a toJSON method';
+
+/**
+ * Judges the values that checkers compared although the history misrepresents them. Values that all look equal leave no verdict. If the comparison
+ * may not depend on the lost part, they are a blind spot.
+ */
+export function flawedValues({ checked, flaws = [] }: LedgerEvidence): Verdict[] {
+  const spots: BlindSpot[] = [];
+  let reason: string | undefined;
+  for (const { f, event, hidden } of flaws) {
+    const scopes = checked.filter(({ covers, events }) => event < events && isCovered(covers, f));
+    if (scopes.length === 0) continue;
+    if (hidden === undefined) {
+      const text = `a ${f} returned undefined, so its argument was recorded as its result; return null for a missing value`;
+      spots.push(blindSpot(`missing-result:${f}`, text));
+      continue;
+    }
+    const { className, extent } = hidden;
+    if (extent === 'all' || (extent === 'part' && scopes.some(({ comparesWhole }) => comparesWhole)))
+      reason ??= `the values of ${f} cannot be compared: a ${className} has no public fields, so the history records every one as the same text; ${ADVICE}`;
+    else
+      spots.push(
+        blindSpot(
+          `incomparable-values:${className}`,
+          `the history lacks the private state of a ${className}, so checkers cannot compare it; ${ADVICE}`,
+        ),
+      );
+  }
+  if (reason === undefined && spots.length === 0) return [];
+  const valid = reason === undefined ? true : 'unknown';
+  return [inPrint({ checker: 'evidence', valid, anomalies: [], counts: {}, ...listing(spots), reason })];
+}

@@ -1,0 +1,54 @@
+import { isObservation, isReadName } from '../../../../checkers/any-run/reads.ts';
+import { type HiddenState, hiddenStateOf } from '../../../../histories/hidden-state.ts';
+
+/** A way in which the history misrepresents the values of the operations with one name. Plain data. */
+export interface ValueFlaw {
+  readonly f: string;
+  /** The first event that has it. */
+  readonly event: number;
+  /** Absent if a read returned nothing, so that its argument was recorded as its result. */
+  readonly hidden?: HiddenState;
+}
+
+/** Operations besides reads whose results checkers compare. An update may return anything, such as its `Response`. */
+const RETURNS_DATA: readonly string[] = ['dequeue', 'pop', 'generate', 'txn', 'echo', 'propose'];
+
+/** The text in place of an object that a real program could not send. */
+const PLACEHOLDER = /^\[([A-Z][a-z]\w+)\]$/;
+
+/** Collects the values that `record` could not keep faithfully. They matter only if a checker examines their operations. */
+export class ValueFlaws {
+  private readonly flaws = new Map<string, ValueFlaw>();
+
+  get all(): ValueFlaw[] {
+    return [...this.flaws.values()];
+  }
+
+  onArgument(f: string, event: number, value: unknown): void {
+    const hidden = hiddenIn(value);
+    if (hidden !== undefined) this.add({ f, event, hidden });
+  }
+
+  onResult(f: string, event: number, argument: unknown, result: unknown): void {
+    if (result === undefined && argument !== null && isReadName(f)) this.add({ f, event });
+    if (result === undefined || !(isObservation(f) || RETURNS_DATA.includes(f))) return;
+    this.onArgument(f, event, result);
+  }
+
+  private add(flaw: ValueFlaw): void {
+    const id = [flaw.f, flaw.hidden?.className, flaw.hidden?.extent].join(' ');
+    if (!this.flaws.has(id)) this.flaws.set(id, flaw);
+  }
+}
+
+function hiddenIn(value: unknown): HiddenState | undefined {
+  // The program may also have sent this very text, so it is not certain that anything was lost.
+  const [, className] = (typeof value === 'string' && PLACEHOLDER.exec(value)) || [];
+  if (className !== undefined) return { className, extent: 'fields' };
+  try {
+    return hiddenStateOf(value);
+  } catch {
+    // A getter of the user's threw.
+    return undefined;
+  }
+}

@@ -1,0 +1,37 @@
+import type { Op } from '../../../histories/op.ts';
+
+/** Tracks whether a function test verified anything after its last fault. */
+export class LastFault {
+  /** The first of the faults after which nothing was verified: `process/kill on db`. */
+  unchecked: string | undefined;
+  /** Whether the source of the test has checks that pass unreported. It is asked only if a fault seems unchecked. */
+  mayCheckUnseen: () => boolean = () => false;
+  private hasOperation = false;
+  private isBlind = false;
+
+  /** A fault strikes. Of the faults of one `faults(...)` only the first counts, since the test cannot know which is the last. */
+  onFault(description: string): void {
+    this.hasOperation = false;
+    if (!this.isBlind) this.unchecked ??= description;
+  }
+
+  observe({ process, type }: Op): void {
+    this.hasOperation ||= process !== 'nemesis' && type === 'ok';
+  }
+
+  /** The test evaluated an assertion or an invariant, or ran a program that can fail it. */
+  onVerification(): void {
+    this.unchecked = undefined;
+  }
+
+  /** The test ran a checker, which knows about a fault only from later operations. */
+  onCheck(): void {
+    if (this.hasOperation) this.onVerification();
+  }
+
+  /** The test can verify something without Momus noticing, so no fault is known to be unchecked. */
+  onHiddenVerification(): void {
+    this.isBlind = true;
+    this.onVerification();
+  }
+}

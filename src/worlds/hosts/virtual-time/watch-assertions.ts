@@ -1,0 +1,33 @@
+import { isThrownByUser } from '../../../core/ledger/classify.ts';
+import type { LastFault } from '../../../core/ledger/last-fault.ts';
+import type { Process } from '../../node/process/process.ts';
+
+/**
+ * Reports the user's calls of `assert.method(...)` in a simulated process, if it has loaded `node:assert`. The methods become getters: a wrapper would
+ * add a frame to the stack of a failed assertion, from which Node and Momus read its place.
+ */
+export function watchAssertions({ realm }: Process, lastFault: LastFault): void {
+  const { BuiltinModule } = realm.requireBuiltin('internal/bootstrap/realm');
+  const { loaded, exports: assert } = BuiltinModule.map.get('assert');
+  if (!loaded) return;
+  for (const methods of [assert, assert.strict])
+    for (const name of Object.keys(methods).filter((one) => /^(?!strict$)[a-z]/.test(one))) {
+      let method: unknown = methods[name];
+      const get = () => {
+        // Node's own `fetch` and packages use assertions too.
+        if (lastFault.unchecked !== undefined && isThrownByUser(callerOf(get))) lastFault.onVerification();
+        return method;
+      };
+      const set = (other: unknown) => {
+        method = other;
+      };
+      Object.defineProperty(methods, name, { get, set, enumerable: true, configurable: true });
+    }
+}
+
+/** An object with the stack of the code that called `callee`. */
+function callerOf(callee: () => unknown): object {
+  const place = {};
+  Error.captureStackTrace(place, callee);
+  return place;
+}
