@@ -96,7 +96,11 @@ function checkLeases(
     checkRevival(checks, { grant, later }, end, isRevoked);
     if (!isRevoked) checkEarlyExpiry(checks, { grant, later }, end);
   }
-  return findings.verdict('lease', { counts, vacuous: counts.ended === 0 ? ['no lease ever ended'] : [] });
+  return findings.verdict('lease', {
+    counts,
+    compared: { count: counts.granted, unit: 'lease' },
+    vacuous: counts.ended === 0 ? ['no lease ever ended'] : [],
+  });
 }
 
 function checkRevival(checks: Checks, { grant, later }: Lease, end: Operation, isRevoked: boolean): void {

@@ -58,7 +58,11 @@ class RevisionCheck {
       this.checkCompactions();
     }
     const vacuous = revised.some((op) => madeBy(op).length > 0) ? [] : ['no change was acknowledged'];
-    return findings.verdict('revisions', { counts: { operations: revised.length }, vacuous });
+    return findings.verdict('revisions', {
+      counts: { operations: revised.length },
+      compared: { count: revised.length, unit: 'operation' },
+      vacuous,
+    });
   }
 
   private checkOrder(): void {

@@ -103,7 +103,11 @@ class WatchCheck {
     if (counts.events === 0) vacuous.push('no watch ever delivered an event');
     else if (this.log.after(delivered, null) !== undefined)
       vacuous.push('no watch caught up with the last acknowledged change');
-    return this.findings.verdict('watch', { counts, vacuous });
+    return this.findings.verdict('watch', {
+      counts,
+      compared: { count: counts.events, unit: 'event' },
+      vacuous,
+    });
   }
 
   private open(opened: Operation): Stream {

@@ -32,6 +32,7 @@ test.each(Object.entries(PLANTED))(
         expect(check(checker, historyWith(...run(planted, rounds)))).toMatchObject({
           valid: true,
           vacuous: [],
+          compared: { count: expect.toSatisfy((count) => count > 0) },
         });
         const wrong = 1 + (pick % (rounds - 2));
         const history = historyWith(...run(planted, rounds, wrong));

@@ -46,7 +46,14 @@ function blindSpotsOf(one: SuiteCase): SuiteCase[] {
   const { file, blindSpots, seconds } = one;
   if (blindSpots === undefined) return [];
   return [
-    { file, state: 'passed', kind: BLIND_SPOT, found: blindSpotTexts(one).join('\n'), explanation: '', seconds },
+    {
+      file,
+      state: 'passed',
+      kind: BLIND_SPOT,
+      found: blindSpotTexts(one).join('\n'),
+      explanation: '',
+      seconds,
+    },
   ];
 }
 
