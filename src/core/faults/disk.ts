@@ -10,7 +10,7 @@ export interface DiskPolicy {
   readonly eio: number;
   /** If set, only the syncs of this share of the files fail, as when some sectors are bad. Only the disks of traced programs distinguish files. */
   readonly eioShare?: number | undefined;
-  /** Every write fails with ENOSPC. */
+  /** Calls that need space fail with ENOSPC (`DiskSpace`). */
   readonly full: boolean;
   /** Added to each sync, ns. */
   readonly slow: number;

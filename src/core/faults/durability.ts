@@ -1,9 +1,11 @@
 const SECOND = 1e9;
 
 /**
- * The guarantees of a file system for unsynced changes in a power loss, and its behaviour after a failed fsync. Times are in ns.
+ * The guarantees of a file system for unsynced changes in a power loss, and its behaviour after a failed fsync and on a full disk.
+ * Times are in ns.
  *
  * Sources:
+ * - Observations of real file systems, in `test/core/faults/real-disks`.
  * - Pillai et al., All File Systems Are Not Created Equal, OSDI 2014: atomicity and ordering.
  * - Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020: failed fsync.
  * - https://docs.kernel.org/admin-guide/ext4.html (`commit`, `data=ordered`, `auto_da_alloc`)
@@ -15,76 +17,156 @@ const SECOND = 1e9;
 export interface Durability {
   /**
    * The changes of names and attributes that an fsync makes durable:
-   * - `journal`: all earlier ones, whichever file is synced.
+   * - `journal`: all of them up to the latest one that involves the synced file, or that changed its size.
    * - `own`: the synced file's attributes and its own name, or the entries of the synced directory.
    * - `entries`: only the attributes, or the entries of the synced directory.
    */
   readonly syncedNames: 'journal' | 'own' | 'entries';
+  /** The syncs that commit the whole journal, even if the synced file has not changed. */
+  readonly commitsAll: 'any fsync' | 'directories' | 'none';
+  /** Whether fdatasync covers a file's renames, links and attributes. It always covers the file's creation. */
+  readonly datasyncCoversNames: boolean;
+  /** Whether a file that moves to another directory can keep its old name besides the new one. */
+  readonly splitsMoves: boolean;
   /** Whether unsynced changes of names reach the disk in order. */
   readonly ordersNames: boolean;
   /**
    * The appended blocks that must be on the disk before the size that covers them. Others may read as zeros.
-   * XFS raises the size whenever one write completes, and writes complete in any order.
+   * XFS raises the size whenever one write completes, and writes complete in any order. ext4 raises it when a write starts,
+   * or at once if the block is allocated already.
    */
   readonly sizeFollows: 'all blocks' | 'last block' | 'nothing';
   /** Whether a power loss can leave a mix of old and new sectors in one block. Copy-on-write prevents that. */
   readonly tearsBlocks: boolean;
+  /** Whether the zeros with which a truncation fills the rest of its last block can reach the disk before the new size. */
+  readonly zeroesTail: boolean;
   /** Whether reads return the old data right after a failed fsync. Otherwise they do after an eviction or a reboot. */
   readonly revertsOnError: boolean;
   /** The interval between journal commits. */
   readonly journalEvery: number;
-  /** The age at which the kernel writes dirty data back. */
+  /** The age at which dirty data is durable: the kernel writes it back after 30 s, and the next journal commit records its blocks. */
   readonly dataAfter: number;
-  /** The data of a file that is renamed over another reaches the disk before the rename. */
+  /** Renaming a file over another starts the write-back of its data. */
   readonly flushOnReplace: boolean;
-  /** The data of a file that was truncated, written and closed reaches the disk with the next journal commit. */
+  /** Closing a file that was truncated and written again starts the write-back of its data. */
   readonly flushOnRewrite: boolean;
+  /** The part of such a file that reaches the disk before that rename, or before any later change of a name. */
+  readonly flushOrders: 'data' | 'size' | 'nothing';
+  /** Null: a full disk fails every write, and nothing else. */
+  readonly space: SpaceRules | null;
 }
 
-/** ext4 without its timers and heuristics: data is durable only when synced. For real time, and for earlier semantics. */
+/** Calls that need room for metadata. `replace` is a rename over another file; `grow` is a truncation to a larger size. */
+export type SpaceCall = 'create' | 'mkdir' | 'link' | 'rename' | 'replace' | 'allocate' | 'grow';
+
+/** The behaviour of a full disk. A write that needs a new block always fails. */
+export interface SpaceRules {
+  /** Whether an overwrite needs a new block too. */
+  readonly copiesOnWrite: boolean;
+  /** The calls that may fail although they need no data block. */
+  readonly mayFail: readonly SpaceCall[];
+}
+
+/** A journal without timers and heuristics: data is durable only when synced. For earlier semantics. */
 export const JOURNAL_ON_SYNC: Durability = {
   syncedNames: 'journal',
+  commitsAll: 'any fsync',
+  datasyncCoversNames: true,
+  splitsMoves: false,
   ordersNames: true,
   sizeFollows: 'all blocks',
   tearsBlocks: true,
+  zeroesTail: false,
   revertsOnError: false,
   journalEvery: Number.POSITIVE_INFINITY,
   dataAfter: Number.POSITIVE_INFINITY,
   flushOnReplace: false,
   flushOnRewrite: false,
+  flushOrders: 'data',
+  space: null,
+};
+
+const COPY_ON_WRITE: SpaceRules = {
+  copiesOnWrite: true,
+  mayFail: ['create', 'mkdir', 'link', 'rename', 'replace', 'allocate', 'grow'],
+};
+
+const POSIX: Durability = {
+  ...JOURNAL_ON_SYNC,
+  syncedNames: 'entries',
+  commitsAll: 'none',
+  ordersNames: false,
+  sizeFollows: 'nothing',
+  zeroesTail: true,
+  flushOrders: 'nothing',
+  space: COPY_ON_WRITE,
 };
 
 /** The file system models, each with its default mount options. `posix` gives only the guarantees of POSIX. */
 export const DURABILITY = {
   ext4: {
-    ...JOURNAL_ON_SYNC,
+    ...POSIX,
+    syncedNames: 'journal',
+    commitsAll: 'directories',
+    datasyncCoversNames: false,
+    ordersNames: true,
     journalEvery: 5 * SECOND,
-    dataAfter: 30 * SECOND,
+    dataAfter: 35 * SECOND,
+    flushOnReplace: true,
+    flushOnRewrite: true,
+    flushOrders: 'size',
+    space: { copiesOnWrite: false, mayFail: ['create'] },
+  },
+  xfs: {
+    ...POSIX,
+    syncedNames: 'journal',
+    ordersNames: true,
+    sizeFollows: 'last block',
+    journalEvery: 30 * SECOND,
+    dataAfter: 60 * SECOND,
+    flushOnRewrite: true,
+    space: { copiesOnWrite: false, mayFail: ['create', 'mkdir', 'link', 'allocate'] },
+  },
+  btrfs: {
+    ...POSIX,
+    syncedNames: 'own',
+    splitsMoves: true,
+    sizeFollows: 'all blocks',
+    tearsBlocks: false,
+    zeroesTail: false,
+    revertsOnError: true,
+    journalEvery: 30 * SECOND,
+    dataAfter: 60 * SECOND,
     flushOnReplace: true,
     flushOnRewrite: true,
   },
-  xfs: {
-    ...JOURNAL_ON_SYNC,
-    sizeFollows: 'last block',
-    journalEvery: 30 * SECOND,
-    dataAfter: 30 * SECOND,
-    flushOnRewrite: true,
-  },
-  btrfs: {
-    ...JOURNAL_ON_SYNC,
-    syncedNames: 'own',
-    tearsBlocks: false,
-    revertsOnError: true,
-    journalEvery: 30 * SECOND,
-    dataAfter: 30 * SECOND,
-    flushOnRewrite: true,
-  },
-  posix: { ...JOURNAL_ON_SYNC, syncedNames: 'entries', ordersNames: false, sizeFollows: 'nothing' },
+  posix: POSIX,
 } as const satisfies Readonly<Record<string, Durability>>;
 
 export type FileSystemKind = keyof typeof DURABILITY;
 
 export const FILE_SYSTEMS = Object.keys(DURABILITY) as [FileSystemKind, ...FileSystemKind[]];
+
+/** The rules of a file system. `isCoarse`: `Semantics.coarseDisk`. */
+export function durabilityOf(kind: FileSystemKind, isCoarse = false): Durability {
+  const rules: Durability = DURABILITY[kind];
+  if (!isCoarse) return rules;
+  return {
+    ...rules,
+    commitsAll: 'any fsync',
+    splitsMoves: false,
+    zeroesTail: false,
+    ordersNames: kind !== 'posix',
+    sizeFollows: kind === 'ext4' ? 'all blocks' : rules.sizeFollows,
+    dataAfter: kind === 'posix' ? Infinity : 30 * SECOND,
+    flushOnReplace: kind === 'ext4',
+    flushOrders: 'data',
+    space: null,
+  };
+}
+
+/** The longest time that a write-back takes once it has started. */
+export const WRITE_BACK_TIME: number = SECOND / 10;
 
 /** How often the kernel looks for old dirty data. */
 export const FLUSHER_EVERY: number = 5 * SECOND;

@@ -258,7 +258,7 @@ export const KINDS = declare({
     worlds: ON_DISKS,
   },
   'disk/enospc': {
-    about: 'has every write fail with ENOSPC',
+    about: 'fails calls that need space with ENOSPC',
     fields: { node: 'node' },
     label: 'disk full',
     repair: 'disk/heal',

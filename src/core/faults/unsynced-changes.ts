@@ -1,12 +1,11 @@
-import { survivors, tornBytes } from './disk.ts';
-import { type Durability, FLUSHER_EVERY, lastTick } from './durability.ts';
+import { type Durability, FLUSHER_EVERY, lastTick, WRITE_BACK_TIME } from './durability.ts';
 import type { Corruption, UnsyncedFate } from './fault.ts';
-import type { DataChange, FileBytes } from './file-bytes.ts';
+import { type DataChange, type FileBytes, writeBytes } from './file-bytes.ts';
 import { invariant } from './invariant.ts';
 import type { Dice } from './random.ts';
-import { type DiskSabotage, rollBack, rollsBack } from './sabotage/disk-sabotage.ts';
+import { type DiskSabotage, rollsBack } from './sabotage/disk-sabotage.ts';
 import { corrupt, type Damage, type DataFile, type Victim } from './storage/corruption.ts';
-import { type CrashPlan, planCrash, planPrefix, randomChooser } from './storage/crash-plan.ts';
+import { type CrashPlan, planPrefix } from './storage/crash-plan.ts';
 import { type CrashStates, listCrashStates } from './storage/crash-states.ts';
 import { BLOCK, type DataEntry, DirtyFile, isResize, type Stamp } from './storage/dirty-file.ts';
 import {
@@ -17,8 +16,11 @@ import {
   mergeFiles,
   notify,
 } from './storage/disk-event.ts';
+import type { DiskSpace } from './storage/disk-space.ts';
+import { drawPlan } from './storage/draw-plan.ts';
 import { applyPlan, lossesOf } from './storage/file-plan.ts';
-import { Journal, type NameChange } from './storage/journal.ts';
+import { after, type FlushEntry, Journal, type NameChange } from './storage/journal.ts';
+import { RecentWrites } from './storage/recent-writes.ts';
 
 /** The outcome of a power loss. */
 export interface PowerLoss {
@@ -44,6 +46,8 @@ export interface UnsyncedOptions<File> {
   /** `Semantics.forgivingDisk`. */
   readonly isForgiving?: boolean;
   readonly observers?: DiskObservers;
+  /** Is told of every change of data. */
+  readonly space?: DiskSpace<File>;
 }
 
 /** The part of a disk that one sync covers. */
@@ -52,6 +56,7 @@ export interface SyncScope {
   readonly upTo: number;
   /** fdatasync instead of fsync. */
   readonly dataOnly: boolean;
+  readonly isDirectory?: boolean;
   /** For msync and synchronous writes, which leave the rest of the file unsynced. */
   readonly range?: ByteRange | undefined;
 }
@@ -59,21 +64,17 @@ export interface SyncScope {
 /** The most memory held to undo changes. Beyond it everything is written back, as the kernel does under memory pressure. */
 const MAX_UNSYNCED = 512 * 2 ** 20;
 
-/** The number and the maximum length of the durable writes that are remembered for stale blocks. */
-const RECENT_WRITES = 64;
-const MAX_RECENT_LENGTH = 2 ** 20;
-
 /**
  * The disk model, which all worlds share. Programs see each change at once; this class keeps the means to undo it until it is durable
  * by the rules of the file system (`Durability`). `File` is whatever identifies a file in a world.
  */
 export class UnsyncedChanges<File> {
   readonly rules: Durability;
-  readonly journal = new Journal<File>((file, upTo) => this.settle(file, ({ number }) => number <= upTo));
+  readonly journal = new Journal<File>((entry) => this.flush(entry));
   readonly files = new Map<File, DirtyFile>();
   private readonly options: UnsyncedOptions<File>;
   private readonly sabotage: () => DiskSabotage | undefined;
-  private readonly recent: { file: File | null; readonly change: DataChange }[] = [];
+  private readonly recent = new RecentWrites<File>();
   /** For each file, the latest change that an ignored sync should have made durable. */
   private readonly ignored = new Map<File, number>();
   /** The latest change that was made before any sabotage. */
@@ -95,6 +96,7 @@ export class UnsyncedChanges<File> {
 
   /** The number and time of the next change. The time matters only for the kernel's timers. */
   stamp(now = 0): Stamp {
+    this.journal.advance(now, this.count);
     if (now >= this.nextWriteBack) this.writeBack(now);
     if (this.sabotage() === undefined) this.spared = this.count + 1;
     return { number: ++this.count, time: now };
@@ -103,8 +105,7 @@ export class UnsyncedChanges<File> {
   addName({ number, time }: Stamp, change: NameChange<File>): void {
     this.journal.add({ number, time, change });
     // The real file system may give the identity of a removed file to a new one.
-    if (change.folder !== null)
-      for (const write of this.recent) if (change.files.includes(write.file!)) write.file = null;
+    if (change.folder !== null) this.recent.forget(change.files);
   }
 
   addData({ number, time }: Stamp, id: File, change: DataChange): void {
@@ -112,19 +113,40 @@ export class UnsyncedChanges<File> {
     this.held -= file.held;
     file.add({ number, time, change });
     this.held += file.held;
+    this.options.space?.changed(id, change);
     if (this.held > MAX_UNSYNCED) this.syncAll();
   }
 
-  /** From now on the journal advances only once the file's present data is on the disk. */
-  flushWithJournal(file: File, now: number): void {
-    if (this.files.has(file)) this.journal.add({ flushed: file, number: this.count, time: now });
+  /** The latest change renamed this file over another, or the file was closed after a rewrite. Some file systems then start to write its data. */
+  startWriteBack(file: File, cause: 'replace' | 'rewrite', now: number): void {
+    const { flushOnReplace, flushOnRewrite, flushOrders } = this.rules;
+    if (!this.files.has(file) || !(cause === 'replace' ? flushOnReplace : flushOnRewrite)) return;
+    const entry = { flushed: file, upTo: this.count, number: this.count, time: now };
+    this.journal.advance(now, this.count);
+    if (flushOrders === 'data') this.journal.add(entry);
+    else this.journal.addRunning({ ...entry, time: now + WRITE_BACK_TIME });
+    if (flushOrders === 'size')
+      this.journal.add({
+        ...entry,
+        sizeOnly: true,
+        ...(cause === 'rewrite' && { number: after(this.count) }),
+      });
+  }
+
+  /** To be called before a file is resized. A truncation within a block first overwrites the rest of that block with zeros. */
+  zeroTail(id: File, bytes: FileBytes, size: number, now: number): void {
+    if (!this.rules.zeroesTail || size >= bytes.size || size % BLOCK === 0) return;
+    const tail = bytes.copy(size, BLOCK - (size % BLOCK));
+    if (tail.some((byte) => byte !== 0))
+      this.addData(this.stamp(now), id, writeBytes(bytes, new Uint8Array(tail.length), size));
   }
 
   /** Orders a truncation that was just added with the changes of names. Unsynced bytes that it leaves stay unordered, and so does it then. */
-  journalTruncation(id: File, { time }: Stamp): void {
+  journalTruncation(id: File, { number, time }: Stamp): void {
     const { changes = [], bytes } = this.files.get(id) ?? {};
-    if (this.rules.syncedNames === 'journal' && (changes.length === 1 || bytes?.size === 0))
-      this.flushWithJournal(id, time);
+    const isTail = this.rules.zeroesTail && changes.length === 2 && changes[0]!.change.at === bytes!.size;
+    if (this.rules.syncedNames === 'journal' && (changes.length === 1 || isTail || bytes?.size === 0))
+      this.journal.add({ flushed: id, upTo: number, number, time });
   }
 
   /** Whether the model still needs the file's bytes. */
@@ -146,11 +168,10 @@ export class UnsyncedChanges<File> {
         if (this.sabotage() === undefined) this.settle(id, () => true);
         return bytes;
       };
-      const recentWrites = () => this.recent.filter((write) => write.file === id).map(({ change }) => change);
       return {
         file,
         open: writeBack,
-        recentWrites,
+        recentWrites: () => this.recent.of(id),
         markUnreadable: (block) => this.dirty(id, open()).unreadable.add(block),
       };
     });
@@ -168,7 +189,7 @@ export class UnsyncedChanges<File> {
   }
 
   /** Completes a successful sync of a file or directory. */
-  sync(file: File, { upTo, dataOnly, range }: SyncScope): void {
+  sync(file: File, { upTo, dataOnly, isDirectory, range }: SyncScope): void {
     const sabotage = this.sabotage();
     if (sabotage !== undefined) {
       this.ignored.set(file, upTo);
@@ -179,13 +200,24 @@ export class UnsyncedChanges<File> {
     const isPart = (size: number) =>
       range !== undefined && !this.options.isForgiving && (range[0] > 0 || range[1] < size);
     const dirty = isPart(this.files.get(file)?.bytes.size ?? 0) ? this.files.get(file) : undefined;
-    const isResized = dirty?.syncRange(range!, upTo) ?? this.settle(file, isCovered).some(isResize);
+    const resized =
+      dirty === undefined
+        ? (this.settle(file, isCovered).findLast(isResize)?.number ?? 0)
+        : dirty.syncRange(range!, upTo);
     if (dirty !== undefined) this.settle(file, (entry) => dirty.isCovered(entry));
     const oldest = this.files.get(file)?.changes[0];
     invariant(dirty !== undefined || !oldest || !isCovered(oldest), 'fsync makes earlier writes durable');
-    const { syncedNames } = this.rules;
+    const { syncedNames, commitsAll, datasyncCoversNames } = this.rules;
     if (syncedNames !== 'journal') this.journal.commitOwn(file, upTo, syncedNames === 'own');
-    else if (!dataOnly || isResized || this.journal.mentions(file)) this.journal.commit(isCovered);
+    else if (commitsAll === 'any fsync') {
+      if (!dataOnly || resized > 0 || this.journal.mentions(file)) this.journal.commit(isCovered);
+    } else if (commitsAll === 'directories' && isDirectory)
+      this.journal.commit(({ number }) => number <= after(upTo));
+    else {
+      // A journal commit just before the sync leaves it nothing to do, so later changes of other files stay unsynced.
+      const last = Math.max(resized, this.journal.latestOf(file, upTo, dataOnly && !datasyncCoversNames));
+      this.journal.commit(({ number }) => number <= last);
+    }
   }
 
   /** Completes a failed sync. Linux marks the pages clean, so a later sync succeeds without writing them. Returns the bytes that the disk lacks. */
@@ -257,18 +289,21 @@ export class UnsyncedChanges<File> {
     const held = [...this.files.values()].reduce((sum, file) => sum + file.held, 0);
     invariant(this.held === held, "a disk's undo data is the sum of that of its files", this.held, held);
     const numbers = this.unsyncedNumbers();
-    const { plan, isTorn } = this.plan(fate, numbers, dice, state);
+    const sabotage = this.sabotage();
+    const crash = { fate, state, numbers, sabotage, latest: this.count, spared: this.spared };
+    const { plan, isTorn } = drawPlan(this, crash, dice);
     const losses = [...this.files].flatMap(([id, file]) =>
       lossesOf(file, plan.files.get(id)!).map((loss) => ({ id, ...loss })),
     );
     const lost = this.options.isForgiving && !this.options.observers?.size ? [] : this.describe(plan);
-    const sabotage = this.sabotage();
     if (sabotage?.kind === 'ignore-fsync') {
       const latest = Math.max(0, ...this.ignored.values());
       const data = losses.filter(({ id, entry }) => entry.number <= (this.ignored.get(id) ?? 0));
       sabotage.onLoss(data.length + [...plan.lostNames].filter((number) => number <= latest).length);
     }
     this.ignored.clear();
+    // A lost change of the size may take holes and reserved blocks with it.
+    for (const { id, entry } of losses) if (isResize(entry)) this.options.space?.forget(id);
     const reverted = [...this.files].flatMap(([id, file]) => {
       const ranges = applyPlan(file, plan.files.get(id)!);
       if (file.isClean) this.files.delete(id);
@@ -301,41 +336,11 @@ export class UnsyncedChanges<File> {
     const flushed = lastTick(FLUSHER_EVERY, phase, now);
     const nextCommit = isForgiving || !Number.isFinite(journalEvery) ? Infinity : committed + journalEvery;
     this.nextWriteBack = Math.min(flushed + FLUSHER_EVERY, nextCommit);
+    this.journal.advance(now, this.count);
     this.journal.commit(({ time }) => time <= committed);
     const isExpired = ({ time }: Stamp) => time <= flushed - dataAfter;
     for (const [file, { changes }] of this.files)
       if (changes.length === 0 || isExpired(changes[0]!)) this.settle(file, isExpired);
-  }
-
-  private plan(
-    fate: UnsyncedFate,
-    numbers: readonly number[],
-    dice: Dice,
-    state?: number,
-  ): { plan: CrashPlan<File>; isTorn?: boolean } {
-    const sabotage = this.sabotage();
-    if (state !== undefined && !rollsBack(sabotage)) {
-      // A shrunk or edited run may have fewer states than the run that the number comes from.
-      const plans = [...listCrashStates(this, numbers, this.count).plans.values()];
-      return { plan: plans[state % plans.length]! };
-    }
-    if (fate === 'subset' && !rollsBack(sabotage))
-      return { plan: planCrash(this, randomChooser(dice, numbers)) };
-    const { whole, torn } = rollsBack(sabotage)
-      ? rollBack(sabotage, numbers.length, numbers.filter((number) => number <= this.spared).length)
-      : survivors(fate, numbers.length, dice);
-    const lostFrom = numbers[whole] ?? Infinity;
-    const plan = planPrefix(this, lostFrom);
-    for (const [id, filePlan] of torn ? plan.files : []) {
-      const { at = 0, length = 0 } =
-        this.files.get(id)!.changes.find(({ number }) => number === lostFrom)?.change ?? {};
-      if (length === 0 || filePlan.blocks !== null) continue;
-      const kept = tornBytes(at, length, dice);
-      const aligned = this.rules.tearsBlocks ? kept : Math.max(0, kept - ((at + kept) % BLOCK));
-      plan.files.set(id, { ...filePlan, tornBytes: aligned });
-      return { plan, isTorn: true };
-    }
-    return { plan, isTorn: false };
   }
 
   /** The names and bytes that a plan loses. */
@@ -375,6 +380,12 @@ export class UnsyncedChanges<File> {
     return file;
   }
 
+  private flush({ flushed, upTo, sizeOnly }: FlushEntry<File>): void {
+    const file = this.files.get(flushed);
+    if (!sizeOnly) this.settle(flushed, ({ number }) => number <= upTo);
+    else if (file !== undefined) file.syncedSize = Math.max(file.syncedSize, upTo);
+  }
+
   /** Makes the leading changes of a file durable, and returns them. */
   private settle(id: File, isDurable: (entry: DataEntry) => boolean): readonly DataEntry[] {
     const file = this.files.get(id);
@@ -383,13 +394,7 @@ export class UnsyncedChanges<File> {
     const done = file.settle(isDurable);
     this.held += file.held;
     if (file.isClean) this.files.delete(id);
-    for (const { change } of done.slice(-RECENT_WRITES))
-      if (
-        change.length > 0 &&
-        change.length <= MAX_RECENT_LENGTH &&
-        this.recent.push({ file: id, change }) > RECENT_WRITES
-      )
-        this.recent.shift();
+    this.recent.add(id, done);
     return done;
   }
 }

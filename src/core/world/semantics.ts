@@ -75,6 +75,11 @@ export interface Semantics {
    * workloads have fewer kinds of operations, record less of each result, and do not wait for watches to catch up or for leases to expire.
    */
   readonly legacyOperations: boolean;
+  /**
+   * The disk model is not yet corrected against real file systems (`durabilityOf`): any fsync commits the whole journal, ext4 never exposes
+   * unwritten data, and a full disk fails every write and nothing else.
+   */
+  readonly coarseDisk: boolean;
   /** Parts of error messages that enter histories, each with the wording that this version used. */
   readonly wording: readonly (readonly [current: string, former: string])[];
 }
@@ -112,6 +117,7 @@ export const NEWEST: Semantics = {
   incompleteTracing: false,
   looseCompose: false,
   legacyOperations: false,
+  coarseDisk: false,
   wording: [],
 };
 
@@ -165,7 +171,7 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 4.
   () => ({ defaultFileLimit: true }),
   // Version 5: release 0.3.0.
-  () => ({ pastEvents: true, incompleteTracing: true, looseCompose: true, legacyOperations: true }),
+  () => ({ pastEvents: true, incompleteTracing: true, looseCompose: true, legacyOperations: true, coarseDisk: true }),
 ];
 
 /** The version of stored specs that record none. */

@@ -1,5 +1,5 @@
 import { type DiskPolicy, flipBit, HEALTHY_DISK, survivors, tornPart } from '../../core/faults/disk.ts';
-import { DURABILITY, type FileSystemKind } from '../../core/faults/durability.ts';
+import { type Durability, durabilityOf, type FileSystemKind } from '../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../core/faults/fault.ts';
 import { writeBytes } from '../../core/faults/file-bytes.ts';
 import { invariant } from '../../core/faults/invariant.ts';
@@ -13,13 +13,22 @@ import {
   type FileRanges,
   mergeFiles,
 } from '../../core/faults/storage/disk-event.ts';
+import { DiskSpace } from '../../core/faults/storage/disk-space.ts';
 import type { PowerLoss } from '../../core/faults/unsynced-changes.ts';
 import { type Disk, DiskError } from '../../core/world/node-program.ts';
 import type { RandomStream } from '../../core/world/random.ts';
 import { type Chance, streamOfChance } from './chance.ts';
 import { type DiskSync, DiskSyncs } from './disk-syncs.ts';
 import type { MachineDisk } from './machine.ts';
-import { type Change, type Files, modelOf, perform, TextBytes, TextWrite } from './text-files.ts';
+import {
+  type Change,
+  type Files,
+  fittingPart,
+  modelOf,
+  perform,
+  TextBytes,
+  TextWrite,
+} from './text-files.ts';
 
 /** A sync in progress, with the actor's tag. */
 export interface Sync extends DiskSync {
@@ -36,6 +45,8 @@ export interface SimDiskOptions {
   readonly fileSystem?: FileSystemKind | undefined;
   /** `Semantics.forgivingDisk`. */
   readonly isForgiving?: boolean;
+  /** `Semantics.coarseDisk`. */
+  readonly isCoarse?: boolean;
 }
 
 /**
@@ -43,8 +54,8 @@ export interface SimDiskOptions {
  * directories and one sync for everything. Strings share their text, so an append costs the same however long the file is.
  */
 export class SimDisk implements MachineDisk {
-  policy: DiskPolicy = HEALTHY_DISK;
   readonly observers: DiskObservers = new Set();
+  private currentPolicy: DiskPolicy = HEALTHY_DISK;
   private cache: Files = new Map();
   private platter: Files = new Map();
   private unsynced: Change[] = [];
@@ -61,6 +72,8 @@ export class SimDisk implements MachineDisk {
   private readonly unreadable = new Set<string>();
   private readonly random: RandomStream;
   private readonly pending: DiskSyncs;
+  private readonly rules: Durability;
+  private readonly space: DiskSpace<string>;
   private readonly options: SimDiskOptions;
 
   /** `chance`: the random numbers for syncs. */
@@ -68,6 +81,17 @@ export class SimDisk implements MachineDisk {
     this.random = random;
     this.pending = new DiskSyncs(chance);
     this.options = options;
+    this.rules = durabilityOf(options.fileSystem ?? 'ext4', options.isCoarse);
+    this.space = new DiskSpace(this.rules.space, random);
+  }
+
+  get policy(): DiskPolicy {
+    return this.currentPolicy;
+  }
+
+  set policy(policy: DiskPolicy) {
+    this.currentPolicy = policy;
+    this.space.setFull(policy.full);
   }
 
   get syncs(): number {
@@ -84,14 +108,19 @@ export class SimDisk implements MachineDisk {
   }
 
   change(change: Change): void {
-    if (change.do === 'append' || change.do === 'write') {
-      if (this.policy.full) throw new DiskError('ENOSPC', `no space left for ${change.file}`);
-      if (this.policy.eio > 0 && this.random.chance(this.policy.eio)) {
-        throw new DiskError('EIO', `writing ${change.file} failed`);
-      }
-    } else if (!this.cache.has(change.file)) {
-      throw new DiskError('ENOENT', `no file ${change.file}`);
+    const writes = change.do === 'append' || change.do === 'write';
+    if (!writes && !this.cache.has(change.file)) throw new DiskError('ENOENT', `no file ${change.file}`);
+    const fitting = this.policy.full ? fittingPart(change, this.cache, this.space, this.rules) : change;
+    if (fitting !== change) {
+      if (fitting !== null) this.apply(fitting);
+      throw new DiskError('ENOSPC', `no space left for ${change.file}`);
     }
+    if (writes && this.policy.eio > 0 && this.random.chance(this.policy.eio))
+      throw new DiskError('EIO', `writing ${change.file} failed`);
+    this.apply(change);
+  }
+
+  private apply(change: Change): void {
     perform(this.cache, change);
     this.unsynced.push(change);
     if (this.policy.sabotage === undefined) this.spared = this.settled + this.unsynced.length;
@@ -225,7 +254,7 @@ export class SimDisk implements MachineDisk {
   }
 
   private model(): ReturnType<typeof modelOf> {
-    return modelOf(this.platter, this.unsynced, DURABILITY[this.options.fileSystem ?? 'ext4']);
+    return modelOf(this.platter, this.unsynced, this.rules);
   }
 
   private discardUnsynced(): void {

@@ -100,7 +100,11 @@ export class Simulation {
     this.clientLinks = chance(this.random.fork('client-links'), 2 * nodes.length);
     this.clientCuts = new ClientCuts(this.indexOf);
     this.liars = this.random.fork('liars');
-    const disks = { fileSystem: this.fileSystem, isForgiving: this.semantics.forgivingDisk };
+    const disks = {
+      fileSystem: this.fileSystem,
+      isForgiving: this.semantics.forgivingDisk,
+      isCoarse: this.semantics.coarseDisk,
+    };
     this.nodes = nodes.map((id, i) => {
       const random = this.random.fork(`disk/${id}`);
       return new SimNode(id, i, trueClock(EPOCH), new SimDisk(random, chance(random, 1), disks));

@@ -1,5 +1,6 @@
 import type { Durability } from '../../core/faults/durability.ts';
 import { type FileBytes, resizeBytes, writeBytes } from '../../core/faults/file-bytes.ts';
+import type { DiskSpace } from '../../core/faults/storage/disk-space.ts';
 import { UnsyncedChanges } from '../../core/faults/unsynced-changes.ts';
 
 /** A change that an actor made to its disk. */
@@ -30,6 +31,32 @@ export function perform(files: Files, change: Change): void {
       files.delete(change.file);
       break;
   }
+}
+
+/** The part of a change that a full disk performs: the change itself if all of it fits, and null if it has no effect. */
+export function fittingPart(
+  change: Change,
+  files: Files,
+  space: DiskSpace<string>,
+  rules: Durability,
+): Change | null {
+  const { file } = change;
+  const sizeOf = (name: string) => Buffer.byteLength(files.get(name) ?? '');
+  if (change.do === 'remove') space.removed(file, sizeOf(file));
+  if (change.do === 'rename') {
+    if (space.refuses(files.has(change.to) ? 'replace' : 'rename')) return null;
+    if (change.to !== file) space.removed(change.to, sizeOf(change.to));
+  }
+  if (change.do === 'remove' || change.do === 'rename') return change;
+  if (rules.space === null || (!files.has(file) && space.refuses('create'))) return null;
+  if (change.do === 'write') space.removed(file, sizeOf(file));
+  const size = change.do === 'write' ? 0 : sizeOf(file);
+  const length = Buffer.byteLength(change.data);
+  const room = length === 0 ? 0 : space.admit(file, size, size, length);
+  if (room === length) return change;
+  if (room === 0 && change.do === 'append' && files.has(file)) return null;
+  const { read } = new TextEncoder().encodeInto(change.data, new Uint8Array(room));
+  return { ...change, data: change.data.slice(0, read) };
 }
 
 /** A text file as UTF-8. */
@@ -90,7 +117,7 @@ export function modelOf(
       const before = names.get(name);
       place(name, file);
       model.addName(stamp, { folder: directory, name, files: [], undo: () => place(name, before) });
-      if (before !== undefined && file !== undefined && rules.flushOnReplace) model.flushWithJournal(file, 0);
+      if (before !== undefined && file !== undefined) model.startWriteBack(file, 'replace', 0);
     }
   };
   for (const change of changes) {
@@ -104,7 +131,7 @@ export function modelOf(
       if (rewrites) model.addData(model.stamp(), file, resizeBytes(file, 0));
       if (change.data !== '')
         model.addData(model.stamp(), file, writeBytes(file, Buffer.from(change.data), file.size));
-      if (rewrites && rules.flushOnRewrite) model.flushWithJournal(file, 0);
+      if (rewrites) model.startWriteBack(file, 'rewrite', 0);
     }
   }
   return { model, files: () => new Map([...names].map(([name, { text }]) => [name, text])) };

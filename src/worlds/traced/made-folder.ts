@@ -64,6 +64,7 @@ export function machineAlone(
   const semantics = {
     ...NEWEST,
     forgivingDisk: true,
+    coarseDisk: true,
     serialGo: true,
     unlimitedWork: true,
     stopsForFiles: true,

@@ -29,14 +29,18 @@ export function planCrash<File>(
     ? numbers.slice(chooser.pick([0, ...numbers]))
     : unorderedLosses(transactions, chooser);
   const lostNames = new Set(lost);
-  const lastKept = numbers.findLast((number) => !lostNames.has(number)) ?? 0;
+  const lastKept = rules.ordersNames ? (numbers.findLast((number) => !lostNames.has(number)) ?? 0) : 0;
   const flushed = new Map<File, number>();
-  for (const entry of journal.flushes) if (entry.number <= lastKept) flushed.set(entry.flushed, entry.number);
+  const sized = new Map<File, number>();
+  for (const { number, flushed: id, upTo, sizeOnly } of journal.flushes) {
+    const bounds = sizeOnly ? sized : flushed;
+    if (number <= lastKept) bounds.set(id, Math.max(upTo, bounds.get(id) ?? 0));
+  }
   const journalEnd = rules.ordersNames ? (lost[0] ?? Infinity) : Infinity;
-  const plans = [...files].map(
-    ([id, file]) =>
-      [id, planFile(file, rules, { flushed: flushed.get(id) ?? 0, journalEnd }, chooser)] as const,
-  );
+  const plans = [...files].map(([id, file]) => {
+    const bounds = { flushed: flushed.get(id) ?? 0, sized: sized.get(id) ?? 0, journalEnd };
+    return [id, planFile(file, rules, bounds, chooser)] as const;
+  });
   return { lostNames, files: new Map(plans) };
 }
 
@@ -57,7 +61,7 @@ export function planPrefix<File>(
     const isOrdered = file.syncedSize < lostFrom;
     const plan = isOrdered
       ? prefixPlan(file, lostFrom)
-      : planFile(file, rules, { flushed: 0, journalEnd: lostFrom }, chooser);
+      : planFile(file, rules, { flushed: 0, sized: 0, journalEnd: lostFrom }, chooser);
     return [id, plan] as const;
   });
   const lostNames = new Set(journal.names.map(({ number }) => number).filter((number) => number >= lostFrom));
@@ -71,8 +75,10 @@ function unorderedLosses<File>(
 ): number[] {
   const names = new NameSet<File>();
   const folders = new Set<File>();
+  const lost = new Set<number>();
   const depends = (change: NameChange<File>): boolean =>
     names.has(change) ||
+    (change.follows !== undefined && lost.has(change.follows)) ||
     (change.folder !== null && folders.has(change.folder)) ||
     (change.movedFolder != null && (folders.size > 0 || names.hasIn(change.movedFolder)));
   return [...transactions].flatMap(([number, changes]) => {
@@ -81,6 +87,7 @@ function unorderedLosses<File>(
       names.add(change);
       if (change.movedFolder != null) folders.add(change.movedFolder);
     }
+    lost.add(number);
     return [number];
   });
 }

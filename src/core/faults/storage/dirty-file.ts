@@ -60,7 +60,7 @@ export class DirtyFile {
   readonly changes: DataEntry[] = [];
   /** For blocks that a range sync covered: the number of the latest change that is durable in the block. */
   readonly syncedBlocks = new Map<number, number>();
-  /** The number of the latest change whose size a range sync made durable. */
+  /** The number of the latest change whose size is durable without all of its data. */
   syncedSize = 0;
   /** Blocks that a failed fsync marked clean without writing them, each with its content on the disk. */
   readonly dropped = new Map<number, Uint8Array>();
@@ -126,13 +126,13 @@ export class DirtyFile {
     return done;
   }
 
-  /** Syncs the blocks of a range, and the size, as of change `upTo`. Returns whether the size had changed. */
-  syncRange([from, to]: ByteRange, upTo: number): boolean {
+  /** Syncs the blocks of a range, and the size, as of change `upTo`. Returns the number of the latest unsynced change of the size, or 0. */
+  syncRange([from, to]: ByteRange, upTo: number): number {
     const wasResized = this.changes.length > 0 && this.lastResize > this.syncedSize;
     this.syncedSize = Math.max(this.syncedSize, upTo);
     for (const block of blocksOf({ at: from, length: Math.max(0, Math.min(to, this.bytes.size) - from) }))
       this.syncedBlocks.set(block, Math.max(upTo, this.syncedBlocks.get(block) ?? 0));
-    return wasResized;
+    return wasResized ? Math.min(this.lastResize, upTo) : 0;
   }
 
   /** Whether range syncs have covered all of a change. */

@@ -36,13 +36,19 @@ export interface FilePlan {
 export interface FileBounds {
   /** The data up to this change was flushed for a surviving journal entry. */
   readonly flushed: number;
+  /** The same for the size alone. */
+  readonly sized: number;
   /** The size is metadata, so no change of it survives from this number on. */
   readonly journalEnd: number;
 }
 
 /** Chooses a size, and a version of each block, within the rules of the file system. */
 export function planFile(file: DirtyFile, rules: Durability, bounds: FileBounds, chooser: Chooser): FilePlan {
-  const sizes = sizeVersions(file, Math.max(bounds.flushed, file.syncedSize), bounds.journalEnd);
+  const sizes = sizeVersions(
+    file,
+    Math.max(bounds.flushed, bounds.sized, file.syncedSize),
+    bounds.journalEnd,
+  );
   const { number: sized, size } = sizes[chooser.pick(sizes.map(({ number }) => number))]!;
   const { truncations } = file;
   const blocks = new Map<number, { kept: number; torn: number }>();

@@ -12,6 +12,10 @@ export interface NameChange<File> {
   readonly movedFolder?: File | null;
   /** Whether `movedFolder` was removed. Its earlier changes then become durable with this one. */
   readonly removesFolder?: boolean;
+  /** Whether it creates its file. */
+  readonly creates?: boolean;
+  /** The number of an earlier change that must be durable before this one. */
+  readonly follows?: number | undefined;
   /** The path that reports show for the name. */
   path?(): string;
   /** Called in reverse order, after the later changes of the same name are undone. */
@@ -22,8 +26,17 @@ export interface NameChange<File> {
 
 export type NameEntry<File> = Stamp & { readonly change: NameChange<File> };
 
-/** The journal passes this entry only once the file's data, as of this number, is on the disk. */
-export type FlushEntry<File> = Stamp & { readonly flushed: File };
+/** The journal passes this entry only once the file's data, or only its size, is on the disk as of change `upTo`. */
+export interface FlushEntry<File> extends Stamp {
+  readonly flushed: File;
+  readonly upTo: number;
+  readonly sizeOnly?: boolean;
+}
+
+/** The position in the journal between this change and the next one. */
+export function after(number: number): number {
+  return number + 0.5;
+}
 
 type Entry<File> = NameEntry<File> | FlushEntry<File>;
 
@@ -55,10 +68,12 @@ function keyOf<File>({ folder, name = '', files }: NameChange<File>): [File, str
 /** The unsynced changes of names and attributes on one disk, oldest first. */
 export class Journal<File> {
   private entries: Entry<File>[] = [];
-  private readonly flush: (file: File, upTo: number) => void;
+  /** Write-backs in progress, each with the time at which it completes. */
+  private running: Omit<FlushEntry<File>, 'number'>[] = [];
+  private readonly flush: (entry: FlushEntry<File>) => void;
 
   /** `flush` makes the data of a file durable. */
-  constructor(flush: (file: File, upTo: number) => void) {
+  constructor(flush: (entry: FlushEntry<File>) => void) {
     this.flush = flush;
   }
 
@@ -79,6 +94,27 @@ export class Journal<File> {
 
   add(entry: Entry<File>): void {
     this.entries.push(entry);
+  }
+
+  /** Adds a write-back that enters the journal when it completes. */
+  addRunning(entry: Omit<FlushEntry<File>, 'number'>): void {
+    this.running.push(entry);
+  }
+
+  /** Enters the write-backs that have completed by now. `latest`: the number of the latest change. */
+  advance(now: number, latest: number): void {
+    if (this.running.length === 0) return;
+    for (const entry of takeWhile(this.running, ({ time }) => time <= now))
+      this.entries.push({ ...entry, number: after(latest) });
+  }
+
+  /** The number of the latest change up to `upTo` that involves a file or directory, or 0. */
+  latestOf(file: File, upTo: number, creationOnly: boolean): number {
+    const involves = ({ folder, files, creates = false }: NameChange<File>): boolean =>
+      folder === file || (files.includes(file) && (creates || !creationOnly));
+    const isMatch = (entry: Entry<File>) =>
+      entry.number <= upTo && 'change' in entry && involves(entry.change);
+    return this.entries.findLast(isMatch)?.number ?? 0;
   }
 
   mentions(file: File): boolean {
@@ -113,9 +149,10 @@ export class Journal<File> {
       return (folder !== null && names.has(change)) || (movedFolder !== null && folders.has(movedFolder));
     };
     for (const [number, changes] of [...this.transactions].reverse()) {
-      if (number > upTo || !changes.some(isCovered)) continue;
+      if (number > upTo || !(durable.has(number) || changes.some(isCovered))) continue;
       durable.add(number);
       for (const change of changes) {
+        if (change.follows !== undefined) durable.add(change.follows);
         if (change.name !== undefined) names.add(change);
         if (change.movedFolder != null) folders.add(change.movedFolder);
         if (change.removesFolder) removed.add(change.movedFolder!);
@@ -131,6 +168,7 @@ export class Journal<File> {
   crash(lost: ReadonlySet<number>): void {
     const { names } = this;
     this.entries = [];
+    this.running = [];
     for (const { number, change } of names.toReversed()) if (lost.has(number)) change.undo();
     this.finish(names.filter(({ number }) => !lost.has(number)));
   }
@@ -138,6 +176,6 @@ export class Journal<File> {
   private finish(entries: readonly Entry<File>[]): void {
     for (const entry of entries)
       if ('change' in entry) entry.change.committed?.();
-      else this.flush(entry.flushed, entry.number);
+      else this.flush(entry);
   }
 }

@@ -18,7 +18,7 @@ export interface DiskSetup {
 export interface DiskTrouble {
   /** Probability that a write or sync fails with EIO. */
   readonly eio: number;
-  /** Every write fails with ENOSPC. */
+  /** Calls that need space fail with ENOSPC. */
   readonly full: boolean;
   /** How much longer a sync takes, ns. */
   readonly slow: number;

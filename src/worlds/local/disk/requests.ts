@@ -138,8 +138,7 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
   },
   [OPCODE.FUSE_WRITE]({ disk }, { node, body }, out, at) {
     const size = body.readUInt32LE(16);
-    disk.write(file(disk, node), body.subarray(40, 40 + size), u64(body, 8));
-    out.writeUInt32LE(size, at);
+    out.writeUInt32LE(disk.write(file(disk, node), body.subarray(40, 40 + size), u64(body, 8)), at);
     out.writeUInt32LE(0, at + 4);
     return 8;
   },
@@ -232,13 +231,13 @@ function allocate({ disk }: Service, { node, body }: Request): number {
   const FALLOC_FL_ZERO_RANGE = 16;
   if ((mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) !== 0)
     throw new FileSystemError('EOPNOTSUPP');
-  if (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) {
-    const zeros = Math.min(length, inode.data!.size - from);
-    if (zeros > 0) disk.write(inode, Buffer.alloc(zeros), from);
-  }
+  if ((mode & FALLOC_FL_PUNCH_HOLE) !== 0) disk.punch(inode, from, length);
+  else disk.allocate(inode, from, length);
+  const zeros = (mode & FALLOC_FL_ZERO_RANGE) === 0 ? 0 : Math.min(length, inode.data!.size - from);
+  if (zeros > 0) disk.write(inode, Buffer.alloc(zeros), from);
   const end = from + length;
   const grows = (mode & FALLOC_FL_KEEP_SIZE) === 0 && end > inode.data!.size;
-  disk.resize(inode, grows ? end : inode.data!.size, { allocate: true });
+  if (grows) disk.resize(inode, end);
   return 0;
 }
 

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
-import { DURABILITY, type FileSystemKind } from '../../../core/faults/durability.ts';
+import { DURABILITY, type FileSystemKind, type SpaceCall } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import { type DataChange, resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
 import { type Damage, matchesFile } from '../../../core/faults/storage/corruption.ts';
 import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
+import { DiskSpace } from '../../../core/faults/storage/disk-space.ts';
 import type { NameChange } from '../../../core/faults/storage/journal.ts';
 import { type PowerLoss, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
@@ -37,7 +38,6 @@ export type Owned = Pick<Inode, 'mode' | 'uid' | 'gid' | 'atime' | 'mtime'>;
  * that a server which relies on more than fsync promises fails soon.
  */
 export class VolatileDisk {
-  faults: DiskFaults = HEALTHY_DISK;
   readonly root: Inode;
   /** Inodes that a name, the kernel, a program or an unsynced change still refers to. */
   readonly inodes = new Map<number, Inode>();
@@ -46,6 +46,8 @@ export class VolatileDisk {
   private readonly unsynced: UnsyncedChanges<Inode>;
   /** The path that each file or directory got last. */
   private readonly names = new WeakMap<Inode, { readonly directory: Inode; readonly name: string }>();
+  private readonly space: DiskSpace<Inode>;
+  private currentFaults: DiskFaults = HEALTHY_DISK;
   private changesBefore = 0;
   private nextId = 1;
 
@@ -58,12 +60,22 @@ export class VolatileDisk {
       dataAfter: Infinity,
       revertsOnError: false,
     };
-    this.unsynced = new UnsyncedChanges({ rules, nameOf: (inode) => this.pathOf(inode) });
+    this.space = new DiskSpace(rules.space, random);
+    this.unsynced = new UnsyncedChanges({ rules, space: this.space, nameOf: (inode) => this.pathOf(inode) });
     this.objects = objects;
     this.random = random;
     this.root = this.newInode(S_IFDIR | 0o755, 0, 0);
     this.root.links = 1;
     this.root.parent = this.root;
+  }
+
+  get faults(): DiskFaults {
+    return this.currentFaults;
+  }
+
+  set faults(faults: DiskFaults) {
+    this.currentFaults = faults;
+    this.space.setFull(faults.full);
   }
 
   /** How many changes have been made so far: what a sync that begins now makes safe. */
@@ -99,6 +111,11 @@ export class VolatileDisk {
 
   /** Changes names together: after a power loss either all of these changes are there or none. */
   rename(changes: readonly EntryChange[]): void {
+    const call = spaceCallOf(changes);
+    if (call !== null && this.space.refuses(call)) {
+      for (const { inode } of changes) this.forgetUnreachable(inode);
+      throw new FileSystemError('ENOSPC');
+    }
     const stamp = this.unsynced.stamp();
     for (const change of changes) {
       const { kind, directory, name, inode } = change;
@@ -107,6 +124,7 @@ export class VolatileDisk {
       this.addName(stamp, inode, {
         folder: directory,
         name,
+        creates: call === 'create' || call === 'mkdir',
         movedFolder: isDirectory(inode) ? inode : null,
         path: () => join(this.pathOf(directory), name),
         undo: () => {
@@ -116,7 +134,10 @@ export class VolatileDisk {
       });
       directory.mtime = directory.ctime = inode.ctime = timeNow();
     }
-    for (const { inode } of changes) this.forgetUnreachable(inode);
+    for (const { inode } of changes) {
+      if (inode.links === 0 && inode.data !== null) this.space.removed(inode, inode.data.size);
+      this.forgetUnreachable(inode);
+    }
   }
 
   setAttributes(inode: Inode, change: Partial<Owned>): void {
@@ -126,16 +147,29 @@ export class VolatileDisk {
     Object.assign(inode, change, { ctime: timeNow() });
   }
 
-  /** Throws a `FileSystemError` when the disk is full or fails. */
-  write(inode: Inode, bytes: Buffer, at: number): void {
-    this.requireSpace();
+  /** Returns the number of bytes that fit. Throws a `FileSystemError` when the disk is full or fails. */
+  write(inode: Inode, bytes: Buffer, at: number): number {
+    const fitting = this.space.admit(inode, inode.data!.size, at, bytes.length);
+    if (this.space.fails(bytes.length, fitting)) throw new FileSystemError('ENOSPC');
     if (this.fails()) throw new FileSystemError('EIO');
-    this.addData(inode, writeBytes(inode.data!, bytes, at));
+    this.addData(inode, writeBytes(inode.data!, bytes.subarray(0, fitting), at));
+    return fitting;
   }
 
-  /** `allocate`: throws a `FileSystemError` if the disk is full. */
-  resize(inode: Inode, size: number, { allocate = false } = {}): void {
-    if (allocate) this.requireSpace();
+  /** Reserves blocks, as `fallocate` does. Throws a `FileSystemError` if the disk is full. */
+  allocate(inode: Inode, at: number, length: number): void {
+    if (!this.space.allocate(inode, inode.data!.size, at, length)) throw new FileSystemError('ENOSPC');
+  }
+
+  /** Zeroes a range and frees its whole blocks. */
+  punch(inode: Inode, at: number, length: number): void {
+    const { size } = inode.data!;
+    if (at < size)
+      this.addData(inode, writeBytes(inode.data!, Buffer.alloc(Math.min(length, size - at)), at));
+    this.space.punched(inode, size, at, length);
+  }
+
+  resize(inode: Inode, size: number): void {
     if (size === inode.data!.size) return;
     this.addData(inode, resizeBytes(inode.data!, size));
   }
@@ -147,7 +181,11 @@ export class VolatileDisk {
 
   /** A sync of a file or directory that began at `upTo` is over. */
   sync(inode: Inode, upTo: number, dataOnly: boolean): void {
-    this.unsynced.sync(inode, { upTo, dataOnly: dataOnly && !isDirectory(inode) });
+    this.unsynced.sync(inode, {
+      upTo,
+      dataOnly: dataOnly && !isDirectory(inode),
+      isDirectory: isDirectory(inode),
+    });
   }
 
   /** Such a sync has failed, and drops the data. */
@@ -196,6 +234,7 @@ export class VolatileDisk {
     this.inodes.delete(inode.id);
     if (inode.data === null) return;
     this.unsynced.forgetData(inode);
+    this.space.forget(inode);
     inode.data.remove();
   }
 
@@ -210,10 +249,6 @@ export class VolatileDisk {
     };
     walk(this.root, '');
     return found.sort((a, b) => (a.file < b.file ? -1 : 1));
-  }
-
-  private requireSpace(): void {
-    if (this.faults.full) throw new FileSystemError('ENOSPC');
   }
 
   private addData(inode: Inode, change: DataChange): void {
@@ -241,6 +276,14 @@ export class VolatileDisk {
       },
     });
   }
+}
+
+/** The kind of call that makes these changes; null for a removal. */
+function spaceCallOf(changes: readonly EntryChange[]): SpaceCall | null {
+  const { kind, inode } = changes[0]!;
+  if (changes.length > 1) return changes.length === 2 ? 'rename' : 'replace';
+  if (kind === 'remove') return null;
+  return isDirectory(inode) ? 'mkdir' : inode.links > 0 ? 'link' : 'create';
 }
 
 /** Adds or removes a name. */

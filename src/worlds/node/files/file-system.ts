@@ -1,6 +1,8 @@
+import type { SpaceCall } from '../../../core/faults/durability.ts';
 import { resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
 import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
 import { notify } from '../../../core/faults/storage/disk-event.ts';
+import type { NameChange } from '../../../core/faults/storage/journal.ts';
 import { FileError } from './file-error.ts';
 import { contentOf } from './file-trace.ts';
 import type { HostEntry, HostFolder } from './host-folder.ts';
@@ -34,6 +36,13 @@ interface Content {
   readonly data?: FileContent;
   readonly target?: string;
   readonly device?: Device | null;
+}
+
+/** The kind of call that makes these changes; null for a removal. `before`: the inodes that have the names now. */
+function spaceCallOf([from, to]: readonly Naming[], before: readonly (Inode | null)[]): SpaceCall | null {
+  if (to !== undefined) return before[1] === null ? 'rename' : 'replace';
+  if (!from?.inode) return null;
+  return isDirectory(from.inode) ? 'mkdir' : from.inode.links > 0 ? 'link' : 'create';
 }
 
 /** Number of the folder with files that the machine makes up; those of all others are higher. */
@@ -115,10 +124,12 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   /** Changes names together: after a power loss either all of these changes are there or none. */
   rename(namings: readonly Naming[]): void {
     for (const { directory } of namings) requirePermission(directory, WRITE);
+    const before = namings.map(({ directory, name }) => namesIn(directory).get(name) ?? null);
+    const call = spaceCallOf(namings, before);
+    if (call !== null && (this.outer ?? this.space).refuses(call)) throw new FileError('ENOSPC');
     this.traceNames(namings);
     const stamp = this.stamp();
-    const before = namings.map(({ directory, name }) => namesIn(directory).get(name) ?? null);
-    if (this.outer === null) for (const naming of namings) this.putName(stamp, naming);
+    if (this.outer === null) this.putNames(stamp, namings, call === 'create' || call === 'mkdir');
     else this.outer.rename(namings);
     for (const [i, { directory, name, inode }] of namings.entries()) {
       const old = before[i]!;
@@ -126,8 +137,8 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
       const isMoved = namings.some((other) => other.inode === old);
       if (old !== null && !isMoved) this.watchers.notifyRemoved(old);
       this.watchers.notifyName(directory, name);
-      if (old !== null && inode !== null && this.unsynced.rules.flushOnReplace)
-        this.unsynced.flushWithJournal(inode, stamp.time);
+      if (old !== null && inode !== null) this.unsynced.startWriteBack(inode, 'replace', stamp.time);
+      if (this.outer === null && old?.data && old.links === 0) this.space.removed(old, old.data.size);
     }
     const [from, to] = namings;
     if (from?.inode === null && to?.inode) this.watchers.notifyMoved(to.inode);
@@ -153,10 +164,11 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     this.watchers.notify(inode, 'change');
   }
 
-  /** Throws ENOSPC or EIO when the disk is full or fails. */
-  write(inode: Inode, bytes: Uint8Array, at: number): void {
-    if (bytes.length === 0) return;
-    if (this.policy.full) throw new FileError('ENOSPC');
+  /** Returns the number of bytes written, which is smaller if only those fit. Throws ENOSPC or EIO when the disk is full or fails. */
+  write(inode: Inode, all: Uint8Array, at: number): number {
+    if (all.length === 0) return 0;
+    const bytes = this.policy.full ? all.subarray(0, this.admit(inode, at, all.length)) : all;
+    if (bytes.length === 0) throw new FileError('ENOSPC');
     if (this.policy.eio > 0 && this.options.random.chance(this.policy.eio)) throw new FileError('EIO');
     if (this.outer === null) this.unsynced.addData(this.stamp(), inode, writeBytes(inode.data!, bytes, at));
     else inode.data!.write(bytes, at);
@@ -164,11 +176,14 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     this.options.onEvent?.({ what: 'disk', call: 'write', file: this.nameOf(inode), data: contentOf(bytes) });
     if (this.outer === null)
       notify(this.observers, () => ({ call: 'write', file: this.nameOf(inode), at, bytes }));
+    return bytes.length;
   }
 
   resize(inode: Inode, size: number): void {
+    if (size > inode.data!.size && (this.outer ?? this.space).refuses('grow')) throw new FileError('ENOSPC');
     if (this.outer !== null) inode.data!.resize(size);
     else if (size !== inode.data!.size) {
+      this.unsynced.zeroTail(inode, inode.data!, size, this.options.now());
       const stamp = this.stamp();
       const isJournaled = size === 0 || (size < inode.data!.size && !this.options.isForgiving);
       this.unsynced.addData(stamp, inode, resizeBytes(inode.data!, size));
@@ -190,7 +205,24 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     });
   }
 
-  private putName(stamp: Stamp, { directory, name, inode }: Naming): void {
+  private admit(inode: Inode, at: number, length: number): number {
+    return this.outer?.admit(inode, at, length) ?? this.space.admit(inode, inode.data!.size, at, length);
+  }
+
+  private putNames(stamp: Stamp, namings: readonly Naming[], creates: boolean): void {
+    const [from, to] = namings;
+    const movesFile = to?.inode && !isDirectory(to.inode) && to.directory !== from!.directory;
+    if (movesFile && this.unsynced.rules.splitsMoves) {
+      this.putName(stamp, to, {});
+      this.putName(this.stamp(), from!, { follows: stamp.number });
+    } else for (const naming of namings) this.putName(stamp, naming, { creates });
+  }
+
+  private putName(
+    stamp: Stamp,
+    { directory, name, inode }: Naming,
+    role: Pick<NameChange<Inode>, 'creates' | 'follows'>,
+  ): void {
     const before = placeName(directory, name, inode);
     const now = this.options.wallClock();
     directory.modified = directory.changed = now;
@@ -198,6 +230,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     const named = inode ?? before;
     this.unsynced.addName(stamp, {
       folder: directory,
+      ...role,
       ...(!this.options.isForgiving && { name }),
       path: () => this.nameOf(directory, name),
       files: [before, inode].filter((one) => one !== null),

@@ -1,10 +1,11 @@
 import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
-import { DURABILITY, type FileSystemKind } from '../../../core/faults/durability.ts';
+import { durabilityOf, type FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import { flipBitOf } from '../../../core/faults/file-bytes.ts';
 import { type Damage, matchesFile } from '../../../core/faults/storage/corruption.ts';
 import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
 import { type DiskObservers, type FileRanges, notify } from '../../../core/faults/storage/disk-event.ts';
+import { DiskSpace } from '../../../core/faults/storage/disk-space.ts';
 import { drawDurableBit } from '../../../core/faults/storage/forgiving-flip.ts';
 import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
@@ -24,6 +25,8 @@ export interface MemoryDiskOptions {
   readonly kind?: FileSystemKind;
   /** `Semantics.forgivingDisk`. */
   readonly isForgiving?: boolean;
+  /** `Semantics.coarseDisk`. */
+  readonly isCoarse?: boolean;
   /** Random numbers for syncs. */
   readonly chance?: Chance;
   /** Called with changes, syncs and losses, for the trace of the run. */
@@ -37,7 +40,6 @@ export interface FileSync extends DiskSync, SyncScope {
 
 /** The disk under the file system of simulated Node.js programs: its syncs and its faults. */
 export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements MachineDisk {
-  policy: DiskPolicy = HEALTHY_DISK;
   readonly kind: FileSystemKind;
   readonly observers: DiskObservers = new Set();
   /** Directories of the real disk that programs see here. */
@@ -51,14 +53,19 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
   abstract readonly root: Inode;
   protected readonly options: Options;
   protected readonly unsynced: UnsyncedChanges<Inode>;
+  protected readonly space: DiskSpace<Inode>;
+  private currentPolicy: DiskPolicy = HEALTHY_DISK;
   private readonly pending: DiskSyncs;
   private hasBadBlocks = false;
 
   constructor(options: Options) {
     this.options = options;
     this.kind = options.kind ?? 'ext4';
+    const rules = durabilityOf(this.kind, options.isCoarse);
+    this.space = new DiskSpace(rules.space, options.random);
     this.unsynced = new UnsyncedChanges({
-      rules: DURABILITY[this.kind],
+      rules,
+      space: this.space,
       nameOf: (inode) => this.nameOf(inode),
       phase: options.random.float(),
       sabotage: () => this.policy.sabotage,
@@ -68,14 +75,23 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     this.pending = new DiskSyncs(options.chance ?? streamOfChance(options.random));
   }
 
+  get policy(): DiskPolicy {
+    return this.currentPolicy;
+  }
+
+  set policy(policy: DiskPolicy) {
+    this.currentPolicy = policy;
+    this.space.setFull(policy.full);
+  }
+
   get syncs(): number {
     return this.pending.count;
   }
 
-  /** Closes a file that was truncated and written again. Some file systems then write its data with the journal. */
+  /** Closes a file that was truncated and written again. Some file systems then start to write its data. */
   closeRewritten(inode: Inode): void {
     if (this.outer !== null) this.outer.closing(inode);
-    else if (this.unsynced.rules.flushOnRewrite) this.unsynced.flushWithJournal(inode, this.options.now());
+    else this.unsynced.startWriteBack(inode, 'rewrite', this.options.now());
   }
 
   /** Begins a sync; the caller calls `finishSync` at its time. */
@@ -98,7 +114,10 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
       if (fails) this.unsynced.failSync(inode, sync, random);
       // On a directory, fdatasync does the same as fsync.
       else
-        this.unsynced.sync(inode, isDirectory(inode) && !isForgiving ? { ...sync, dataOnly: false } : sync);
+        this.unsynced.sync(
+          inode,
+          isDirectory(inode) && !isForgiving ? { ...sync, dataOnly: false, isDirectory: true } : sync,
+        );
       notify(this.observers, () => ({ call: 'synced', file: this.nameOf(inode), failed: fails }));
     }
     onEvent?.({ what: 'synced', tag: this.nameOf(inode), ...(fails ? { error: 'EIO' } : {}) });

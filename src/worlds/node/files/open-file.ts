@@ -86,7 +86,7 @@ export class OpenFile {
     return count;
   }
 
-  /** Writes at `at`, or at its position, which then moves; at the end of the file if it was opened for appending. */
+  /** Writes at `at`, or at its position, which then moves; at the end of the file if it was opened for appending. A full disk may take only a part. */
   write(bytes: Uint8Array, at: number | null): number {
     this.requireWritable('EBADF');
     if (this.inode.device !== null) {
@@ -95,9 +95,15 @@ export class OpenFile {
     }
     const append = (this.flags & O_APPEND) !== 0;
     const from = append ? this.inode.data!.size : (at ?? this.position);
-    this.files.write(this.inode, bytes, from);
-    if (at === null) this.position = from + bytes.length;
-    return bytes.length;
+    const count = this.files.write(this.inode, bytes, from);
+    if (at === null) this.position = from + count;
+    return count;
+  }
+
+  /** Repeats a short write until all bytes are written or an error is thrown. */
+  writeFully(bytes: Uint8Array, at: number | null): void {
+    for (let done = 0; done < bytes.length; )
+      done += this.write(bytes.subarray(done), at === null ? null : at + done);
   }
 
   truncate(size: number): void {

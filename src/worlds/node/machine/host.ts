@@ -148,6 +148,7 @@ export class Host implements Machine, Kernel {
     this.files = new FileSystem({
       kind: sim.fileSystem ?? drawFileSystem(this.random),
       isForgiving: sim.semantics.forgivingDisk,
+      isCoarse: sim.semantics.coarseDisk,
       random: this.random.fork('disk'),
       now: () => sim.now,
       wallClock: () => this.date + wallAt(this.clock, sim.now) / 1e6,

@@ -78,6 +78,7 @@ for (const [name, handler] of TABLES.flatMap((table) => Object.entries(table))) 
 /** Answers the call at which a thread stands. One without a handler is refused: the real kernel might wait in it, and with that the whole run. */
 export function answerCall(thread: Thread): Outcome {
   thread.process.unsupported.onCall(thread);
+  thread.process.machine.disk.noteCloses();
   try {
     checkPermissions(thread);
     const handler = HANDLERS.get(thread.call) ?? missed;

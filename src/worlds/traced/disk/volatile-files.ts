@@ -1,29 +1,14 @@
-import { lstatSync, mkdirSync, readdirSync, type Stats, statSync } from 'node:fs';
+import { lstatSync, mkdirSync, type Stats, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
-import { type DiskPolicy, HEALTHY_DISK } from '../../../core/faults/disk.ts';
-import { DURABILITY, type FileSystemKind, JOURNAL_ON_SYNC } from '../../../core/faults/durability.ts';
-import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
-import { flipBitOf, resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
-import { type Damage, matchesFile } from '../../../core/faults/storage/corruption.ts';
-import type { CrashStates } from '../../../core/faults/storage/crash-states.ts';
+import type { SpaceCall } from '../../../core/faults/durability.ts';
+import { resizeBytes, writeBytes } from '../../../core/faults/file-bytes.ts';
 import type { Stamp } from '../../../core/faults/storage/dirty-file.ts';
-import {
-  type ByteRange,
-  type DiskObservers,
-  type FileRanges,
-  notify,
-} from '../../../core/faults/storage/disk-event.ts';
-import { drawDurableBit } from '../../../core/faults/storage/forgiving-flip.ts';
-import { type PowerLoss, type SyncScope, UnsyncedChanges } from '../../../core/faults/unsynced-changes.ts';
-import { removeTree } from '../../../core/runtime/remove.ts';
-import type { Nanos } from '../../../core/world/nanos.ts';
-import type { RandomStream } from '../../../core/world/random.ts';
-import type { MachineDisk } from '../../sim/machine.ts';
-import { filesIn } from './files-in.ts';
+import { type ByteRange, notify } from '../../../core/faults/storage/disk-event.ts';
+import type { SyncScope } from '../../../core/faults/unsynced-changes.ts';
 import { lookAt, lookBehind, resolvedPath } from './look-at.ts';
-import type { ProcLinks } from './proc-links.ts';
-import { TrackedFile } from './tracked-file.ts';
-import { idOf, inodeOf, VolatileNames, type VolatileNamesOptions } from './volatile-names.ts';
+import { TrackedDisk, type VolatileFilesOptions } from './tracked-disk.ts';
+import { idOf, inodeOf, VolatileNames } from './volatile-names.ts';
 
 /** Called once the real kernel has changed a name, or has failed to. */
 export type Made = (succeeded: boolean) => void;
@@ -33,61 +18,16 @@ const NOTHING: Made = () => {};
 /** With more mapped files than this, the disk checks which of them are still mapped. */
 const FEW_MAPPED = 64;
 
-export interface VolatileFilesOptions extends VolatileNamesOptions {
-  /** The directory with the files of the disk. */
-  readonly folder: string;
-  /** Other directories whose changes a power loss can take. */
-  readonly others?: readonly string[] | undefined;
-  /** The directory that corruption hits; default: `folder`. */
-  readonly data?: string | undefined;
-  /** The directory for files in memory, which a power loss removes. */
-  readonly memory: string;
-  /** Null under `Semantics.forgivingDisk`, which had one model for traced programs. */
-  readonly fileSystem: FileSystemKind | null;
-  readonly random: RandomStream;
-  readonly links: ProcLinks;
-  readonly observers?: DiskObservers | undefined;
-  now(): Nanos;
-  /** The inode numbers of the files that processes have mapped. */
-  mappedInodes(): ReadonlySet<number>;
-  /** Called when a power loss has undone changes. */
-  readonly onPowerLoss: () => void;
-}
-
-/** The disk of a machine with traced programs: real files, and the disk model that can undo their unsynced changes. */
-export class VolatileFiles implements MachineDisk {
-  policy: DiskPolicy = HEALTHY_DISK;
-  syncs = 0;
-  /** Whether a block has been made unreadable, so that reads must be checked. */
-  hasBadBlocks = false;
-  /** The files to which snapshots hold a hard link. */
-  pinned: ReadonlySet<string> = new Set();
-  readonly observers: DiskObservers;
-  readonly isForgiving: boolean;
-  private readonly options: VolatileFilesOptions;
+/** The calls with which traced programs change their files. */
+export class VolatileFiles extends TrackedDisk {
   private readonly folders: readonly string[];
-  private readonly unsynced: UnsyncedChanges<string>;
   private readonly names: VolatileNames;
-  /** Files that are dirty or mapped. They are open, so no other file gets their inodes. */
-  private readonly tracked = new Map<string, TrackedFile>();
-  /** Files that were truncated to zero and not closed since. */
-  private readonly rewritten = new Set<string>();
   private maxMapped = FEW_MAPPED;
 
   constructor(options: VolatileFilesOptions) {
-    const { folder, others = [], fileSystem, random, observers = new Set() } = options;
-    this.options = options;
-    this.observers = observers;
+    super(options);
+    const { folder, others = [] } = options;
     this.folders = [folder, ...others].map((path) => `${path}/`);
-    this.isForgiving = fileSystem === null;
-    this.unsynced = new UnsyncedChanges({
-      rules: fileSystem === null ? JOURNAL_ON_SYNC : DURABILITY[fileSystem],
-      nameOf: (id) => options.shown(this.tracked.get(id)!.realPath),
-      phase: this.isForgiving ? 0 : random.fork('timers').float(),
-      sabotage: () => this.policy.sabotage,
-      isForgiving: this.isForgiving,
-      observers,
-    });
     this.names = new VolatileNames(this.unsynced, options);
     outside(() => mkdirSync(options.removed, { recursive: true }));
   }
@@ -101,14 +41,29 @@ export class VolatileFiles implements MachineDisk {
     return this.folders.some((folder) => path.startsWith(folder));
   }
 
-  /** `about`: the attributes of the file, if they are known. */
-  write(path: string, bytes: Buffer, at: number, about = statSync(path)): void {
+  /** Whether a call that gives `path` a name fails with ENOSPC. Calls that fail for another reason are left to the real kernel. */
+  refusesName(call: SpaceCall, path: string, source?: string): boolean {
+    if (!this.policy.full || !this.holds(path) || !lookBehind(dirname(path))?.isDirectory()) return false;
+    if (source !== undefined && lookAt(source) === null) return false;
+    if (lookAt(path) === null) return this.space.refuses(call);
+    return call === 'rename' && this.space.refuses('replace');
+  }
+
+  /** The number of leading bytes of a write that fit on the disk. */
+  admit(about: Stats, at: number, length: number): number {
+    return this.policy.full ? this.space.admit(idOf(about), about.size, at, length) : length;
+  }
+
+  /** `about`: the attributes of the file, if they are known. `isOpen`: whether the writer's descriptor is still open, for `noteCloses`. */
+  write(path: string, bytes: Buffer, at: number, about = statSync(path), isOpen?: () => boolean): void {
     const id = idOf(about);
     const file = this.track(id, path, about.size);
     this.collect(id, [at, at + bytes.length]);
     this.unsynced.addData(this.stamp(), id, writeBytes(file, bytes, at));
-    // The close that starts the flush often makes no stop, so any write counts as the last.
-    if (this.rewritten.has(id)) this.unsynced.flushWithJournal(id, this.options.now());
+    if (this.rewritten.has(id)) {
+      if (this.options.isCoarse) this.unsynced.startWriteBack(id, 'rewrite', this.options.now());
+      else if (isOpen !== undefined) this.rewriters.set(id, isOpen);
+    }
     notify(this.observers, () => ({ call: 'write', file: this.shown(path, about), at, bytes }));
   }
 
@@ -118,6 +73,7 @@ export class VolatileFiles implements MachineDisk {
     const id = idOf(about);
     const file = this.track(id, path, about.size);
     this.collect(id, [size, about.size]);
+    this.unsynced.zeroTail(id, file, size, this.options.now());
     const stamp = this.stamp();
     this.unsynced.addData(stamp, id, resizeBytes(file, size));
     if (!this.isForgiving && size < about.size) this.unsynced.journalTruncation(id, stamp);
@@ -129,9 +85,13 @@ export class VolatileFiles implements MachineDisk {
   closing(path: string): void {
     const about = this.rewritten.size === 0 ? null : outside(() => lookBehind(path));
     // A shell closes the first descriptor of a redirection before anything is written.
-    if (about === null || about.size === 0 || !this.rewritten.delete(idOf(about))) return;
-    outside(() => this.collect(idOf(about)));
-    this.unsynced.flushWithJournal(idOf(about), this.options.now());
+    if (about !== null && about.size > 0) this.closed(idOf(about));
+  }
+
+  /** Finds the rewritten files that were closed without a stop: on the fast path, by `dup2` or `execve`, or at an exit. */
+  noteCloses(): void {
+    if (this.rewriters.size === 0) return;
+    for (const [id, isOpen] of this.rewriters) if (!outside(isOpen)) this.closed(id);
   }
 
   /** A program has mapped this file shared and writable. */
@@ -164,7 +124,7 @@ export class VolatileFiles implements MachineDisk {
   }
 
   /** The links of this file that programs must not see: removed names that a power loss may bring back, and that of snapshots. */
-  removedNames(dev: bigint, ino: bigint): number {
+  removedNames(dev: number | bigint, ino: number | bigint): number {
     const id = idOf({ dev, ino });
     return this.names.removedNames(id) + Number(this.pinned.has(id));
   }
@@ -179,7 +139,10 @@ export class VolatileFiles implements MachineDisk {
     if (!this.holds(path) || lookAt(path) !== null) return NOTHING;
     return (succeeded) => {
       if (!succeeded) return;
-      this.names.created(this.stamp(), path);
+      const about = lstatSync(path);
+      const isNew = about.isDirectory() || about.nlink === 1;
+      if (isNew) this.space.forget(idOf(about));
+      this.names.created(this.stamp(), path, about, isNew);
       notify(this.observers, () => ({ call: 'create', file: this.options.shown(path) }));
     };
   }
@@ -198,14 +161,20 @@ export class VolatileFiles implements MachineDisk {
   renaming(from: string, to: string): Made {
     if (!this.holds(from) || !this.holds(to)) return NOTHING;
     const replaced = this.keep(to);
+    const isSplit = this.unsynced.rules.splitsMoves && this.names.movesFile(from, to);
+    const source = isSplit ? this.names.keep(from) : null;
     return (succeeded) => {
+      if (!succeeded) source?.(null);
       if (succeeded && replaced !== null) this.collect(idOf(lstatSync(to)));
       const stamp = succeeded ? this.stamp() : null;
       replaced?.(stamp);
       if (stamp === null) return;
-      this.names.renamed(stamp, from, to);
-      if (replaced !== null && this.unsynced.rules.flushOnReplace)
-        this.unsynced.flushWithJournal(idOf(lstatSync(to)), stamp.time);
+      if (source === null) this.names.renamed(stamp, from, to);
+      else {
+        this.names.created(stamp, to, lstatSync(to), false);
+        source(this.stamp(), stamp.number);
+      }
+      if (replaced !== null) this.unsynced.startWriteBack(idOf(lstatSync(to)), 'replace', stamp.time);
       const { shown } = this.options;
       notify(this.observers, () => ({ call: 'rename', file: shown(from), to: shown(to) }));
     };
@@ -246,115 +215,19 @@ export class VolatileFiles implements MachineDisk {
       this.collect(id);
       this.unsynced.failSync(id, scope, this.options.random);
     } else {
+      const { syncedNames, commitsAll } = this.unsynced.rules;
       const hasOwnEntries =
-        about.isDirectory() && about.nlink > 0 && this.unsynced.rules.syncedNames !== 'journal';
+        about.isDirectory() && about.nlink > 0 && (syncedNames !== 'journal' || commitsAll === 'none');
       const entries = hasOwnEntries ? this.names.keyOf(resolvedPath(path)) : undefined;
       if (entries !== undefined) this.unsynced.sync(entries, scope);
       // On a directory, fdatasync does the same as fsync.
       this.unsynced.sync(
         id,
-        about.isDirectory() && !this.isForgiving ? { ...scope, dataOnly: false } : scope,
+        about.isDirectory() && !this.isForgiving ? { ...scope, dataOnly: false, isDirectory: true } : scope,
       );
     }
     this.closeClean();
     notify(this.observers, () => ({ call: 'synced', file: this.shown(path, about), failed }));
-  }
-
-  syncNames(): void {
-    outside(() => this.unsynced.syncNames());
-  }
-
-  syncAll(): void {
-    outside(() => {
-      for (const id of this.tracked.keys()) this.collect(id);
-      this.unsynced.syncAll();
-      this.closeClean();
-    });
-  }
-
-  /** The run is over. */
-  close(): void {
-    outside(() => {
-      this.unsynced.syncAll();
-      for (const file of this.tracked.values()) file.close();
-      this.tracked.clear();
-    });
-  }
-
-  /** Writes through mappings are not included. */
-  unsyncedData(): FileRanges[] {
-    return outside(() => this.unsynced.unsyncedData(this.options.now()));
-  }
-
-  crashStates(): CrashStates {
-    return outside(() => {
-      const unseen = [...this.tracked].flatMap(([id, file]) =>
-        file.mappedWrites(0, Infinity, true).map((change) => [id, change] as const),
-      );
-      return this.unsynced.crashStates(this.options.now(), unseen);
-    });
-  }
-
-  losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem?: FileSystemKind } {
-    const { memory, random, fileSystem, now, onPowerLoss } = this.options;
-    return outside(() => {
-      // The directory keeps its inode, which snapshots need.
-      mkdirSync(memory, { recursive: true });
-      for (const name of readdirSync(memory)) removeTree(`${memory}/${name}`);
-      for (const id of this.tracked.keys()) this.unmap(id);
-      const loss = this.unsynced.losePower(fate, random, { now: now(), state });
-      this.closeClean();
-      onPowerLoss();
-      return fileSystem === null ? loss : { fileSystem, ...loss };
-    });
-  }
-
-  maybeEvict(): FileRanges[] {
-    return outside(() => {
-      if (!this.isForgiving) this.unsynced.writeBack(this.options.now());
-      for (const [id, { dropped }] of this.unsynced.files) if (dropped.size > 0) this.collect(id);
-      return this.unsynced.maybeEvict(this.options.random);
-    });
-  }
-
-  flipBit(pattern: string): { readonly file: string; readonly at: number } | null {
-    if (!this.isForgiving) return this.corrupt('bit-flip', pattern);
-    const { folder, random } = this.options;
-    return outside(() => {
-      const files = filesIn(folder, { followsLinks: true }).filter(({ name }) => name.includes(pattern));
-      const drawn = drawDurableBit(this.unsynced.files, files, random);
-      if (drawn === null) return null;
-      const { name, id, path, size } = drawn.in;
-      flipBitOf(this.track(id, path, size), drawn.at, drawn.bit);
-      this.closeClean();
-      return { file: name, at: drawn.at };
-    });
-  }
-
-  corrupt(how: Corruption | 'bit-flip', pattern: string): Damage | null {
-    const { folder, data = folder, random, shown } = this.options;
-    return outside(() => {
-      this.unsynced.writeBack(this.options.now());
-      const files = filesIn(data).map(({ id, path, size }) => {
-        const open = () => {
-          this.collect(id);
-          return this.track(id, path, size);
-        };
-        return { id, file: shown(path), open };
-      });
-      const damage = this.unsynced.corrupt(
-        how,
-        files.filter(({ file }) => matchesFile(file, pattern)),
-        random,
-      );
-      this.hasBadBlocks ||= how === 'unreadable';
-      this.closeClean();
-      return damage;
-    });
-  }
-
-  private stamp(): Stamp {
-    return this.unsynced.stamp(this.options.now());
   }
 
   private shown(path: string, about: Stats): string {
@@ -365,34 +238,21 @@ export class VolatileFiles implements MachineDisk {
     }
   }
 
-  private track(id: string, path: string, size: number): TrackedFile {
-    const file = this.tracked.get(id) ?? new TrackedFile(path, size);
-    this.tracked.set(id, file);
-    return file;
-  }
-
-  /** Records the writes through mappings in a range of a file. */
-  private collect(id: string, [from, to]: ByteRange = [0, Infinity]): void {
-    const file = this.tracked.get(id);
-    if (file?.isMapped)
-      for (const change of file.mappedWrites(from, to)) this.unsynced.addData(this.stamp(), id, change);
-  }
-
-  private unmap(id: string): void {
-    this.collect(id);
-    this.tracked.get(id)?.unmap();
-  }
-
   private keep(path: string): ((stamp: Stamp | null) => void) | null {
-    return this.holds(path) ? this.names.keep(path) : null;
+    const about = this.holds(path) ? lookAt(path) : null;
+    if (about === null) return null;
+    const isLastName = about.isFile() && about.nlink - this.removedNames(about.dev, about.ino) === 1;
+    const removed = this.names.keep(path);
+    return (stamp) => {
+      removed?.(stamp);
+      if (stamp !== null && isLastName) this.space.removed(idOf(about), about.size);
+    };
   }
 
-  private closeClean(): void {
-    for (const [id, file] of this.tracked) {
-      if (file.isMapped || this.unsynced.hasData(id)) continue;
-      file.close();
-      this.tracked.delete(id);
-      this.rewritten.delete(id);
-    }
+  private closed(id: string): void {
+    this.rewriters.delete(id);
+    if (!this.rewritten.delete(id)) return;
+    outside(() => this.collect(id));
+    this.unsynced.startWriteBack(id, 'rewrite', this.options.now());
   }
 }

@@ -56,8 +56,15 @@ export class VolatileNames {
     return this.directories.get(this.options.seen(real))?.key;
   }
 
-  created(stamp: Stamp, path: string): void {
-    const about = lstatSync(path);
+  /** Whether a rename takes a file to another directory, under a name that it does not have yet. */
+  movesFile(from: string, to: string): boolean {
+    const about = lookAt(from);
+    const isSameDirectory = this.options.seen(dirname(from)) === this.options.seen(dirname(to));
+    return about !== null && !about.isDirectory() && !isSameDirectory && about.ino !== lookAt(to)?.ino;
+  }
+
+  /** `creates`: false for another name of an existing file. */
+  created(stamp: Stamp, path: string, about: Stats, creates: boolean): void {
     const place = this.placeOf(path);
     const made = about.isDirectory() ? this.directoryAt(path) : null;
     const undo = () => {
@@ -66,7 +73,7 @@ export class VolatileNames {
       // Without a journal its entries may be durable, although nothing leads to them.
       return this.isOrdered ? rmdirSync(pathOf(place)) : removeTree(pathOf(place));
     };
-    this.add(stamp, place, { files: [idOf(about)], movedFolder: made?.key ?? null, undo });
+    this.add(stamp, place, { files: [idOf(about)], movedFolder: made?.key ?? null, creates, undo });
   }
 
   renamed(stamp: Stamp, from: string, to: string): void {
@@ -106,8 +113,8 @@ export class VolatileNames {
     this.add(stamp, places[1], { files, undo });
   }
 
-  /** Keeps a file that is about to lose its name. The returned function gets the stamp of the change, or null if the call failed. */
-  keep(path: string): ((stamp: Stamp | null) => void) | null {
+  /** Keeps a file that is about to lose its name. The returned function gets the stamp of the change, or null if the call failed, and `NameChange.follows`. */
+  keep(path: string): ((stamp: Stamp | null, follows?: number) => void) | null {
     const about = lookAt(path);
     if (about === null) return null;
     const id = idOf(about);
@@ -124,7 +131,7 @@ export class VolatileNames {
       count(-1);
       removeFile(kept);
     };
-    return (stamp) => {
+    return (stamp, follows) => {
       count(1);
       if (stamp === null) return forget();
       const undo = () => {
@@ -134,7 +141,7 @@ export class VolatileNames {
           forget();
         }
       };
-      this.add(stamp, place, { files: [id], undo, committed: forget });
+      this.add(stamp, place, { files: [id], follows, undo, committed: forget });
     };
   }
 

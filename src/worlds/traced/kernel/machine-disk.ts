@@ -23,6 +23,7 @@ export function diskOf(
     removed: join(folder, 'removed'),
     memory: join(folder, root ? 'memory' : 'dev/shm'),
     fileSystem: sim.semantics.forgivingDisk ? null : (host?.kind ?? sim.fileSystem ?? drawFileSystem(random)),
+    isCoarse: sim.semantics.coarseDisk,
     random: random.fork('disk'),
     observers: host?.observers,
     now: () => sim.now,

@@ -348,6 +348,7 @@ export class LinuxProcess implements Process {
     this.stopTimers();
     machine.processes.delete(this.id);
     machine.futexes.forget(this);
+    machine.disk.noteCloses();
     this.table.closeRange(0, Number.POSITIVE_INFINITY);
     this.detachAll();
     this.release();

@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
+import type { SpaceCall } from '../../../core/faults/durability.ts';
 import type { SyncScope } from '../../../core/faults/unsynced-changes.ts';
 import { FileError, type FileErrorCode } from '../../node/files/file-error.ts';
 import type { FileSystem } from '../../node/files/file-system.ts';
@@ -149,6 +150,14 @@ export class SharedFiles implements OuterFiles, SharedDisk {
       else files.times.set(about, timeOf(accessed), timeOf(modified ?? accessed));
     });
     this.noteChange(path, IN_ATTRIB);
+  }
+
+  refuses(call: SpaceCall): boolean {
+    return this.machine.disk.space.refuses(call);
+  }
+
+  admit(inode: Inode, at: number, length: number): number {
+    return this.withFile(inode, (_, about) => this.machine.disk.admit(about, at, length)) ?? 0;
   }
 
   beginSync(inode: Inode): number {

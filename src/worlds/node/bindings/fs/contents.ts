@@ -13,7 +13,7 @@ export function contentCalls(files: ProcessFiles): FileCalls {
   const sync = (dataOnly: boolean) => (fd: number) => new Syncing(files.file(fd), { dataOnly });
   const write = (fd: number, bytes: Uint8Array, position: Position) => {
     const file = files.file(fd);
-    const value = writeAll(files, file, bytes, placeOf(position));
+    const value = writeSome(files, file, bytes, placeOf(position));
     return file.syncsWrites ? new Syncing(file, { value }) : value;
   };
   return {
@@ -71,14 +71,20 @@ function placeOf(position: Position): number | null {
 /** Piece size of long writes (bytes). A process that is killed between two pieces leaves the first part of its data in the file. */
 const LONG = 65_536;
 
-/** Writes all bytes. Returns their number. */
-export function writeAll(files: ProcessFiles, file: OpenFile, bytes: Uint8Array, at: number | null): number {
-  let done = 0;
-  for (; bytes.length - done > LONG; done += LONG) {
-    file.write(bytes.subarray(done, done + LONG), at === null ? null : at + done);
-    files.nextCall();
+/** Writes as many bytes as fit on the disk, and returns their number. */
+function writeSome(files: ProcessFiles, file: OpenFile, bytes: Uint8Array, at: number | null): number {
+  for (let done = 0; ; files.nextCall()) {
+    const piece = bytes.subarray(done, done + LONG);
+    const count = file.write(piece, at === null ? null : at + done);
+    done += count;
+    if (count < piece.length || done === bytes.length) return done;
   }
-  return done + file.write(bytes.subarray(done), at === null ? null : at + done);
+}
+
+/** Writes all bytes, or throws. */
+export function writeAll(files: ProcessFiles, file: OpenFile, bytes: Uint8Array, at: number | null): void {
+  const done = writeSome(files, file, bytes, at);
+  file.writeFully(bytes.subarray(done), at === null ? null : at + done);
 }
 
 /** Calls `use` with an open file, given by its descriptor, or by a path for which it is opened and closed. */
@@ -144,7 +150,7 @@ export function copyFile(files: ProcessFiles, from: PathArgument, to: PathArgume
       for (let at = 0; at < inode.data!.size; at += CHUNK) {
         const bytes = new Uint8Array(Math.min(CHUNK, inode.data!.size - at));
         inode.data!.read(bytes, at);
-        copy.write(bytes, at);
+        copy.writeFully(bytes, at);
         files.nextCall();
       }
     } finally {

@@ -40,14 +40,15 @@ const changing =
       );
       if (refusal !== null) return refusal;
     }
-    const { made, paths } = outside(() => {
+    const paths = outside(() => {
       for (const place of places) {
         const isNew = what === create && place === places.at(-1);
         change(thread, place, what === rename || what === exchange ? 'moved' : isNew ? 'made' : 'changed');
       }
-      const all = places.map((place) => pathOf(thread, place));
-      return { made: what(disk, ...all), paths: all };
+      return places.map((place) => pathOf(thread, place));
     });
+    if (disk.policy.full && outside(() => lacksSpace(thread, what, paths))) return ERRNO.ENOSPC;
+    const made = outside(() => what(disk, ...paths));
     const seen = places.map((place) => seenPath(thread, place));
     const result = thread.native(realPaths(thread, ...places));
     outside(() => {
@@ -62,6 +63,16 @@ const changing =
 /** Whether a call makes a file, and not another name of one. */
 const makesFile = ({ call }: Thread): boolean => MAKING.has(call);
 const MAKING = numbersOf('mkdir', 'mkdirat', 'symlink', 'symlinkat');
+const MKDIR = numbersOf('mkdir', 'mkdirat');
+
+/** Whether a full disk fails a change of names. */
+function lacksSpace(thread: Thread, what: Change, paths: readonly string[]): boolean {
+  const { disk } = thread.process.machine;
+  const target = paths.at(-1)!;
+  if (what === remove) return false;
+  if (makesFile(thread)) return disk.refusesName(MKDIR.has(thread.call) ? 'mkdir' : 'create', target);
+  return disk.refusesName(what === create ? 'link' : 'rename', target, paths[0]);
+}
 
 const create: Change = (disk, ...paths) => disk.creating(paths.at(-1)!);
 const remove: Change = (disk, path = '') => disk.removing(path);
@@ -106,6 +117,7 @@ export const FILE_NAME_CALLS: Answers = {
       if (!isWritable(path)) return ERRNO.EACCES;
       const size = thread.argument(1);
       if (size > about.size && roomBelowLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
+      if (size > about.size && disk.space.refuses('grow')) return ERRNO.ENOSPC;
       disk.resize(path, size);
       files.times.modified(about);
       return 0;

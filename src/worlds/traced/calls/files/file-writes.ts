@@ -1,7 +1,9 @@
 import { closeSync, type Stats, statSync, writeSync } from 'node:fs';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { openAnyway } from '../../../local/disk/open-anyway.ts';
+import { lookBehind } from '../../disk/look-at.ts';
 import { openState } from '../../disk/open-state.ts';
+import { idOf } from '../../disk/volatile-names.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import { O_ACCMODE, O_APPEND, O_DSYNC, O_RDWR, O_SYNC, O_WRONLY } from '../../kernel/files/open-flags.ts';
 import { type Outcome, PASS_THROUGH, type Thread, WAITS } from '../../kernel/kernel.ts';
@@ -44,6 +46,15 @@ function openFile(thread: Thread, fd: number): OpenFile | null {
   }
 }
 
+/** Returns a function that tells whether the process still has the file open under this descriptor. */
+function stillOpen({ process }: Thread, fd: number, { about }: OpenFile): () => boolean {
+  return () => {
+    const [thread] = process.threads;
+    const now = thread && lookBehind(`/proc/${thread.tracee.tid}/fd/${fd}`);
+    return now?.ino === about.ino && now.dev === about.dev;
+  };
+}
+
 /** How a file is to be written. */
 interface Write {
   /** Null for where the program is in the file, which moves on. */
@@ -80,18 +91,20 @@ export function writeFile(thread: Thread, from: readonly Piece[], how: Write): O
     return finishSync(thread, [{ ...synchronousWrites.get(thread)!, about: file.about }]) || thread.done;
   // The bytes are written already.
   if (thread.isSyncing) return WAITS;
-  if (policy.full) return ERRNO.ENOSPC;
-  if (policy.eioShare === undefined && drawIoError(thread, fd)) return ERRNO.EIO;
-  if (how.at !== null && how.at < 0) return ERRNO.EINVAL;
   const begin = file.appends || how.appends ? file.size : (how.at ?? file.position);
   const wanted = roomOf(from);
-  const total = wanted === 0 ? 0 : Math.min(wanted, roomBelowLimit(thread, begin));
+  const fitting = disk.admit(file.about, begin, wanted);
+  if (disk.space.fails(wanted, fitting)) return ERRNO.ENOSPC;
+  if (policy.eioShare === undefined && drawIoError(thread, fd)) return ERRNO.EIO;
+  if (how.at !== null && how.at < 0) return ERRNO.EINVAL;
+  const total = wanted === 0 ? 0 : Math.min(fitting, roomBelowLimit(thread, begin));
   if (total === 0 && wanted > 0) return ERRNO.EFBIG;
+  const isOpen = stillOpen(thread, fd, file);
   let done = 0;
   while (done < total) {
     const bytes = gather(thread, from, done).subarray(0, total - done);
     if (bytes.length === 0) break;
-    outside(() => disk.write(file.path, bytes, begin + done, file.about));
+    outside(() => disk.write(file.path, bytes, begin + done, file.about, isOpen));
     done += bytes.length;
   }
   if (done === 0 && total > 0) return ERRNO.EFAULT;
@@ -116,11 +129,14 @@ export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number)
   const { disk, files } = thread.process.machine;
   const file = outside(() => openFile(thread, fd));
   if (file === null) return outside(() => putElsewhere(thread, fd, bytes, at));
-  if (disk.policy.full) return ERRNO.ENOSPC;
   const begin = file.appends ? file.size : at;
-  const room = Math.min(bytes.length, roomBelowLimit(thread, begin));
+  const fitting = disk.admit(file.about, begin, bytes.length);
+  if (disk.space.fails(bytes.length, fitting)) return ERRNO.ENOSPC;
+  const room = Math.min(fitting, roomBelowLimit(thread, begin));
   if (room === 0 && bytes.length > 0) return ERRNO.EFBIG;
-  outside(() => disk.write(file.path, bytes.subarray(0, room), begin, file.about));
+  outside(() =>
+    disk.write(file.path, bytes.subarray(0, room), begin, file.about, stillOpen(thread, fd, file)),
+  );
   files.times.modified(file.about);
   return room;
 }
@@ -177,19 +193,21 @@ export const FILE_WRITE_CALLS: Answers = {
     if ((mode & FALLOC_FL_PUNCH_HOLE) !== 0) {
       const end = Math.min(begin + length, file.size);
       if (begin < end) outside(() => disk.write(file.path, Buffer.alloc(end - begin), begin));
+      disk.space.punched(idOf(file.about), file.size, begin, length);
       return 0;
     }
-    if (disk.policy.full) return ERRNO.ENOSPC;
+    if (!disk.space.allocate(idOf(file.about), file.size, begin, length)) return ERRNO.ENOSPC;
     const end = begin + length;
-    return (mode & FALLOC_FL_KEEP_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end);
+    return (mode & FALLOC_FL_KEEP_SIZE) !== 0 || end <= file.size ? 0 : resize(thread, end, true);
   },
 };
 
-function resize(thread: Thread, size: number): Outcome {
+function resize(thread: Thread, size: number, isAllocated = false): Outcome {
   const file = outside(() => openFile(thread, thread.int(0)));
   if (file === null) return PASS_THROUGH;
   const { disk, files } = thread.process.machine;
   if (size > file.size && roomBelowLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
+  if (size > file.size && !isAllocated && disk.space.refuses('grow')) return ERRNO.ENOSPC;
   outside(() => disk.resize(file.path, size));
   files.times.modified(file.about);
   return 0;

@@ -36,6 +36,7 @@ const open =
     }
     const path = (how & (O_CREAT | O_TRUNC)) === 0 ? null : outside(() => pathOf(thread, place));
     const isNew = path !== null && (how & O_CREAT) !== 0 && outside(() => lookAt(path)) === null;
+    if (isNew && outside(() => disk.refusesName('create', path))) return ERRNO.ENOSPC;
     const made = path === null || (how & O_CREAT) === 0 ? null : outside(() => disk.creating(path));
     // The disk empties it by itself, so that it can be undone.
     const empties =

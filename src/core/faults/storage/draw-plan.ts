@@ -1,0 +1,50 @@
+import { survivors, tornBytes } from '../disk.ts';
+import type { UnsyncedFate } from '../fault.ts';
+import type { Dice } from '../random.ts';
+import { type DiskSabotage, rollBack, rollsBack } from '../sabotage/disk-sabotage.ts';
+import { type CrashPlan, planCrash, planPrefix, randomChooser, type Unsynced } from './crash-plan.ts';
+import { listCrashStates } from './crash-states.ts';
+import { BLOCK } from './dirty-file.ts';
+
+/** A power loss, and the disk's counters at that moment. */
+export interface Crash {
+  readonly fate: UnsyncedFate;
+  /** Selects one of the listed crash states instead of a random one. */
+  readonly state: number | undefined;
+  /** The numbers of the unsynced changes. */
+  readonly numbers: readonly number[];
+  readonly latest: number;
+  readonly sabotage: DiskSabotage | undefined;
+  /** The latest change that was made before any sabotage. */
+  readonly spared: number;
+}
+
+/** Chooses the state in which a power loss leaves a disk. */
+export function drawPlan<File>(
+  disk: Unsynced<File>,
+  { fate, state, numbers, latest, sabotage, spared }: Crash,
+  dice: Dice,
+): { plan: CrashPlan<File>; isTorn?: boolean } {
+  if (state !== undefined && !rollsBack(sabotage)) {
+    // A shrunk or edited run may have fewer states than the run that the number comes from.
+    const plans = [...listCrashStates(disk, numbers, latest).plans.values()];
+    return { plan: plans[state % plans.length]! };
+  }
+  if (fate === 'subset' && !rollsBack(sabotage))
+    return { plan: planCrash(disk, randomChooser(dice, numbers)) };
+  const { whole, torn } = rollsBack(sabotage)
+    ? rollBack(sabotage, numbers.length, numbers.filter((number) => number <= spared).length)
+    : survivors(fate, numbers.length, dice);
+  const lostFrom = numbers[whole] ?? Infinity;
+  const plan = planPrefix(disk, lostFrom);
+  for (const [id, filePlan] of torn ? plan.files : []) {
+    const { at = 0, length = 0 } =
+      disk.files.get(id)!.changes.find(({ number }) => number === lostFrom)?.change ?? {};
+    if (length === 0 || filePlan.blocks !== null) continue;
+    const kept = tornBytes(at, length, dice);
+    const aligned = disk.rules.tearsBlocks ? kept : Math.max(0, kept - ((at + kept) % BLOCK));
+    plan.files.set(id, { ...filePlan, tornBytes: aligned });
+    return { plan, isTorn: true };
+  }
+  return { plan, isTorn: false };
+}
