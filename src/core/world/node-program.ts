@@ -95,8 +95,7 @@ export class DiskError extends Error {
 /**
  * An actor's disk: text files in a flat namespace. Writes go to a cache that the node's own reads see, and
  * survive a power failure only after `sync`. Killing the process loses no writes, but data read after a
- * restart may still be unsynced, so sync before relying on it. Methods throw `DiskError`. A write that
- * fails with `ENOSPC` may have written a prefix of its data.
+ * restart may still be unsynced, so sync before relying on it. Methods throw `DiskError`.
  */
 export interface Disk {
   /** The whole content, or null when there is no such file. */

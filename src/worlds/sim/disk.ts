@@ -20,15 +20,7 @@ import type { RandomStream } from '../../core/world/random.ts';
 import { type Chance, streamOfChance } from './chance.ts';
 import { type DiskSync, DiskSyncs } from './disk-syncs.ts';
 import type { MachineDisk } from './machine.ts';
-import {
-  type Change,
-  type Files,
-  fittingPart,
-  modelOf,
-  perform,
-  TextBytes,
-  TextWrite,
-} from './text-files.ts';
+import { type Change, type Files, fits, modelOf, perform, TextBytes, TextWrite } from './text-files.ts';
 
 /** A sync in progress, with the actor's tag. */
 export interface Sync extends DiskSync {
@@ -110,17 +102,10 @@ export class SimDisk implements MachineDisk {
   change(change: Change): void {
     const writes = change.do === 'append' || change.do === 'write';
     if (!writes && !this.cache.has(change.file)) throw new DiskError('ENOENT', `no file ${change.file}`);
-    const fitting = this.policy.full ? fittingPart(change, this.cache, this.space, this.rules) : change;
-    if (fitting !== change) {
-      if (fitting !== null) this.apply(fitting);
+    if (this.policy.full && !fits(change, this.cache, this.space))
       throw new DiskError('ENOSPC', `no space left for ${change.file}`);
-    }
     if (writes && this.policy.eio > 0 && this.random.chance(this.policy.eio))
       throw new DiskError('EIO', `writing ${change.file} failed`);
-    this.apply(change);
-  }
-
-  private apply(change: Change): void {
     perform(this.cache, change);
     this.unsynced.push(change);
     if (this.policy.sabotage === undefined) this.spared = this.settled + this.unsynced.length;
@@ -254,7 +239,7 @@ export class SimDisk implements MachineDisk {
   }
 
   private model(): ReturnType<typeof modelOf> {
-    return modelOf(this.platter, this.unsynced, this.rules);
+    return modelOf(this.platter, this.unsynced, this.rules, this.options.isCoarse);
   }
 
   private discardUnsynced(): void {

@@ -33,30 +33,27 @@ export function perform(files: Files, change: Change): void {
   }
 }
 
-/** The part of a change that a full disk performs: the change itself if all of it fits, and null if it has no effect. */
-export function fittingPart(
-  change: Change,
-  files: Files,
-  space: DiskSpace<string>,
-  rules: Durability,
-): Change | null {
+/**
+ * Whether a full disk has room for a change, which then takes it. As on real files (`momus node`), a change that fails has no effect,
+ * and `write` needs room for a new copy.
+ */
+export function fits(change: Change, files: Files, space: DiskSpace<string>): boolean {
   const { file } = change;
   const sizeOf = (name: string) => Buffer.byteLength(files.get(name) ?? '');
-  if (change.do === 'remove') space.removed(file, sizeOf(file));
   if (change.do === 'rename') {
-    if (space.refuses(files.has(change.to) ? 'replace' : 'rename')) return null;
+    if (space.refuses(files.has(change.to) ? 'replace' : 'rename')) return false;
     if (change.to !== file) space.removed(change.to, sizeOf(change.to));
+    return true;
   }
-  if (change.do === 'remove' || change.do === 'rename') return change;
-  if (rules.space === null || (!files.has(file) && space.refuses('create'))) return null;
-  if (change.do === 'write') space.removed(file, sizeOf(file));
-  const size = change.do === 'write' ? 0 : sizeOf(file);
-  const length = Buffer.byteLength(change.data);
-  const room = length === 0 ? 0 : space.admit(file, size, size, length);
-  if (room === length) return change;
-  if (room === 0 && change.do === 'append' && files.has(file)) return null;
-  const { read } = new TextEncoder().encodeInto(change.data, new Uint8Array(room));
-  return { ...change, data: change.data.slice(0, read) };
+  if (change.do !== 'remove') {
+    const isNew = change.do === 'write' || !files.has(file);
+    if (isNew && space.refuses('create')) return false;
+    const [size, length] = [isNew ? 0 : sizeOf(file), Buffer.byteLength(change.data)];
+    const fitting = space.admit(file, size, size, length);
+    if (fitting < length || space.fails(length, fitting)) return false;
+  }
+  if (change.do !== 'append') space.removed(file, sizeOf(file));
+  return true;
 }
 
 /** A text file as UTF-8. */
@@ -104,6 +101,7 @@ export function modelOf(
   durable: Files,
   changes: readonly Change[],
   rules: Durability,
+  isCoarse = false,
 ): { readonly model: UnsyncedChanges<TextBytes>; files(): Files } {
   const timeless = { ...rules, journalEvery: Infinity, dataAfter: Infinity };
   const model = new UnsyncedChanges<TextBytes>({ rules: timeless, nameOf: () => '' });
@@ -120,17 +118,24 @@ export function modelOf(
       if (before !== undefined && file !== undefined) model.startWriteBack(file, 'replace', 0);
     }
   };
+  /** For files that `write` has filled, the number of that change. */
+  const written = new Map<TextBytes | undefined, number>();
   for (const change of changes) {
     const existing = names.get(change.file);
     if (change.do === 'remove') rename([change.file, undefined]);
-    else if (change.do === 'rename') rename([change.to, existing], [change.file, undefined]);
-    else {
+    else if (change.do === 'rename') {
+      // On real files, `write` syncs its data before it returns, so a later rename cannot overtake it.
+      if (written.has(existing) && !isCoarse)
+        model.sync(existing!, { upTo: written.get(existing)!, dataOnly: true });
+      rename([change.to, existing], [change.file, undefined]);
+    } else {
       const file = existing ?? new TextBytes('');
       const rewrites = change.do === 'write' && file.size > 0;
       if (existing === undefined) rename([change.file, file]);
       if (rewrites) model.addData(model.stamp(), file, resizeBytes(file, 0));
       if (change.data !== '')
         model.addData(model.stamp(), file, writeBytes(file, Buffer.from(change.data), file.size));
+      if (change.do === 'write') written.set(file, model.latest);
       if (rewrites) model.startWriteBack(file, 'rewrite', 0);
     }
   }

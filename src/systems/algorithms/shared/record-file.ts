@@ -2,7 +2,8 @@ import type { Disk, NodeContext } from '../../../core/world/node-program.ts';
 
 /**
  * An append-only file of records, one JSON text a line. A power loss may tear the last line; a torn line never parses,
- * since it lacks its closing bracket. Damage of any other kind stops the node.
+ * since it lacks its closing bracket. It may also leave zeros in place of a sector that was never written, and then nothing from there
+ * on was synced. Damage of any other kind stops the node.
  */
 export function readRecords<R extends object>(
   { disk, stop }: Pick<NodeContext<never>, 'disk' | 'stop'>,
@@ -10,15 +11,25 @@ export function readRecords<R extends object>(
 ): R[] {
   const lines = (disk.read(file) ?? '').split('\n');
   const records: R[] = [];
-  lines.forEach((line, i) => {
-    if (line === '') return;
+  for (const [i, line] of lines.entries()) {
+    if (line === '') continue;
     try {
       records.push(JSON.parse(line) as R);
     } catch {
-      if (i < lines.length - 1) stop(`${file}, record ${i + 1}: damaged, and not by a torn write`);
+      if (i === lines.length - 1 || lacksSector(lines.slice(0, i + 1).join('\n'))) break;
+      stop(`${file}, record ${i + 1}: damaged, and not by a torn write`);
     }
-  });
+  }
   return records;
+}
+
+const SECTOR = 512;
+
+/** Whether the first zeros of a text reach to the end of their sector. JSON has no zero bytes. */
+function lacksSector(text: string): boolean {
+  const bytes = Buffer.from(text);
+  const first = bytes.indexOf(0);
+  return first !== -1 && bytes.subarray(first, first + SECTOR - (first % SECTOR)).every((byte) => byte === 0);
 }
 
 export function appendRecord(disk: Disk, file: string, record: object): void {
