@@ -70,7 +70,7 @@ for (const how of ['safely', 'late'])
     await sleep('1 s');
     await db.losePower();
     await db.restart();
-    assert.ok(Number(await get()) >= acknowledged, 'an acknowledged write is lost');
+    assert.ok((Number(await get()) || 0) >= acknowledged, 'an acknowledged write is lost');
   });
 
 test('uncaught', crashPoints, async ({ host }) => {

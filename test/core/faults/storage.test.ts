@@ -69,7 +69,7 @@ describe('a power loss', () => {
   );
 
   test.each([
-    ['ext4', ['a', 'ax', 'axy']],
+    ['ext4', ['a', 'a0', 'a00', 'a0y', 'ax', 'ax0', 'axy', 'ax~', 'a~y']],
     ['btrfs', ['a', 'ax', 'axy']],
     ['xfs', ['a', 'a0y', 'ax', 'axy', 'a~y']],
     ['posix', ['a', 'a0', 'a00', 'a0y', 'ax', 'ax0', 'axy', 'ax~', 'a~y']],
@@ -135,7 +135,7 @@ describe('a power loss', () => {
     disk.write('one');
     const before = disk.model.crashStates().digests;
     disk.write('two');
-    expect(disk.model.crashStates().digests.slice(0, 2)).toEqual(before);
+    expect(disk.model.crashStates().digests.slice(0, before.length)).toEqual(before);
     disk.resize(20 * BLOCK);
     disk.sync();
     disk.write(blocks('x'.repeat(20)), 0);

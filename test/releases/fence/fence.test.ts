@@ -32,7 +32,7 @@ test('each field keeps its old value up to the same version', () => {
     ],
     ['unbrokenClockLoops'],
     ['defaultFileLimit'],
-    ['incompleteTracing', 'legacyOperations', 'looseCompose', 'pastEvents'],
+    ['coarseDisk', 'incompleteTracing', 'legacyOperations', 'looseCompose', 'pastEvents'],
   ]);
 });
 

@@ -29,6 +29,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   shell: { command: `${FUNCTIONS} shell`, fences: ['ignoresShell'] },
   kills: { command: `${FUNCTIONS} kills`, fences: ['partialKills'] },
   clock: { command: './clock.test.mjs --seed 1', fences: ['pastEvents'] },
+  disk: { command: './disk.test.mjs --seed 2', fences: ['coarseDisk'] },
   wording: { command: `${FUNCTIONS} wording --world sim`, fences: ['wording'], needs: 'probe' },
   kernels: { command: `${FUNCTIONS} kernels --world virtual`, fences: ['separateKernels'], needs: 'probe' },
   compose: { command: `${FUNCTIONS} compose`, fences: ['legacyCompose'], needs: 'image' },

@@ -101,11 +101,11 @@ print(sync(one), sync(one), sync(os.open('f', os.O_RDWR)), sync(other), sync(oth
   });
 
   test.each([
-    ['ext4', ['[new]', '[old]']],
+    ['ext4', ['[000]', '[new]', '[old]']],
     ['xfs', ['[]', '[new]', '[old]']],
     ['btrfs', ['[]', '[new]', '[old]']],
   ] as const)('on %s leaves a file that was replaced without an fsync as %j', (kind, states) => {
-    expect(statesAfter(kind, 'printf new > new; mv new old', 'echo "[$(cat old)]"')).toEqual(states);
+    expect(statesAfter(kind, 'printf new > new; mv new old', 'echo "[$(tr "\\0" 0 < old)]"')).toEqual(states);
   });
 
   test.each([
@@ -127,9 +127,70 @@ print(sync(one), sync(one), sync(os.open('f', os.O_RDWR)), sync(other), sync(oth
     expect(statesAfter(kind, script, 'cat d/f')).toEqual(['new']);
   });
 
-  test('on ext4 commits a truncation, and the data of a shell redirection, with the journal', () => {
+  test('on ext4 commits a truncation, and the size of a shell redirection, with the journal', () => {
     expect(statesAfter('ext4', 'truncate -s 1 old; : > a; sync .', 'cat old')).toEqual(['o']);
-    expect(statesAfter('ext4', 'printf new > old; : > a; sync .', 'cat old')).toEqual(['new']);
+    expect(statesAfter('ext4', 'printf new > old; : > a; sync .', 'cat old')).toEqual(['\0\0\0', 'new']);
+  });
+
+  test.each([
+    ['ext4', 'sync kept', ['new', 'old']],
+    ['ext4', 'sync d', ['new']],
+    ['xfs', 'sync d', ['new', 'old']],
+    ['xfs', 'sync .', ['new']],
+  ] as const)('on %s a rename followed by "%s" leaves %j', (kind, sync, states) => {
+    const script = `mkdir d; : > kept; printf new > new; sync; mv new old; ${sync}`;
+    expect(statesAfter(kind, script, 'cat old')).toEqual(states);
+  });
+
+  test('on ext4 an append may leave zeros', () => {
+    expect(statesAfter('ext4', 'printf x >> old', 'cat old')).toEqual(['old', 'old\0', 'oldx']);
+  });
+
+  test.each([
+    ['stays open', '', ''],
+    ['is closed', 'os.close(fd)', 'new'],
+    ['is replaced by dup2', 'os.dup2(0, fd)', 'new'],
+  ])('on ext4 a rewritten file whose descriptor %s has %j after the next commit', (_, close, content) => {
+    on('ext4', ({ shell, python, reboot }) => {
+      shell('printf old > f; sync');
+      python(
+        `import time\nfd = os.open('f', os.O_WRONLY | os.O_TRUNC); os.write(fd, b'new')\n${close}\ntime.sleep(7)`,
+      );
+      reboot();
+      expect(shell('cat f')).toBe(content);
+    });
+  });
+
+  test.each([
+    ['ext4', '9 9 9 96 ENOSPC ENOSPC ENOSPC EEXIST ENOENT None 9'],
+    ['xfs', '9 9 9 96 ENOSPC ENOSPC ENOSPC EEXIST ENOENT None 9'],
+    ['btrfs', 'ENOSPC 9 ENOSPC ENOSPC ENOSPC ENOSPC ENOSPC EEXIST ENOENT None ENOSPC'],
+  ] as const)('a full %s fails only the calls that need space', (kind, results) => {
+    on(kind, ({ disk, shell, python }) => {
+      shell('mkdir d; printf old > f; truncate -s 1M sparse; fallocate -l 8192 reserved; : > empty');
+      disk.policy = { ...disk.policy, full: true };
+      const output = python(`import errno
+def attempt(call, *args):
+    try: return call(*args)
+    except OSError as e: return errno.errorcode[e.errno]
+f, sparse, reserved = (os.open(name, os.O_RDWR) for name in ('f', 'sparse', 'reserved'))
+print(*(attempt(*call) for call in [
+    (os.pwrite, f, b'x' * 9, 0), (os.pwrite, reserved, b'x' * 9, 4096), (os.pwrite, f, b'x' * 9, 100),
+    (os.pwrite, f, b'x' * 200, 4000), (os.pwrite, f, b'x', 4096), (os.pwrite, sparse, b'x', 0),
+    (os.posix_fallocate, f, 0, 9000), (os.mkdir, 'd'), (os.mkdir, 'no/d'), (os.unlink, 'empty'),
+    (os.pwrite, reserved, b'x' * 9, 4096)]))`);
+      expect(output).toBe(results);
+    });
+  });
+
+  test('a full disk fails the creation of files in some periods, and not in others', () => {
+    on('xfs', ({ disk, shell }) => {
+      const results = Array.from({ length: 8 }, (_, i) => {
+        for (const full of [false, true]) disk.policy = { ...disk.policy, full };
+        return shell(`(: > ${i}) 2>&1 | grep -o 'No space'; ls ${i} 2>/dev/null | wc -l`).replace('\n', ' ');
+      });
+      expect(new Set(results)).toEqual(new Set(['1', 'No space 0']));
+    });
   });
 
   test('undoes an exchange of directories, and syncs a mapping whose name is gone', () => {

@@ -159,14 +159,15 @@ function disturb(disk: VolatileDisk, steps: Step[], random: RandomStream): boole
     case 4: {
       const dataOnly = random.chance(0.5);
       disk.sync(inode, disk.now, dataOnly);
-      let commits = !dataOnly || isDirectory(inode);
-      for (const done of steps.filter(({ safe }) => !safe)) {
-        if (done.of === 'data' && done.to === id) {
-          commits ||= done.resizes();
-          done.safe = true;
-        } else if (done.of === 'names' && (touched.get(done) ?? [done.to]).includes(id)) commits = true;
-      }
-      if (commits) for (const done of steps) done.safe ||= done.of === 'names';
+      const creation = steps.find(({ to }) => to === id);
+      const isOwn = (done: Step) =>
+        done.of === 'data'
+          ? done.to === id && done.resizes()
+          : (touched.get(done) ?? [done.to]).includes(id) && (!dataOnly || done === creation);
+      const last = isDirectory(inode)
+        ? steps.length
+        : steps.findLastIndex((done) => !done.safe && isOwn(done));
+      for (const [i, done] of steps.entries()) done.safe ||= done.of === 'names' ? i <= last : done.to === id;
       return true;
     }
     default: {

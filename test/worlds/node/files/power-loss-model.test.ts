@@ -12,62 +12,67 @@ interface State {
   readonly texts: Map<number, string>;
 }
 
-/** A change that is not yet safe; a barrier: the file's earlier bytes are on the disk before later names are. */
+/** A change that is not yet safe; a barrier: the file's truncation is on the disk before later names are. */
 type Step =
-  | { readonly kind: 'names'; readonly apply: (names: Map<string, number>) => void }
-  | { readonly kind: 'text'; readonly id: number; readonly apply: (text: string) => string }
+  | {
+      readonly kind: 'names';
+      readonly ids: readonly unknown[];
+      readonly apply: (names: Map<string, number>) => void;
+    }
+  | {
+      readonly kind: 'text';
+      readonly id: number;
+      readonly resizes: boolean;
+      readonly apply: (text: string) => string;
+    }
   | { readonly kind: 'barrier'; readonly id: number };
 
-/** What ext4 and XFS promise, said by what comes to the disk and when, where the real thing undoes what did not. */
+/** The guarantees of XFS, stated as what reaches the disk and when. The real model undoes the other changes instead. */
 class Model {
   readonly seen: State = { names: new Map(), texts: new Map() };
   private readonly safe: State = { names: new Map(), texts: new Map() };
   private steps: Step[] = [];
-  private readonly flushesReplacements: boolean;
-
-  constructor(flushesReplacements: boolean) {
-    this.flushesReplacements = flushesReplacements;
-  }
 
   write(name: string, text: string): void {
-    const isNew = !this.seen.names.has(name);
     const id = this.create(name);
     if (this.seen.texts.get(id) !== '')
-      this.do({ kind: 'text', id, apply: () => '' }, { kind: 'barrier', id });
-    this.do({ kind: 'text', id, apply: () => text });
-    if (!isNew) this.do({ kind: 'barrier', id });
+      this.do({ kind: 'text', id, resizes: true, apply: () => '' }, { kind: 'barrier', id });
+    this.do({ kind: 'text', id, resizes: true, apply: () => text });
   }
 
   writeAt(name: string, text: string, at: number): void {
     const id = this.create(name);
     const apply = (old: string) => old.slice(0, at).padEnd(at, '\0') + text + old.slice(at + text.length);
-    this.do({ kind: 'text', id, apply });
+    this.do({ kind: 'text', id, resizes: at + text.length > this.seen.texts.get(id)!.length, apply });
   }
 
   rename(from: string, to: string): void {
     const id = this.seen.names.get(from)!;
     if (from === to) return;
-    const replaces = this.seen.names.has(to);
     this.do({
       kind: 'names',
+      ids: [id, this.seen.names.get(to)],
       apply: (names) => {
         names.delete(from);
         names.set(to, id);
       },
     });
-    if (replaces && this.flushesReplacements) this.do({ kind: 'barrier', id });
   }
 
   unlink(name: string): void {
-    this.do({ kind: 'names', apply: (names) => names.delete(name) });
+    this.do({ kind: 'names', ids: [this.seen.names.get(name)], apply: (names) => names.delete(name) });
   }
 
   sync(name: string): void {
     const id = this.seen.names.get(name)!;
+    const last = this.steps.findLastIndex((step) =>
+      step.kind === 'names' ? step.ids.includes(id) : step.kind === 'text' && step.id === id && step.resizes,
+    );
     const isSafe = (step: Step, i: number) =>
-      step.kind !== 'text' ||
-      step.id === id ||
-      this.steps.slice(i).some((later) => later.kind === 'barrier' && later.id === step.id);
+      step.kind !== 'text'
+        ? i <= last
+        : step.id === id ||
+          this.steps.slice(i, last + 1).some((later) => later.kind === 'barrier' && later.id === step.id);
     const done = this.steps.filter(isSafe);
     this.steps = this.steps.filter((step) => !done.includes(step));
     for (const step of done) perform(this.safe, step);
@@ -89,7 +94,7 @@ class Model {
     if (there !== undefined) return there;
     const id = this.seen.texts.size;
     this.seen.texts.set(id, '');
-    this.do({ kind: 'names', apply: (names) => names.set(name, id) });
+    this.do({ kind: 'names', ids: [id], apply: (names) => names.set(name, id) });
     return id;
   }
 
@@ -120,46 +125,43 @@ const action = fc.oneof(
   fc.record({ do: fc.constant('sync' as const), name }),
 );
 
-test.each(['ext4', 'xfs'] as const)(
-  '%s keeps what was synced, and of the rest what the fate says',
-  (kind) => {
-    fc.assert(
-      fc.property(
-        fc.array(action, { maxLength: 25 }),
-        fc.constantFrom('lost', 'prefix'),
-        fc.nat(1000),
-        (actions, fate, seed) => {
-          const { files, write, writeAt, read, sync } = machine(kind, seed);
-          const model = new Model(kind === 'ext4');
-          for (const one of actions) {
-            const path = `/${one.name}`;
-            if (one.do === 'write') write(path, one.text);
-            if (one.do === 'writeAt') writeAt(path, one.text, one.at);
-            if (one.do === 'write') model.write(one.name, one.text);
-            if (one.do === 'writeAt') model.writeAt(one.name, one.text, one.at);
-            if (!model.seen.names.has(one.name)) continue;
-            if (one.do === 'rename') rename(files, path, `/${one.to}`);
-            if (one.do === 'rename') model.rename(one.name, one.to);
-            if (one.do === 'sync') sync(path);
-            if (one.do === 'sync') model.sync(one.name);
-            if (one.do === 'unlink') unlink(files, path);
-            if (one.do === 'unlink') model.unlink(one.name);
-          }
-          const texts = () =>
-            Object.fromEntries(
-              readdir(files, '/')
-                .map(([name]) => [name, read(`/${name}`)])
-                .sort(),
-            );
-          expect(texts()).toEqual(shown(model.seen));
-          const unsynced = model.changes().length;
-          const { kept, ...loss } = files.losePower(fate);
-          expect(loss).toMatchObject({ fileSystem: kind, unsynced, torn: false });
-          if (fate === 'lost') expect(kept).toBe(0);
-          expect(texts()).toEqual(model.after(kept));
-        },
-      ),
-      fuzz(500, 1),
-    );
-  },
-);
+test('XFS keeps what was synced, and of the rest what the fate says', () => {
+  fc.assert(
+    fc.property(
+      fc.array(action, { maxLength: 25 }),
+      fc.constantFrom('lost', 'prefix'),
+      fc.nat(1000),
+      (actions, fate, seed) => {
+        const { files, write, writeAt, read, sync } = machine('xfs', seed);
+        const model = new Model();
+        for (const one of actions) {
+          const path = `/${one.name}`;
+          if (one.do === 'write') write(path, one.text);
+          if (one.do === 'writeAt') writeAt(path, one.text, one.at);
+          if (one.do === 'write') model.write(one.name, one.text);
+          if (one.do === 'writeAt') model.writeAt(one.name, one.text, one.at);
+          if (!model.seen.names.has(one.name)) continue;
+          if (one.do === 'rename') rename(files, path, `/${one.to}`);
+          if (one.do === 'rename') model.rename(one.name, one.to);
+          if (one.do === 'sync') sync(path);
+          if (one.do === 'sync') model.sync(one.name);
+          if (one.do === 'unlink') unlink(files, path);
+          if (one.do === 'unlink') model.unlink(one.name);
+        }
+        const texts = () =>
+          Object.fromEntries(
+            readdir(files, '/')
+              .map(([name]) => [name, read(`/${name}`)])
+              .sort(),
+          );
+        expect(texts()).toEqual(shown(model.seen));
+        const unsynced = model.changes().length;
+        const { kept, ...loss } = files.losePower(fate);
+        expect(loss).toMatchObject({ fileSystem: 'xfs', unsynced, torn: false });
+        if (fate === 'lost') expect(kept).toBe(0);
+        expect(texts()).toEqual(model.after(kept));
+      },
+    ),
+    fuzz(500, 1),
+  );
+});

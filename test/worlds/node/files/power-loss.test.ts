@@ -19,20 +19,19 @@ test('the kernel writes names after seconds and bytes after half a minute, so a 
   expect(after(MINUTE)).toBe('text');
 });
 
-test('a file renamed over another without a sync comes back empty on XFS, not on ext4', () => {
+test('a file renamed over another without a sync comes back empty on XFS, and as zeros on ext4', () => {
   const after = (kind: 'ext4' | 'xfs') => {
     const { files, read, sync, write } = machine(kind);
     write('/config', 'old');
-    write('/other', '');
     sync('/config');
     write('/config.tmp', 'new');
     rename(files, '/config.tmp', '/config');
-    sync('/other');
+    sync('/');
     files.losePower('lost');
     return read('/config');
   };
   expect(after('xfs')).toBe('');
-  expect(after('ext4')).toBe('new');
+  expect(after('ext4')).toBe('\0\0\0');
 });
 
 test('who listens hears what became of files, and what the power loss left of them', () => {
@@ -46,6 +45,7 @@ test('who listens hears what became of files, and what the power loss left of th
   unlink(files, '/other');
   write('/late', 'x');
   sync('/image');
+  sync('/');
   write('/later', 'x');
   files.losePower('lost');
   expect(events).toEqual([
@@ -57,6 +57,7 @@ test('who listens hears what became of files, and what the power loss left of th
     { what: 'disk', call: 'remove', file: '/other' },
     { what: 'disk', call: 'write', file: '/late', data: 'x' },
     { what: 'synced', tag: '/image' },
+    { what: 'synced', tag: '/' },
     { what: 'disk', call: 'write', file: '/later', data: 'x' },
     { what: 'lost', file: '/config', left: 'has 0 of 9 bytes' },
     { what: 'lost', file: '/late', left: 'has 0 of 1 bytes' },
@@ -78,10 +79,10 @@ test('a synced file whose rename was not synced has its old name again', () => {
 test('a file that was emptied to be written anew may stay empty when another is synced in between', () => {
   const { files, read, sync, write } = machine();
   write('/config', 'old');
-  write('/other', 'x');
   sync('/config');
   files.resize(find(files.root, '/config'), 0);
   files.write(find(files.root, '/config'), Buffer.from('new'), 0);
+  write('/other', 'x');
   sync('/other');
   files.losePower('lost');
   expect(read('/config')).toBe('');
