@@ -13,7 +13,7 @@ export function placeFile(files: FileSystem, path: string, content: string): voi
   makeFolder(files, dirname(path));
   if (holds(files, path, bytes)) return;
   const mode = content.startsWith('#!') ? 0o755 : 0o644;
-  open(files, path, O_CREAT | O_TRUNC | O_WRONLY, mode).write(bytes, 0);
+  open(files, path, O_CREAT | O_TRUNC | O_WRONLY, mode).writeFully(bytes, 0);
 }
 
 /** Makes a folder and those above it, if they are missing. */

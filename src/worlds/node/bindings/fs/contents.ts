@@ -65,7 +65,8 @@ export function contentCalls(files: ProcessFiles): FileCalls {
 type Position = number | bigint | null | undefined;
 
 function placeOf(position: Position): number | null {
-  return position == null || position < 0 ? null : Number(position);
+  // After a short write, a `WriteStream` without a position passes NaN.
+  return position == null || position < 0 || Number.isNaN(position) ? null : Number(position);
 }
 
 /** Piece size of long writes (bytes). A process that is killed between two pieces leaves the first part of its data in the file. */

@@ -161,7 +161,8 @@ function appendChanges(databases: readonly Database[], commands: Executor, fsync
       const record = serialize(changes);
       const length = Buffer.alloc(LENGTH);
       length.writeUInt32BE(record.length);
-      writeSync(file, Buffer.concat([length, record]));
+      const bytes = Buffer.concat([length, record]);
+      for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes.subarray(at));
       if (fsync === 'always') fsyncSync(file);
       written();
     }
@@ -224,12 +225,23 @@ function restore(bytes: Buffer, databases: readonly Database[]): number {
   for (;;) {
     const end = at + LENGTH + (at + LENGTH <= bytes.length ? bytes.readUInt32BE(at) : 0);
     if (end > bytes.length || end === at + LENGTH) break;
-    for (const change of deserialize(bytes.subarray(at + LENGTH, end))) apply(deserialize(change), kept);
+    const changes = changesIn(bytes.subarray(at + LENGTH, end));
+    if (changes === null) break;
+    for (const change of changes) apply(change, kept);
     at = end;
   }
   for (const [i, keys] of kept.entries())
     for (const { key, value, expiresAt } of keys.values()) databases[i]!.set(key, value, { expiresAt });
   return at;
+}
+
+/** Null for a record in which a power loss has left zeros. */
+function changesIn(record: Buffer): (Change | Splice)[] | null {
+  try {
+    return (deserialize(record) as Buffer[]).map((change) => deserialize(change));
+  } catch {
+    return null;
+  }
 }
 
 function apply(change: Change | Splice, kept: readonly Map<string, Kept>[]): void {
