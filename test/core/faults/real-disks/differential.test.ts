@@ -80,9 +80,10 @@ describe.each(REAL_FILE_SYSTEMS)('the model of %s', (kind) => {
 });
 
 test.each(UNOBSERVED)('allowed, but never recorded: $kind', async ({ on, example: [sequence, state] }) => {
-  const recorded = crashes.find((one) => one.sequence === sequence)!;
+  const recorded = crashes.filter((one) => one.sequence === sequence);
+  expect(recorded).not.toEqual([]);
   for (const kind of on) {
-    expect(recorded[kind]).not.toBe(state);
+    expect(recorded.map((one) => one[kind])).not.toContain(state);
     expect(await canLeave(nodeModel, kind, sequence, state)).toBe(true);
   }
 });

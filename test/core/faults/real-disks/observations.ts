@@ -28,10 +28,11 @@ export function readObservations(table: Table): Observation[] {
     });
 }
 
-export function writeObservations(table: Table, heading: string, observations: readonly Observation[]): void {
-  const lines = observations.map(({ sequence, ext4, xfs, btrfs }) =>
+/** Adds observations to a table. Earlier ones stay, because a rare outcome of a race may not occur again. */
+export function addObservations(table: Table, heading: string, observations: readonly Observation[]): void {
+  const lines = [...readObservations(table), ...observations].map(({ sequence, ext4, xfs, btrfs }) =>
     [sequence, ext4, xfs === ext4 ? DITTO : xfs, btrfs === xfs ? DITTO : btrfs].join(SEPARATOR),
   );
   const columns = ['sequence', ...REAL_FILE_SYSTEMS].join(SEPARATOR);
-  writeFileSync(fileOf(table), [`# ${heading}`, `# ${columns}`, ...lines, ''].join('\n'));
+  writeFileSync(fileOf(table), [`# ${heading}`, `# ${columns}`, ...new Set(lines), ''].join('\n'));
 }

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { removeTree } from '../../../../src/core/runtime/remove.ts';
 import {
+  addObservations,
   type Observation,
   REAL_FILE_SYSTEMS,
   type RealFileSystem,
   type Table,
-  writeObservations,
 } from './observations.ts';
 import { realCalls } from './real-calls.ts';
 import { crashSequences, fullSequences } from './sequences.ts';
@@ -94,7 +94,7 @@ async function record(scratch: string, table: Table, sequences: readonly string[
     observations.push(observeAll(sequence));
     await (sequence.includes('sleep') ? setTimeout(1) : observations.at(-1)!.then(() => setTimeout(1)));
   }
-  writeObservations(
+  addObservations(
     table,
     `Recorded by record.ts on Linux ${/^\d+\.\d+/.exec(release())}.`,
     await Promise.all(observations),

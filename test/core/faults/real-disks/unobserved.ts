@@ -30,7 +30,7 @@ export const UNOBSERVED: readonly Unobserved[] = [
     on: ['ext4'],
     example: ['append a 4; sleep 7', 'unchanged'],
     source:
-      'POSIX, fsync. Recorded for appends that need a new block. Within an allocated block, ext4 kept the size in every recording.',
+      'POSIX, fsync. Recorded for appends that need a new block. Within an allocated block, ext4 journals the size at once.',
   },
   {
     kind: 'An append survives in part, although nothing started its write-back.',
@@ -41,9 +41,10 @@ export const UNOBSERVED: readonly Unobserved[] = [
   },
   {
     kind: 'A later block of an overwrite survives without an earlier one.',
-    on: ['btrfs'],
+    on: ['ext4', 'xfs', 'btrfs'],
     example: ['write b 0 8000; writeback b 4096', 'b=B4096a3904B292'],
-    source: 'Pillai et al., OSDI 2014: writes of several blocks are not atomic. Recorded on ext4 and XFS.',
+    source:
+      'Pillai et al., OSDI 2014: writes of several blocks are not atomic. The recorded writes reached the disk whole.',
   },
   {
     kind: 'A later change of a name survives without an earlier one, although nothing was synced.',

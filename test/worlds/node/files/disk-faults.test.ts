@@ -6,8 +6,9 @@ import { SECOND } from '../../../../src/core/world/nanos.ts';
 import { find } from '../../../../src/worlds/node/files/lookup.ts';
 import { machine } from './machine.ts';
 
-test('a full disk takes no bytes, but names', () => {
+test('a full disk takes no bytes that need a new block', () => {
   const { append, files, read } = machine();
+  append('/log', '');
   files.policy = { ...HEALTHY_DISK, full: true };
   expect(() => append('/log', 'a')).toThrow('ENOSPC');
   expect(read('/log')).toBe('');
