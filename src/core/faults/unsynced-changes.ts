@@ -46,7 +46,6 @@ export interface UnsyncedOptions<File> {
   /** `Semantics.forgivingDisk`. */
   readonly isForgiving?: boolean;
   readonly observers?: DiskObservers;
-  /** Is told of every change of data. */
   readonly space?: DiskSpace<File>;
 }
 

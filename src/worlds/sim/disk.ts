@@ -17,6 +17,7 @@ import { DiskSpace } from '../../core/faults/storage/disk-space.ts';
 import type { PowerLoss } from '../../core/faults/unsynced-changes.ts';
 import { type Disk, DiskError } from '../../core/world/node-program.ts';
 import type { RandomStream } from '../../core/world/random.ts';
+import type { Semantics } from '../../core/world/semantics.ts';
 import { type Chance, streamOfChance } from './chance.ts';
 import { type DiskSync, DiskSyncs } from './disk-syncs.ts';
 import type { MachineDisk } from './machine.ts';
@@ -39,6 +40,11 @@ export interface SimDiskOptions {
   readonly isForgiving?: boolean;
   /** `Semantics.coarseDisk`. */
   readonly isCoarse?: boolean;
+}
+
+/** The options of a run's disks. */
+export function diskOptions(fileSystem: FileSystemKind | undefined, semantics: Semantics): SimDiskOptions {
+  return { fileSystem, isForgiving: semantics.forgivingDisk, isCoarse: semantics.coarseDisk };
 }
 
 /**

@@ -14,7 +14,7 @@ import { ActorRunner } from './actor-runner.ts';
 import { type Chance, SteadyChance, streamOfChance } from './chance.ts';
 import { SimClient } from './client.ts';
 import { SimCoverage } from './coverage/sim-coverage.ts';
-import { SimDisk } from './disk.ts';
+import { diskOptions, SimDisk } from './disk.ts';
 import {
   type Alarm,
   ANSWER,
@@ -100,11 +100,7 @@ export class Simulation {
     this.clientLinks = chance(this.random.fork('client-links'), 2 * nodes.length);
     this.clientCuts = new ClientCuts(this.indexOf);
     this.liars = this.random.fork('liars');
-    const disks = {
-      fileSystem: this.fileSystem,
-      isForgiving: this.semantics.forgivingDisk,
-      isCoarse: this.semantics.coarseDisk,
-    };
+    const disks = diskOptions(this.fileSystem, this.semantics);
     this.nodes = nodes.map((id, i) => {
       const random = this.random.fork(`disk/${id}`);
       return new SimNode(id, i, trueClock(EPOCH), new SimDisk(random, chance(random, 1), disks));

@@ -36,7 +36,7 @@ export interface FilePlan {
 export interface FileBounds {
   /** The data up to this change was flushed for a surviving journal entry. */
   readonly flushed: number;
-  /** The same for the size alone. */
+  /** The size as of this change was flushed for a surviving journal entry. */
   readonly sized: number;
   /** The size is metadata, so no change of it survives from this number on. */
   readonly journalEnd: number;

@@ -147,8 +147,7 @@ export class Host implements Machine, Kernel {
     this.date = options.date - sim.epoch / 1e6;
     this.files = new FileSystem({
       kind: sim.fileSystem ?? drawFileSystem(this.random),
-      isForgiving: sim.semantics.forgivingDisk,
-      isCoarse: sim.semantics.coarseDisk,
+      ...{ isForgiving: sim.semantics.forgivingDisk, isCoarse: sim.semantics.coarseDisk },
       random: this.random.fork('disk'),
       now: () => sim.now,
       wallClock: () => this.date + wallAt(this.clock, sim.now) / 1e6,

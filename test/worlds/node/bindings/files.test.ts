@@ -105,3 +105,14 @@ test('environment files are those of the simulated disk', () => {
     console.log(process.env.A);`);
   expect(lines).toEqual(['1']);
 });
+
+test('a full disk cuts a write short, and writers that continue get ENOSPC', () => {
+  const main = `const fs = require('node:fs');
+    const bytes = Buffer.alloc(5000, 'b');
+    console.log(fs.writeSync(fs.openSync('once', 'a'), bytes));
+    try { fs.appendFileSync('whole', bytes.toString()); } catch ({ code }) { console.log(code); }
+    const stream = fs.createWriteStream('stream', { flags: 'r+' }).end(bytes);
+    stream.on('error', ({ code }) => console.log(code, fs.statSync('stream').size));`;
+  const ran = runFiles({ 'main.js': main, once: 'a', whole: 'a', stream: 'a' }, { disk: { full: true } });
+  expect(ran).toMatchObject({ stdout: '4095\nENOSPC\nENOSPC 4096\n', code: 0 });
+});

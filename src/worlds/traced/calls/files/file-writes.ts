@@ -46,7 +46,7 @@ function openFile(thread: Thread, fd: number): OpenFile | null {
   }
 }
 
-/** Returns a function that tells whether the process still has the file open under this descriptor. */
+/** Returns a function that checks whether the process still has the file open under this descriptor. */
 function stillOpen({ process }: Thread, fd: number, { about }: OpenFile): () => boolean {
   return () => {
     const [thread] = process.threads;
