@@ -49,6 +49,7 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
         ]
       : []),
     ...unverifiedWrites(history, hasCheckers),
+    ...discardedAssertions(history),
   ];
   const notes = [
     ...setUpNotes(history),
@@ -64,6 +65,19 @@ function checkVacuity(history: History, hasCheckers: boolean): Verdict {
     ...listing(spots),
     ...(notes.length > 0 && { notes }),
   };
+}
+
+/** The event by which a world in real time reports that a host has Antithesis's stub library. Its value is the library's path. */
+export const SDK_STUB = 'program/sdk-stub';
+
+function discardedAssertions(history: History): BlindSpot[] {
+  const spots: BlindSpot[] = [];
+  for (let i = 0; i < history.length; i++)
+    if (history.process[i] === NEMESIS && history.fName(i) === SDK_STUB) {
+      const text = `${history.node(i) ?? 'this machine'} has ${history.value(i)}, which discards the assertions of Antithesis's SDKs in real time`;
+      spots.push(blindSpot('unsupported-feature:libvoidstar', text));
+    }
+  return spots;
 }
 
 function unsuccessful(history: History, needsOperations: boolean): BlindSpot[] {

@@ -8,7 +8,10 @@ export const LINES_TO = 'MOMUS_OUTPUT';
 /** Names the file for the lines of Antithesis' SDKs, which are read as those are. */
 export const ANTITHESIS_LINES_TO = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
 
-/** The path of that file on simulated machines. */
+/** If this library exists, Antithesis's SDKs report to it instead. */
+export const ANTITHESIS_LIBRARY = '/usr/lib/libvoidstar.so';
+
+/** The path of the file for lines on simulated machines. */
 export const LINES_FILE = '/dev/momus';
 
 /** Variables by which programs on simulated machines find it. */

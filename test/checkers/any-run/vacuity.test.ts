@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { vacuity } from '../../../checkers/any-run/vacuity.ts';
+import { SDK_STUB, vacuity } from '../../../checkers/any-run/vacuity.ts';
 import { historyOf } from '../../../histories/builder.ts';
 import type { History } from '../../../histories/history.ts';
 import { check, historyWith, type StoryOp } from '../story.ts';
@@ -23,6 +23,20 @@ const finalRead: StoryOp = { process: 1, f: 'read', result: 2, key: 'x', from: 6
 
 test('a run that read, succeeded, felt its faults and read at the end is not vacuous', () => {
   expect(warningsOf(write, read, cut, during, heal, finalRead)).toEqual([]);
+});
+
+test("a host with Antithesis's stub library in real time is a blind spot", () => {
+  const stub = {
+    time: 0,
+    process: 'nemesis',
+    type: 'info',
+    f: SDK_STUB,
+    node: 'api',
+    value: '/usr/lib/libvoidstar.so',
+  } as const;
+  expect(warnings(historyOf([stub]))).toContainEqual(
+    expect.stringMatching(/^api has .*libvoidstar.*discards/),
+  );
 });
 
 test('a run without operations is vacuous', () => {

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { SDK_STUB } from '../../../../checkers/any-run/vacuity.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { CLIENTS, type Fault, type FaultKind, type Link, type NodeId } from '../../../core/faults/fault.ts';
 import { isNetworkFault, withLinks } from '../../../core/faults/other-links.ts';
@@ -8,6 +9,7 @@ import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import type { CommandEnd } from '../../../core/world/command-end.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
+import { ANTITHESIS_LIBRARY } from '../../../core/world/program-lines.ts';
 import type { FaultyProcesses } from '../../servers/process-faults.ts';
 import type { UnexpectedExit } from '../../servers/unexpected-exit.ts';
 import { beginRun } from '../begin-run.ts';
@@ -224,6 +226,11 @@ export class LinuxProvider<Asked> implements FaultTarget {
   /** Notes something for the user: it stands in the history, and beside a pass. */
   note(text: string): void {
     this.options.observe({ f: 'note', value: text });
+  }
+
+  /** Records that programs on a host, or on all hosts, find Antithesis's stub library. Only the tracer can replace it. */
+  noteSdkStub(node?: NodeId): void {
+    this.options.observe({ f: SDK_STUB, node, value: ANTITHESIS_LIBRARY });
   }
 
   async ready(name: NodeId): Promise<void> {

@@ -1,9 +1,12 @@
+import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../../../core/errors/usage-error.ts';
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts';
 import type { ComposeOptions } from '../../../../core/function-test/tools/test-tools.ts';
 import type { UsedImages } from '../../../../core/spec/test-spec.ts';
+import { ANTITHESIS_LIBRARY } from '../../../../core/world/program-lines.ts';
+import { resolveWithin } from '../../../compose/host/image-files.ts';
 import {
   type LinuxStack,
   placeOn,
@@ -17,7 +20,7 @@ import type { HostProgram } from '../../../local/hosts/program.ts';
 import type { LinuxProvider } from '../../../local/hosts/provider.ts';
 
 /** The part of Linux hosts that the services of compose files need. */
-type Provider = Pick<LinuxProvider<never>, 'add' | 'siteOf' | 'run' | 'keepSetUp' | 'note'>;
+type Provider = Pick<LinuxProvider<never>, 'add' | 'siteOf' | 'run' | 'keepSetUp' | 'note' | 'noteSdkStub'>;
 
 /** Services of compose files that run. */
 export interface Composed {
@@ -40,6 +43,8 @@ export async function composeOn(
   const names = project.services.filter(({ name, host }) => name === host).map(({ name }) => name);
   const hostOf = new Map(project.services.map(({ name, host }) => [name, host]));
   for (const name of names) hosts.add(name);
+  for (const { service, root } of [...stack.services.values()].map(({ container }) => container))
+    if (existsSync(join(root, resolveWithin(root, ANTITHESIS_LIBRARY)))) hosts.noteSdkStub(service.host);
   await startInOrder(
     project,
     (service) => hosts.run(hostOf.get(service)!, programOf(service, stack, hosts)),

@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs';
 import type { FileSystemKind } from '../../../../core/faults/durability.ts';
 import type { ProgramToStart } from '../../../../core/function-test/run/hosts.ts';
 import { TESTER } from '../../../../core/function-test/run/tester.ts';
 import type { TestSpec } from '../../../../core/spec/test-spec.ts';
+import { ANTITHESIS_LIBRARY } from '../../../../core/world/program-lines.ts';
 import type { RandomStream } from '../../../../core/world/random.ts';
-import { linuxProvider } from '../../../local/hosts/provider.ts';
+import { type LinuxProvider, linuxProvider } from '../../../local/hosts/provider.ts';
 import type { StartedPrograms } from '../../installed-programs/started-programs.ts';
 import { currentRun } from '../current-run.ts';
 import type { HostProvider, HostsListener } from '../host-provider.ts';
@@ -17,8 +19,13 @@ export async function openLinuxProvider(
   fileSystem: FileSystemKind | undefined,
 ): Promise<HostProvider> {
   const here = () => currentRun.getStore()?.here();
-  const find = (asked: ProgramToStart) => programFor(asked, started);
-  const hosts = await linuxProvider({
+  let mustNoteStub = existsSync(ANTITHESIS_LIBRARY);
+  const find = (asked: ProgramToStart) => {
+    if (mustNoteStub) hosts.noteSdkStub();
+    mustNoteStub = false;
+    return programFor(asked, started);
+  };
+  const hosts: LinuxProvider<ProgramToStart> = await linuxProvider({
     ...listener,
     random,
     fileSystem,
