@@ -40,7 +40,7 @@ async function findingsOf(
   return run.tally.findings.all.filter(({ valid }) => valid === false);
 }
 
-/** What would identify a finding if the campaign did not know the name of the seeded bug. */
+/** The identity that a finding would have if the campaign did not know the name of the seeded bug. */
 function identityOf({ system, symptom, needs }: Finding): string {
   const key = keyAfter({ key: symptom }, needs.some(isDamage));
   return `${system}: ${key}, ${identifyingFaults(needs).join(' and ') || 'no fault'}`;

@@ -63,3 +63,6 @@ export function tornBytes(at: number, length: number, dice: Dice): number {
   const border = dice.int(borders + 1);
   return border === 0 ? 0 : first + (border - 1) * sector - at;
 }
+
+/** Marks an actor's disk under `Semantics.coarseDisk`, so that the built-in algorithms read their logs as they did then. */
+export const COARSE_DISK: unique symbol = Symbol.for('momus.coarseDisk');

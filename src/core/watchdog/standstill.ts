@@ -11,7 +11,7 @@ const COMPUTES_FOR = 60_000;
 /** Processor time (ms) that a checker may use: far more than any takes within its budget. */
 export const CHECKS_FOR = 1_200_000;
 
-/** CPU time without progress after which the user is told what is busy, ms. */
+/** CPU time without progress after which a notice names the busy program, ms. */
 export const BUSY_AFTER = 10_000;
 
 /** How often a thread is looked at, ms, and how many looks in a row must find nobody at work. */

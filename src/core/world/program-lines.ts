@@ -11,6 +11,9 @@ export const ANTITHESIS_LINES_TO = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
 /** If this library exists, Antithesis's SDKs report to it instead. */
 export const ANTITHESIS_LIBRARY = '/usr/lib/libvoidstar.so';
 
+/** The event by which a world in real time reports that a host has that library. */
+export const SDK_STUB = 'program/sdk-stub';
+
 /** The path of the file for lines on simulated machines. */
 export const LINES_FILE = '/dev/momus';
 

@@ -171,7 +171,13 @@ const OLDER: readonly ((spec: VersionedSpec) => Partial<Semantics>)[] = [
   // Version 4.
   () => ({ defaultFileLimit: true }),
   // Version 5: release 0.3.0.
-  () => ({ pastEvents: true, incompleteTracing: true, looseCompose: true, legacyOperations: true, coarseDisk: true }),
+  () => ({
+    pastEvents: true,
+    incompleteTracing: true,
+    looseCompose: true,
+    legacyOperations: true,
+    coarseDisk: true,
+  }),
 ];
 
 /** The version of stored specs that record none. */

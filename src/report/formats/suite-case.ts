@@ -40,7 +40,7 @@ export interface SuiteCase {
 /** Tests that ran together. */
 export interface Suite {
   readonly name: string;
-  /** What a case is called. Default: spec. */
+  /** The noun for a case. Default: spec. */
   readonly noun?: string | undefined;
   readonly cases: readonly SuiteCase[];
 }

@@ -37,7 +37,7 @@ interface CellState {
   events: number;
   /** The runs that only repeated a finding. */
   repeats: number;
-  /** The same counts for each set of nemeses, in a general campaign without a last seed. */
+  /** Counts of runs and repeats for each set of nemeses, in a general campaign without a last seed. */
   readonly byNemeses: Map<string, { runs: number; repeats: number; skipped: number }>;
   /** Total time of the runs that were timed, ms. */
   took: number;

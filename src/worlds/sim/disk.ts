@@ -1,4 +1,11 @@
-import { type DiskPolicy, flipBit, HEALTHY_DISK, survivors, tornPart } from '../../core/faults/disk.ts';
+import {
+  COARSE_DISK,
+  type DiskPolicy,
+  flipBit,
+  HEALTHY_DISK,
+  survivors,
+  tornPart,
+} from '../../core/faults/disk.ts';
 import { type Durability, durabilityOf, type FileSystemKind } from '../../core/faults/durability.ts';
 import type { Corruption, UnsyncedFate } from '../../core/faults/fault.ts';
 import { writeBytes } from '../../core/faults/file-bytes.ts';
@@ -72,7 +79,7 @@ export class SimDisk implements MachineDisk {
   private readonly pending: DiskSyncs;
   private readonly rules: Durability;
   private readonly space: DiskSpace<string>;
-  private readonly options: SimDiskOptions;
+  readonly options: SimDiskOptions;
 
   /** `chance`: the random numbers for syncs. */
   constructor(random: RandomStream, chance: Chance = streamOfChance(random), options: SimDiskOptions = {}) {
@@ -329,6 +336,7 @@ export class SimDisk implements MachineDisk {
 /** The disk in an actor's context. Every call but `sync` completes at once. */
 export function programDisk(disk: SimDisk, sync: (tag: string) => void): Disk {
   return {
+    ...(disk.options.isCoarse && { [COARSE_DISK]: true }),
     read: (file) => disk.read(file),
     list: () => disk.list(),
     append: (file, data) => disk.change({ do: 'append', file, data }),

@@ -13,7 +13,7 @@ import { keyAfter, type Symptom, symptomsOf } from './symptoms.ts';
 export interface Cause {
   /** The ID of its finding if all of `faults` are needed. Runs with the same ID are reduced only once. */
   readonly id: string;
-  /** What was tested; see `subjectOf`. */
+  /** The system with its parameters; see `subjectOf`. */
   readonly subject: string;
   /** See `Symptom.key`. */
   readonly symptom: string;

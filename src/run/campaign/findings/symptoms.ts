@@ -9,7 +9,7 @@ import type { History } from '../../../../histories/history.ts';
 import type { Outcome } from '../../../core/spec/outcome.ts';
 import { own } from '../../../core/world/own.ts';
 
-/** What a run shows of one bug. Anomalies that are different views of the same defect share a symptom. */
+/** The visible effect of one bug in a run. Anomalies that are different views of the same defect share a symptom. */
 export interface Symptom {
   /** Identifies the symptom across runs, seeds and releases. It contains no counterexample and no wording of a checker. */
   readonly key: string;

@@ -1,3 +1,4 @@
+import { COARSE_DISK } from '../../../core/faults/disk.ts';
 import type { Disk, NodeContext } from '../../../core/world/node-program.ts';
 
 /**
@@ -16,7 +17,8 @@ export function readRecords<R extends object>(
     try {
       records.push(JSON.parse(line) as R);
     } catch {
-      if (i === lines.length - 1 || lacksSector(lines.slice(0, i + 1).join('\n'))) break;
+      if (i === lines.length - 1) break;
+      if (!(COARSE_DISK in disk) && lacksSector(lines.slice(0, i + 1).join('\n'))) break;
       stop(`${file}, record ${i + 1}: damaged, and not by a torn write`);
     }
   }

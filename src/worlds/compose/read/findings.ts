@@ -11,7 +11,7 @@ export class Findings {
   readonly warnings = new Set<string>();
   /** Whether the files are read for a run that was stored under `Semantics.legacyCompose`. */
   readonly isLegacy: boolean;
-  /** The same for `Semantics.looseCompose`. */
+  /** Whether they are read under `Semantics.looseCompose`. */
   readonly isLoose: boolean;
 
   constructor(isLegacy = false, isLoose = false) {

@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { SDK_STUB } from '../../../../checkers/any-run/vacuity.ts';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 import { CLIENTS, type Fault, type FaultKind, type Link, type NodeId } from '../../../core/faults/fault.ts';
 import { isNetworkFault, withLinks } from '../../../core/faults/other-links.ts';
@@ -9,7 +8,7 @@ import { DiskFaultLog } from '../../../core/ledger/disk-fault-log.ts';
 import type { CommandEnd } from '../../../core/world/command-end.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
-import { ANTITHESIS_LIBRARY } from '../../../core/world/program-lines.ts';
+import { ANTITHESIS_LIBRARY, SDK_STUB } from '../../../core/world/program-lines.ts';
 import type { FaultyProcesses } from '../../servers/process-faults.ts';
 import type { UnexpectedExit } from '../../servers/unexpected-exit.ts';
 import { beginRun } from '../begin-run.ts';

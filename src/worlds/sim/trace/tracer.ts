@@ -157,8 +157,7 @@ export class Tracer {
         this.record(what);
       };
     return {
-      read: (file) => disk.read(file),
-      list: () => disk.list(),
+      ...disk,
       append: watch('append'),
       write: watch('write'),
       rename: watch('rename'),

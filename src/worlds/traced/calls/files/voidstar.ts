@@ -1,5 +1,4 @@
 import { readFileSync, statSync } from 'node:fs';
-import { errorMessage } from '../../../../core/controller/settle.ts';
 import { outside } from '../../../../core/determinism/thread-state.ts';
 import { O_ACCMODE, O_CLOEXEC } from '../../kernel/files/open-flags.ts';
 import type { Thread } from '../../kernel/kernel.ts';
@@ -24,7 +23,7 @@ export function openVoidstar(thread: Thread, path: string, flags: number): numbe
   try {
     library = outside(() => replaceFunctions(readFileSync(stub), PROCESSOR.voidstarCode()));
   } catch (error) {
-    runState.noteUnsupported(process, `assertions through ${path} (${errorMessage(error)})`);
+    runState.noteUnsupported(process, `assertions through ${path} (${(error as Error).message})`);
     return null;
   }
   return openReal(thread, files.substitute(path, library), flags & O_CLOEXEC);

@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, type Stats, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, type Stats, writeFileSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { outside } from '../../../../core/determinism/thread-state.ts';
+import { removeFile } from '../../../../core/runtime/remove.ts';
 import { LINES_FILE } from '../../../../core/world/program-lines.ts';
 import { type ChangeOfFile, Copies } from '../../disk/copies.ts';
 import { type Executable, Executables } from '../../disk/executables.ts';
@@ -307,7 +308,7 @@ export class MachineFiles {
       if (existsSync(file) && readFileSync(file).equals(content)) return;
       mkdirSync(dirname(file), { recursive: true });
       // A running program may have mapped the previous content.
-      rmSync(file, { force: true });
+      removeFile(file);
       writeFileSync(file, content);
     });
     return file;
