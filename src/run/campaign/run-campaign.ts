@@ -9,7 +9,7 @@ import type { Store } from '../../store/store.ts';
 import { StoreError } from '../../store/store-error.ts';
 import { historyOf } from '../shrink/shrink-run.ts';
 import { buildWith } from './build.ts';
-import type { Chunk, Executor, RunLine, RunReport } from './chunk.ts';
+import type { Chunk, Executor, RunLine, RunReport, WholeRun } from './chunk.ts';
 import { Announcer } from './findings/announcer.ts';
 import { causesOf, subjectOf, systemOf } from './findings/causes.ts';
 import type { Finding, Reduction } from './findings/findings.ts';
@@ -286,8 +286,7 @@ export class CampaignRun {
       if (line === undefined) continue;
       const run = this.keep(report, chunk);
       lines.push({ ...line, ...(run === undefined ? {} : { run }), at });
-      if (report.whole !== undefined && this.campaign.expect === 'valid')
-        this.reducer.offer(line, this.cells.get(line.cell)!, report.whole);
+      this.offer(lines.at(-1)!, report.whole);
     }
     if (lines.length > 0) this.folder.append(lines);
     return lines.flatMap((line) => this.count(line));
@@ -300,6 +299,11 @@ export class CampaignRun {
     if (line.valid !== false || whole === undefined || cell === undefined) return line;
     const causes = causesOf(cell.resolved, whole.outcome, historyOf(whole));
     return causes.length === 0 ? line : { ...line, causes };
+  }
+
+  /** Seeded bugs are expected to fail, so they are not reduced. */
+  private offer(line: RunLine, whole?: WholeRun): void {
+    if (this.campaign.expect === 'valid') this.reducer.offer(line, this.cells.get(line.cell)!, whole);
   }
 
   private note(line: RunLine, took?: number): RunLine | undefined {
@@ -324,7 +328,10 @@ export class CampaignRun {
 
   /** Counts a run of an earlier process. */
   private recall(line: IndexLine): void {
-    if (this.note(line) !== undefined) this.count(line);
+    if (this.note(line) !== undefined) {
+      this.count(line);
+      this.offer(line);
+    }
     this.earlier = Math.max(this.earlier, line.at);
   }
 

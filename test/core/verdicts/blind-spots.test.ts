@@ -259,7 +259,11 @@ test('JSON, regress, JUnit, SARIF and the report show the same blind spots', asy
     '<system-out>blind spot: no checker examined 1 operation (&lt;read&gt;)',
   );
   expect(JSON.parse(read('sarif.json')).runs[0].results).toMatchObject([
-    { ruleId: 'blind-spot', level: 'note', message: { text: SPOTS.join('\n') } },
+    {
+      ruleId: 'blind-spot',
+      level: 'note',
+      message: { text: `${SPOTS[0]} [unchecked-operations]\n${SPOTS[1]} [unreached:unreachable]` },
+    },
   ]);
   expect((await momusIn(folder, 'regress', 'saved', '--strict')).exitCode).toBe(2);
 

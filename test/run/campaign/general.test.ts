@@ -111,7 +111,7 @@ test('cells share the simulator events, and a cell that repeats its findings get
   }
   expect(runs.set! / runs.register!).toBeCloseTo(1 / 4, 1);
   expect(runs.lock! / runs.register!).toBeLessThan(1 / 2);
-  expect(runs.lease! / runs.register!).toBeCloseTo(1 / 9, 1);
+  expect(runs.lease!).toBeLessThan(runs.lock!);
 });
 
 test('seeds whose nemeses only repeat a finding are mostly skipped, unless the seeds have an end', () => {

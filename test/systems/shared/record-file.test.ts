@@ -33,6 +33,16 @@ test.each(FILE_SYSTEMS)('on %s a power loss leaves a prefix of the records, with
   }
 });
 
+test('under the semantics of 0.3.0 a zeroed sector is damage', () => {
+  const read = (isCoarse: boolean) => {
+    const disk = programDisk(new SimDisk(randomOf(1), undefined, { isCoarse }), () => {});
+    disk.write('log', `${'\0'.repeat(512)}\n{}\n`);
+    return readRecords({ disk, stop }, 'log');
+  };
+  expect(read(false)).toEqual([]);
+  expect(() => read(true)).toThrow('record 1: damaged');
+});
+
 test('a single zero byte in a record is damage', () => {
   const { disk } = diskWith('ext4', 1, records);
   disk.write('log', disk.read('log')!.replace('x', '\0'));

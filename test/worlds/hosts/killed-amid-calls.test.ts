@@ -53,7 +53,7 @@ for (const program of ['in-place.mjs', 'anew.mjs']) {
       await pc.start(program);
       for (let i = 0; i < 40; i++) {
         await sleep(10 + random(10));
-        pc[fault]('prefix');
+        fault === 'kill' ? pc.kill() : pc.losePower('prefix');
         await pc.restart();
       }
     });

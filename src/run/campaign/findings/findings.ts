@@ -4,8 +4,10 @@ import { type Cause, findingId, narrowerIds, systemOf } from './causes.ts';
 import type { KnownFinding } from './known-findings.ts';
 import { normalized } from './symptoms.ts';
 
-/** The result of reducing a cause's run. It is empty if no script reproduced the symptom. Plain JSON data. */
+/** The result of reducing a cause's run. It has no cause if no script reproduced the symptom. Plain JSON data. */
 export interface Reduction {
+  /** The number of runs that it took. */
+  readonly trials?: number | undefined;
   /** The cause of the reduced run, whose faults are those that are needed. */
   readonly cause?: Cause | undefined;
   /** The drawn server settings, if the symptom did not appear without them. */

@@ -1,7 +1,13 @@
+import { join } from 'node:path';
 import type { Cell } from '../../../core/spec/campaign/campaign.ts';
+import { resolveSpec } from '../../../core/spec/resolve.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { isSimulated } from '../../../core/world/world.ts';
+import { isFile } from '../../../store/plain-file.ts';
+import { readStoredSpec } from '../../../store/recorded-run.ts';
+import { SPEC_FILE } from '../../../store/run-folder.ts';
 import type { Store } from '../../../store/store.ts';
+import { registryWith } from '../../user-files/registry-with.ts';
 import { type Executor, isSmaller, type RunLine, type WholeRun } from '../chunk.ts';
 import type { Findings, Reduction } from './findings.ts';
 import { type Failing, isSlow, reduce } from './reduce.ts';
@@ -15,13 +21,18 @@ const FINAL_TRIALS = { simulated: 400, traced: 30 };
 /** The most failing runs that wait in memory. */
 const MAX_WAITING = 100;
 
+/** A failing run that waits. After a resume it is only in the store, and has no `whole`. */
+interface Waiting extends Omit<Failing, 'whole'> {
+  readonly line: RunLine;
+  readonly whole: WholeRun | undefined;
+}
+
 /** The failing runs of a campaign that wait for their reduction: the smallest for each cause that is neither reduced nor known. */
 export class ReductionQueue {
   private readonly findings: Findings;
   private readonly store: Store;
-  private readonly waiting = new Map<string, Failing & { readonly line: RunLine }>();
+  private readonly waiting = new Map<string, Waiting>();
   private current: string | undefined;
-  private trials = 0;
 
   constructor(findings: Findings, store: Store) {
     this.findings = findings;
@@ -36,9 +47,9 @@ export class ReductionQueue {
     return this.waiting.has(id) || id === this.current;
   }
 
-  offer(line: RunLine, { resolved: test }: Cell, whole: WholeRun): void {
+  offer(line: RunLine, { resolved: test }: Cell, whole?: WholeRun): void {
     // A run in real time does not repeat, and a crash point is not part of a script.
-    if (!isSimulated(whole.outcome.spec.world) || whole.outcome.spec.crash !== undefined) return;
+    if (!isSimulated(test.spec.world) || test.spec.crash !== undefined || line.run === undefined) return;
     for (const cause of line.causes ?? []) {
       if (cause.id === this.current || !this.findings.needsReduction(cause)) continue;
       const other = this.waiting.get(cause.id);
@@ -51,43 +62,58 @@ export class ReductionQueue {
   isDue(runs: number, isFinal: boolean): boolean {
     const next = this.next();
     if (next === undefined || this.isBusy) return false;
-    const extra = isSlow(next.whole) ? FINAL_TRIALS.traced : FINAL_TRIALS.simulated;
-    return this.trials <= runs / RUNS_PER_TRIAL + (isFinal ? extra : 0);
+    const isTraced = next.whole === undefined ? next.test.spec.world === 'virtual' : isSlow(next.whole);
+    const trials = [...this.findings.reductions.values()].reduce((sum, one) => sum + (one.trials ?? 0), 0);
+    const extra = isTraced ? FINAL_TRIALS.traced : FINAL_TRIALS.simulated;
+    return trials <= runs / RUNS_PER_TRIAL + (isFinal ? extra : 0);
   }
 
   /** Reduces the next run, one trial at a time. Resolves to its cause's ID and the result, or to undefined if `isStopped` ended it. */
   async perform(executor: Executor, isStopped: () => boolean): Promise<[string, Reduction] | undefined> {
-    const failing = this.next()!;
-    const { id } = failing.cause;
-    this.waiting.delete(id);
-    this.current = id;
-    const trial = async (spec: TestSpec) => {
-      if (isStopped()) return undefined;
-      this.trials++;
-      const chunk = {
-        cell: failing.line.cell,
-        spec,
-        seeds: [spec.seed],
-        untilInvalid: false,
-        skipsSnapshots: true,
-      };
+    const { test, cause, line, whole: brought } = this.next()!;
+    this.waiting.delete(cause.id);
+    this.current = cause.id;
+    const perform = async (spec: TestSpec | undefined) => {
+      if (spec === undefined || isStopped()) return undefined;
+      const chunk = { cell: line.cell, spec, seeds: [spec.seed], untilInvalid: false, skipsSnapshots: true };
       const [report] = await executor.perform(chunk);
       return report?.line.valid === false ? report.whole : undefined;
     };
-    const reduced = await reduce(failing, trial).finally(() => {
+    let trials = 0;
+    const trial = (spec: TestSpec) => {
+      trials++;
+      return perform(spec);
+    };
+    try {
+      const whole = brought ?? (await perform(await this.storedSpec(line.run!)));
+      const isSame = whole !== undefined && whole.outcome.fingerprint === line.fingerprint;
+      const reduced = isSame ? await reduce({ test, cause, whole }, trial) : undefined;
+      // Trials that did not run prove nothing.
+      if (isStopped()) return undefined;
+      if (reduced === undefined) return [cause.id, { trials }];
+      const { outcome, history, logs } = reduced.whole;
+      const run = this.store.keep(outcome, history, { logs, suffix: 'reduced' });
+      return [
+        cause.id,
+        { trials, cause: reduced.cause, settings: reduced.settings, run, events: outcome.counts.events ?? 0 },
+      ];
+    } finally {
       this.current = undefined;
-    });
-    // Trials that did not run prove nothing.
-    if (isStopped()) return undefined;
-    if (reduced === undefined) return [id, {}];
-    const { cause, settings, whole } = reduced;
-    const run = this.store.keep(whole.outcome, whole.history, { logs: whole.logs, suffix: 'reduced' });
-    return [id, { cause, settings, run, events: whole.outcome.counts.events ?? 0 }];
+    }
+  }
+
+  /** The spec of a stored run; undefined if the user has deleted it. */
+  private async storedSpec(run: string): Promise<TestSpec | undefined> {
+    const file = join(this.store.folderOf(run), SPEC_FILE);
+    if (!isFile(file)) return undefined;
+    const { data } = readStoredSpec(file);
+    const { system = '', seed = 0 } = data;
+    return resolveSpec({ ...data, system, seed }, await registryWith(data)).spec;
   }
 
   /** Causes without a likely explanation come first, then cheap runs. Documented weaknesses come last. */
-  private next(): (Failing & { readonly line: RunLine }) | undefined {
-    const rank = ({ cause }: Failing) =>
+  private next(): Waiting | undefined {
+    const rank = ({ cause }: Waiting) =>
       (cause.documented ? 2 : 0) + Number(this.findings.hasExplanation(cause));
     return [...this.waiting.values()].sort(
       (a, b) => rank(a) - rank(b) || a.line.events - b.line.events || (a.cause.id < b.cause.id ? -1 : 1),
