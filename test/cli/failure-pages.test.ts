@@ -15,12 +15,12 @@ workloads: [register]
 seeds: 1..8
 `;
 
-test('each distinct failure of a campaign gets one page, unless told otherwise', async () => {
+test('each finding of a campaign gets one page, unless told otherwise', async () => {
   const file = temporary('nightly.yaml');
   writeFileSync(file, NIGHTLY);
   const store = temporary('store');
   const { out } = await momusWithPages('campaign', file, '--store', store);
-  const pages = [...out.matchAll(/^ {2}report {2}(.*)$/gm)].map(([, page]) => page!);
+  const pages = [...out.matchAll(/^ {4}report {2}(.*)$/gm)].map(([, page]) => page!);
   expect(pages).toHaveLength(2);
   const ofBoth = ['raft-stale-leader-read', 'abd-no-write-back'].map((name) =>
     expect.stringContaining(join(store, 'runs', name)),
@@ -35,6 +35,6 @@ test('each distinct failure of a campaign gets one page, unless told otherwise',
     '--store',
     temporary('other'),
   );
-  expect(quiet.out).toContain('distinct failures');
+  expect(quiet.out).toContain('findings');
   expect(quiet.out).not.toContain('report  ');
 }, 300_000);

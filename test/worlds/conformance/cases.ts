@@ -304,17 +304,17 @@ const DISKS: readonly Case[] = [
     },
   },
   {
-    name: 'a full disk refuses writes and can be read',
+    name: 'a full disk fails a write that needs a new block, and can be read',
     local: true,
     async play(laboratory) {
-      const file = laboratory.name();
-      await laboratory.ask('n1', { do: 'append', file, text: 'before' });
+      const [file, before] = [laboratory.name(), 'b'.repeat(4096)];
+      await laboratory.ask('n1', { do: 'append', file, text: before });
       await laboratory.inject({ kind: 'disk/enospc', node: 'n1' });
       expect(await laboratory.ask('n1', { do: 'append', file, text: 'x' })).toBe('ENOSPC');
-      expect(await laboratory.ask('n1', { do: 'read', file })).toBe('before');
+      expect(await laboratory.ask('n1', { do: 'read', file })).toBe(before);
       await laboratory.inject({ kind: 'disk/heal', node: 'n1' });
       expect(await laboratory.ask('n1', { do: 'append', file, text: ' after' })).toBe('done');
-      expect(await laboratory.ask('n1', { do: 'read', file })).toBe('before after');
+      expect(await laboratory.ask('n1', { do: 'read', file })).toBe(`${before} after`);
     },
   },
   {

@@ -441,14 +441,14 @@ static void signals_for_input(void) {
   out("none=%d ", reported);
   fcntl(p[0], F_SETFL, O_ASYNC);
   write(p[1], "x", 1);
-  out("same=%d number=%d mine=%d", reported == p[0], fcntl(p[0], F_GETSIG),
+  out("same=%d number=%d mine=%d ", reported == p[0], fcntl(p[0], F_GETSIG),
       fcntl(p[0], F_GETOWN) == getpid());
   int s[2];
   socketpair(AF_UNIX, SOCK_STREAM, 0, s);
   by_descriptor(s[0]);
   ioctl(s[0], FIOASYNC, &(int){1});
   write(s[1], "x", 1);
-  out(" socket=%d", reported == s[0]);
+  out("socket=%d", reported == s[0]);
 }
 
 static void signals_for_changes(void) {
