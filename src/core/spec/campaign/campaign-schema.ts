@@ -84,7 +84,7 @@ const stop = z.preprocess(
   (given) => (given === 'first-failure' ? { failures: 1 } : given),
   settings({
     failures: count('failing runs', MOST).optional(),
-    distinct: count('distinct failures', MOST).optional(),
+    distinct: count('findings', MOST).optional(),
     cellFailures: count('failing runs of a cell', MOST).optional(),
     runs: count('runs', MOST).optional(),
     time: duration.optional(),
