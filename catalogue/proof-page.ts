@@ -32,8 +32,8 @@ Vacuous passes do not count towards the requested number of seeds. ${grouped(pro
 
 ## Bugs
 
-| system | bug | workload | nemesis | seeds until found: median (of five) | time | found as |
-|---|---|---|---|---|---|---|
+| system | bug | workload | nemesis | seeds until found: median (of five) | found as |
+|---|---|---|---|---|---|
 ${bugs.map(bugRow).join('\n')}
 
 ## Correct systems
@@ -44,15 +44,7 @@ ${right.map(rightRow).join('\n')}
 `;
 }
 
-function bugRow({
-  system,
-  bug,
-  workload,
-  nemeses,
-  seeds,
-  anomalies,
-  seconds,
-}: BugProof & { system: string }): string {
+function bugRow({ system, bug, workload, nemeses, seeds, anomalies }: BugProof & { system: string }): string {
   const counts = seeds.map((count) => (count === null ? 'not found' : String(count)));
   const middle = median(seeds.map((count) => count ?? Number.POSITIVE_INFINITY));
   const cells = [
@@ -61,7 +53,6 @@ function bugRow({
     workload,
     nemeses,
     `${Number.isFinite(middle) ? middle : 'not found'} (${counts.join(', ')})`,
-    `${seconds.toFixed(1)} s`,
     anomalies.join(', '),
   ];
   return `| ${cells.join(' | ')} |`;
