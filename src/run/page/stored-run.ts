@@ -4,20 +4,20 @@ import { fingerprint } from '../../../histories/fingerprint.ts';
 import type { History } from '../../../histories/history.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Outcome } from '../../core/spec/outcome.ts';
-import { nodesOf, type ResolvedSpec, resolveSpec } from '../../core/spec/resolve.ts';
+import { nodesOf, type ResolvedSpec } from '../../core/spec/resolve.ts';
 import { allOf } from '../../core/world/happening.ts';
 import { isSimulated } from '../../core/world/world.ts';
 import type { PageMaker } from '../../report/html/page.ts';
 import { worldEvents } from '../../report/html/recorded.ts';
 import { shownRun } from '../../report/html/shown-run.ts';
 import { textIn } from '../../store/plain-file.ts';
-import { openRun, type RecordedRun, readStoredSpec } from '../../store/recorded-run.ts';
+import { openRun, type RecordedRun } from '../../store/recorded-run.ts';
 import { VERDICT_FILE, writeTrail } from '../../store/run-folder.ts';
 import { recordedHappenings } from '../../worlds/local/record/happenings.ts';
 import { performTest } from '../perform/perform-test.ts';
 import { compareRuns } from '../stored-runs/compare-runs.ts';
+import { resolveStoredSpec } from '../stored-runs/resolve-stored-spec.ts';
 import { type Following, followLostValue } from '../trail/follow-lost-value.ts';
-import { registryWith } from '../user-files/registry-with.ts';
 import { type PackedRun, pageFor } from './packed-run.ts';
 
 /**
@@ -33,7 +33,7 @@ export async function storedRun(
   const recorded = openRun(folder);
   if (recorded.record === undefined)
     throw new UsageError(`${folder}: the run was cut short, so nothing was judged`);
-  const resolved = await resolvedIn(recorded.specFile);
+  const resolved = await resolveStoredSpec(recorded.specFile);
   const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);
   const following = mayFollow ? followLostValue(recorded.verdicts, await recorded.history()) : undefined;
   const isRepeated = resolved.spec.world === 'sim' || following !== undefined;
@@ -58,12 +58,6 @@ export async function storedRun(
     title: shown.title,
     packed: page.pack({ ...shown, why: recorded.why, trail: followed ?? recorded.trail }),
   };
-}
-
-async function resolvedIn(file: string): Promise<ResolvedSpec> {
-  const { data, locate } = readStoredSpec(file);
-  const { system = '', seed = 0 } = data;
-  return resolveSpec({ ...data, system, seed }, await registryWith(data), locate);
 }
 
 /** A page that has received the events of a run, and its history. */

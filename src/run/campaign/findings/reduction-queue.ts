@@ -1,13 +1,11 @@
 import { join } from 'node:path';
 import type { Cell } from '../../../core/spec/campaign/campaign.ts';
-import { resolveSpec } from '../../../core/spec/resolve.ts';
 import type { TestSpec } from '../../../core/spec/test-spec.ts';
 import { isSimulated } from '../../../core/world/world.ts';
 import { isFile } from '../../../store/plain-file.ts';
-import { readStoredSpec } from '../../../store/recorded-run.ts';
 import { SPEC_FILE } from '../../../store/run-folder.ts';
 import type { Store } from '../../../store/store.ts';
-import { registryWith } from '../../user-files/registry-with.ts';
+import { resolveStoredSpec } from '../../stored-runs/resolve-stored-spec.ts';
 import { type Executor, isSmaller, type RunLine, type WholeRun } from '../chunk.ts';
 import type { Findings, Reduction } from './findings.ts';
 import { type Failing, isSlow, reduce } from './reduce.ts';
@@ -105,10 +103,7 @@ export class ReductionQueue {
   /** The spec of a stored run; undefined if the user has deleted it. */
   private async storedSpec(run: string): Promise<TestSpec | undefined> {
     const file = join(this.store.folderOf(run), SPEC_FILE);
-    if (!isFile(file)) return undefined;
-    const { data } = readStoredSpec(file);
-    const { system = '', seed = 0 } = data;
-    return resolveSpec({ ...data, system, seed }, await registryWith(data)).spec;
+    return isFile(file) ? (await resolveStoredSpec(file)).spec : undefined;
   }
 
   /** Causes without a likely explanation come first, then cheap runs. Documented weaknesses come last. */
