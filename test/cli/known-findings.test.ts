@@ -80,6 +80,29 @@ test('a campaign fails only on findings that are new, also in a copy of the proj
   ]);
 });
 
+test('a goal that no run of a strict campaign reached is an error in its reports', async () => {
+  const directory = project({
+    'store.test.mjs': `import { test } from 'momus/test';
+test('waits', async ({ sometimes, sleep }) => {
+  sometimes('it happens', false);
+  await sleep('1s');
+});`,
+  });
+  const { code } = await campaign(
+    directory,
+    '1..2',
+    '--strict',
+    '--junit',
+    'out.xml',
+    '--sarif',
+    'out.sarif',
+  );
+  expect(code).toBe(2);
+  expect(readFileSync(join(directory, 'out.xml'), 'utf8')).toContain('tests="1" failures="0" errors="1"');
+  const { results } = JSON.parse(readFileSync(join(directory, 'out.sarif'), 'utf8')).runs[0];
+  expect(results).toMatchObject([{ message: { text: expect.stringContaining('unknown in strict mode') } }]);
+});
+
 test('mistakes are reported before any run', async () => {
   const directory = project({ 'store.test.mjs': source() });
   const missing = await campaign(directory, '1', '--known', 'known.yaml');

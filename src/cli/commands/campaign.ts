@@ -93,8 +93,9 @@ export async function campaign(
     const place =
       [file, flags.known, flags.updateKnown].find((one) => one !== undefined && isFile(one)) ?? file!;
     const seconds = run.elapsed / 1e3;
+    const unreached = unreachedInStrictMode(run);
     writeReports(
-      findingSuite(report, { name: planned.name, file: place, seconds, isInterrupted }),
+      findingSuite(report, { name: planned.name, file: place, seconds, isInterrupted, unreached }),
       flags,
       terminal,
     );

@@ -12,15 +12,25 @@ export interface ReportedCampaign {
   readonly file: string;
   readonly seconds: number;
   readonly isInterrupted: boolean;
+  /** The number of strict tests with an invariant or goal that none of their runs reached. */
+  readonly unreached: number;
 }
 
 /** One case for the campaign itself, one for each finding, and one for each known finding that was not seen. */
 export function findingSuite(
   report: FindingReport,
-  { name, file, seconds, isInterrupted }: ReportedCampaign,
+  { name, file, seconds, isInterrupted, unreached }: ReportedCampaign,
 ): Suite {
   const { findings, unseen, runs, hasKnown } = report;
   const plain = { file, kind: '', explanation: '', seconds: 0 };
+  const ending: Pick<SuiteCase, 'state' | 'found'> & Partial<SuiteCase> =
+    isInterrupted || unreached === 0
+      ? { state: isInterrupted ? 'stopped' : 'passed', found: counted(runs, 'run') }
+      : {
+          state: 'unknown',
+          found: `unknown in strict mode: ${counted(unreached, 'test')} with blind spots`,
+          kind: 'unknown',
+        };
   const caseOf = (finding: Finding): SuiteCase => {
     const { id, status, summary, count, valid, kinds } = finding;
     const found = findingName(finding, LONGEST_NAME);
@@ -39,7 +49,7 @@ export function findingSuite(
     name,
     noun: 'check',
     cases: [
-      { ...plain, state: isInterrupted ? 'stopped' : 'passed', found: counted(runs, 'run'), seconds },
+      { ...plain, ...ending, seconds },
       ...findings.map(caseOf),
       ...unseen.map(
         ({ id, finding = id }): SuiteCase => ({
