@@ -92,7 +92,7 @@ export async function reduce(
   }
   const plain = test.spec.systemParameters;
   if (drawnSettings(spec, test).length > 0) await attempt({ ...spec, systemParameters: plain });
-  // No removal has failed. That proves something only if the complete script fails.
+  // No smaller test showed the symptom. That proves its faults necessary only if the complete script shows it.
   if (best === undefined && !(await attempt(spec))) return undefined;
   return { ...best!, settings: drawnSettings(spec, test) };
 }

@@ -31,7 +31,7 @@ export class SpinWatch {
 
 /** The error that ends a run after `MAX_SPINS`. */
 export function endlessLoop({ name, machine }: Process): StartError {
-  const since = `it has made no system call for ${MAX_SPINS} s of processor time`;
+  const since = `it has made no system call for ${MAX_SPINS} s of CPU time`;
   return new StartError(
     `${name} on host ${machine.id} computes without end: ${since}; is there an endless loop?`,
   );
