@@ -1,4 +1,4 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { PROCESSOR } from '../processors/this-processor.ts';
 
 const HEADER = 64;
@@ -36,11 +36,13 @@ type Read = (at: number, length: number) => Buffer;
 /** Gives `act` the header of a program file, and a way to read more. Null: the file is something else. */
 function withElf<T>(path: string, act: (header: Buffer, read: Read) => T): T | null {
   const file = openSync(path, 'r');
-  const read: Read = (at, length) => {
-    const bytes = Buffer.alloc(length);
-    return bytes.subarray(0, readSync(file, bytes, 0, length, at));
-  };
   try {
+    const { size } = fstatSync(file);
+    const read: Read = (at, length) => {
+      // A damaged file may give any offset and length.
+      const bytes = Buffer.alloc(Math.max(0, Math.min(length, size - at)));
+      return bytes.length === 0 ? bytes : bytes.subarray(0, readSync(file, bytes, 0, bytes.length, at));
+    };
     const header = read(0, HEADER);
     return header.length === HEADER && header.toString('latin1', 0, 4) === '\x7fELF'
       ? act(header, read)
@@ -75,17 +77,82 @@ export function readElf(path: string): Elf | null {
   });
 }
 
-/** The parts of a program file that hold code, in their order; none where it doesn't say so. */
-export function codeSections(path: string): { readonly at: number; readonly length: number }[] {
-  const table = withElf(path, (header, read) => {
-    const at = Number(header.readBigUInt64LE(40));
-    const isReadable = Number.isSafeInteger(at) && header.readUInt16LE(58) === SECTION;
-    return isReadable ? read(at, SECTION * header.readUInt16LE(60)) : null;
+/** An entry of the section table. */
+export interface Section {
+  readonly name: string;
+  readonly type: number;
+  readonly flags: number;
+  readonly address: number;
+  /** Offset in the file. */
+  readonly at: number;
+  readonly length: number;
+  /** Index of a related section, such as the strings of a symbol table. */
+  readonly link: number;
+}
+
+/** An entry of the program header table. */
+export interface Segment {
+  readonly type: number;
+  readonly address: number;
+  /** Offset in the file. */
+  readonly at: number;
+  /** Bytes in the file. */
+  readonly length: number;
+}
+
+/** The tables of a 64-bit little-endian ELF file. */
+export interface ElfTables {
+  readonly sections: readonly Section[];
+  readonly segments: readonly Segment[];
+  /** Reads a part of the file. The result is shorter if the file is truncated. */
+  read(part: { readonly at: number; readonly length: number }): Buffer;
+}
+
+/** Calls `act` with the tables of an ELF file, while the file is open. Null: the file is something else. */
+export function withElfTables<T>(path: string, act: (tables: ElfTables) => T): T | null {
+  return withElf(path, (header, read) => {
+    const entries = (at: number, size: number, expected: number, count: number): Buffer[] => {
+      const table = size === expected ? read(at, size * count) : Buffer.alloc(0);
+      return Array.from({ length: Math.floor(table.length / expected) }, (_, i) => table.subarray(i * size));
+    };
+    const half = (at: number): number => header.readUInt16LE(at);
+    const headers = entries(wordAt(header, 40), half(58), SECTION, half(60));
+    const strings = headers[half(62)];
+    const names = strings === undefined ? Buffer.alloc(0) : read(wordAt(strings, 24), wordAt(strings, 32));
+    const sections = headers.map((entry) => ({
+      name: stringAt(names, entry.readUInt32LE(0)),
+      type: entry.readUInt32LE(4),
+      flags: wordAt(entry, 8),
+      address: wordAt(entry, 16),
+      at: wordAt(entry, 24),
+      length: wordAt(entry, 32),
+      link: entry.readUInt32LE(40),
+    }));
+    const segments = entries(wordAt(header, 32), half(54), ENTRY, half(56)).map((entry) => ({
+      type: entry.readUInt32LE(0),
+      at: wordAt(entry, 8),
+      address: wordAt(entry, 16),
+      length: wordAt(entry, 32),
+    }));
+    return act({ sections, segments, read: ({ at, length }) => read(at, length) });
   });
-  const sections = [];
-  for (let entry = 0; table !== null && entry + SECTION <= table.length; entry += SECTION) {
-    const [flags, at, length] = [8, 24, 32].map((part) => Number(table.readBigUInt64LE(entry + part)));
-    if ((flags! & SHF_EXECINSTR) !== 0) sections.push({ at: at!, length: length! });
-  }
-  return sections.sort((a, b) => a.at - b.at);
+}
+
+/** The sections of a program file that hold code, in file order; none if it has no section table. */
+export function codeSections(path: string): { readonly at: number; readonly length: number }[] {
+  return (withElfTables(path, ({ sections }) => sections) ?? [])
+    .filter(({ flags }) => (flags & SHF_EXECINSTR) !== 0)
+    .map(({ at, length }) => ({ at, length }))
+    .sort((a, b) => a.at - b.at);
+}
+
+/** Reads a 64-bit little-endian field. */
+export function wordAt(bytes: Buffer, at: number): number {
+  return Number(bytes.readBigUInt64LE(at));
+}
+
+/** Reads a null-terminated string. */
+export function stringAt(bytes: Buffer, at: number): string {
+  const end = bytes.indexOf(0, at);
+  return bytes.toString('utf8', at, end < 0 ? bytes.length : end);
 }
