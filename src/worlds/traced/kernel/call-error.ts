@@ -1,6 +1,6 @@
 import { ERRNO } from './errno.ts';
 
-/** An error that ends a system call, thrown anywhere in its handler. Nothing that the handler did before is undone. */
+/** Fails a system call from anywhere in its handler. The handler's earlier effects are not undone. */
 export class CallError extends Error {
   readonly errno: number;
 
@@ -10,5 +10,5 @@ export class CallError extends Error {
   }
 }
 
-/** The program gave an address at which it has no such memory. */
+/** EFAULT: the program passed an address that is not mapped. */
 export const badAddress = (): CallError => new CallError(ERRNO.EFAULT);

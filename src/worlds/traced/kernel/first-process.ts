@@ -9,7 +9,7 @@ import { accountOn } from './users/accounts.ts';
 import { credentialsOf } from './users/credentials.ts';
 import { ownershipBy } from './users/permissions.ts';
 
-/** Makes the process with which a command begins, before its first instruction. A text says why it can't be run. `open`: as for `launch`. */
+/** Creates the first process of a command, stopped before its first instruction. Returns an error message if the command cannot run. For `open`, see `launch`. */
 export function firstProcess(
   machine: ProcessKernel,
   command: Command,
@@ -19,8 +19,8 @@ export function firstProcess(
   const { files } = machine;
   const account = files.owners === null ? null : accountOn(files, command.user);
   if (typeof account === 'string') return `${account}\n`;
-  const begun = firstCommand(command, files);
-  if (typeof begun === 'string') return begun;
+  const resolved = firstCommand(command, files);
+  if (typeof resolved === 'string') return resolved;
   const env = account === null ? command.env : { HOME: account.home, ...command.env };
   const limits = enforcedBy('kernel', machine.limits);
   const { disk, scheduler } = machine;
@@ -29,8 +29,8 @@ export function firstProcess(
     reads: disk.hasBadBlocks,
     stalls: scheduler.stalls !== null,
   };
-  const how = { env, reads: job.input !== undefined, coversFiles: machine.coversFiles, limits, stops };
-  const process = new LinuxProcess(machine, launch({ ...command, ...begun, ...how }, open), job);
+  const settings = { env, reads: job.input !== undefined, coversFiles: machine.coversFiles, limits, stops };
+  const process = new LinuxProcess(machine, launch({ ...command, ...resolved, ...settings }, open), job);
   const { table, firstThread } = process;
   if (job.input !== undefined) table.set(0, job.input, false);
   const output = new FinalOutput();

@@ -10,11 +10,11 @@ interface Waiter {
   readonly result: number;
 }
 
-/** Threads that wait for a word of memory to change (futex(2)), the longest waiting first. */
+/** The FIFO wait queue of all futexes of a machine (futex(2)). */
 export class Futexes implements FutexCalls {
   private waiters: Waiter[] = [];
   private readonly waiting = new Set<Pick<Thread, 'id'>>();
-  /** Objects that stand for memory which several processes share, by device and inode of its file. */
+  /** One identity token per shared memory object, keyed by the device and inode of its backing file. */
   private readonly shared = new Map<string, object>();
 
   add(waiter: Waiter): void {
@@ -31,20 +31,20 @@ export class Futexes implements FutexCalls {
   }
 
   placeOf(thread: Thread, address: number): FutexPlace {
-    const found = outside(() => sharedAt(thread.tracee.tid, address));
+    const found = outside(() => sharedMappingAt(thread.tracee.tid, address));
     if (found === null) return { memory: thread.process, at: address };
     const memory = this.shared.get(found.name) ?? {};
     this.shared.set(found.name, memory);
     return { memory, at: found.at };
   }
 
-  wake(thread: Thread, address: number, most: number, { isPrivate = false, bits = -1 } = {}): number {
+  wake(thread: Thread, address: number, limit: number, { isPrivate = false, bits = -1 } = {}): number {
     let woken = 0;
     for (const waiter of this.at(thread, address, isPrivate)) {
       if ((waiter.bits & bits) === 0) continue;
       this.end(waiter);
-      // One in any case, as the kernel does.
-      if (++woken >= most) break;
+      // Like Linux, wake one waiter even if the limit is 0.
+      if (++woken >= limit) break;
     }
     return woken;
   }
@@ -53,8 +53,8 @@ export class Futexes implements FutexCalls {
     return this.at(thread, address, isPrivate).map((waiter) => waiter.thread);
   }
 
-  move(thread: Thread, from: number, to: number, most: number, isPrivate: boolean): number {
-    const moved = this.at(thread, from, isPrivate).slice(0, most);
+  move(thread: Thread, from: number, to: number, limit: number, isPrivate: boolean): number {
+    const moved = this.at(thread, from, isPrivate).slice(0, limit);
     if (moved.length === 0) return 0;
     const place = isPrivate ? { memory: thread.process, at: to } : this.placeOf(thread, to);
     for (const waiter of moved) waiter.place = place;
@@ -82,8 +82,11 @@ export class Futexes implements FutexCalls {
   }
 }
 
-/** Which memory lies at an address that other processes may have, too, and where in it (proc(5)); null: it is the process's own. */
-function sharedAt(tid: number, address: number): { readonly name: string; readonly at: number } | null {
+/** Returns the backing file and offset of an address in a shared mapping (proc(5)), or null if the memory is private. */
+function sharedMappingAt(
+  tid: number,
+  address: number,
+): { readonly name: string; readonly at: number } | null {
   const maps = readFileSync(`/proc/${tid}/maps`, 'latin1');
   for (const [, from, to, kind, offset, name] of maps.matchAll(/^(\w+)-(\w+) ...(.) (\w+) (\S+ \d+)/gm)) {
     const [begin, end] = [Number.parseInt(from!, 16), Number.parseInt(to!, 16)];

@@ -1,4 +1,4 @@
-/** Attributes of a network card, as programs ask for them (netdevice(7)). */
+/** The attributes of a network interface (netdevice(7)). */
 export interface NetworkCard {
   readonly index: number;
   readonly name: string;
@@ -9,31 +9,43 @@ export interface NetworkCard {
   readonly mtu: number;
   readonly hardwareAddress: Uint8Array;
   readonly address: Uint8Array;
-  /** How many bits of the address are those of its network. */
+  /** Length of the network prefix, in bits. */
   readonly prefix: number;
 }
 
-/** The network cards of a machine with this address of IPv4, as its programs see them; those of the real machine don't matter. */
+/** The interfaces that programs see on a machine with this IPv4 address. The real machine's interfaces are hidden. */
 export function networkCards(address: string): readonly NetworkCard[] {
-  const own = Uint8Array.from(address.split('.').map(Number));
+  const bytes = Uint8Array.from(address.split('.').map(Number));
   return [
     {
-      ...{ index: 1, name: 'lo', kind: 772, flags: 0x10049, mtu: 65_536, prefix: 8 },
-      ...{ hardwareAddress: new Uint8Array(6), address: Uint8Array.of(127, 0, 0, 1) },
+      index: 1,
+      name: 'lo',
+      kind: 772,
+      flags: 0x10049,
+      mtu: 65_536,
+      prefix: 8,
+      hardwareAddress: new Uint8Array(6),
+      address: Uint8Array.of(127, 0, 0, 1),
     },
     {
-      ...{ index: 2, name: 'eth0', kind: 1, flags: 0x11043, mtu: 1_500, prefix: 16 },
-      ...{ hardwareAddress: Uint8Array.of(2, 0, ...own), address: own },
+      index: 2,
+      name: 'eth0',
+      kind: 1,
+      flags: 0x11043,
+      mtu: 1_500,
+      prefix: 16,
+      hardwareAddress: Uint8Array.of(2, 0, ...bytes),
+      address: bytes,
     },
   ];
 }
 
-/** The bits of its address that are those of its network. */
+/** The netmask of an interface. */
 export function maskOf({ prefix }: NetworkCard): Uint8Array {
   return Uint8Array.from({ length: 4 }, (_, i) => 0xff00 >> Math.max(0, Math.min(8, prefix - 8 * i)));
 }
 
-/** The address that reaches all of the card's network. */
+/** The broadcast address of an interface. */
 export function broadcastOf(card: NetworkCard): Uint8Array {
   const mask = maskOf(card);
   return card.address.map((byte, i) => byte | ~mask[i]!);

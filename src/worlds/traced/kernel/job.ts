@@ -2,28 +2,28 @@ import type { FinalOutput } from '../../servers/unsupported-features.ts';
 import type { Description } from '../descriptors/description.ts';
 import type { Process } from './kernel.ts';
 
-/** A command that runs on a machine: its processes, and functions that get their output and their end. */
+/** A command that runs on a machine, with callbacks for its output and its exit. */
 export interface Job {
   readonly name: string;
-  /** Where its stdin comes from; absent: from nowhere. */
+  /** Standard input, if the job has any. */
   readonly input?: Description;
-  /** It is the program of a container: its first process is number 1 there, and all others end with it. */
+  /** Whether the job is a container's init: its first process has PID 1, and all other processes die when it exits. */
   readonly isFirst?: boolean;
-  /** Its first process, once that has begun. */
+  /** The first process, once it has started. */
   process?: Process;
-  /** It has ended, or a fault has ended it. */
+  /** Whether the job has exited or a fault has killed it. */
   isOver?: boolean;
-  /** It was asked to shut down. */
+  /** Whether a shutdown was requested. */
   isStopping?: boolean;
-  /** Names of calls that were refused to it, though it may not be able to do without. */
+  /** Unsupported calls that the job made and may depend on. */
   missed?: Set<string>;
-  /** The end of its output, which may show why it failed. */
+  /** The tail of the output, which may show why the job failed. */
   finalOutput?: FinalOutput;
   onOutput(stream: 'stdout' | 'stderr', text: string): void;
-  /** One of its processes has begun to listen for other machines. */
+  /** Called when a process of the job starts listening for remote connections. */
   onListening?(): void;
-  /** One of its processes has written a line for the test that has started it. */
+  /** Called when a process of the job writes a line to the test that started it. */
   onLine?(line: string): void;
-  /** It has ended by itself. */
+  /** Called when the job exits, unless a fault killed it. */
   onEnd(code: number): void;
 }

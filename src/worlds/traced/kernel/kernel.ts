@@ -28,108 +28,108 @@ import type { ProcessorTime } from './time/processor-time.ts';
 import type { TimeSlice } from './time-slice.ts';
 import type { Credentials, Identity } from './users/credentials.ts';
 
-/** Outcome of a handler: the real kernel is to make the call as it stands. */
+/** Handler outcome: the real kernel executes the call. */
 export const PASS_THROUGH = Symbol('answered by the real kernel');
-/** Outcome of a handler: the thread waits, and the call is made anew once something may have changed. */
+/** Handler outcome: the thread blocks, and the handler runs again when the thread is woken. */
 export const WAITS = Symbol('waits');
-/** Outcome of a handler that has itself let the thread go on, or ended it. */
+/** Handler outcome: the handler has already resumed or terminated the thread. */
 export const TAKEN = Symbol('done');
 
 export type Outcome = number | typeof PASS_THROUGH | typeof WAITS | typeof TAKEN;
 
-/** A thread of a traced program, as the handlers of its system calls see it. */
+/** A traced thread, as system call handlers see it. */
 export interface Thread {
   readonly process: Process;
-  /** Its number for the programs of its machine. */
+  /** The virtual thread ID, which programs see. */
   readonly id: number;
   readonly tracee: Tracee;
-  /** The users as which it acts. Other threads of its process may act as others (setuid(2)). */
+  /** Credentials are per thread, so they may differ within a process (setuid(2)). */
   credentials: Credentials;
   readonly hasEnded: boolean;
-  /** The call that it makes, by its number. */
+  /** The number of the current system call. */
   readonly call: number;
-  /** It waits for the end of its call. */
+  /** Whether the thread is blocked in a system call. */
   readonly isWaiting: boolean;
-  /** The time of a call that waits is up. */
+  /** Whether the blocked call's deadline has expired. */
   readonly isLate: boolean;
-  /** How much of its call is done, such as bytes written, where that had to wait halfway. */
+  /** Progress of a call that blocked halfway, such as the number of bytes written. */
   done: number;
-  /** Number of the last change of the disk that is safe once its call is over. */
+  /** The journal position up to which changes are durable once the current sync completes. */
   mark: number;
-  /** Where the call that waits writes how much time was left when a signal ended it; 0: nowhere. */
+  /** Address at which an interrupted call stores its remaining time, or 0. */
   restAt: number;
-  /** Nanoseconds in the smallest unit of that time: 1 for a `timespec`, 1,000 for a `timeval`. */
+  /** Resolution of the remaining time in ns: 1 for a `timespec`, 1,000 for a `timeval`. */
   restUnit: 1 | 1_000;
-  /** Its call waits for the disk, which no signal interrupts. */
+  /** Whether the call waits for the disk. Signals do not interrupt such a wait. */
   isSyncing: boolean;
   /** Cleans up when a signal interrupts the waiting call. Returns the call's partial result, or null if it has none. */
   onInterrupt: (() => number | null) | null;
-  /** Signals that it waits for itself (sigtimedwait(2)), as a mask. */
+  /** Mask of the signals that the thread waits for in sigtimedwait(2). */
   wanted: bigint;
-  /** Where the kernel writes a zero when the thread ends (set_tid_address(2)); 0: nowhere. */
+  /** Address that the kernel zeroes when the thread exits (set_tid_address(2)), or 0. */
   clearAddress: number;
-  /** The description for which its first argument stands, where that is simulated. A call that waits keeps it, even if another thread closes the descriptor. */
+  /** The emulated file description that the first argument refers to, if any. A blocked call keeps it even if another thread closes the descriptor. */
   readonly description: Description | undefined;
-  /** An argument of the call, as an address, a size or any number that is not negative. */
+  /** Reads an argument as an unsigned number, such as an address or a size. */
   argument(i: number): number;
-  /** An argument that is an `int`. */
+  /** Reads an argument as an `int`. */
   int(i: number): number;
-  /** An argument that is a `long`, as places in files are. */
+  /** Reads an argument as a `long`, such as a file offset. */
   long(i: number): number;
-  /** Reads the program's memory, as far as there is any; the next read overwrites the result. */
+  /** Reads the program's memory, up to the first unmapped byte. The next read overwrites the returned buffer. */
   read(address: number, length: number): Buffer;
-  /** A copy of the program's memory. Fails the call with EFAULT where there is less. */
+  /** Copies the program's memory, or fails the call with EFAULT. */
   copy(address: number, length: number): Buffer;
-  /** The `int` that stands there, or EFAULT. */
+  /** Reads an `int`, or fails the call with EFAULT. */
   readInt(address: number): number;
   /** Reads a `struct timespec` as a time span. Fails the call with EINVAL if it is not valid. */
   readDuration(address: number): Nanos;
-  /** A text that ends with a zero. Fails the call with EILSEQ where it is not UTF-8, as some file systems do with names. */
+  /** Reads a NUL-terminated string. Fails the call with EILSEQ if it is not UTF-8, as some file systems do for names. */
   text(address: number): string;
   write(address: number, bytes: Uint8Array): boolean;
   /** Writes to the program's memory, or fails the call with EFAULT. */
   put(address: number, bytes: Uint8Array): void;
   putInt(address: number, value: number): void;
   /**
-   * Has the real kernel make the call, or another, with other arguments where some are given, up to its end. Gives the result; the thread's registers are then what they
-   * were. The call must not wait: no other thread runs meanwhile.
+   * Runs the current call, or `call`, to completion in the real kernel, with the arguments in `changed` replaced. Returns the result and restores
+   * the registers. The call must not block, because no other thread runs meanwhile.
    */
   native(changed?: Readonly<Record<number, number>>, call?: number): number;
-  /** The real kernel has made the call at which it stood. */
+  /** Whether the real kernel has already executed the current call. */
   readonly isMade: boolean;
-  /** Whether its program itself puts back the path of the call at which it stands: the real kernel may get another one. */
+  /** Whether the call site restores its path argument afterwards, so that the tracer may substitute another path. */
   readonly restoresPath: boolean;
-  /** The real kernel is to make the call with other arguments, without a stop at its end. */
+  /** Passes the call to the real kernel with some arguments replaced, without a syscall-exit stop. */
   passWith(changed: Readonly<Record<number, number>>): typeof PASS_THROUGH;
-  /** Has the real kernel put another program in the place of this one, which acts as these users; a number is that of a failure. */
+  /** Runs execve(2) in the real kernel. The new program gets `credentials`. A numeric outcome is an errno. */
   execute(changed: Readonly<Record<number, number>>, credentials: Credentials): Outcome;
-  /** Makes the call anew after `delay`, though it has been made already. */
+  /** Restarts the call after `delay`, although the real kernel has already executed it. */
   again(delay: Nanos): typeof TAKEN;
-  /** Blocks the signals in the mask at this address, and no others, while the thread waits (ppoll(2)); 0: as before. */
+  /** Replaces the signal mask while the thread waits, as ppoll(2) does. `mask` is the new mask's address, or 0 to keep the current mask. */
   blockMeanwhile(mask: number): void;
-  /** Whether a signal has come that would end its waiting. */
+  /** Whether a pending signal would interrupt a wait. */
   readonly isInterrupted: boolean;
-  /** Signals that were sent to it alone, and wait. */
+  /** Pending signals that are directed at this thread. */
   readonly pending: PendingSignals;
-  /** The signals that it blocks. */
+  /** The signal mask. */
   readonly blocked: bigint;
-  /** Signals that it blocks besides: it waits for them itself. */
+  /** Signals that the program blocks, but that are unblocked while it waits for them in sigtimedwait(2). */
   readonly awaited: bigint;
-  /** A signal that it doesn't block has come: it ends its waiting. */
+  /** Interrupts the thread's wait because an unblocked signal has arrived. */
   attend(signal: number): void;
-  /** A stop signal has stopped its process, which interrupts the call in which it waits. */
+  /** Interrupts the thread's wait because a stop signal has stopped its process. */
   halt(): void;
   /** The deadline that its short sleep asked for, if it oversleeps (`short-sleeps.ts`). */
   requested: Deadline | null;
   /** Ends an overslept sleep at the requested deadline. */
   hasten(): void;
-  /** Lets it go on until its next call, and makes that once its time has come. */
+  /** Resumes the thread until its next system call, and schedules that call. */
   go(): void;
-  /** The call is made anew once something may have changed about one of these, or when its time is up. */
+  /** Blocks the thread. The handler runs again when one of the descriptions may have changed or the deadline expires. */
   waitFor(descriptions: readonly Description[], deadline?: Deadline | null): typeof WAITS;
-  /** The time-out of its call. Only the first result of `deadline` counts, since a call that waits is made several times. */
+  /** Returns the call's deadline. Only the first result of `deadline` counts, because the handler of a blocking call runs several times. */
   within(deadline: () => Deadline | null): Deadline | null;
-  /** Ends the call in which it waits with this result; the thread goes on a little later. */
+  /** Completes the blocked call with `result`. The thread resumes after a short delay. */
   finish(result: number): void;
 }
 
@@ -143,143 +143,141 @@ export interface UnsupportedLog {
   onChildFailed(cause: string | null): void;
 }
 
-/** A traced process: threads with one memory and one table of descriptors. */
+/** A traced process: threads that share an address space and a descriptor table. */
 export interface Process {
   readonly machine: Kernel;
-  /** Its number for the programs of its machine. */
+  /** The virtual PID, which programs see. */
   readonly id: number;
-  /** Its number for the real kernel. */
+  /** The PID in the real kernel. */
   readonly realId: number;
   readonly name: string;
-  /** The file name of its executable. */
+  /** The file name of the executable. */
   readonly program: string;
   readonly unsupported: UnsupportedLog;
-  /** The credentials of its first thread, which count for others. */
+  /** The credentials of the main thread, which represent the process to other processes. */
   readonly credentials: Credentials;
   parent: Process | null;
-  /** The number of its parent, also where that is outside of its machine. */
+  /** The parent's PID, or `Kernel.outerId` if the parent is outside the machine. */
   readonly parentId: number;
-  /** The number of its group, that of a process that began one (setpgid(2)). */
+  /** The process group ID (setpgid(2)). */
   group: number;
   readonly threads: ReadonlySet<Thread>;
   readonly table: DescriptorTable;
-  /** Descriptors of IPv6 sockets that take no IPv4 connections (IPV6_V6ONLY in ipv6(7)). */
+  /** Descriptors of IPv6 sockets that accept no IPv4 connections (IPV6_V6ONLY in ipv6(7)). */
   readonly only6: Set<number>;
-  /** It stands before its first program, with paths of the real disk. */
+  /** Whether this is a job's first process before its first execve(2). Its paths are still real paths. */
   readonly isNew: boolean;
-  /** It has begun another program since it was made. */
+  /** Whether the process has called execve(2) successfully since its creation. */
   readonly hasExecuted: boolean;
-  /** The number of its session, that of the process that began it (setsid(2)). */
+  /** The session ID (setsid(2)). */
   session: number;
-  /** Children that have ended and for which it has not waited yet (wait(2)), by their numbers. */
+  /** Children that have exited and have not been reaped yet (wait(2)), by PID. */
   readonly zombies: Map<number, Zombie>;
   readonly signals: Signals;
-  /** The process that holds the file lock for which this one waits. */
+  /** The process that holds the file lock for which this process waits. */
   waitsFor: Process | null;
-  /** It gets this signal when its parent ends; 0: none (PR_SET_PDEATHSIG in prctl(2)). */
+  /** The parent-death signal, or 0 (PR_SET_PDEATHSIG in prctl(2)). */
   orphanSignal: number;
-  /** The orphans among its descendants become its children (PR_SET_CHILD_SUBREAPER in prctl(2)). */
+  /** Whether the process adopts its orphaned descendants (PR_SET_CHILD_SUBREAPER in prctl(2)). */
   adopts: boolean;
-  /** Descriptions by which it reads signals (signalfd(2)). */
+  /** The process's signalfd(2) descriptions. */
   readonly signalReaders: Set<SignalDescription>;
   readonly processor: ProcessorTime;
   readonly limits: ResourceLimits;
-  /** It ends by SIGSEGV when it reads the processor's ticks. */
+  /** Whether reading the timestamp counter raises SIGSEGV (PR_SET_TSC). */
   refusesTicks: boolean;
-  /** It and its children never get more privileges by another program (PR_SET_NO_NEW_PRIVS). */
+  /** Whether execve(2) can no longer grant privileges to the process or its children (PR_SET_NO_NEW_PRIVS). */
   hasNoNewPrivileges: boolean;
   readonly attached: Attachments;
-  /** Timers of setitimer(2): by the clock, by the processor's time of the program, and by that of the program and the kernel. */
+  /** The timers of setitimer(2): ITIMER_REAL, ITIMER_VIRTUAL and ITIMER_PROF. */
   readonly intervalTimers: readonly (ProcessTimer & { set(delay: Nanos, interval: Nanos): void })[];
-  /** Timers that it has made, by their numbers. */
+  /** POSIX timers, by timer ID. */
   readonly timers: Map<number, ProcessTimer>;
-  /** Called once it has a program of its own, or has ended: its parent waits for that (vfork(2)). */
+  /** Called when the process execs or exits, to resume a parent that is suspended in vfork(2). */
   released: (() => void) | null;
   readonly instructions: ReadonlyMap<number, Instruction>;
   readonly page: SharedPage;
-  /** A random number of 32 bits, which follows from the seed. */
+  /** Returns a seeded 32-bit random number. */
   chance(): number;
-  /** Adds a thread that the real kernel has made, which begins a little later. */
+  /** Registers a thread that the real kernel has created. It starts after a short delay. */
   newThread(tracee: Tracee): Thread;
-  /** Adds a child process, which begins a little later. `isSibling`: it gets the parent of this process. */
+  /** Registers a child process, which starts after a short delay. With `isSibling` (CLONE_PARENT), it gets this process's parent. */
   fork(tracee: Tracee, isSibling?: boolean): Thread;
   readonly stretch: TimeSlice;
   readonly job: { readonly isStopping?: boolean };
-  /** How many of its next short sleeps end on time (`short-sleeps.ts`). */
+  /** The number of upcoming short sleeps that end on time (`short-sleeps.ts`). */
   punctualSleeps: number;
-  /** To be called before a thread goes on: shows the program which system calls it may answer itself until it stops (`TimeSlice`). */
+  /** Starts a time slice before a thread resumes: publishes the system calls that it may answer without a stop (`TimeSlice`). */
   begin(thread: Thread): void;
-  /** Changes code that the process has mapped, so that Momus answers its instructions for time and chance. `map` makes room for code of ours. */
+  /** Patches newly mapped code so that instructions that read time or randomness trap. `map` allocates memory for injected code. */
   onCode(mapping: CodeMapping, map: MapCode): void;
-  /** Notes that a thread waits in a loop with the instruction for a pause at this address: threads stop there from now on. */
+  /** Records that the pause instruction at this address is part of a spin loop. From now on, threads trap there. */
   stopAt(pause: number): void;
-  /** It has begun to listen for other machines. */
+  /** Reports that the process has started listening for remote connections. */
   listens(): void;
-  /** It has written a line for its test. */
+  /** Forwards a line that the process has written to its test. */
   says(line: string): void;
-  /** Notes that the process was refused something without which it may not work. */
+  /** Records an unsupported feature that the process may depend on. */
   miss(what: string): void;
-  /**
-   * Waits until the execve(2) of a thread stops for the first time. If that succeeds, all other threads end, and the thread takes the place of the first.
-   */
+  /** Waits for the first stop of a thread's execve(2). On success all other threads exit, and the calling thread becomes the main thread. */
   awaitExecution(by: Thread): { readonly thread: Thread; readonly stop: Stop };
-  /** An execve(2) has failed. Gives the outcome of the call: it ends a process that was to begin with this program, and has no other to go on with. */
+  /** Returns the outcome of a failed execve(2). Kills a job's first process if it has no earlier program to return to. */
   onFailedExec(error: number): Outcome;
-  /** Another program has begun, with the first thread as its only one. */
+  /** Resets the process after a successful execve(2). Only the main thread remains. */
   onExec(equipment: Equipment): void;
-  /** Something has happened to one of its children: its threads that wait for that look again. */
+  /** Wakes the threads that are blocked in wait(2), because a child has changed state. */
   askAgain(): void;
   readonly hasEnded: boolean;
-  /** A thread makes its last call (exit(2)); the others go on. */
+  /** Terminates one thread (exit(2)). The other threads keep running. */
   leave(thread: Thread): void;
-  /** All threads are about to end: who waits for a lock that one of them holds gets it. */
+  /** Releases the robust futexes of all threads before the process exits. */
   releaseLocks(): void;
-  /** All threads end: the real kernel is already ending them. */
+  /** Cleans up a process that the real kernel is already terminating. */
   end(code: number): void;
 }
 
-/** The signals of a process. */
+/** The signal state of a process. */
 export interface Signals {
   readonly actions: SignalActions;
-  /** Signals that were sent to the process, and wait until a thread takes them. */
+  /** Pending signals that are directed at the process. Any thread may take them. */
   readonly pending: PendingSignals;
-  /** The signal that has stopped the process; 0: it runs. */
+  /** The signal that has stopped the process, or 0 if it is running. */
   readonly stoppedBy: number;
-  /** It was stopped, or went on, and its parent has not asked yet. */
+  /** A state change that the parent has not yet collected with wait(2). */
   news: 'stopped' | 'continued' | null;
-  /** Work of the threads that is put off until the process goes on. */
+  /** Thread events that are deferred until the process continues. */
   readonly postponed: (() => void)[];
-  /** A signal has come, for one thread or for any. Gives whether it waits for one to take it. */
+  /** Sends a signal to the process, or to the thread `to`. Returns whether the signal was queued. */
   receive(signal: Signal, to?: Thread | null): boolean;
-  /** The signal that a thread has to deal with next; null: there is none. `blocked`: by it, if not what it blocks now. */
+  /** Returns the next signal to deliver to a thread, or null. `blocked` overrides the thread's signal mask. */
   next(thread: Thread, blocked?: bigint): Signal | null;
-  /** Takes that signal, so that it waits no more. */
+  /** Like `next`, but also dequeues the signal. */
   take(thread: Thread, blocked?: bigint): Signal | null;
 }
 
-/** A process that has ended, and of whose end its parent doesn't know yet. */
+/** A process that has exited and that its parent has not reaped yet. */
 export interface Zombie {
   readonly realId: number;
-  /** As whom it ended. */
+  /** Its identity at exit. */
   readonly identity: Identity;
   readonly group: number;
-  /** How it ended, as wait(2) says it. */
+  /** The wait status (wait(2)). */
   readonly status: number;
-  /** The processor's time that it and its children have used. */
+  /** CPU time of the process and its children. */
   readonly used: Nanos;
 }
 
 /** A timer that sends signals (timer_create(2)). */
 export interface ProcessTimer {
-  /** The number of the clock by which it runs. */
+  /** The clock ID. */
   readonly clock: number;
-  /** After which time it rings again; 0: never. */
+  /** The period, or 0 for a one-shot timer. */
   readonly interval: Nanos;
-  /** Time until it rings; 0: it doesn't run. */
+  /** Time until the next expiry, or 0 if the timer is disarmed. */
   readonly left: Nanos;
-  /** How often it should have rung before its last signal was delivered. */
+  /** The number of extra expirations before the last signal was delivered. */
   readonly overruns: number;
-  /** Rings after `delay`, and from then on after each `interval` if there is one. */
+  /** Arms the timer to expire after `delay`, and then every `interval` unless that is 0. */
   start(delay: Nanos, interval: Nanos): void;
   stop(): void;
 }
@@ -288,101 +286,100 @@ export interface ProcessTimer {
 export interface Kernel {
   readonly id: string;
   readonly semantics: Semantics;
-  /** Whether the fast path also covers calls about real files, and writes to pipes. */
+  /** Whether the fast path also covers calls on real files, and writes to pipes. */
   readonly coversFiles: boolean;
-  /** The name that it gives its programs. */
   readonly hostname: string;
   readonly network: NetworkStack;
   readonly files: MachineFiles;
   readonly disk: VolatileFiles;
   readonly page: SharedPage;
   readonly processes: ReadonlyMap<number, Process>;
-  /** The number that processes see for those outside: that of an init, which is made up, or 0 where a program is the first process, as in a container. */
+  /** The PID that programs see for a process outside the machine: the PID of a fake init, or 0 if a program is PID 1, as in a container. */
   readonly outerId: number;
-  /** The chance by which threads take more or less time. */
+  /** RNG for scheduling jitter. */
   readonly schedule: RandomStream;
   readonly scheduler: Scheduler;
-  /** Random numbers for programs. */
+  /** RNG for the random numbers that programs request. */
   readonly random: RandomStream;
   readonly paused: boolean;
-  /** Work that is put off until it is resumed. */
+  /** Events that are deferred until the machine resumes. */
   readonly postponed: (() => void)[];
   readonly now: Nanos;
-  /** System calls that its programs have made. */
+  /** The number of system calls so far. */
   readonly calls: number;
   at(time: Nanos, act: () => void): Alarm;
   answer(thread: Thread): Outcome;
-  /** Answers the call at which a thread stands if that takes no time and changes nothing, as one that prints; null: it is another call. */
+  /** Handles the thread's call if it is free, meaning that it takes no virtual time and changes no state, as with logging. Returns null for any other call. */
   answerLook(thread: Thread): Outcome | null;
-  /** Random bytes for programs, which follow from the seed. */
+  /** Returns seeded random bytes for programs. */
   chance(length: number): Uint8Array;
-  /** Everything that a new program gets before its first instruction. */
+  /** Returns the data needed to set up a new program before its first instruction. */
   provision(credentials: Credentials): Provision;
-  /** The number by which programs know a process or a thread, from its number for the real kernel. */
+  /** Translates a real PID or thread ID to the virtual ID. */
   idOf(real: number): number;
-  /** Sends a signal to a process that is not traced, or to a group of them by its negative number. False if there is none. */
+  /** Signals an untraced process, or a process group if `to` is negative. Returns false if there is no such target. */
   signalOthers(to: number, signal: number): boolean;
-  /** Brings the clocks that programs read up to date; gives what the monotonic one shows. */
+  /** Updates the clocks in the shared page, and returns the monotonic time. */
   showClock(): Nanos;
-  /** A thread of a process of this name computes or waits without making calls. */
+  /** Reports that a thread of the named process computes or spins without system calls. */
   onSpin(process: string): void;
-  /** Something was refused to a process of this name. */
+  /** Reports that the named process used an unsupported feature. */
   onRefusal(process: string, what: string): void;
-  /** A process is about to execute this file of the real disk, which may not exist. */
+  /** Called with the real path that a process is about to execute. The file may not exist. */
   readonly onExecute: ((path: string) => void) | undefined;
-  /** How long a thread has run that began when the monotonic clock showed `began`. */
+  /** Draws the virtual duration of a time slice that started at the monotonic time `began`. */
   ranFor(began: Nanos): Nanos;
-  /** How often the running thread has read a clock since that showed `began`. */
+  /** The number of clock reads by the running thread since the monotonic time `began`. */
   clockReadsSince(began: Nanos): number;
-  /** The time of a clock, as a `struct timespec`. */
+  /** Reads a clock as a `struct timespec`. */
   readClock(clock: number): Buffer;
-  /** So long from now, by the machine's clock. */
+  /** Converts a delay on the machine's clock to a deadline. */
   after(delay: Nanos): Deadline;
-  /** When a clock shows a time, given as a `struct timespec`. */
+  /** Converts an absolute `struct timespec` on a clock to a deadline. */
   when(clock: number, time: Buffer): Deadline;
-  /** How long until then by true time; 0 when it is over. */
+  /** The true time until a deadline, or 0 if it has passed. */
   trueTimeUntil(deadline: Deadline): Nanos;
   readonly futexes: FutexCalls;
   readonly runState: RunState;
-  /** Unix sockets for datagrams, by their names. */
+  /** Unix datagram sockets, by address. */
   readonly mailboxes: Mailboxes<UnixDatagrams>;
-  /** Pipes with names, by the inodes of their files. */
+  /** FIFOs, by inode. */
   readonly pipes: Map<string, NamedPipe>;
-  /** Programs' watchers of its files. */
+  /** The machine's inotify instances. */
   readonly watchers: Set<FileWatcher>;
-  /** Number of the last renaming while a program watched files (the cookie of inotify(7)). */
+  /** The inotify(7) cookie of the most recent rename. */
   lastMove: number;
   readonly sharedMemory: SharedSegments;
 }
 
-/** A word of memory: in that of a process, or in one that several have. */
+/** The key of a futex: a process and an address, or a shared memory object and an offset. */
 export interface FutexPlace {
   readonly memory: object;
   readonly at: number;
 }
 
-/** Threads that wait for a word of memory to change (futex(2)). An address is that of the thread that asks. */
+/** The futex wait queue (futex(2)). Addresses are in the calling thread's address space. */
 export interface FutexCalls {
   add(waiter: {
     readonly thread: Thread;
     readonly place: FutexPlace;
     readonly bits: number;
-    /** The result of its call when it is woken. */
+    /** The result of the waiter's call when it is woken. */
     readonly result: number;
   }): void;
   isWaiting(thread: Thread): boolean;
   remove(thread: Pick<Thread, 'id'>): void;
-  /** Where an address lies that other processes may have, too. */
+  /** Returns the key of a futex that may be in shared memory. */
   placeOf(thread: Thread, address: number): FutexPlace;
-  /** Ends the waiting of so many at the address, the longest waiting first; gives how many there were. */
+  /** Wakes up to `limit` waiters in FIFO order, and returns how many it woke. */
   wake(
     thread: Thread,
     address: number,
-    most: number,
+    limit: number,
     options?: { readonly isPrivate?: boolean; readonly bits?: number },
   ): number;
-  /** The longest waiting first. */
+  /** Returns the waiters in FIFO order. */
   waitingAt(thread: Thread, address: number, isPrivate: boolean): readonly Thread[];
-  /** So many wait at another address from now on. */
-  move(thread: Thread, from: number, to: number, most: number, isPrivate: boolean): number;
+  /** Requeues up to `limit` waiters to another address, and returns how many it moved. */
+  move(thread: Thread, from: number, to: number, limit: number, isPrivate: boolean): number;
 }

@@ -10,25 +10,25 @@ import type { Scheduling } from '../schedule/scheduling.ts';
 import type { SourceOfChance } from '../trace/launch.ts';
 import type { MachineRoot } from './files/machine-root.ts';
 
-/** Virtual time that programs take, ns. */
+/** The virtual time that programs consume. */
 export interface Pace {
-  /** For a look at a clock. */
+  /** Duration of a clock read. */
   readonly look: Nanos;
-  /** From one system call to the next at least. */
+  /** Minimum time between two system calls. */
   readonly call: Nanos;
-  /** At most so much more. */
+  /** Maximum random time added to `call`. */
   readonly jitter: Nanos;
 }
 
 /** The part of the simulation that a machine needs. */
 export interface Surroundings {
   readonly now: Nanos;
-  /** True time 0 by wall clocks. */
+  /** The wall-clock time at true time 0. */
   readonly epoch: Nanos;
-  /** Set to let Momus's own process deal with its events, too. */
+  /** Set to make the simulation yield to Node.js's event loop. */
   needsHost: boolean;
   readonly semantics: Semantics;
-  /** The file system of all machines; absent: each draws its own. */
+  /** The file system of all machines. By default each machine draws one at random. */
   readonly fileSystem?: FileSystemKind | undefined;
   /** Null or absent unless the run is steered. */
   readonly coverage?: SimCoverage | null;
@@ -39,35 +39,35 @@ export interface MachineOptions extends Scheduling {
   readonly name: string;
   readonly network: NetworkStack;
   readonly random: RandomStream;
-  /** The date when the run begins, ms since 1970. */
+  /** The date at the start of the run, in ms since 1970. */
   readonly date: number;
-  /** Folder of the real disk for all files of the machine. Empty at first. */
+  /** The real directory that holds all of the machine's files. Initially empty. */
   readonly folder: string;
-  /** Its file system; absent: that of the real machine. */
+  /** The root file system. Defaults to the real machine's. */
   readonly root?: MachineRoot | undefined;
-  /** The simulated file system of the same host, whose kind and observers its disk shares. */
+  /** The simulated file system of the same host. The disk shares its kind and observers. */
   readonly host?: Pick<FileSystem, 'kind' | 'observers' | 'shown'>;
   /** The only directory that corruption hits, as programs see it. */
   readonly dataDirectory?: string;
-  /** Starts again what ran on the machine. */
+  /** Restarts the machine's programs. */
   readonly restart: () => void;
-  /** Called when a fault has ended what ran. */
+  /** Called when a fault has killed the machine's programs. */
   readonly onKill?: () => void;
-  /** Called when a thread of a process has used seconds of processor time without a call, so that the run may not repeat. */
+  /** Called when a thread has used seconds of CPU time without a system call, so the run may not be deterministic. */
   readonly onSpin?: (process: string) => void;
-  /** Called when a process has asked for something that it may not be able to do without, and that is refused here. */
+  /** Called when a process uses an unsupported feature that it may depend on. */
   readonly onRefusal?: (process: string, what: string) => void;
   /** Called with the real path of each file that a process tries to execute, unless the machine has a root of its own. */
   readonly onExecute?: (path: string) => void;
   readonly pace?: Pace;
-  /** Asks for the fast path for files, which a machine with a root of its own always has. */
+  /** Enables the fast path for files. It is always enabled if `root` is set. */
   readonly coversFiles?: boolean;
-  /** Whether simulated programs have the same files. */
+  /** Whether simulated programs share the machine's files. */
   readonly sharesFiles?: boolean;
-  /** Gives processes and threads their numbers; default: the machine counts them alone. */
+  /** Allocates PIDs and thread IDs. By default the machine has its own counter. */
   readonly newNumber?: () => number;
   /** Sends signals to processes that are not traced. */
   readonly signalOthers?: (to: number, signal: number) => boolean;
-  /** Sources of chance that are left to its programs, for tests; by default none. */
+  /** Sources of nondeterminism to leave open, for tests. Default: none. */
   readonly open?: ReadonlySet<SourceOfChance>;
 }

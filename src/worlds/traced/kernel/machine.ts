@@ -45,17 +45,17 @@ import { type Deadline, MachineClock } from './time/clock.ts';
 import { Repetition } from './time/repetition.ts';
 import type { Credentials } from './users/credentials.ts';
 
-/** From the command to the first instruction of the program. */
-const START: Latency = { base: 1_000_000, tail: 2_000_000 };
+/** Delay between starting a command and its first instruction. */
+const START_LATENCY: Latency = { base: 1_000_000, tail: 2_000_000 };
 
 const PACE: Pace = { look: 100, call: 400, jitter: 800 };
 
-/** One time in so many the processor has something else to do, for at most so long (ns). */
-const RARELY = 64;
-const LONG_STRETCH = 100_000;
+/** One time slice in `HICCUP_ODDS` takes up to `MAX_HICCUP` ns longer, as if the CPU had other work. */
+const HICCUP_ODDS = 64;
+const MAX_HICCUP = 100_000;
 
-/** After so many calls Momus's own process deals with its events: traced calls take long, and a run must be able to report meanwhile. */
-const CALLS_A_BREATH = 1_000;
+/** Traced calls are slow, so the simulation yields to Node.js's event loop at this interval to let the run report progress. */
+const CALLS_PER_YIELD = 1_000;
 
 /** The virtual kernel of one host. It runs unmodified Linux programs on real files in a private directory, and emulates every system call whose result could differ between runs. */
 export class VirtualKernel implements Machine, ProcessKernel {
@@ -175,7 +175,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return id;
   }
 
-  /** Learns the real IDs of all threads again, after a snapshot has replaced them by copies. */
+  /** Rebuilds the map of real thread IDs after a snapshot has replaced the threads with copies. */
   renumber(): void {
     this.ids.clear();
     for (const { threadIds } of this.processes.values())
@@ -212,10 +212,10 @@ export class VirtualKernel implements Machine, ProcessKernel {
     };
   }
 
-  /** Runs a command that begins a little later, unless a fault comes first. */
+  /** Starts a command after a short delay, unless a fault kills it first. */
   run(command: Command, job: Job): void {
     this.jobs.add(job);
-    this.at(this.now + drawLatency(START, this.schedule), () => {
+    this.at(this.now + drawLatency(START_LATENCY, this.schedule), () => {
       if (!job.isOver) outside(() => this.begin(command, job));
     });
   }
@@ -245,14 +245,14 @@ export class VirtualKernel implements Machine, ProcessKernel {
     job.onEnd(code);
   }
 
-  /** Calls `act` once its programs have made so many more system calls. */
+  /** Calls `act` after `more` further system calls. */
   afterCalls(more: number, act: () => void): void {
     this.awaited = { calls: this.calls + more, act };
   }
 
   answer(thread: Thread): Outcome {
     const fault = this.countCall();
-    if (this.calls % CALLS_A_BREATH === 0) this.sim.needsHost = true;
+    if (this.calls % CALLS_PER_YIELD === 0) this.sim.needsHost = true;
     if (fault !== null) this.at(this.now, fault);
     const outcome = answerCall(thread);
     if (this.sim.coverage) coverCall(this.sim.coverage, thread, outcome);
@@ -264,7 +264,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return this.sim.semantics.timedLogging ? null : answerLook(thread);
   }
 
-  /** Counts a system call. Gives the function that has waited for it, if there is one. */
+  /** Counts a system call. Returns the `afterCalls` callback if it is now due. */
   countCall(): (() => void) | null {
     this.calls++;
     return this.calls === this.awaited?.calls ? this.awaited.act : null;
@@ -281,10 +281,10 @@ export class VirtualKernel implements Machine, ProcessKernel {
 
   ranFor(began: Nanos): Nanos {
     const { schedule, pace } = this;
-    const looks = this.page.monotonic - began;
-    const stretch = pace.call + schedule.int(pace.jitter);
-    const rarely = schedule.int(RARELY) === 0 ? schedule.int(LONG_STRETCH) : 0;
-    return looks + stretch + rarely + this.repetition.perCall;
+    const clockReads = this.page.monotonic - began;
+    const computation = pace.call + schedule.int(pace.jitter);
+    const hiccup = schedule.int(HICCUP_ODDS) === 0 ? schedule.int(MAX_HICCUP) : 0;
+    return clockReads + computation + hiccup + this.repetition.perCall;
   }
 
   readClock(clock: number): Buffer {
@@ -312,7 +312,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
 
   kill(resets: boolean): boolean {
     if (!resets) this.network.losePower();
-    // The first process of a container comes first: all others end with it.
+    // PID 1 goes first, because its exit ends all other processes of a container.
     const all = [...this.processes.values()].sort((a, b) => a.id - b.id);
     this.paused = false;
     this.postponed = [];
@@ -350,7 +350,7 @@ export class VirtualKernel implements Machine, ProcessKernel {
     return false;
   }
 
-  /** Ends everything, for good. */
+  /** Kills all processes and releases the machine's resources. */
   close(): void {
     this.kill(false);
     this.page.close();

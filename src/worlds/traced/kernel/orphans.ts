@@ -5,7 +5,7 @@ import type { Process, Zombie } from './kernel.ts';
 import { endOf, SIGKILL, signalFrom, signalOfChild } from './signals.ts';
 import { identityOf } from './users/credentials.ts';
 
-/** Ends processes at once, without a word to their parents. */
+/** Kills processes immediately, without notifying their parents. */
 export function endAll(processes: readonly Process[]): void {
   for (const process of processes) {
     process.parent = null;
@@ -15,7 +15,7 @@ export function endAll(processes: readonly Process[]): void {
   for (const process of processes) process.end(128 + SIGKILL);
 }
 
-/** Informs a process that one of its children has ended. `id`: the number of the child. */
+/** Notifies a parent that its child with PID `id` has exited. */
 export function reportEnd(parent: Process, id: number, zombie: Zombie): void {
   if (!parent.signals.actions.leavesNoZombies) parent.zombies.set(id, zombie);
   const { code, value } = endOf(zombie.status);
@@ -23,20 +23,20 @@ export function reportEnd(parent: Process, id: number, zombie: Zombie): void {
   parent.askAgain();
 }
 
-/** Gives the children of a process that has ended another parent, or none: the next one above that adopts orphans, or the first process of their container. */
+/** Reparents the children of an exited process to the nearest subreaper, or else to PID 1 if there is one. */
 export function leaveChildren(process: Process): void {
   const { processes } = process.machine;
-  const first = processes.get(INIT) ?? null;
-  let heir = process.parent;
-  while (heir !== null && !heir.adopts) heir = heir.parent;
-  heir ??= first;
+  const init = processes.get(INIT) ?? null;
+  let reaper = process.parent;
+  while (reaper !== null && !reaper.adopts) reaper = reaper.parent;
+  reaper ??= init;
   for (const child of processes.values()) {
     if (child.parent !== process) continue;
-    child.parent = heir;
+    child.parent = reaper;
     if (child.orphanSignal !== 0) child.signals.receive(signalFrom(identityOf(process), child.orphanSignal));
   }
-  // Without a first process nobody waits for those that have ended.
-  if (heir !== null && first !== null)
-    for (const [id, zombie] of process.zombies) reportEnd(heir, id, zombie);
+  // Without a PID 1, no traced process reaps the zombies.
+  if (reaper !== null && init !== null)
+    for (const [id, zombie] of process.zombies) reportEnd(reaper, id, zombie);
   else for (const { realId } of process.zombies.values()) reapOrphan(realId);
 }

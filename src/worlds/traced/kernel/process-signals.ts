@@ -13,16 +13,12 @@ import {
 } from './signals.ts';
 import { identityOf } from './users/credentials.ts';
 
-/** The signals that come to a process, and who of its threads deals with them. Handlers are called by the real kernel, which gets one signal at a time. */
+/** Queues the signals of a process and chooses the thread that takes each. The real kernel invokes the handlers, and is given one signal at a time. */
 export class ProcessSignals implements Signals {
   readonly actions: SignalActions;
-  /** Signals that were sent to the process, and wait until a thread takes them. */
   readonly pending = new PendingSignals();
-  /** The signal that has stopped it; 0: it runs. */
   stoppedBy = 0;
-  /** It was stopped, or went on, and its parent has not asked yet. */
   news: 'stopped' | 'continued' | null = null;
-  /** Work of its threads that is put off until it goes on. */
   readonly postponed: (() => void)[] = [];
   private readonly process: Process;
 
@@ -31,7 +27,6 @@ export class ProcessSignals implements Signals {
     this.actions = actions;
   }
 
-  /** A signal has come, for one thread or for any. Gives whether it waits for one to take it. */
   receive(signal: Signal, to: Thread | null = null): boolean {
     const { process } = this;
     if (process.hasEnded) return false;
@@ -46,22 +41,21 @@ export class ProcessSignals implements Signals {
     if (number === SIGCONT) this.goOn();
     else if ((bit & STOPPING) !== 0n) this.drop(bitOf(SIGCONT));
     const threads = to === null ? [...this.process.threads] : [to];
-    const taker = threads.find(({ blocked }) => (blocked & bit) === 0n);
+    const recipient = threads.find(({ blocked }) => (blocked & bit) === 0n);
     const effect = this.actions.effectOf(number);
     // A blocked signal is kept even if it is ignored now: its action may have changed when a thread takes it (sigtimedwait(2), too).
-    if (taker !== undefined && effect === 'nothing' && (taker.awaited & bit) === 0n) return false;
-    const waits = (to ?? this).pending.add(signal);
+    if (recipient !== undefined && effect === 'nothing' && (recipient.awaited & bit) === 0n) return false;
+    const isQueued = (to ?? this).pending.add(signal);
     for (const reader of process.signalReaders) reader.heed();
-    if (effect === 'stop' && taker !== undefined && (taker.wanted & bit) === 0n) this.next(taker);
-    else taker?.attend(number);
-    return waits;
+    if (effect === 'stop' && recipient !== undefined && (recipient.wanted & bit) === 0n) this.next(recipient);
+    else recipient?.attend(number);
+    return isQueued;
   }
 
-  /** The signal that a thread has to deal with next; null: there is none. `blocked`: by it, if not what it blocks now. */
   next(thread: Thread, blocked?: bigint): Signal | null {
     while (!(thread.pending.isEmpty && this.pending.isEmpty)) {
-      const open = ~(blocked ?? thread.blocked);
-      const signal = thread.pending.first(open) ?? this.pending.first(open & this.shareOf(thread));
+      const unblocked = ~(blocked ?? thread.blocked);
+      const signal = thread.pending.first(unblocked) ?? this.pending.first(unblocked & this.shareOf(thread));
       if (signal === null) return null;
       const effect =
         (thread.wanted & bitOf(signal.number)) !== 0n ? 'handler' : this.actions.effectOf(signal.number);
@@ -72,14 +66,13 @@ export class ProcessSignals implements Signals {
     return null;
   }
 
-  /** Takes that signal, so that it waits no more. */
   take(thread: Thread, blocked?: bigint): Signal | null {
     const signal = this.next(thread, blocked);
     if (signal !== null) this.remove(thread, signal);
     return signal;
   }
 
-  /** Signals for the whole process are for the first thread that doesn't block them. */
+  /** The mask of process-directed signals that `thread` may take. Each signal goes to the first thread that does not block it. */
   private shareOf(thread: Thread): bigint {
     let share = -1n;
     for (const before of this.process.threads) {
@@ -106,7 +99,7 @@ export class ProcessSignals implements Signals {
     this.report('stopped', CODE.CLD_STOPPED, signal);
   }
 
-  /** SIGCONT has come. */
+  /** Handles SIGCONT. */
   private goOn(): void {
     this.drop(STOPPING);
     if (this.stoppedBy === 0) return;

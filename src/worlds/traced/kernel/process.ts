@@ -44,24 +44,24 @@ import { type Credentials, identityOf } from './users/credentials.ts';
 const CLOCK_REALTIME = 0;
 const CLOCK_PROCESS_CPUTIME_ID = 2;
 
-/** Why a program can't be run, by the usual errors of execve(2). */
-const NOT_RUN: Readonly<Record<number, string>> = {
+/** Explanations of the common errors of execve(2). */
+const EXEC_ERRORS: Readonly<Record<number, string>> = {
   [ERRNO.ENOENT]: 'it is missing, or the interpreter that it names',
   [ERRNO.ENOEXEC]: 'it is neither a program for this machine nor a script whose first line begins with #!',
   [ERRNO.EACCES]: 'it is not an executable file',
 };
-/** The exit code that shells give then. */
+/** The exit code that shells use for a command that cannot run. */
 export const CODE_OF_NOT_RUN = 127;
 
 /** The kernel, with the parts that processes need only when they start and exit. */
 export interface ProcessKernel extends Kernel {
   readonly processes: Map<number, LinuxProcess>;
   readonly futexes: Futexes;
-  /** A number by which programs know a process or a thread. `isFirst`: that of the first process of a container. */
+  /** Allocates a virtual PID or thread ID. `isFirst` requests PID 1. */
   newId(real: number, isFirst?: boolean): number;
-  /** Limits with which its first processes begin, besides the usual ones. */
+  /** Resource limits of each job's first process, in addition to the defaults. */
   readonly limits: Limits;
-  /** Groups of which these are members, besides those of their users. */
+  /** Extra supplementary groups of each job's first process. */
   readonly groups: readonly number[];
   /** The first process of a job has ended. `cause`: the unsupported feature of which it died. */
   jobEnded(job: Job, code: number, cause: string | null): void;
@@ -85,7 +85,7 @@ export class LinuxProcess implements Process {
   adopts = false;
   readonly signalReaders = new Set<SignalDescription>();
   readonly only6 = new Set<number>();
-  /** Instructions by which it asks the processor for time or chance, by their addresses. */
+  /** Patched instructions that read time or randomness, by address. */
   instructions: Map<number, Instruction>;
   readonly stretch: TimeSlice;
   punctualSleeps = 0;
@@ -107,7 +107,7 @@ export class LinuxProcess implements Process {
   hasNoNewPrivileges: boolean;
   released: (() => void) | null = null;
   private stopTicks: (() => void) | null = null;
-  /** The first thread, which stays known until the last one has ended. */
+  /** The main thread. It is kept until the last thread has exited. */
   private readonly leader: LinuxThread;
 
   constructor(
@@ -151,7 +151,7 @@ export class LinuxProcess implements Process {
     return this.leader.isWaiting || this.leader.hasEnded ? 'S' : 'R';
   }
 
-  /** The numbers of its threads, and by which the real kernel knows them. */
+  /** Maps virtual thread IDs to real thread IDs. */
   get threadIds(): ReadonlyMap<number, number> {
     return new Map([...this.threads].map(({ id, tracee }) => [id, tracee.tid]));
   }
@@ -165,13 +165,21 @@ export class LinuxProcess implements Process {
     const { pending: own, blocked } = this.leader;
     const { ignored, caught } = actions.masks;
     const signals = {
-      ...{ SigPnd: own.mask, ShdPnd: pending.mask, SigBlk: blocked, SigIgn: ignored, SigCgt: caught },
+      SigPnd: own.mask,
+      ShdPnd: pending.mask,
+      SigBlk: blocked,
+      SigIgn: ignored,
+      SigCgt: caught,
     };
     if (this.machine.files.owners === null) return signals;
     const { inheritable, permitted, effective, bounding, ambient } = this.credentials.capabilities;
     return {
       ...signals,
-      ...{ CapInh: inheritable, CapPrm: permitted, CapEff: effective, CapBnd: bounding, CapAmb: ambient },
+      CapInh: inheritable,
+      CapPrm: permitted,
+      CapEff: effective,
+      CapBnd: bounding,
+      CapAmb: ambient,
     };
   }
 
@@ -204,7 +212,6 @@ export class LinuxProcess implements Process {
     return this.job.name;
   }
 
-  /** The file name of its executable. */
   get program(): string {
     const [thread = this.leader] = this.threads;
     return basename(outside(() => readlinkSync(`/proc/${thread.tracee.tid}/exe`))).replace(
@@ -226,7 +233,7 @@ export class LinuxProcess implements Process {
     return thread;
   }
 
-  /** Threads may spin while they wait for each other, which ticks of CPU time reveal early. */
+  /** Starts or stops the CPU-time ticks that detect threads spinning while they wait for each other. */
   watchCpu(isOn: boolean): void {
     if (isOn && this.threads.size > 1) this.stopTicks ??= startCpuTicks(this.realId);
     if (isOn) return;
@@ -272,7 +279,7 @@ export class LinuxProcess implements Process {
     const { hasExecuted, job, leader, machine } = this;
     if (hasExecuted || job.process !== this) return error;
     const path = machine.files.seen(leader.text(leader.argument(0)));
-    job.onOutput('stderr', `${path} can't be run: ${NOT_RUN[error] ?? `errno ${-error}`}\n`);
+    job.onOutput('stderr', `${path} can't be run: ${EXEC_ERRORS[error] ?? `errno ${-error}`}\n`);
     sendSignal(this.realId, SIGKILL);
     this.end(CODE_OF_NOT_RUN);
     return TAKEN;
@@ -317,7 +324,6 @@ export class LinuxProcess implements Process {
     for (const thread of this.threads) if (WAITING_FOR_CHILDREN.has(thread.call)) thread.wake();
   }
 
-  /** All its threads are about to end. */
   releaseLocks(): void {
     for (const thread of this.threads) releaseLocks(thread);
   }
@@ -326,7 +332,7 @@ export class LinuxProcess implements Process {
     const code = thread.int(0) & 0xff;
     releaseLocks(thread);
     thread.tracee.letGo();
-    // The kernel reports the end of the first thread after that of all others.
+    // The real kernel reports the main thread's exit only after all other threads have exited.
     if (thread !== this.leader) thread.tracee.waitForEnd();
     this.forget(thread);
     if (this.threads.size === 0) this.end(code);
@@ -378,7 +384,7 @@ export class LinuxProcess implements Process {
       this.machine.futexes.wake(other, thread.clearAddress, 1);
   }
 
-  /** Its shared memory is gone with the rest. */
+  /** Detaches all shared memory segments. */
   private detachAll(): void {
     if (this.attached.size === 0) return;
     this.attached.clear();

@@ -1,10 +1,10 @@
 import { bitOf } from './signals.ts';
 
-/** The soft limit for a resource, and the hard one, up to which a process may raise it (getrlimit(2)). */
+/** A soft limit, and the hard limit up to which a process may raise it (getrlimit(2)). */
 export interface ResourceLimit {
   readonly soft: bigint;
   readonly hard: bigint;
-  /** A lower limit that the real kernel enforces, where it may not permit this one. Programs still see this one. */
+  /** A lower limit for the real kernel, which may not permit `hard`. Programs still see `soft` and `hard`. */
   readonly real?: bigint;
 }
 
@@ -15,21 +15,21 @@ export const RLIMIT_FSIZE = 1;
 export const RLIMIT_CORE = 4;
 export const RLIMIT_SIGPENDING = 11;
 
-/** Resources by the names that `ulimits` of compose files have for them, in the order of their numbers. */
+/** Resource names as in the `ulimits` of Compose files, indexed by resource number. */
 const NAMES = [
   ...(['cpu', 'fsize', 'data', 'stack', 'core', 'rss', 'nproc', 'nofile'] as const),
   ...(['memlock', 'as', 'locks', 'sigpending', 'msgqueue', 'nice', 'rtprio', 'rttime'] as const),
 ];
 
-/** Resources whose limits the real kernel enforces for each process alone, so that they hold in each run. */
-const OF_KERNEL: ReadonlySet<number> = new Set(
+/** Resources that the real kernel limits per process, and therefore deterministically. */
+const KERNEL_ENFORCED: ReadonlySet<number> = new Set(
   (['data', 'stack', 'nofile', 'as'] as const).map((name) => NAMES.indexOf(name)),
 );
 
-/** Limits by the numbers of their resources. */
+/** Limits by resource number. */
 export type Limits = ReadonlyMap<number, ResourceLimit>;
 
-/** Limits by the names of their resources; -1 is no limit. A name that no resource has is left out. */
+/** Parses limits that are given by resource name. -1 means unlimited. Unknown names are ignored. */
 export function limitsBy(all: readonly (readonly [name: string, soft: string, hard: string])[]): Limits {
   const known = all.filter(([name]) => (NAMES as readonly string[]).includes(name));
   return new Map(
@@ -40,7 +40,7 @@ export function limitsBy(all: readonly (readonly [name: string, soft: string, ha
   );
 }
 
-/** The most open files that every real machine permits. */
+/** The highest limit of open files that every real machine permits. */
 const PORTABLE_FILES = 1n << 14n;
 
 /** Lets programs see a limit of open files that may exceed the real machine's. Some servers do not start with a lower limit. */
@@ -51,11 +51,11 @@ export function withEmulatedFileLimit(limits: Limits): Limits {
   return new Map([...limits, [resource, { ...files, real: PORTABLE_FILES }]]);
 }
 
-/** The part of such limits that the real kernel enforces, or that Momus does in its place. */
+/** Selects the limits that the real kernel enforces, or the limits that Momus emulates. */
 export function enforcedBy(who: 'kernel' | 'momus', limits: Limits = new Map()): Limits {
   if (who === 'momus')
-    return new Map([...limits].filter(([resource, { real }]) => !OF_KERNEL.has(resource) || real));
-  const own = [...limits].filter(([resource]) => OF_KERNEL.has(resource));
+    return new Map([...limits].filter(([resource, { real }]) => !KERNEL_ENFORCED.has(resource) || real));
+  const own = [...limits].filter(([resource]) => KERNEL_ENFORCED.has(resource));
   return new Map(
     own.map(([resource, limit]) => [resource, limit.real ? { soft: limit.real, hard: limit.real } : limit]),
   );
@@ -64,16 +64,16 @@ export function enforcedBy(who: 'kernel' | 'momus', limits: Limits = new Map()):
 /** Characters before the limits in a line of `/proc/ID/limits`. */
 const NAME_WIDTH = 26;
 
-/** The least that a core file takes. */
-const SHORTEST_CORE = 4096n;
+/** The minimum size of a core file. */
+const MIN_CORE_BYTES = 4096n;
 
-/** Signals that may wait for a process by default, on a machine with 8 GB. */
+/** The default limit of pending signals on a machine with 8 GB. */
 const MAX_SIGNALS = 31_000n;
 
-/** Signals by which a program leaves a core file: QUIT, ILL, TRAP, ABRT, BUS, FPE, SEGV, XCPU, XFSZ, SYS (signal(7)). */
-const DUMPING = [3, 4, 5, 6, 7, 8, 11, 24, 25, 31].reduce((mask, signal) => mask | bitOf(signal), 0n);
+/** Signals that dump core: QUIT, ILL, TRAP, ABRT, BUS, FPE, SEGV, XCPU, XFSZ, SYS (signal(7)). */
+const CORE_SIGNALS = [3, 4, 5, 6, 7, 8, 11, 24, 25, 31].reduce((mask, signal) => mask | bitOf(signal), 0n);
 
-/** Limits of a process that Momus enforces in place of the real kernel, whose own limits it sets to interrupt programs and to prevent core files. */
+/** The emulated resource limits of a process. Momus needs the real limits to interrupt programs and to prevent core files. */
 export class ResourceLimits {
   private readonly limits: Map<number, ResourceLimit>;
 
@@ -96,14 +96,16 @@ export class ResourceLimits {
     this.limits.set(resource, limit);
   }
 
-  /** Whether a program that ends by a signal leaves a core file. None is written, but its parent gets to know of it. */
+  /** Whether death by `signal` counts as a core dump. No file is written, but the parent sees WCOREDUMP. */
   dumps(signal: number): boolean {
     return (
-      signal !== 0 && (DUMPING & bitOf(signal)) !== 0n && this.limits.get(RLIMIT_CORE)!.soft >= SHORTEST_CORE
+      signal !== 0 &&
+      (CORE_SIGNALS & bitOf(signal)) !== 0n &&
+      this.limits.get(RLIMIT_CORE)!.soft >= MIN_CORE_BYTES
     );
   }
 
-  /** The content of `/proc/ID/limits`, from that of the real kernel: a heading, and a line for each resource in the order of their numbers. */
+  /** Substitutes these limits into the real `/proc/PID/limits`, which has a header and then one line per resource number. */
   shownIn(table: string): string {
     return table
       .split('\n')

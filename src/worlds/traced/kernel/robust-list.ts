@@ -8,8 +8,8 @@ const FUTEX_WAITERS = 0x8000_0000;
 const ROBUST_LIST_LIMIT = 2048;
 
 /**
- * Releases the locks of a thread that is about to end: marks them, and wakes a thread that waits for each (get_robust_list(2)). The real kernel doesn't find them, since they
- * hold the number of the thread for programs, and not that for the kernel.
+ * Releases the robust futexes of an exiting thread: marks each with FUTEX_OWNER_DIED and wakes one waiter (get_robust_list(2)).
+ * The real kernel would skip them, because they hold the virtual thread ID.
  */
 export function releaseLocks(thread: Thread): void {
   const head = robustListOf(thread.tracee.tid);
@@ -18,18 +18,18 @@ export function releaseLocks(thread: Thread): void {
     const bytes = thread.read(address, 8);
     return bytes.length < 8 ? 0 : Number(bytes.readBigInt64LE(0));
   };
-  const [first, offset, underWay] = [word(head), word(head + 8), word(head + 16)];
+  const [first, offset, pending] = [word(head), word(head + 8), word(head + 16)];
   for (
     let entry = first, i = 0;
     entry !== head && entry !== 0 && i < ROBUST_LIST_LIMIT;
-    entry = word(plain(entry)), i++
+    entry = word(untagged(entry)), i++
   )
-    if (entry !== underWay) release(thread, plain(entry) + offset);
-  if (underWay !== 0) release(thread, plain(underWay) + offset);
+    if (entry !== pending) release(thread, untagged(entry) + offset);
+  if (pending !== 0) release(thread, untagged(pending) + offset);
 }
 
-/** The lowest bit says of what kind the lock is. */
-function plain(entry: number): number {
+/** Clears the lowest bit of a list pointer, which marks a priority-inheritance futex. */
+function untagged(entry: number): number {
   return entry - (entry % 2);
 }
 

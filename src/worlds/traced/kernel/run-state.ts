@@ -3,7 +3,7 @@ import type { KnownWaits } from '../trace/instructions.ts';
 import { CallBudget } from './time/call-budget.ts';
 import { type BusyProcess, StallNotice } from './time/stall-notice.ts';
 
-/** A process, as far as blind spots name it. */
+/** The part of a process that a blind spot mentions. */
 interface Named {
   readonly program: string;
 }
@@ -16,8 +16,8 @@ export class RunState {
   /** Whether the servers of a spec test are still starting. Threads do not stall meanwhile. */
   isBooting = false;
   /**
-   * Limits of the simulation that the run has met, which `checkers/any-run/repetition.ts` turns into blind spots. They are counts of the run and not
-   * events, so that they leave its fingerprint alone.
+   * How often the run has hit each limitation of the simulation. `checkers/any-run/repetition.ts` turns the counts into blind spots.
+   * They are not events, so they do not affect the fingerprint.
    */
   readonly counts: Record<string, number> = {};
 
