@@ -163,14 +163,8 @@ export class LinuxProcess implements Process {
   get masks(): Readonly<Record<string, bigint>> {
     const { actions, pending } = this.signals;
     const { pending: own, blocked } = this.leader;
-    const { ignored, caught } = actions.masks;
-    const signals = {
-      SigPnd: own.mask,
-      ShdPnd: pending.mask,
-      SigBlk: blocked,
-      SigIgn: ignored,
-      SigCgt: caught,
-    };
+    const { ignored: SigIgn, caught: SigCgt } = actions.masks;
+    const signals = { SigPnd: own.mask, ShdPnd: pending.mask, SigBlk: blocked, SigIgn, SigCgt };
     if (this.machine.files.owners === null) return signals;
     const { inheritable, permitted, effective, bounding, ambient } = this.credentials.capabilities;
     return {

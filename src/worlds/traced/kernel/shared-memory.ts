@@ -4,30 +4,30 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import { removeFile } from '../../../core/runtime/remove.ts';
 import type { Identity } from './users/credentials.ts';
 
-/** Bit in the mode of a segment: it is removed once no process has it attached. */
+/** Mode bit that marks a segment for removal after its last detach. */
 const SHM_DEST = 0o1000;
 
 const PAGE_SIZE = 4096;
 
-/** A piece of System V's shared memory (shmget(2)): a file that processes map. */
+/** A System V shared memory segment (shmget(2)), backed by a real file that processes map. */
 export interface SharedSegment {
-  /** The key by which other processes find it; 0: they can't. */
+  /** The lookup key, or 0 (IPC_PRIVATE). */
   readonly key: number;
   readonly path: string;
   readonly size: number;
-  /** Its permissions, as for files. */
+  /** Permission bits, and SHM_DEST. */
   mode: number;
   readonly creator: Identity;
-  /** The last process that attached or detached it; 0: none. */
+  /** PID of the last process that attached or detached the segment, or 0. */
   lastUser: number;
-  /** Seconds since 1970; 0: never. */
+  /** In seconds since 1970, or 0 for never. */
   readonly times: { attached: bigint; detached: bigint; changed: bigint };
 }
 
-/** The segments that a process has attached, by their addresses there. */
+/** The segments that a process has attached, by address. */
 export type Attachments = Map<number, SharedSegment>;
 
-/** The shared memory of a machine. It outlives processes, until somebody removes it or the power fails. */
+/** The shared memory segments of a machine. A segment outlives its processes until it is removed or the power fails. */
 export class SharedSegments {
   private readonly segments = new Map<number, SharedSegment>();
   private readonly folder: string;
@@ -39,12 +39,12 @@ export class SharedSegments {
     this.processes = processes;
   }
 
-  /** By their numbers. */
+  /** All segments, by ID. */
   get all(): ReadonlyMap<number, SharedSegment> {
     return this.segments;
   }
 
-  /** As /proc/sysvipc/shm shows them. */
+  /** The content of /proc/sysvipc/shm. */
   get table(): string {
     const head =
       '       key      shmid perms                  size  cpid  lpid nattch   uid   gid  cuid  cgid      atime      dtime      ctime                   rss                  swap\n';
@@ -57,28 +57,28 @@ export class SharedSegments {
     return head + lines.map((line) => `${line}\n`).join('');
   }
 
-  make(about: Omit<SharedSegment, 'path' | 'lastUser'>): number {
+  make(attributes: Omit<SharedSegment, 'path' | 'lastUser'>): number {
     const id = this.last++;
     const path = join(this.folder, String(id));
     outside(() => {
       mkdirSync(this.folder, { recursive: true });
       writeFileSync(path, '');
-      truncateSync(path, Math.ceil(about.size / PAGE_SIZE) * PAGE_SIZE);
+      truncateSync(path, Math.ceil(attributes.size / PAGE_SIZE) * PAGE_SIZE);
     });
-    this.segments.set(id, { ...about, path, lastUser: 0 });
+    this.segments.set(id, { ...attributes, path, lastUser: 0 });
     return id;
   }
 
-  /** The number of the segment with this key. */
+  /** Returns the ID of the segment with this key. */
   find(key: number): number | undefined {
-    return [...this.segments].find(([, one]) => one.key === key && (one.mode & SHM_DEST) === 0)?.[0];
+    return [...this.segments].find(([, other]) => other.key === key && (other.mode & SHM_DEST) === 0)?.[0];
   }
 
-  /** How often processes have it attached. */
+  /** The number of attachments of a segment. */
   uses(segment: SharedSegment): number {
     let uses = 0;
     for (const { attached } of this.processes())
-      for (const one of attached.values()) if (one === segment) uses++;
+      for (const other of attached.values()) if (other === segment) uses++;
     return uses;
   }
 
@@ -87,7 +87,7 @@ export class SharedSegments {
     this.forgetUnused();
   }
 
-  /** Removes the segments that are marked for that and that no process has attached any more. */
+  /** Removes the segments that are marked with SHM_DEST and are no longer attached. */
   forgetUnused(): void {
     for (const [id, segment] of this.segments)
       if ((segment.mode & SHM_DEST) !== 0 && this.uses(segment) === 0) this.forget(id, segment);

@@ -13,7 +13,7 @@ export const SIGPROF = 27;
 export const SIGIO = 29;
 export const SIGRTMAX = 64;
 
-/** From here on each signal that is sent counts; of the others one waits at most (signal(7)). */
+/** The first real-time signal. Real-time signals queue, whereas a standard signal is pending at most once (signal(7)). */
 export const SIGRTMIN = 32;
 
 /** The bit of a signal in a mask. */
@@ -28,7 +28,7 @@ export const STOPPING = bitOf(SIGSTOP) | bitOf(20) | bitOf(21) | bitOf(22);
 /** Signals that can't be blocked, caught or ignored: KILL, STOP. */
 export const UNBLOCKABLE = bitOf(SIGKILL) | bitOf(SIGSTOP);
 
-/** Sent by the kernel for what a thread has done itself: ILL, TRAP, BUS, FPE, SEGV, SYS. */
+/** Synchronous signals, which a thread causes itself: ILL, TRAP, BUS, FPE, SEGV, SYS. */
 export const FAULTS = bitOf(4) | bitOf(5) | bitOf(7) | bitOf(8) | bitOf(11) | bitOf(31);
 
 /** Why a signal was sent (`si_code`, sigaction(2)). */
@@ -45,17 +45,17 @@ export const CODE = {
   CLD_CONTINUED: 6,
 } as const;
 
-/** A signal on its way to a program, with what that gets to know of it (`siginfo_t`). */
+/** A signal to be delivered, with its `siginfo_t`. */
 export interface Signal {
   readonly number: number;
   readonly info: Buffer;
-  /** Called when it waits no more. */
+  /** Called when the signal is dequeued. */
   readonly taken?: () => void;
 }
 
 const SI_MAX_SIZE = 128;
 
-/** Sent by a process, or by the kernel on behalf of one; null: by the kernel itself. */
+/** Creates a signal from a process, or from the kernel if `sender` is null. */
 export function signalFrom(sender: Identity | null, number: number, code: number = CODE.SI_USER): Signal {
   const info = Buffer.alloc(SI_MAX_SIZE);
   info.writeInt32LE(number, 0);
@@ -65,7 +65,7 @@ export function signalFrom(sender: Identity | null, number: number, code: number
   return { number, info };
 }
 
-/** The signal of a timer (timer_create(2)). `value`: eight bytes that come with it. */
+/** Creates the signal of a POSIX timer (timer_create(2)). `value` is the 8-byte `sigval`. */
 export function signalOfTimer(timer: number, number: number, value: Uint8Array): Signal {
   const info = Buffer.alloc(SI_MAX_SIZE);
   info.writeInt32LE(number, 0);
@@ -75,7 +75,7 @@ export function signalOfTimer(timer: number, number: number, value: Uint8Array):
   return { number, info };
 }
 
-/** The signal that informs a parent about a child. `status`: its exit code, or the signal. */
+/** Creates a SIGCHLD. `status` is the child's exit code or the signal that it received. */
 export function signalOfChild(child: Identity, code: number, status: number): Signal {
   const signal = signalFrom(child, SIGCHLD, code);
   signal.info.writeInt32LE(status, 24);
@@ -84,14 +84,14 @@ export function signalOfChild(child: Identity, code: number, status: number): Si
 
 export const WCOREFLAG = 0x80;
 
-/** How a process has ended, by its status: the code and the value with which its parent is informed. */
+/** Converts a wait status to the `si_code` and `si_status` of SIGCHLD. */
 export function endOf(status: number): { readonly code: number; readonly value: number } {
   const signal = status & 0x7f;
   if (signal === 0) return { code: CODE.CLD_EXITED, value: status >> 8 };
   return { code: (status & WCOREFLAG) === 0 ? CODE.CLD_KILLED : CODE.CLD_DUMPED, value: signal };
 }
 
-/** Signals that wait for a thread, or for any thread of a process. */
+/** The pending signals of a thread or of a process. */
 export class PendingSignals {
   private signals: Signal[] = [];
 
@@ -107,14 +107,14 @@ export class PendingSignals {
     return this.signals.reduce((mask, { number }) => mask | bitOf(number), 0n);
   }
 
-  /** Adds a signal. False: the same one waits already, and counts for both. */
+  /** Queues a signal. Returns false if it merges with a pending standard signal of the same number. */
   add(signal: Signal): boolean {
     if (signal.number < SIGRTMIN && this.signals.some(({ number }) => number === signal.number)) return false;
     this.signals.push(signal);
     return true;
   }
 
-  /** The one of these that comes first: that with the lowest number. */
+  /** Returns the pending signal in `mask` with the lowest number. */
   first(mask: bigint): Signal | null {
     let first: Signal | null = null;
     for (const signal of this.signals)
@@ -123,10 +123,9 @@ export class PendingSignals {
     return first;
   }
 
-  /** It waits no more. */
   remove(signal: Signal): void {
     if (!this.signals.includes(signal)) return;
-    this.signals = this.signals.filter((one) => one !== signal);
+    this.signals = this.signals.filter((other) => other !== signal);
     signal.taken?.();
   }
 
@@ -155,14 +154,14 @@ export type Effect = 'nothing' | 'handler' | 'stop' | 'end';
 /** The signal actions of a process (sigaction(2)). The real kernel calls the handlers. */
 export class SignalActions {
   private readonly actions = new Map<number, Action>();
-  /** They belong to the first process of a container. Without a handler no signal does anything to it but SIGKILL and SIGSTOP, which only come from outside (pid_namespaces(7)). */
-  private readonly areOfFirst: boolean;
+  /** Whether the process is PID 1 of a container, which ignores signals without a handler, except SIGKILL and SIGSTOP from outside (pid_namespaces(7)). */
+  private readonly isInit: boolean;
 
-  constructor(areOfFirst = false) {
-    this.areOfFirst = areOfFirst;
+  constructor(isInit = false) {
+    this.isInit = isInit;
   }
 
-  /** `action`: a `struct sigaction` as the kernel has it. */
+  /** `action` is the kernel's `struct sigaction`. */
   set(signal: number, action: Buffer): void {
     this.actions.set(signal, {
       handler: Number(action.readBigUInt64LE(0)),
@@ -176,28 +175,28 @@ export class SignalActions {
     if (handler === SIG_IGN) return 'nothing';
     if (handler !== SIG_DFL) return 'handler';
     const bit = bitOf(signal);
-    if (this.areOfFirst && (bit & UNBLOCKABLE) === 0n) return 'nothing';
+    if (this.isInit && (bit & UNBLOCKABLE) === 0n) return 'nothing';
     if ((bit & STOPPING) !== 0n) return 'stop';
     return signal === SIGCONT || (bit & HARMLESS) !== 0n ? 'nothing' : 'end';
   }
 
-  /** Whether calls that a signal has interrupted are made anew after its handler. */
+  /** Whether interrupted calls restart after the signal's handler. */
   restarts(signal: number): boolean {
     return ((this.actions.get(signal)?.flags ?? 0) & SA_RESTART) !== 0;
   }
 
-  /** Signals that are blocked while the handler of one runs, besides those that were blocked before. */
+  /** The signals that are additionally blocked while the handler of `signal` runs. */
   blockedBy(signal: number): bigint {
     const { flags = 0, mask = 0n } = this.actions.get(signal) ?? {};
     return (flags & SA_NODEFER) === 0 ? mask | bitOf(signal) : mask;
   }
 
-  /** Notes that the handler of a signal is called, which may be for one time only (SA_RESETHAND). */
+  /** Resets a one-shot handler (SA_RESETHAND) when it is invoked. */
   handled(signal: number): void {
     if (((this.actions.get(signal)?.flags ?? 0) & SA_RESETHAND) !== 0) this.actions.delete(signal);
   }
 
-  /** Children that end leave nothing behind for which to wait. */
+  /** Whether exited children are reaped automatically. */
   get leavesNoZombies(): boolean {
     const { handler = SIG_DFL, flags = 0 } = this.actions.get(SIGCHLD) ?? {};
     return handler === SIG_IGN || (flags & SA_NOCLDWAIT) !== 0;
@@ -207,7 +206,7 @@ export class SignalActions {
     return ((this.actions.get(SIGCHLD)?.flags ?? 0) & SA_NOCLDSTOP) === 0;
   }
 
-  /** The signals that are ignored, and those that have handlers. */
+  /** The masks of ignored and of caught signals. */
   get masks(): { readonly ignored: bigint; readonly caught: bigint } {
     let [ignored, caught] = [0n, 0n];
     for (const [signal, { handler }] of this.actions)
@@ -216,14 +215,14 @@ export class SignalActions {
     return { ignored, caught };
   }
 
-  /** The actions of a child. */
+  /** Copies the actions for a child process. */
   fork(): SignalActions {
     const child = new SignalActions();
     for (const [signal, action] of this.actions) child.actions.set(signal, action);
     return child;
   }
 
-  /** Another program has no handlers yet; what was ignored still is. */
+  /** Resets handlers to the default action, as execve(2) does. Ignored signals stay ignored. */
   onExec(): void {
     for (const [signal, { handler }] of [...this.actions])
       if (handler !== SIG_IGN) this.actions.delete(signal);

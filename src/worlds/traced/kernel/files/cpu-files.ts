@@ -7,7 +7,7 @@ export function cpuList(cores: number): string {
   return cores === 1 ? '0\n' : `0-${cores - 1}\n`;
 }
 
-/** The files from which programs learn how many cores there are. */
+/** The `/proc` files from which programs read the number of cores. */
 export function cpuFiles(cores: number): Readonly<Record<string, string>> {
   const each = (text: (core: number) => string) => Array.from({ length: cores }, (_, i) => text(i)).join('');
   return {

@@ -1,6 +1,6 @@
 import type { Stats } from 'node:fs';
 
-/** A moment by the wall clock of a machine, as a `struct timespec` has it. */
+/** A timestamp on a machine's wall clock, as in a `struct timespec`. */
 export interface FileTime {
   readonly seconds: bigint;
   readonly nanos: bigint;
@@ -9,34 +9,34 @@ export interface FileTime {
 export interface FileTimes {
   readonly accessed: FileTime;
   readonly modified: FileTime;
-  /** When its content, its name or anything else about it last changed. */
+  /** The last change of content or metadata (ctime). */
   readonly changed: FileTime;
 }
 
-/** Times of the files that a run has changed (inode(7)), by the clock of their machine: the real disk has them by the real clock. */
+/** Virtual timestamps of the files that a run has changed (inode(7)). They hide the real timestamps, which come from the real clock. */
 export class TimesOfFiles {
-  /** By their inodes on the real disk. */
+  /** Keyed by real device and inode. */
   private readonly times = new Map<string, FileTimes>();
   private readonly now: () => FileTime;
-  private readonly before: (written: bigint) => FileTime;
+  private readonly initialTime: (written: bigint) => FileTime;
 
-  /** `before`: the time of a file that the run has not changed, from when it was written by the real clock, s since 1970. */
-  constructor(now: () => FileTime, before: (written: bigint) => FileTime) {
+  /** `initialTime` maps the real mtime of an unchanged file, in seconds since 1970, to its virtual timestamp. */
+  constructor(now: () => FileTime, initialTime: (written: bigint) => FileTime) {
     this.now = now;
-    this.before = before;
+    this.initialTime = initialTime;
   }
 
   of(device: bigint | number, inode: bigint | number): FileTimes | undefined {
     return this.times.get(`${device}/${inode}`);
   }
 
-  /** Notes that a file is new: all its times are now. */
+  /** Sets all timestamps of a new file to the current time. */
   created({ dev, ino }: Pick<Stats, 'dev' | 'ino'>): void {
     const now = this.now();
     this.times.set(`${dev}/${ino}`, { accessed: now, modified: now, changed: now });
   }
 
-  /** Notes that a file is a copy, with the times of its original. */
+  /** Gives a copy the timestamps of its original. */
   copied(original: Pick<Stats, 'dev' | 'ino'>, copy: Pick<Stats, 'dev' | 'ino'>): void {
     const times = this.of(original.dev, original.ino);
     const key = `${copy.dev}/${copy.ino}`;
@@ -44,7 +44,7 @@ export class TimesOfFiles {
     else this.times.set(key, times);
   }
 
-  /** Notes that the content of a file has changed. */
+  /** Records a change of content. */
   modified(file: Pick<Stats, 'dev' | 'ino' | 'mtimeMs'>): void {
     const now = this.now();
     this.times.set(`${file.dev}/${file.ino}`, {
@@ -54,7 +54,7 @@ export class TimesOfFiles {
     });
   }
 
-  /** Notes that the name, the permissions or the owner of a file have changed. */
+  /** Records a change of name, permissions or owner. */
   changed(file: Pick<Stats, 'dev' | 'ino' | 'mtimeMs'>): void {
     this.times.set(`${file.dev}/${file.ino}`, {
       accessed: this.last(file, 'accessed'),
@@ -63,7 +63,7 @@ export class TimesOfFiles {
     });
   }
 
-  /** Sets the times that a program gives a file (utimensat(2)); null: unchanged, 'now': that of the machine's clock. */
+  /** Implements utimensat(2). Null leaves a timestamp unchanged, and 'now' uses the machine's clock. */
   set(
     file: Pick<Stats, 'dev' | 'ino' | 'mtimeMs'>,
     accessed: FileTime | 'now' | null,
@@ -83,6 +83,6 @@ export class TimesOfFiles {
     { dev, ino, mtimeMs }: Pick<Stats, 'dev' | 'ino' | 'mtimeMs'>,
     which: 'accessed' | 'modified',
   ): FileTime {
-    return this.of(dev, ino)?.[which] ?? this.before(BigInt(Math.floor(mtimeMs / 1e3)));
+    return this.of(dev, ino)?.[which] ?? this.initialTime(BigInt(Math.floor(mtimeMs / 1e3)));
   }
 }

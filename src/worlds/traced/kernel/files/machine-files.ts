@@ -28,45 +28,44 @@ import { MADE_UP_INIT, ProcessFiles, type ShownProcess } from './process-files.t
 import { RootFiles } from './root-files.ts';
 import { SOCKET_TABLES, type SocketHolder, socketTable } from './socket-tables.ts';
 
-/** Subfolder for the files whose content Momus makes up for a machine, such as `/proc/meminfo`. */
+/** Subdirectory for synthetic files, such as `/proc/meminfo`. */
 const OWN = 'own';
 
-const PROCESSES = '/proc';
+const PROC = '/proc';
 const MOUNTS = '/proc/mounts';
 
 const MEMORY_FOLDER = '/dev/shm';
 
-/** Numbers of devices. */
+/** Virtual device numbers. */
 const DISK = 1;
 const MEMORY = 2;
 
-/** Devices and their counters. */
-const SYSTEM = '/sys';
+const SYSFS = '/sys';
 
-/** Settings of the real kernel. */
-const SETTINGS = '/proc/sys';
+const SYSCTL = '/proc/sys';
 
-/** Files of the real kernel that stay the same while it runs, which programs may see. All others in /proc are made up for their machine. */
-const STEADY = /^\/proc\/(cmdline|devices|filesystems|sys(?!\/net\/ipv\d\/(conf|neigh))|version)(\/|$)/;
+/** Files in the real `/proc` that never change, so programs may see them. All other files there are synthetic. */
+const STABLE_PROC_FILES =
+  /^\/proc\/(cmdline|devices|filesystems|sys(?!\/net\/ipv\d\/(conf|neigh))|version)(\/|$)/;
 
 export interface MachineFilesOptions {
-  /** Empty at first. */
+  /** The real directory for the machine's files. Initially empty. */
   readonly folder: string;
   readonly name: string;
   readonly address: string;
-  /** The date when the run begins, ms since 1970. */
+  /** The date at the start of the run, in ms since 1970. */
   readonly date: number;
-  /** The date now. */
+  /** Reads the machine's wall clock. */
   readonly now: () => FileTime;
-  /** Whether simulated programs share them, whose folders are `/data` and `/home`. */
+  /** Whether simulated programs, which use `/data` and `/home`, share the files. */
   readonly isShared?: boolean | undefined;
-  /** The image that it has as its root; absent: it sees the files of the real machine. */
+  /** The image to use as the root file system. Defaults to the real machine's files. */
   readonly root?: MachineRoot | undefined;
   /** Default: 1. */
   readonly cores?: number | undefined;
 }
 
-/** Where the files of a machine lie on the real disk. All others are those of the real machine, until it changes them. */
+/** Maps between virtual paths, which programs see, and real paths. Files of the real machine or the image are copied on first write. */
 export class MachineFiles {
   readonly folder: string;
   private readonly copies: Copies;
@@ -83,19 +82,19 @@ export class MachineFiles {
   readonly links: ProcLinks;
   private readonly root: RootFiles | null;
   private readonly executables: Executables;
-  /** The owners of its files. Null: there is one user, as which all programs run, and the real kernel alone decides what that may do. */
+  /** Virtual file ownership. Null if all programs run as one user, in which case only the real kernel checks permissions. */
   readonly owners: FileOwners | null;
-  /** Times of the files that the run has changed. */
+  /** Timestamps of the files that the run has changed. */
   readonly times: TimesOfFiles;
-  /** Functions to call when the machine is gone, before its folder is removed. */
+  /** Cleanup functions that run when the machine closes, before its directory is removed. */
   readonly atEnd: (() => void)[] = [];
-  /** Makes the content of its table of shared memory. */
+  /** Generates `/proc/sysvipc/shm`. */
   sharedMemory = (): string => '';
-  /** Draws a name of version 4. */
+  /** Generates a random UUID. */
   newName = (): string => '';
   private readonly holders: () => Iterable<SocketHolder>;
 
-  /** `processes`: those that live. */
+  /** `processes` lists the live processes. */
   constructor(
     { folder, name, address, date, now, isShared, root, cores = 1 }: MachineFilesOptions,
     processes: () => Iterable<ShownProcess & SocketHolder>,
@@ -103,10 +102,10 @@ export class MachineFiles {
     this.folder = folder;
     this.isShared = isShared ?? false;
     this.times = new TimesOfFiles(now, (written) => this.timeBefore(written));
-    // On the machine's simulated disk, so that its faults hit the copies, too.
+    // Copies are on the simulated disk, so that disk faults affect them too.
     this.copies = new Copies(join(folder, 'node/.copies'));
     this.prefixes = [this.copies.folder, join(folder, OWN), folder];
-    this.processes = new ProcessFiles(join(folder, OWN, PROCESSES), processes, (path) => this.seen(path));
+    this.processes = new ProcessFiles(join(folder, OWN, PROC), processes, (path) => this.seen(path));
     this.holders = processes;
     this.date = BigInt(date) / 1_000n;
     const files = Object.entries({
@@ -125,8 +124,8 @@ export class MachineFiles {
       }
     });
     this.paths = new Paths(
-      // The files of all processes are written for who looks at their folder, and not for who only passes it.
-      (path) => (path === PROCESSES ? join(folder, OWN, PROCESSES) : this.place(path)),
+      // Listing /proc generates the files of all processes. Merely traversing it must not.
+      (path) => (path === PROC ? join(folder, OWN, PROC) : this.place(path)),
       (path) => this.seen(path),
       root !== undefined,
       (path) => this.isCommon(path),
@@ -159,53 +158,55 @@ export class MachineFiles {
     return this.root !== null;
   }
 
-  /** To whom a file belongs. `path`: one without links, as programs see it. Only for machines with users. */
+  /** The owner and mode of a file, given its resolved virtual path. Requires `owners`. */
   ownershipOf(path: string, file: RealFile): Ownership {
     if (path === LINES_FILE) return { user: 0, group: 0, mode: 0o666 };
     const owners = this.ownersAt(path);
-    const isMadeUp = this.own.has(path) || isBelow(path, SYSTEM);
-    return isMadeUp && !owners.knows(file) ? ownedByRoot(file) : owners.of(file, this.root!.isBrought(path));
+    const isSynthetic = this.own.has(path) || isBelow(path, SYSFS);
+    return isSynthetic && !owners.knows(file)
+      ? ownedByRoot(file)
+      : owners.of(file, this.root!.isBrought(path));
   }
 
-  /** Whether a path leads to files that other machines change, too. */
+  /** Whether a path is on a volume that is shared with other machines. */
   isCommon(path: string): boolean {
     return this.root?.isCommon(path) ?? false;
   }
 
-  /** The owners of files at a path. Only for machines with users. */
+  /** The ownership table that covers a path. Requires `owners`. */
   ownersAt(path: string): FileOwners {
     return this.root!.ownersAt(path);
   }
 
-  /** Finds what the real kernel is to run for a program of an image. `path`: one without links. `called`: the one by which it was called. */
+  /** Finds the file that the real kernel must execute for a program in an image. `path` is the resolved form of the invoked path `called`. */
   executable(path: string, called: string): Executable {
     const program = { path, called: normalize(called), real: this.place(path) };
     return outside(() => this.executables.find(program, (name) => this.realTarget(name)));
   }
 
-  /** To be called after a power loss. */
+  /** Resets caches and in-memory mounts after a power loss. */
   lostPower(): void {
     this.renamed();
     this.root?.lostPower();
   }
 
-  /** The text of a link, as programs see it. `path`: where it is. */
+  /** Translates the real target text of the symlink at `path` to its virtual form. */
   textOfLink(path: string, link: string): string {
     return this.paths.textOf(path, link);
   }
 
-  /** The text on the real disk of a link that a program makes. */
+  /** Translates the target of a new symlink to the text that is stored on the real disk. */
   contentOfLink(link: string): string {
     return link.startsWith('/') && this.root === null ? this.place(link) : link;
   }
 
-  /** The number of the device on which a file lies: databases look whether it is memory, and then neither write nor sync their files as they do on a disk. */
+  /** The virtual device number of a file. Some databases detect tmpfs, and then write and sync differently. */
   deviceOf(path: string): number {
     if (this.root !== null) return this.root.deviceOf(path);
     return isBelow(path, MEMORY_FOLDER) ? MEMORY : DISK;
   }
 
-  /** The error of a call that would take these names away, or give a file a name on another device; null: it may. */
+  /** Returns EBUSY if a call would remove a mount point, EXDEV if its paths are on different devices, and otherwise null. */
   refusal(paths: readonly string[], removes: boolean): number | null {
     const { root } = this;
     if (root === null) return null;
@@ -213,36 +214,36 @@ export class MachineFiles {
     return new Set(paths.map((path) => root.deviceOf(path))).size > 1 ? ERRNO.EXDEV : null;
   }
 
-  /** Follows a path as its programs see it. */
+  /** Resolves a virtual path. */
   find(path: string, how: Following = {}): FoundPath {
     const found = outside(() => this.paths.find(path, how));
-    if (found.path === PROCESSES) this.place(PROCESSES);
+    if (found.path === PROC) this.place(PROC);
     return found;
   }
 
-  /** The path on the real disk of a file, from the path by which programs know it. */
+  /** Translates a virtual path to a real path. */
   real(path: string): string {
     return this.find(path).real;
   }
 
-  /** As `real`; where there is a link at the end of the path, what that leads to. */
+  /** Like `real`, but also follows a final symlink. */
   realTarget(path: string): string {
     return this.find(path, { last: true }).real;
   }
 
-  /** Owners of folders on the ways of paths, by the paths that programs see. To be emptied when one changes. */
+  /** Cached ownership of directories, by virtual path. Clear it when an owner or mode changes. */
   get folderOwners(): Map<string, Ownership> {
     return this.paths.owners;
   }
 
-  /** To be called when the names of files have changed: those at these paths, or any. */
+  /** Invalidates cached lookups after the names at `paths` have changed. Without arguments, invalidates all of them. */
   renamed(...paths: readonly string[]): void {
     this.links.clear();
     if (paths.length === 0) this.paths.forgetAll();
     for (const path of paths) this.paths.forget(path);
   }
 
-  /** Where a file lies on the real disk. `path`: one without links. */
+  /** Maps a resolved virtual path to a real path. Regenerates a synthetic file if its content can change. */
   place(given: string): string {
     const path = this.shared(given);
     const own = this.own.get(path);
@@ -252,19 +253,19 @@ export class MachineFiles {
       if (path === SHARED_MEMORY) this.replace(path, this.sharedMemory());
       return own;
     }
-    if (isBelow(path, PROCESSES)) return this.realProcess(path);
-    if (isBelow(path, SYSTEM)) return join(this.folder, OWN, path);
+    if (isBelow(path, PROC)) return this.realProcess(path);
+    if (isBelow(path, SYSFS)) return join(this.folder, OWN, path);
     if (this.root !== null) return outside(() => this.root!.place(path));
     if (isOwn(path)) return `${this.folder}${path}`;
     return isKernels(path) ? path : outside(() => this.copies.real(path));
   }
 
-  /** To be called before something is made or changed at this path: copies it, so that the real disk stays as it is. */
+  /** Copies a file on write. Call it before creating or changing anything at the path, so that the original is preserved. */
   change(given: string, how: ChangeOfFile = 'changed'): void {
     try {
       this.copy(given, how);
     } catch (error) {
-      // A file of another user, who alone may read it.
+      // The real file belongs to another user and is not readable.
       throw (error as NodeJS.ErrnoException).code === 'EACCES' ? new CallError(ERRNO.EACCES) : error;
     }
   }
@@ -272,31 +273,30 @@ export class MachineFiles {
   private copy(given: string, how: ChangeOfFile): void {
     const path = this.shared(this.find(given).path);
     if (this.root !== null) {
-      // As in a container. Its root would change them for the whole machine where root runs Momus.
-      if (isBelow(path, SETTINGS)) throw new CallError(ERRNO.EROFS);
-      if (!this.own.has(path) && !isBelow(path, PROCESSES) && !isBelow(path, SYSTEM))
-        this.root.change(path, how);
+      // Read-only, as in a container. If Momus runs as root, a write would change the real kernel's settings.
+      if (isBelow(path, SYSCTL)) throw new CallError(ERRNO.EROFS);
+      if (!this.own.has(path) && !isBelow(path, PROC) && !isBelow(path, SYSFS)) this.root.change(path, how);
       return;
     }
     if (this.own.has(path) || isOwn(path)) return;
-    // An ordinary user may not change them. Root, if it runs Momus, would do so for the whole machine.
-    if (isBelow(path, SETTINGS)) throw new CallError(ERRNO.EACCES);
+    // Ordinary users may not write here. If Momus runs as root, a write would change the real kernel's settings.
+    if (isBelow(path, SYSCTL)) throw new CallError(ERRNO.EACCES);
     if (!isKernels(path)) this.copies.change(path, how);
   }
 
-  /** Simulated programs have folders that are not below `/node`: there they lie on the disk that faults hit. */
+  /** Moves the directories of simulated programs below `/node`, so that disk faults affect them. */
   private shared(path: string): string {
-    const folder = this.isShared && FOLDERS_OF_SIMULATED.find((one) => isBelow(path, one));
+    const folder = this.isShared && FOLDERS_OF_SIMULATED.find((candidate) => isBelow(path, candidate));
     return folder && !isOfRealDisk(path, folder) ? onDisk(path) : path;
   }
 
-  /** The name in a folder of the real disk under which the machine keeps its copies, and which programs don't see; null: there is none. */
+  /** The entry of a real directory that holds the copy-on-write files and must be hidden from programs, or null. */
   hiddenIn(folder: string): string | null {
     const { areAny, folder: copies } = this.copies;
     return areAny && dirname(copies) === folder ? basename(copies) : null;
   }
 
-  /** Writes one of the files whose content is made up. */
+  /** Replaces the content of a synthetic file. */
   replace(path: string, content: string): void {
     outside(() => writeFileSync(this.own.get(path)!, content));
   }
@@ -322,31 +322,31 @@ export class MachineFiles {
     );
   }
 
-  /** Paths below /proc: files about the machine, and about its processes. */
+  /** Maps a virtual path below /proc to a real path. */
   private realProcess(path: string): string {
     const [, id, rest = ''] = /^\/proc\/(\d+)(\/.*)?$/.exec(path) ?? [];
     if (isBelow(rest, '/net')) return this.place(`/proc${rest}`);
     if (id !== undefined) return outside(() => this.processes.real(Number(id), rest));
-    if (STEADY.test(path)) return path;
-    if (path === PROCESSES || path === `${PROCESSES}/`) outside(() => this.processes.showAll());
+    if (STABLE_PROC_FILES.test(path)) return path;
+    if (path === PROC || path === `${PROC}/`) outside(() => this.processes.showAll());
     return join(this.folder, OWN, path);
   }
 
-  /** The path by which programs know a file, from its path on the real disk. */
+  /** Translates a real path to a virtual path. */
   seen(path: string): string {
     if (this.root !== null) {
       const own = join(this.folder, OWN);
       if (isBelow(path, own)) return path.slice(own.length) || '/';
       return this.executables.nameOf(path) ?? this.root.seen(path) ?? path;
     }
-    const folder = this.prefixes.find((one) => isBelow(path, one)) ?? '';
+    const folder = this.prefixes.find((candidate) => isBelow(path, candidate)) ?? '';
     const found = path.slice(folder.length) || '/';
-    // Where simulated programs have a shorter name for it, all use that.
+    // Use the name that simulated programs use: `/data` instead of `/node/data`.
     const short = this.isShared ? found.replace(/^\/node(?=\/)/, '') : found;
     return this.shared(short) === found ? short : found;
   }
 
-  /** The times of a file. `written`: when it changed by the real clock, s since 1970. Files that Momus has written for the run get the date when the run begins. */
+  /** The virtual timestamps of a file whose real mtime is `written`, in seconds since 1970. Files that Momus wrote for the run get the run's start date. */
   timesOf(device: bigint, inode: bigint, written: bigint): FileTimes {
     const time = this.timeBefore(written);
     return this.times.of(device, inode) ?? { accessed: time, modified: time, changed: time };
@@ -356,7 +356,7 @@ export class MachineFiles {
     return { seconds: written < this.began ? written : this.date, nanos: 0n };
   }
 
-  /** A number for a file that does not depend on where the real disk had room for it. */
+  /** Maps a real inode to a deterministic virtual inode number. */
   inode(device: bigint, inode: bigint): number {
     const key = `${device}/${inode}`;
     const known = this.inodes.get(key) ?? ++this.lastInode;
@@ -364,10 +364,10 @@ export class MachineFiles {
     return known;
   }
 
-  /** Notes that a file is new. It gets a number of its own, even where the real disk gives it that of a removed one. */
-  created(about: Pick<Stats, 'dev' | 'ino'>): void {
-    this.inodes.delete(`${about.dev}/${about.ino}`);
-    this.times.created(about);
+  /** Records a new file. It gets a fresh virtual inode even if the real file system has reused the inode of a removed file. */
+  created(stats: Pick<Stats, 'dev' | 'ino'>): void {
+    this.inodes.delete(`${stats.dev}/${stats.ino}`);
+    this.times.created(stats);
   }
 
   /** Notes that a snapshot has created these directories again, with other real inodes. They keep their numbers. */
@@ -379,7 +379,7 @@ export class MachineFiles {
     }
   }
 
-  /** As `created`, for the copy of a file, which keeps the times of that. */
+  /** Like `created`, for a copy that keeps the timestamps of its original. */
   private copied(original: Stats, copy: Stats): void {
     this.inodes.delete(`${copy.dev}/${copy.ino}`);
     this.times.copied(original, copy);

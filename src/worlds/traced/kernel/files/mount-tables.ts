@@ -1,6 +1,6 @@
 import type { RootMount } from './machine-root.ts';
 
-/** Something that is mounted, by the number of its device. */
+/** A mount and its virtual device number. */
 export interface Mount {
   readonly target: string;
   readonly kind: RootMount['kind'];
@@ -14,22 +14,22 @@ export interface MountTables {
   readonly mountinfo: string;
 }
 
-/** Tables of a machine with the files of the real one: its disk, and its processes. */
+/** The tables of a machine without an image: only the root file system and /proc. */
 export const REAL_MOUNTS: MountTables = {
   mounts: '/dev/root / ext4 rw,relatime 0 0\nproc /proc proc rw,nosuid,nodev,noexec,relatime 0 0\n',
   mountinfo:
     '1 0 8:1 / / rw,relatime - ext4 /dev/root rw\n2 1 0:2 / /proc rw,nosuid,nodev,noexec,relatime - proc proc rw\n',
 };
 
-/** Kinds of files that the kernel makes up, which each container has. Their devices have numbers of their own. */
-const OF_KERNEL = [
+/** The pseudo file systems of every container. Their device numbers start at `FIRST_PSEUDO_DEVICE`. */
+const PSEUDO_FILE_SYSTEMS = [
   ['proc', '/proc', 'rw'],
   ['sysfs', '/sys', 'ro'],
   ['cgroup2', '/sys/fs/cgroup', 'ro'],
 ] as const;
-const FIRST_OF_KERNEL = 1000;
+const FIRST_PSEUDO_DEVICE = 1000;
 
-/** Makes the tables of a machine with an image as its root. */
+/** Builds the tables of a machine whose root is an image. */
 export function mountTables(all: readonly Mount[]): MountTables {
   const lines = [
     ...all.map(({ target, kind, readOnly, device }) => {
@@ -41,9 +41,9 @@ export function mountTables(all: readonly Mount[]): MountTables {
             : ['ext4', '/dev/root'];
       return { target, type, source, device, options: `${readOnly ? 'ro' : 'rw'},relatime` };
     }),
-    ...OF_KERNEL.map(([type, target, access], i) => {
+    ...PSEUDO_FILE_SYSTEMS.map(([type, target, access], i) => {
       const options = `${access},nosuid,nodev,noexec,relatime`;
-      return { target, type, source: type, device: FIRST_OF_KERNEL + i, options };
+      return { target, type, source: type, device: FIRST_PSEUDO_DEVICE + i, options };
     }),
   ];
   return {
@@ -59,7 +59,7 @@ export function mountTables(all: readonly Mount[]): MountTables {
   };
 }
 
-/** Spaces separate the fields. */
+/** Escapes whitespace and backslashes in octal, because spaces separate the fields. */
 function escaped(path: string): string {
   return path.replace(/[ \t\n\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, '0')}`);
 }

@@ -4,7 +4,7 @@ import { realAccounts } from './accounts.ts';
 import { cpuFiles, cpuList } from './cpu-files.ts';
 import { SOCKET_TABLES } from './socket-tables.ts';
 
-/** Another universally unique name for each program that reads it. */
+/** The file that yields a new UUID at each read. */
 export const NEW_NAME = '/proc/sys/kernel/random/uuid';
 
 export const SHARED_MEMORY = '/proc/sysvipc/shm';
@@ -19,7 +19,7 @@ const COUNTERS = [
   ...(['kernel/perf_event_max_sample_rate', 'net/netfilter/nf_conntrack_count'] as const),
 ];
 
-/** Files of which each machine has its own, since the real ones differ from one moment to the next or from one machine to another. */
+/** The synthetic files of a machine, by path. They replace real files that vary over time or between machines. */
 export function ownFiles(
   name: string,
   address: string,
@@ -28,7 +28,7 @@ export function ownFiles(
 ): Readonly<Record<string, string>> {
   return {
     ...filesOfHost(name, address),
-    // Programs that share their host with simulated ones also ask its name server, as those in containers do.
+    // Programs on a host with simulated programs also query the simulated DNS server, as containers do.
     ...(!isShared && { '/etc/resolv.conf': '' }),
     '/etc/nsswitch.conf': `passwd: files\ngroup: files\nhosts: files${isShared ? ' dns' : ''}\nservices: files\nprotocols: files\n`,
     '/etc/machine-id': '00000000000000000000000000000001\n',
@@ -37,7 +37,7 @@ export function ownFiles(
   };
 }
 
-/** Files made up for a machine with an image as its root, which brings the rest. */
+/** The synthetic files of a machine whose root is an image. */
 export function filesInRoot(name: string, address: string, cores: number): Readonly<Record<string, string>> {
   return {
     ...filesOfHost(name, address),
@@ -75,12 +75,12 @@ function kernelFiles(name: string, cores: number): Readonly<Record<string, strin
     [NEW_NAME]: '',
     '/sys/devices/system/cpu/online': cpuList(cores),
     '/sys/devices/system/cpu/possible': cpuList(cores),
-    // What is written there is never kept: `openSpecial`.
+    // Only a placeholder: `openSpecial` intercepts writes to this file.
     [LINES_FILE]: '',
   };
 }
 
-/** Limits of the container (cgroups(7)): none. */
+/** The container's cgroup files (cgroups(7)), which report no limits. */
 const CONTROL_GROUP: Readonly<Record<string, string>> = Object.fromEntries(
   Object.entries({
     'cgroup.controllers': 'cpuset cpu io memory pids\n',

@@ -3,68 +3,69 @@ import { dirname } from 'node:path';
 import { lookAt } from '../../disk/look-at.ts';
 import type { Ownership } from '../users/permissions.ts';
 
-/** Links that the kernel follows on one path (path_resolution(7)). */
+/** The maximum number of symlinks in one resolution (path_resolution(7)). */
 const MAX_LINKS = 40;
 
-/** Folders that are remembered, at most. */
+/** Capacity of the directory cache. */
 const MAX_FOLDERS = 10_000;
 
-/** Links in /proc to whatever a process has open, and to its program: the real kernel knows files there that have lost their names. */
+/** Magic links in /proc to a process's executable and open files. The real kernel can follow them even to deleted files. */
 const OPEN_FILE = /^\/proc\/\d+\/(?:task\/\d+\/)?(?:exe|fd\/\d+)$/;
 
 export interface FoundPath {
-  /** The path without symbolic links, as programs see it. */
+  /** The virtual path with symlinks resolved. */
   readonly path: string;
-  /** Where that lies on the real disk. */
+  /** The corresponding real path. */
   readonly real: string;
-  /** The real kernel finds the same file by the path that the program has given. */
+  /** Whether the real kernel would reach the same file through the program's original path. */
   readonly isSame: boolean;
-  /** Folders in which a name was looked up on the way, in this order. */
+  /** The directories that were searched, in order. */
   readonly searched: readonly string[];
-  /** The attributes of the file, if the search has read them; null: there is none. */
+  /** The file's attributes, if the lookup has read them. Null if the file does not exist. */
   readonly about?: Stats | null | undefined;
 }
 
 interface Walk extends FoundPath {
-  /** All folders on the way exist. */
+  /** Whether every component exists. */
   readonly isThere: boolean;
-  /** All links on the way, and all folders that it leaves again, are those of the real disk. */
+  /** Whether every symlink followed, and every directory left through `..`, has the same virtual and real path. */
   readonly isPlain: boolean;
-  /** Folders that are searched for a name below: those on the way, and where it leads. */
+  /** The directories searched to reach an entry of this directory: `searched` and the directory itself. */
   readonly within: readonly string[];
 }
 
+/** Whether `path` is `folder` or is inside it. */
 export function isBelow(path: string, folder: string): boolean {
   return path.startsWith(folder) && (path.length === folder.length || path[folder.length] === '/');
 }
 
-/** How a path is to be followed. */
+/** Options of path resolution. */
 export interface Following {
-  /** Also a link at its end. */
+  /** Whether to follow a final symlink. */
   readonly last?: boolean;
-  /** The number of the process that asks, which /proc/self leads to. */
+  /** The PID to which /proc/self resolves. */
   readonly by?: number;
 }
 
 /**
- * Follows paths on the disk that a machine sees (path_resolution(7)). The real kernel can't: its links would lead from files of the machine to the real disk, and programs would change
- * that.
+ * Resolves virtual paths (path_resolution(7)). The real kernel cannot do this: a symlink could lead it out of the machine's files, and programs
+ * would then modify the real disk.
  */
 export class Paths {
   private readonly place: (path: string) => string;
   private readonly seen: (path: string) => string;
-  /** Whether links on disks say paths as programs see them; else they say real ones. */
+  /** Whether symlinks on disk contain virtual paths instead of real paths. */
   private readonly hasOwnLinks: boolean;
-  /** Whether other machines change a folder, too. */
+  /** Whether a directory is shared with other machines. */
   private readonly isCommon: (path: string) => boolean;
-  /** Where the folders of paths lead, by their texts. */
+  /** Cache of resolved directories, keyed by the unresolved path. */
   private readonly folders = new Map<string, Walk>();
-  /** Owners of folders on the way, noted by `permissions.ts`. */
+  /** Cache of directory ownership, filled by `permissions.ts`. */
   readonly owners = new Map<string, Ownership>();
-  /** Folders and links on the way to them. */
+  /** Every directory and symlink that a cached resolution may depend on. */
   private readonly passed = new Set<string>();
 
-  /** `place`: where a file lies on the real disk, by a path without links. `seen`: its opposite. */
+  /** `place` maps a resolved virtual path to a real path, and `seen` is its inverse. */
   constructor(
     place: (path: string) => string,
     seen: (path: string) => string,
@@ -77,7 +78,7 @@ export class Paths {
     this.isCommon = isCommon;
   }
 
-  /** The text of a link, as programs see it. `path`: where it is. */
+  /** Translates the real target text of the symlink at `path` to its virtual form. */
   textOf(path: string, link: string): string {
     return this.hasOwnLinks && !isBelow(path, '/proc') ? link : this.seen(link);
   }
@@ -94,18 +95,18 @@ export class Paths {
     const about = last && !isSelf ? lookAt(real) : undefined;
     if (isSelf || (last && this.linkAt(whole, real, true, about) !== null)) {
       const found = this.walk(whole, { last: last || isSelf, by });
-      // Up to the link, it went the same way again.
-      const behind = found.searched.slice(whole.split('/').length - 1);
+      // The walk has repeated the components before the symlink, so skip them.
+      const afterLink = found.searched.slice(whole.split('/').length - 1);
       return {
         ...found,
         isSame: folder.isPlain && found.isSame,
-        searched: [...folder.within, ...behind],
+        searched: [...folder.within, ...afterLink],
       };
     }
     return { path: whole, real, isSame: folder.isPlain && real === whole, searched: folder.within, about };
   }
 
-  /** To be called when a name is removed or gets another meaning. */
+  /** Invalidates the cache if it depends on a name that was removed or replaced. */
   forget(path: string): void {
     if (this.passed.has(path)) this.forgetAll();
   }
@@ -121,7 +122,7 @@ export class Paths {
     if (known !== undefined) return known;
     const found = this.walk(path, { last: true, by });
     if (!found.isThere || path.startsWith('/proc') || found.path.startsWith('/proc')) return found;
-    // Nobody says here when a link on its way leads elsewhere.
+    // Do not cache shared directories: another machine's changes would not invalidate the entry.
     if (found.within.some(this.isCommon)) return found;
     if (this.folders.size >= MAX_FOLDERS) this.forgetAll();
     this.folders.set(path, found);
@@ -129,28 +130,35 @@ export class Paths {
   }
 
   private walk(path: string, { last, by }: Required<Following>): Walk {
-    const left = path.split('/').reverse();
+    const remaining = path.split('/').reverse();
     let at = '';
     let isPlain = true;
     let isThere = true;
     const searched: string[] = [];
-    for (let links = 0; left.length > 0; ) {
-      const name = left.pop()!;
+    for (let links = 0; remaining.length > 0; ) {
+      const name = remaining.pop()!;
       if (name !== '') searched.push(at || '/');
       if (name === '..') {
         const folder = this.place(at || '/');
         if (!lookAt(folder)?.isDirectory()) {
-          // The real kernel knows why it can't be passed.
-          const rest = ['', name, ...left.reverse()].join('/');
-          const way = { searched, within: searched };
-          return { path: at + rest, real: folder + rest, isSame: false, isPlain, isThere: false, ...way };
+          // Leave the rest unresolved, so that the real kernel reports the right error.
+          const rest = ['', name, ...remaining.reverse()].join('/');
+          const directories = { searched, within: searched };
+          return {
+            path: at + rest,
+            real: folder + rest,
+            isSame: false,
+            isPlain,
+            isThere: false,
+            ...directories,
+          };
         }
         isPlain &&= folder === (at || '/');
         at = dirname(at || '/').replace(/^\/$/, '');
       }
       if (name === '' || name === '.' || name === '..') continue;
       const next = at === '/proc' && /^(?:thread-)?self$/.test(name) ? `/proc/${by}` : `${at}/${name}`;
-      const isLast = left.every((one) => one === '');
+      const isLast = remaining.every((component) => component === '');
       const real = this.place(next);
       const about = lookAt(real);
       const link = isLast && !last ? null : this.linkAt(next, real, isLast, about);
@@ -160,16 +168,16 @@ export class Paths {
       else {
         isPlain &&= real === next;
         if (link.startsWith('/')) at = '';
-        left.push(...link.split('/').reverse());
+        remaining.push(...link.split('/').reverse());
       }
     }
     const found = at || '/';
     const real = this.place(found);
-    const way = { searched, within: [...searched, found] };
-    return { path: found, real, isSame: isPlain && real === found, isPlain, isThere, ...way };
+    const directories = { searched, within: [...searched, found] };
+    return { path: found, real, isSame: isPlain && real === found, isPlain, isThere, ...directories };
   }
 
-  /** Text of the link at a path; null: there is none, or it leads to an open file that has no other name. */
+  /** The target of the symlink at `path`. Null if it is not a symlink, or is a magic link that only the real kernel can follow. */
   private linkAt(
     path: string,
     real: string,
@@ -180,7 +188,7 @@ export class Paths {
     const link = readlinkSync(real);
     if (!OPEN_FILE.test(path)) return this.textOf(path, link);
     const isFile = link.startsWith('/') && !link.startsWith('/dev/') && lookAt(link) !== null;
-    // In a root of its own a program runs from a file that differs a little from the one in the image.
+    // In an image, the process runs a patched copy of its executable, so resolve `exe` to the original.
     return isFile && (this.hasOwnLinks || !(isLast && path.endsWith('/exe'))) ? this.seen(link) : null;
   }
 }

@@ -7,28 +7,28 @@ import type { ResourceLimits } from '../resource-limits.ts';
 import { type Credentials, type Ids, ONLY_USER } from '../users/credentials.ts';
 import { type MountTables, REAL_MOUNTS } from './mount-tables.ts';
 
-/** A process as others find it in /proc. */
+/** The data that /proc shows about a process. */
 export interface ShownProcess {
-  /** Its number for programs, and that for the real kernel. */
+  /** The virtual and the real PID. */
   readonly id: number;
   readonly realId: number;
-  /** The number of its parent; 1 once that has ended. */
+  /** The parent's PID, or 1 after the parent has exited. */
   readonly parentId: number;
   readonly group: number;
-  /** R: it runs, S: it waits, T: it is stopped. */
+  /** Running, sleeping or stopped. */
   readonly state: 'R' | 'S' | 'T';
-  /** Its threads, by their numbers, with those by which the real kernel knows them. */
+  /** Maps virtual thread IDs to real thread IDs. */
   readonly threadIds: ReadonlyMap<number, number>;
-  /** The name of its program; absent: that which the real kernel has. */
+  /** The program name. Defaults to the real `comm`. */
   readonly program?: string;
   readonly credentials: Credentials;
-  /** Masks of the first thread, by the names that /proc has for them: of signals and, where there are users, of capabilities. */
+  /** The main thread's signal masks and, on machines with users, capability masks, by their labels in `status`. */
   readonly masks: Readonly<Record<string, bigint>>;
-  /** Limits that it has in place of those of the real kernel. */
+  /** Emulated limits, which override the real limits. */
   readonly limits?: ResourceLimits;
 }
 
-/** The number of the first process of a machine. */
+/** The PID of init. */
 export const INIT = 1;
 
 const STATES = { R: 'running', S: 'sleeping', T: 'stopped' } as const;
@@ -46,7 +46,7 @@ function usersIn({ credentials: { user, group, groups }, masks }: ShownProcess):
   return `${line('Uid', user)}${line('Gid', group)}FDSize:\t64\n${others}`;
 }
 
-/** Files about a process or one of its threads (proc(5)). Each process seems to use 16 MB and no time, since the real figures differ from run to run. */
+/** Synthetic files about a process or thread (proc(5)). Every process reports 16 MB and no CPU time, because the real figures differ between runs. */
 const FILES: Readonly<Record<string, FileMaker>> = {
   stat: ({ id, state, parentId, group }, name, thread) =>
     `${thread} (${name}) ${state} ${parentId} ${group} ${group} 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 1 0 ${id} 67108864 4096 18446744073709551615 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n`,
@@ -72,29 +72,36 @@ const FILES: Readonly<Record<string, FileMaker>> = {
   schedstat: () => '0 0 0\n',
 };
 
-/** Files and folders of the real kernel that are the same in each run. Programs see no others, besides those above. */
-const STEADY = new RegExp(
+/** Entries of the real `/proc/PID` that are deterministic, so programs may see them. */
+const STABLE_ENTRIES = new RegExp(
   `^/(${[
     'attr|auxv|autogroup|clear_refs|comm|coredump_filter|cpuset|cwd|environ|exe|fd|fdinfo|gid_map|loginuid|map_files',
     'mem|ns|oom_adj|oom_score_adj|pagemap|personality|projid_map|root|sessionid|setgroups|timerslack_ns|uid_map',
   ].join('|')})?(/|$)`,
 );
 
-/** The first process of a machine where no program is that, of which there is nothing more to see. */
+/** A fake PID 1 for machines on which no program is PID 1. */
 export const MADE_UP_INIT: ShownProcess = {
-  ...{ id: INIT, realId: INIT, parentId: 0, group: INIT, program: 'init', state: 'S' },
-  ...{ threadIds: new Map([[INIT, INIT]]), credentials: ONLY_USER, masks: {} },
+  id: INIT,
+  realId: INIT,
+  parentId: 0,
+  group: INIT,
+  program: 'init',
+  state: 'S',
+  threadIds: new Map([[INIT, INIT]]),
+  credentials: ONLY_USER,
+  masks: {},
 };
 
-/** The part of /proc that is about processes: real files, written when somebody asks for them. */
+/** Emulates `/proc/PID` with real files that are written on demand. */
 export class ProcessFiles {
   private readonly folder: string;
-  /** An init that is made up; null: a program is the first process. */
+  /** The fake init, or null if a program is PID 1. */
   init: ShownProcess | null = MADE_UP_INIT;
   private readonly all: () => Iterable<ShownProcess>;
   private readonly seen: (path: string) => string;
-  /** The state of each process when its files were last written: some look at themselves again and again, and a real disk is slow. */
-  private readonly said = new Map<number, string>();
+  /** The last state written for each PID. It avoids slow rewrites for programs that poll their own files. */
+  private readonly written = new Map<number, string>();
   mounts: MountTables = REAL_MOUNTS;
   private readonly files: Readonly<Record<string, FileMaker>> = {
     ...FILES,
@@ -106,7 +113,7 @@ export class ProcessFiles {
     // `su` gives its programs the limits that it finds here (pam_limits(8)).
     '/limits': (text, { limits }) => limits?.shownIn(text) ?? text,
     '/cmdline': (text) => text.replace(/[^\0]+/g, (argument) => this.seen(argument)),
-    // Without what it shares with Momus.
+    // Hide the page that is shared with Momus, and the real devices, inodes and paths.
     '/maps': (text) =>
       text
         .split('\n')
@@ -117,14 +124,14 @@ export class ProcessFiles {
         .join('\n'),
   };
 
-  /** `folder`: what programs see as /proc. `seen`: what they call a path of the real disk. */
+  /** `folder` is the real directory behind /proc. `seen` translates real paths to virtual paths. */
   constructor(folder: string, all: () => Iterable<ShownProcess>, seen: (path: string) => string) {
     this.folder = folder;
     this.all = () => (this.init === null ? all() : [this.init, ...all()]);
     this.seen = seen;
   }
 
-  /** The path on the real disk of a file in `/proc/ID`. `path`: the part behind the number of the process. */
+  /** The real path of a file in `/proc/PID`. `path` is the part after the PID. */
   real(id: number, path: string): string {
     const process = [...this.all()].find((one) => one.id === id);
     const shown = `${join(this.folder, String(id))}${path}`;
@@ -132,12 +139,12 @@ export class ProcessFiles {
     else if (process === this.init) this.write(process);
     else if (/^\/task(\/|$)/.test(path)) return this.threads(process, path);
     else if (this.writeEdited(process, path, shown)) return shown;
-    else if (path !== '' && STEADY.test(path)) return `/proc/${process.realId}${path}`;
+    else if (path !== '' && STABLE_ENTRIES.test(path)) return `/proc/${process.realId}${path}`;
     else this.write(process);
     return shown;
   }
 
-  /** The real path of a file about one of its threads, or of the folder that lists them. */
+  /** The real path of `/proc/PID/task` or of a file below it. */
   private threads(process: ShownProcess, path: string): string {
     const { id, realId, threadIds } = process;
     const [, , thread = '', ...rest] = path.split('/');
@@ -148,7 +155,7 @@ export class ProcessFiles {
     if (real === undefined) {
       removeTree(all);
       for (const known of threadIds.keys()) mkdirSync(join(all, String(known)), { recursive: true });
-    } else if (STEADY.test(`/${file}`) && !file.startsWith('fdinfo/'))
+    } else if (STABLE_ENTRIES.test(`/${file}`) && !file.startsWith('fdinfo/'))
       return join(`/proc/${realId}/task/${real}`, file);
     else if (Object.hasOwn(this.files, file)) {
       const name = readFileSync(`/proc/${realId}/task/${real}/comm`, 'latin1').trimEnd();
@@ -158,7 +165,7 @@ export class ProcessFiles {
     return shown;
   }
 
-  /** Brings the folders of all processes up to date, for a program that lists them. */
+  /** Updates the directories of all processes before a program lists /proc. */
   showAll(): void {
     const all = [...this.all()];
     const living = new Set(all.map(({ id }) => String(id)));
@@ -170,16 +177,16 @@ export class ProcessFiles {
   private write(process: ShownProcess): void {
     const name = process.program ?? readFileSync(`/proc/${process.realId}/comm`, 'latin1').trimEnd();
     const masks = Object.values(process.masks).join(' ');
-    const said = `${usersIn(process)}${process.state} ${process.parentId} ${process.group} ${process.threadIds.size} ${masks} ${name}`;
-    if (this.said.get(process.id) === said) return;
-    this.said.set(process.id, said);
+    const state = `${usersIn(process)}${process.state} ${process.parentId} ${process.group} ${process.threadIds.size} ${masks} ${name}`;
+    if (this.written.get(process.id) === state) return;
+    this.written.set(process.id, state);
     const folder = join(this.folder, String(process.id));
     mkdirSync(folder, { recursive: true });
     for (const [file, content] of Object.entries(this.files))
       writeFileSync(join(folder, file), content(process, name, process.id));
   }
 
-  /** Writes a file of the real kernel without the real paths and numbers; false where this one has none, or doesn't exist. */
+  /** Writes a copy of a real /proc file with real paths and IDs removed. Returns false if the file needs no edits or does not exist. */
   private writeEdited(process: ShownProcess, path: string, shown: string): boolean {
     const { realId } = process;
     const edit = path.startsWith('/fdinfo/') ? withoutInode : this.edits[path];
@@ -195,7 +202,7 @@ export class ProcessFiles {
   }
 
   private remove(id: number): void {
-    this.said.delete(id);
+    this.written.delete(id);
     removeTree(join(this.folder, String(id)));
   }
 }

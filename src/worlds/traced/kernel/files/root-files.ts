@@ -22,7 +22,7 @@ import type { Ownership } from '../users/permissions.ts';
 import type { MachineRoot, RootMount } from './machine-root.ts';
 import { isBelow } from './paths.ts';
 
-/** Devices that the real kernel has, too (`special-files.ts`). All others of a container are links and folders. */
+/** Devices that map to the real devices (`special-files.ts`). The rest of a container's /dev is symlinks and directories. */
 const DEVICES = ['null', 'zero', 'full', 'random', 'urandom', 'tty'].map((name) => `/dev/${name}`);
 
 const LINKS_IN_DEV = {
@@ -33,47 +33,47 @@ const LINKS_IN_DEV = {
   ptmx: 'pts/ptmx',
 } as const;
 
-/** Folders that each container has, whatever is in its image, and files whose content is made up for it. */
+/** Directories and synthetic files that every container has, even if its image lacks them. */
 const FOLDERS = ['/proc', '/sys', '/dev', '/tmp', '/etc'] as const;
 const FILES = ['/etc/hostname', '/etc/hosts', '/etc/resolv.conf'] as const;
 
-/** Numbers of the devices on which files lie: that of the root, and the first of those for mounts. */
+/** Virtual device numbers of the root file system and of the first mount. */
 const DISK = 1;
 const FIRST_MOUNT = 2;
 
-/** Permissions of folders for temporary files: everybody makes some there, and removes only those. */
+/** The mode of temporary directories: world-writable, with the sticky bit. */
 const OPEN_TO_ALL = 0o1777;
 
 interface Mounted extends RootMount {
-  /** The real folder with its files as they are now; null: they are on the disk of the machine, as copies of their originals. */
+  /** The real directory with the mount's current files, or null if they are copy-on-write files on the simulated disk. */
   readonly folder: string | null;
-  /** The real file or folder from which copies are made. */
+  /** The real file or directory from which copies are made. */
   readonly original: string;
 }
 
 export interface RootFilesOptions {
   readonly root: MachineRoot;
-  /** Folder of the simulated disk. */
+  /** The real directory of the simulated disk. */
   readonly disk: string;
-  /** Folder for files in memory, which a power loss empties. */
+  /** The real directory for tmpfs mounts, which a power loss empties. */
   readonly memory: string;
-  /** Follows a path as programs see it, with what is mounted by then. */
+  /** Resolves a virtual path through the mounts made so far. */
   readonly follow: (path: string) => string;
   readonly owners: FileOwners;
-  /** Called when there is a copy of a file, with the attributes of both. */
+  /** Called after a file is copied on write. */
   readonly onCopy: (original: Stats, copy: Stats) => void;
 }
 
-/** The files of a machine that has an image as its root, with what is mounted there. All paths are without links, as programs see them. */
+/** The file system of a machine whose root is an image, including its mounts. Virtual paths passed to this class must be resolved. */
 export class RootFiles {
   readonly root: MachineRoot;
   private readonly image: string;
   private readonly disk: string;
   private readonly memory: string;
   private readonly copies: Copies;
-  /** Outer ones before inner ones. */
+  /** Ordered so that outer mounts precede inner mounts. */
   private readonly mounts: Mounted[] = [];
-  /** Makes the names that folders in memory have for what is mounted there. */
+  /** Functions that recreate the mount points inside tmpfs mounts after a power loss. */
   private readonly namesInMemory: (() => void)[] = [];
   private readonly follow: (path: string) => string;
   private readonly owners: FileOwners;
@@ -94,7 +94,7 @@ export class RootFiles {
     });
   }
 
-  /** Puts everything in its place. To be called once, when paths can be followed. */
+  /** Creates the standard directories and the mounts. Call it once, as soon as `follow` works. */
   begin(): void {
     const shared = { source: null, readOnly: false } as const;
     const hadTemporary = lookAt(this.place('/tmp')) !== null;
@@ -104,10 +104,10 @@ export class RootFiles {
     this.mount({ target: '/dev', kind: 'memory', ...shared });
     this.fillDevices();
     this.mount({ target: '/dev/shm', kind: 'memory', ...shared });
-    for (const one of this.root.mounts) this.mount(one);
+    for (const mount of this.root.mounts) this.mount(mount);
   }
 
-  /** Makes the folders in memory anew after a power loss. */
+  /** Recreates the tmpfs mounts after a power loss. */
   lostPower(): void {
     for (const { folder, kind, target, ownership } of this.mounts)
       if (kind === 'memory') this.makeInMemory(folder!, target, ownership);
@@ -121,7 +121,7 @@ export class RootFiles {
     return mount?.folder ? join(mount.folder, path.slice(mount.target.length)) : this.copies.real(path);
   }
 
-  /** Fails the call of a program where nothing can be changed. */
+  /** Copies a file on write, or fails the call with EROFS on a read-only mount. */
   change(path: string, how: ChangeOfFile): void {
     if (DEVICES.includes(path)) return;
     const mount = this.mountAt(path);
@@ -130,7 +130,7 @@ export class RootFiles {
     if (!mount?.folder) this.copies.change(path, how);
   }
 
-  /** The path by which programs know a file of the real disk; null: it is none of theirs. */
+  /** Translates a real path to a virtual path. Returns null if the file is outside this file system. */
   seen(real: string): string | null {
     let found: { readonly from: string; readonly to: string } | null = null;
     for (const { folder, original, target } of this.mounts) {
@@ -142,34 +142,34 @@ export class RootFiles {
     return found === null ? null : found.to + real.slice(found.from.length) || '/';
   }
 
-  /** The device on which a file lies, as programs see its number. */
+  /** The virtual device number of a file. */
   deviceOf(path: string): number {
     const mount = this.mountAt(path);
     return mount === undefined ? DISK : FIRST_MOUNT + this.mounts.indexOf(mount);
   }
 
-  /** The owners of files at a path: machines that share a folder have these in common, too. */
+  /** The ownership table that covers a path. Machines that share a volume also share its table. */
   ownersAt(path: string): FileOwners {
     return this.isCommon(path) ? ownersOfShared(this.mountAt(path)!.original) : this.owners;
   }
 
-  /** Whether a path leads to files that other machines change, too. */
+  /** Whether a path is on a volume that is shared with other machines. */
   isCommon(path: string): boolean {
     return this.mountAt(path)?.kind === 'shared';
   }
 
-  /** Whether a path leads to files of the real machine that are mounted. */
+  /** Whether a path is on a bind mount of the real machine's files. */
   isBrought(path: string): boolean {
     const { source = null, kind } = this.mountAt(path) ?? {};
     return source !== null && kind !== 'shared';
   }
 
-  /** Whether something is mounted at a path: its name can't be taken away. */
+  /** Whether a path is a mount point, which cannot be removed or renamed. */
   isMount(path: string): boolean {
     return this.mounts.some(({ target }) => target === path);
   }
 
-  /** The mounts with the numbers of their devices, that of the root included. */
+  /** All mounts, including the root, with their device numbers. */
   get table(): readonly (Pick<RootMount, 'target' | 'kind' | 'readOnly'> & { readonly device: number })[] {
     return [
       { target: '/', kind: 'disk', readOnly: this.root.readOnly, device: DISK },
@@ -213,23 +213,23 @@ export class RootFiles {
     if (isCovering && kind === 'disk') this.copies.lead(target);
   }
 
-  /** The real directory with the first content of a mount that has no source. */
+  /** The real directory with the initial content of a mount that has no source. */
   private contentOf({ content, ownership, target: inImage }: RootMount, target: string): string {
     if (content === undefined) return this.originalOf(target);
     const original = join(this.image, inImage);
-    const about = lookAt(original);
-    if (content === 'image' && about?.isDirectory()) return original;
+    const stats = lookAt(original);
+    if (content === 'image' && stats?.isDirectory()) return original;
     const empty = join(dirname(this.memory), 'empty', String(this.mounts.length));
     mkdirSync(empty, { recursive: true });
     const made = lstatSync(empty);
     this.owners.created(
       made,
-      about?.isDirectory() ? this.owners.of(about) : (ownership ?? ownedByRoot(made)),
+      stats?.isDirectory() ? this.owners.of(stats) : (ownership ?? ownedByRoot(made)),
     );
     return empty;
   }
 
-  /** Lets a path lead to what the machine has elsewhere. */
+  /** Replaces `path` with a symlink to the virtual path `to`. */
   private link(path: string, to: string): void {
     this.make(dirname(path), true);
     if (this.mountAt(path)?.folder) removeTree(this.place(path));
@@ -243,20 +243,20 @@ export class RootFiles {
     if (this.mountAt(path)?.kind === 'memory') this.namesInMemory.push(make);
   }
 
-  /** A new volume belongs to whom the image gives the folder in its place. */
+  /** Initializes a shared volume. A new volume takes its owner, and possibly its content, from the image's directory at the mount point. */
   private giveShared(
     { content, ownership, target: inImage }: RootMount,
     target: string,
     folder: string,
   ): void {
     const original = content === undefined ? this.place(target) : join(this.image, inImage);
-    const about = lookAt(original);
+    const stats = lookAt(original);
     const owners = ownersOfShared(folder);
     const volume = lstatSync(folder);
-    const owner = about === null ? ownership : this.owners.of(about);
+    const owner = stats === null ? ownership : this.owners.of(stats);
     if (owner !== undefined && !owners.knows(volume)) owners.created(volume, owner);
     const hasFiles = (path: string) => readdirSync(path).length > 0;
-    if (content === 'image' && about?.isDirectory() && hasFiles(original) && !hasFiles(folder))
+    if (content === 'image' && stats?.isDirectory() && hasFiles(original) && !hasFiles(folder))
       this.fill(folder, original, owners);
   }
 
@@ -265,22 +265,22 @@ export class RootFiles {
     owners.created(lstatSync(folder), this.owners.of(lstatSync(original)));
     for (const name of readdirSync(original).sort()) {
       const [from, to] = [join(original, name), join(folder, name)];
-      const about = lstatSync(from);
-      if (about.isDirectory()) {
+      const stats = lstatSync(from);
+      if (stats.isDirectory()) {
         mkdirSync(to);
         this.fill(to, from, owners);
         continue;
       }
-      if (about.isSymbolicLink()) symlinkSync(readlinkSync(from), to);
-      else if (about.isFile()) {
+      if (stats.isSymbolicLink()) symlinkSync(readlinkSync(from), to);
+      else if (stats.isFile()) {
         copyFileSync(from, to, constants.COPYFILE_FICLONE);
-        chmodSync(to, (about.mode & 0o777) | 0o600);
+        chmodSync(to, (stats.mode & 0o777) | 0o600);
       } else continue;
-      owners.created(lstatSync(to), this.owners.of(about));
+      owners.created(lstatSync(to), this.owners.of(stats));
     }
   }
 
-  /** Makes what the image lacks, with the folders above it. */
+  /** Creates a file or directory, and its parents, unless it exists. */
   private make(path: string, isFolder: boolean): void {
     if (path === '/' || lookAt(this.place(path)) !== null) return;
     this.make(dirname(path), true);
@@ -304,17 +304,17 @@ export class RootFiles {
     for (const name of readdirSync(folder)) this.noteNew(join(folder, name));
   }
 
-  /** Everybody may write to such a folder, as containers have it, but for that of the devices. */
+  /** Creates the directory of a tmpfs mount. As in a container, it is world-writable by default, except for /dev. */
   private makeInMemory(folder: string, target: string, ownership?: Ownership): void {
     mkdirSync(folder, { recursive: true });
     if (ownership === undefined) this.noteNew(folder, target === '/dev' ? undefined : OPEN_TO_ALL);
     else this.owners.created(lstatSync(folder), ownership);
   }
 
-  /** Notes that a file is root's: it may have the inode of one that a power loss has taken. */
+  /** Records a new file as owned by root. It may have reused the inode of a file that a power loss removed. */
   private noteNew(path: string, mode?: number): void {
-    const about = lstatSync(path);
-    const usual = ownedByRoot(about);
-    this.owners.created(about, { ...usual, mode: mode ?? usual.mode });
+    const stats = lstatSync(path);
+    const usual = ownedByRoot(stats);
+    this.owners.created(stats, { ...usual, mode: mode ?? usual.mode });
   }
 }

@@ -6,7 +6,7 @@ import { AF_INET, AF_INET6 } from '../../descriptors/socket-address.ts';
 import { StreamDescription } from '../../descriptors/stream.ts';
 import { USER } from '../user.ts';
 
-/** A process and what it has open. */
+/** A process and its descriptor table. */
 export interface SocketHolder {
   readonly realId: number;
   readonly table: Iterable<readonly [fd: number, description: Description]>;
@@ -31,7 +31,7 @@ export const SOCKET_TABLES: readonly string[] = Object.keys(TABLES);
 const header = (remote: string) =>
   `  sl  local_address ${remote}   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n`;
 
-/** The content of one of these files (proc(5)), as `ss`, `netstat` and `lsof` read it. `inode`: the number by which programs know a socket, by its real one. */
+/** Generates a socket table (proc(5)) for tools such as `ss`, `netstat` and `lsof`. `inode` maps a socket's real inode to its virtual inode. */
 export function socketTable(
   path: string,
   holders: Iterable<SocketHolder>,
@@ -57,13 +57,13 @@ export function socketTable(
   return header(family === AF_INET ? 'rem_address' : 'remote_address') + lists;
 }
 
-/** Null for one of TCP that is closed, or has not been used yet: the kernel does not list it. */
+/** Returns null for a closed or unused TCP socket, which Linux does not list. */
 function stateOf(socket: Socket): number | null {
   if (!(socket instanceof StreamDescription)) return socket.remote === null ? TCP_CLOSE : TCP_ESTABLISHED;
   return socket.state === TCP_CLOSE ? null : socket.state;
 }
 
-/** Of a `struct sockaddr`: the address in words of the machine, and the port. */
+/** Formats a `struct sockaddr` as /proc/net does: the address as hexadecimal words in host byte order, then the port. */
 function address(bytes: Buffer): string {
   const [from, to] = bytes.length === 16 ? [4, 8] : [8, 24];
   let text = '';
