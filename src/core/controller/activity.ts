@@ -2,7 +2,7 @@ import type { History } from '../../../histories/history.ts';
 import { FAIL, INVOKE, NEMESIS, OK } from '../../../histories/op.ts';
 import { HEAL } from './interpreter.ts';
 
-/** How many operations there were, how they ended, and how many faults. */
+/** Counts the client operations of a history, in total and by outcome, and the injected faults. */
 export function activity(history: History): Readonly<Record<string, number>> {
   const counts = { operations: 0, ok: 0, fail: 0, info: 0, faults: 0 };
   const heal = history.fCode(HEAL);

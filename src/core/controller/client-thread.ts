@@ -8,7 +8,7 @@ import { errorMessage, settle } from './settle.ts';
 const NO_CONNECTION: Completion = { type: 'fail', error: 'no-connection' };
 const TIMEOUT: Completion = { type: 'info', error: 'timeout' };
 
-/** An operation under way. */
+/** An operation in flight. */
 interface Attempt {
   readonly complete: (completion: Completion) => void;
   /** Whether the system may have received it. */
@@ -21,13 +21,13 @@ export interface ClientThreadOptions {
   /** How many threads there are. */
   readonly concurrency: number;
   readonly timeout: Nanos;
-  /** Called with an error that a client threw, which may show a bug in its code, or surely does. */
+  /** Called with an error that a client threw. `surely` means that it is certainly a bug in the client. */
   readonly onMistake: (error: unknown, certainty?: { readonly surely: boolean }) => void;
 }
 
 /**
- * One thread of clients: it runs one process after another, and one operation at a time. Its connection lasts until the
- * process is retired, an operation wants another node, or no answer came in time.
+ * A client thread, as in Jepsen: it runs one process after another, and one operation at a time. It keeps its connection
+ * until the process is retired, an operation targets another node, or an operation times out.
  */
 export class ClientThread {
   process: number;
@@ -47,7 +47,7 @@ export class ClientThread {
     this.timeout = timeout;
   }
 
-  /** Performs an operation at a node; `complete` gets the outcome, later but within the time-out. */
+  /** Performs an operation on a node. Calls `complete` asynchronously, at the latest when the timeout expires. */
   perform(operation: Invocation, node: NodeId, complete: (completion: Completion) => void): void {
     const attempt: Attempt = { complete, sent: false, cancelTimeout: () => {} };
     attempt.cancelTimeout = this.world.after(this.timeout, () =>
@@ -62,7 +62,7 @@ export class ClientThread {
     let client: Client;
     settle(
       () => {
-        client = this.made();
+        client = this.createClient();
         this.client = client;
         this.clientNode = node;
         return client.open(node);
@@ -75,8 +75,8 @@ export class ClientThread {
     );
   }
 
-  /** Makes the client of the present process. An error here surely shows a bug in its code: nothing has been sent yet. */
-  private made(): Client {
+  /** Creates the client of the current process. Nothing has been sent yet, so an error here is a bug in the client. */
+  private createClient(): Client {
     try {
       return this.world.client(this.process);
     } catch (error) {
@@ -85,12 +85,12 @@ export class ClientThread {
     }
   }
 
-  /** The outcome of the last operation is unknown: its process may still be at work, so another one takes its place. */
+  /** Moves on to a new process after an `info` outcome, since the old process's operation may still take effect. */
   retire(): void {
     this.process += this.concurrency;
   }
 
-  /** Drops the operation under way, without an outcome, and closes the connection. */
+  /** Abandons the operation in flight, without an outcome, and closes the connection. */
   close(): void {
     this.attempt?.cancelTimeout();
     this.attempt = null;
@@ -114,7 +114,7 @@ export class ClientThread {
     if (this.attempt !== attempt) return;
     this.attempt = null;
     attempt.cancelTimeout();
-    // A client may answer anything; `outcomeOf` checks it.
+    // A client may return anything; `outcomeOf` validates it.
     if (!attempt.sent || completion?.type === 'info') this.disconnect();
     attempt.complete(completion);
   }
@@ -123,7 +123,7 @@ export class ClientThread {
     const { client } = this;
     this.client = null;
     this.clientNode = null;
-    // Errors of closing don't matter: nobody uses the connection any more.
+    // Ignore errors on close: the connection is no longer used.
     if (client !== null)
       settle(
         () => client.close(),

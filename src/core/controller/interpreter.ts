@@ -12,7 +12,7 @@ import { ClientThread, type ClientThreadOptions } from './client-thread.ts';
 import { askedValue, outcomeOf } from './outcome.ts';
 import { errorMessage, settle } from './settle.ts';
 
-/** The function of the nemesis that undoes every fault; its other functions are kinds of faults. */
+/** The `f` of the nemesis operation that undoes every fault. All other values of `f` are fault kinds. */
 export const HEAL = 'heal';
 
 /** Called with each event as it is recorded; `stop` ends the run. */
@@ -21,17 +21,17 @@ export type EventListener = (event: Op) => void | 'stop';
 
 export interface InterpreterOptions {
   readonly world: World;
-  /** Client threads; the nemesis comes on top. */
+  /** Number of client threads, not counting the nemesis. */
   readonly concurrency: number;
-  /** After how long without an answer an operation's outcome counts as unknown. */
+  /** How long to wait for a response before recording an operation as `info`. */
   readonly timeout: Nanos;
   readonly random: RandomStream;
   readonly onEvent?: EventListener | undefined;
 }
 
 /**
- * Whether an error shows a mistake in the code of a client, which no system under test can cause. Where connections are real,
- * libraries throw such errors too when one breaks.
+ * Whether an error indicates a bug in the client's code. Only simulated worlds qualify: on real connections, libraries
+ * also throw these errors when a connection breaks.
  */
 function mayBlameClient({ kind }: World, error: unknown): boolean {
   return isSimulated(kind) && (error instanceof TypeError || error instanceof ReferenceError);
@@ -42,11 +42,11 @@ function clientCrash(error: unknown): Observation {
   return { f: 'client/crash', value: { at, stack }, error: what };
 }
 
-const NOTHING: Generator = { next: () => 'done' };
+const EMPTY_GENERATOR: Generator = { next: () => 'done' };
 
 /**
- * Performs the operations of a generator and records the history. It acts when an operation has ended or when the time has
- * come that the generator waits for, and at no other time; so the history is as deterministic as the world is.
+ * Performs the operations of a generator and records the history. It runs only when an operation completes or the
+ * generator's wake-up time arrives, so the history is as deterministic as the world.
  */
 export class Interpreter {
   private readonly world: World;
@@ -57,14 +57,14 @@ export class Interpreter {
   private readonly threads: readonly Thread[];
   private readonly busy = new Set<Thread>();
   private free: readonly Thread[];
-  private generator = NOTHING;
-  private played: { resolve(): void; reject(error: unknown): void } | null = null;
+  private generator = EMPTY_GENERATOR;
+  private playing: { resolve(): void; reject(error: unknown): void } | null = null;
   private alarm: { readonly time: Nanos; readonly cancel: Cancel } | null = null;
   private stopping = false;
-  /** Whether a generator is at work. */
+  /** Whether `advance` is running. */
   private advancing = false;
-  /** Observations of the world while the nemesis injects a fault: the completion of the fault must follow its invocation. */
-  private readonly noticed: Observation[] = [];
+  /** Observations not yet recorded. They are held back during a fault, whose completion must directly follow its invocation. */
+  private readonly observations: Observation[] = [];
 
   constructor({ world, concurrency, timeout, random, onEvent }: InterpreterOptions) {
     this.world = world;
@@ -72,7 +72,7 @@ export class Interpreter {
     this.onEvent = onEvent;
     const numbers = Array.from({ length: concurrency }, (_, thread) => thread);
     const onMistake: ClientThreadOptions['onMistake'] = (error, { surely } = { surely: false }) => {
-      if (surely || mayBlameClient(world, error)) this.noticed.push(clientCrash(error));
+      if (surely || mayBlameClient(world, error)) this.observations.push(clientCrash(error));
     };
     this.clients = numbers.map(
       (thread) => new ClientThread(world, { thread, concurrency, timeout, onMistake }),
@@ -80,49 +80,49 @@ export class Interpreter {
     this.threads = [...numbers, 'nemesis'];
     this.free = this.threads;
     world.observe?.((observation) => {
-      this.noticed.push(observation);
-      // The nemesis may look at a node that crashes thereupon.
-      if (!this.advancing) this.act(() => this.recordNoticed());
+      this.observations.push(observation);
+      // Guard against re-entry: a node may crash while the nemesis's generator inspects it.
+      if (!this.advancing) this.act(() => this.recordObservations());
     });
   }
 
-  /** Whether the listener to events has stopped the run. */
+  /** Whether `onEvent` has stopped the run. */
   get stopped(): boolean {
     return this.stopping;
   }
 
   /** The history so far. */
   history(): History {
-    this.recordNoticed();
+    this.recordObservations();
     return this.builder.build();
   }
 
   /** Plays a generator until it is done and its operations have ended, or until the run is stopped. */
   play(generator: Generator): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.played = { resolve, reject };
+      this.playing = { resolve, reject };
       this.act(() => {
         this.generator = generator;
-        this.recordNoticed();
+        this.recordObservations();
       });
     });
   }
 
-  /** Asks the generator again, which may have an operation sooner than it said. */
+  /** Polls the generator again, in case it has an operation earlier than it announced. */
   wake(): void {
     this.act(() => {});
   }
 
-  /** Drops the operations under way and closes the clients' connections. */
+  /** Abandons the operations in flight and closes the clients' connections. */
   close(): void {
     for (const client of this.clients) client.close();
     this.busy.clear();
     this.free = this.threads;
   }
 
-  /** Applies a change, then starts what can begin; an error of either ends the play. */
+  /** Applies a state change, then starts any operations that are ready. An error in either step rejects `play`. */
   private act(change: () => void): void {
-    if (this.played === null) return;
+    if (this.playing === null) return;
     try {
       change();
       this.advancing = true;
@@ -152,12 +152,12 @@ export class Interpreter {
     }
   }
 
-  /** `asked`: time at which the generator gave `until`; where time is real, it has gone on since. */
-  private wait(until: Nanos | undefined, asked: Nanos): void {
+  /** `polledAt` is the time at which the generator returned `until`. In real-time worlds the clock has advanced since. */
+  private wait(until: Nanos | undefined, polledAt: Nanos): void {
     if (until === undefined && this.busy.size === 0)
       throw new Error('the generator waits for an event, but nothing is under way and it names no time');
-    if (until !== undefined && until <= asked)
-      throw new Error(`the generator waits until ${until} ns, but it is ${asked} ns already`);
+    if (until !== undefined && until <= polledAt)
+      throw new Error(`the generator waits until ${until} ns, but it is ${polledAt} ns already`);
     this.wakeAt(until);
   }
 
@@ -188,10 +188,10 @@ export class Interpreter {
     }
     const node = op.node ?? this.world.nodes[thread % this.world.nodes.length]!;
     const client = this.clients[thread]!;
-    const whose = { f: op.f, key: op.key, process: client.process, node };
-    this.record(op, node, { type: 'invoke', value: askedValue(op.value, whose) });
+    const origin = { f: op.f, key: op.key, process: client.process, node };
+    this.record(op, node, { type: 'invoke', value: askedValue(op.value, origin) });
     if (this.stopping) return;
-    client.perform(op, node, (completion) => this.complete(op, node, () => outcomeOf(completion, whose)));
+    client.perform(op, node, (completion) => this.complete(op, node, () => outcomeOf(completion, origin)));
   }
 
   private inject(op: Planned): void {
@@ -202,15 +202,15 @@ export class Interpreter {
     );
   }
 
-  /** Records the completion that `ended` returns; an error that it throws ends the play. */
-  private complete(op: Planned, node: NodeId | undefined, ended: () => Completion): void {
+  /** Records the completion that `getCompletion` returns. If it throws, `play` rejects. */
+  private complete(op: Planned, node: NodeId | undefined, getCompletion: () => Completion): void {
     this.act(() => {
-      const completion = ended();
+      const completion = getCompletion();
       this.busy.delete(op.thread);
       this.updateFree();
       this.record(op, completion.node ?? node, completion);
       if (completion.type === 'info' && op.thread !== 'nemesis') this.clients[op.thread]!.retire();
-      if (op.thread === 'nemesis') this.recordNoticed();
+      if (op.thread === 'nemesis') this.recordObservations();
     });
   }
 
@@ -233,9 +233,9 @@ export class Interpreter {
   }
 
   /** Records observations of the world as completions of the nemesis, without an invocation. */
-  private recordNoticed(): void {
+  private recordObservations(): void {
     if (this.busy.has('nemesis')) return;
-    for (const { f, node, value, error } of this.noticed.splice(0))
+    for (const { f, node, value, error } of this.observations.splice(0))
       this.append({
         index: this.builder.length,
         time: this.world.now(),
@@ -254,22 +254,22 @@ export class Interpreter {
     if (this.onEvent?.(event) === 'stop') this.stop();
   }
 
-  /** Nothing new begins, and clients are no longer listened to; only the nemesis finishes what it is doing. */
+  /** Starts no more operations and ignores the clients' responses. Only the nemesis finishes its current operation. */
   private stop(): void {
     if (this.stopping) return;
     this.stopping = true;
-    this.generator = NOTHING;
+    this.generator = EMPTY_GENERATOR;
     for (const client of this.clients) client.close();
     for (const thread of this.threads) if (thread !== 'nemesis') this.busy.delete(thread);
     this.updateFree();
   }
 
   private end(): { resolve(): void; reject(error: unknown): void } | null {
-    const { played } = this;
-    this.played = null;
-    this.generator = NOTHING;
+    const { playing } = this;
+    this.playing = null;
+    this.generator = EMPTY_GENERATOR;
     this.wakeAt(undefined);
-    return played;
+    return playing;
   }
 
   private updateFree(): void {

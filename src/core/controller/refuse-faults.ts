@@ -4,8 +4,8 @@ import type { LinkPolicy } from '../faults/link.ts';
 import type { World } from '../world/world.ts';
 
 /**
- * Throws a `UsageError` for a kind of fault that the world can't inject, since a system would pass the run for want of faults. `source`: the
- * nemesis or script that uses them. `policy`: all that may become of packets on its links.
+ * Throws a `UsageError` if the world cannot inject one of the fault kinds; otherwise the run would pass for lack of
+ * faults. `source` names the nemesis or script, and `policy` lists every packet effect that it may apply to a link.
  */
 export function refuseFaults(
   source: string,

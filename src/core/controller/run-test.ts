@@ -34,7 +34,7 @@ export interface TestPlan {
   readonly concurrency: number;
   /** Total operations per second, or null if the workload paces itself. */
   readonly rate: number | null;
-  /** The bursts in which operations come at that rate. Default: they are evenly spaced. */
+  /** Groups the operations into bursts, at the same mean rate. Default: they are evenly spaced. */
   readonly bursts?: Bursts | undefined;
   /** How long the workload and the nemesis run. */
   readonly timeLimit: Nanos;
@@ -68,7 +68,7 @@ export async function runTest(plan: TestPlan): Promise<TestRun> {
   const interpreter = new Interpreter(plan);
   try {
     await world.run(async () => {
-      if (await starts(world)) await playAll(plan, interpreter);
+      if (await tryStart(world)) await playAll(plan, interpreter);
       else interpreter.close();
     });
   } catch (error) {
@@ -80,8 +80,8 @@ export async function runTest(plan: TestPlan): Promise<TestRun> {
   return { history: interpreter.history(), artifacts: { ...artifacts, trace } };
 }
 
-/** False if the system can't start in this world, and the history says why. */
-async function starts(world: World): Promise<boolean> {
+/** Starts the world. Returns false if the system needs an unsupported feature, which the history then records. */
+async function tryStart(world: World): Promise<boolean> {
   try {
     await world.start();
     return true;
@@ -102,10 +102,10 @@ async function playAll(plan: TestPlan, interpreter: Interpreter): Promise<void> 
   }
 }
 
-/** The generator of all phases of a plan. `wake` makes the interpreter ask it again. */
+/** Returns the generator of all phases of a plan. `wake` makes the interpreter poll it again. */
 export function generatorOf(plan: TestPlan, wake: () => void): Generator {
   const clients = pacedClients(plan);
-  // The clients observe the run in the first phase; here they are only asked for more.
+  // `more` has no `observe`: the first phase already passes every event to the clients' generator.
   // Liveness checks need operations throughout the recovery, so it has no bursts.
   const even =
     plan.bursts === undefined
@@ -116,7 +116,7 @@ export function generatorOf(plan: TestPlan, wake: () => void): Generator {
   return phases(faults(plan, clients, wake), heal(), recovery, sleep(plan.settle), finalReads(plan));
 }
 
-/** Workload and nemesis draw from streams of their own: a fault more or less does not change what clients ask. */
+/** The workload has its own random stream, so adding or removing a fault does not change the clients' requests. */
 function pacedClients(plan: TestPlan): Generator {
   return onClients(withRandom(plan.random.fork('workload'), paced(plan)));
 }

@@ -8,19 +8,19 @@ export type Moments = ReadonlyMap<number, Nanos>;
 /** Receives the kind of an unusual event, as a hash, and its node. */
 export type CueListener = (kind: number, node: NodeId) => void;
 
-/** Unusual events of a run under way, at which a fault may do most harm. */
+/** A source of cues: unusual events in a running test, at which a fault may do the most harm. */
 export interface Cues {
-  /** Returns the function that ends the listening. */
+  /** Adds a listener and returns a function that removes it. */
   listen(listener: CueListener): () => void;
 }
 
-/** Events of one node: their number, and which of them each kind was last. */
+/** The number of events on one node, and the sequence number of the latest event of each kind. */
 interface Recent {
   events: number;
   readonly last: Map<number, number>;
 }
 
-/** The coverage of a run that is steered so; undefined for one that is not. */
+/** Returns a coverage collector for a steered run, or undefined if the run is not steered. */
 export function coverageOf(steering: Steering | undefined): Coverage | undefined {
   return steering && new Coverage(coverageStartOf(steering));
 }
@@ -31,9 +31,9 @@ export function coverageStartOf(steering: Steering | undefined): Nanos {
 }
 
 /**
- * Coverage of a run under way. A run with a feature that few others have is worth entering again: so fuzzers find their way into
- * programs (Zalewski, AFL, 2013) and into distributed systems (Meng, Pîrlea, Roychoudhury and Sergey, Greybox Fuzzing of Distributed
- * Systems, 2023). It draws no random numbers and queues no events.
+ * Collects the coverage of a running test. A run that reaches a rare feature is worth branching from, as in fuzzers for
+ * programs (Zalewski, AFL, 2013) and for distributed systems (Meng, Pîrlea, Roychoudhury and Sergey, Greybox Fuzzing of
+ * Distributed Systems, 2023). It uses no random numbers and queues no events.
  */
 export class Coverage implements Cues {
   readonly moments = new Map<number, Nanos>();
@@ -41,7 +41,7 @@ export class Coverage implements Cues {
   private readonly listeners = new Set<CueListener>();
   private from: Nanos;
 
-  /** `from`: time before which nothing is noted, since the run repeats another until then. */
+  /** Features before `from` are not recorded, because the run replays another run until then. */
   constructor(from: Nanos = 0) {
     this.from = from;
   }
@@ -58,7 +58,7 @@ export class Coverage implements Cues {
     this.from = from;
   }
 
-  /** Whether features of this time are noted. */
+  /** Whether features at this time are recorded. */
   counts(time: Nanos): boolean {
     return time >= this.from;
   }

@@ -1,4 +1,4 @@
-/** A hash that depends on both and on their order (the constants are those of xxHash32, Collet 2012). */
+/** Combines a hash with a value; the order matters. The constants are from xxHash32 (Collet 2012). */
 export function mix(hash: number, value: number): number {
   let h = Math.imul(hash ^ value, 0x9e3779b1);
   h ^= h >>> 15;
@@ -6,22 +6,22 @@ export function mix(hash: number, value: number): number {
   return (h ^ (h >>> 13)) | 0;
 }
 
-const MAX_REMEMBERED = 10_000;
+const MAX_CACHED = 10_000;
 const names = new Map<string, number>();
 
-/** A hash of a name without its digits, so that numbered names are one name. */
+/** Hashes a name, ignoring its numbers, so that `log1` and `log2` have the same hash. */
 export function nameHash(name: string): number {
   const known = names.get(name);
   if (known !== undefined) return known;
   let hash = 0;
   for (const char of name.replace(/\d+/g, '#')) hash = mix(hash, char.codePointAt(0)!);
-  if (names.size < MAX_REMEMBERED) names.set(name, hash);
+  if (names.size < MAX_CACHED) names.set(name, hash);
   return hash;
 }
 
-/** Fields that hold another message, when one is wrapped in an envelope. */
-const INSIDE: ReadonlySet<string> = new Set(['message', 'messages', 'payload']);
-const DEEPEST = 2;
+/** Fields of an envelope that hold a nested message. */
+const ENVELOPE_FIELDS: ReadonlySet<string> = new Set(['message', 'messages', 'payload']);
+const MAX_DEPTH = 2;
 
 /** A hash of the kind of a message: its type if it has one, the flags that are false, and the names of its other fields. */
 export function messageHash(message: unknown, depth = 0): number {
@@ -32,19 +32,19 @@ export function messageHash(message: unknown, depth = 0): number {
     const value = (message as Readonly<Record<string, unknown>>)[field];
     if (field === 'type' || field === 'f') hash = mix(hash, nameHash(String(value)));
     else if (value === false) hash = mix(hash, 5);
-    else if (INSIDE.has(field) && depth < DEEPEST) hash = mix(hash, messageHash(value, depth + 1));
+    else if (ENVELOPE_FIELDS.has(field) && depth < MAX_DEPTH) hash = mix(hash, messageHash(value, depth + 1));
     else hash = mix(hash, nameHash(field));
   }
   return hash;
 }
 
-/** Characters of a text that count for its hash. */
-const LONGEST_TEXT = 200;
+/** Only this many leading characters of a text are hashed. */
+const MAX_TEXT_LENGTH = 200;
 
-/** A hash of the words of a text. Those with a digit or of a single letter are left out: times, ids, addresses, bytes that are no text. */
+/** Hashes the words of a text. Skips single letters and words with a digit, which tend to be times, IDs, addresses or binary data. */
 export function textHash(text: string): number {
   let hash = 6;
-  for (const word of text.slice(0, LONGEST_TEXT).match(/\w{2,}/g) ?? [])
+  for (const word of text.slice(0, MAX_TEXT_LENGTH).match(/\w{2,}/g) ?? [])
     if (!/\d/.test(word)) hash = mix(hash, nameHash(word));
   return hash;
 }

@@ -3,19 +3,19 @@ import type { Happening, HappeningListener } from '../world/happening.ts';
 import type { Coverage } from './coverage.ts';
 import { mix, nameHash, textHash } from './feature-hash.ts';
 
-/** Events of a host after which one of the same kind is unusual again. */
+/** An event is unusual if its kind was not among this many previous events of its host. */
 const MEMORY = 32;
 
-/** Characters of a packet that say what kind it is: `PUT /jobs`, `*3\r\n$3\r\nSET`. */
+/** Number of leading characters that identify a packet's kind, as in `PUT /jobs` or `*3\r\n$3\r\nSET`. */
 const PACKET_HEAD = 16;
 
 /**
- * Notes the coverage of unmodified programs from what their world reports: packets, calls of disks, and lines of output. A line is
- * never a cue, or a run would change with a `console.log` that is added to understand it.
+ * Derives the coverage of unmodified programs from their packets, disk calls and output lines. An output line is never
+ * a cue; otherwise adding a `console.log` for debugging would change the run.
  */
 export function coverHappenings(coverage: Coverage): HappeningListener {
   /** Kind of the last unusual event of each host. */
-  const before = new Map<NodeId, number>();
+  const previous = new Map<NodeId, number>();
   return (happening) => {
     const { time } = happening;
     if (happening.what === 'console') {
@@ -25,13 +25,13 @@ export function coverHappenings(coverage: Coverage): HappeningListener {
     }
     const [node, kind] = eventOf(happening) ?? [];
     if (node === undefined || kind === undefined || !coverage.isUnusual(kind, node, MEMORY)) return;
-    coverage.note(mix(kind, before.get(node) ?? 0), time);
-    before.set(node, kind);
+    coverage.note(mix(kind, previous.get(node) ?? 0), time);
+    previous.set(node, kind);
     coverage.cue(kind, node);
   };
 }
 
-/** The host and the kind of an event that programs cause; undefined for others. */
+/** Returns the host and the kind of a network or disk event, or undefined for any other event. */
 function eventOf(happening: Happening): readonly [node: NodeId, kind: number] | undefined {
   switch (happening.what) {
     case 'sent':

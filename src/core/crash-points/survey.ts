@@ -2,17 +2,17 @@ import type { NodeId } from '../faults/fault.ts';
 import type { CrashPoint, CrashReport, CrashSites, DiskStates, Step } from '../world/crash-points.ts';
 import type { Nanos } from '../world/nanos.ts';
 
-/** Steps of one host that a survey lists. */
+/** Maximum number of steps per host that a survey lists. */
 const MAX_STEPS = 20_000;
 
-/** A time in which scripted faults may hit some hosts. */
+/** A time window in which scripted faults may hit some hosts. */
 interface Window {
   readonly hosts: readonly NodeId[];
   readonly from: Nanos;
   readonly until: Nanos;
 }
 
-/** Steps of a burst that are counted by their own description. Further steps are counted by their kind, since temporary files have unique names. */
+/** A burst counts this many distinct step descriptions. Further steps are grouped by kind, since temporary files have unique names. */
 const MAX_DISTINCT = 16;
 
 /** The steps of a host since its disk began to have too many states to list. */
@@ -47,12 +47,12 @@ export class Survey {
     return { points: this.points, isCut: this.isCut };
   }
 
-  /** Notes that the test may have learned of a completed operation. */
+  /** Records that the test may have learned of a completed operation. */
   acknowledge(): void {
     this.acknowledgements++;
   }
 
-  /** Begins a time in which a scripted fault may crash these hosts. The test expects a crash at any moment of it. */
+  /** Opens a window in which a scripted fault may crash these hosts. The test expects a crash at any moment in it. */
   openWindow(hosts: readonly NodeId[], from: Nanos, lasts: Nanos): void {
     this.windows.push({ hosts, from, until: from + lasts });
     for (const host of hosts) {
@@ -61,7 +61,7 @@ export class Survey {
     }
   }
 
-  /** Adds a step that lies in such a time. */
+  /** Adds a step as a crash point if it lies in a fault window. */
   addTimed(step: Step): void {
     const { host, time, what, usesDisk, nth } = step;
     this.responses = step.responses;
@@ -71,7 +71,7 @@ export class Survey {
     this.points.push(this.pointAt({ ...place, address: { at: time - 1, nth }, round: 0, stage: 'complete' }));
   }
 
-  /** Adds a step to which the host's next `losePower()` may move. `number` counts the steps of the host. */
+  /** Adds a step at which the host's next `losePower()` may strike early. `number` is the host's step count. */
   addEarly(step: Step, number: number): void {
     const { host, time, what, usesDisk } = step;
     this.responses = step.responses;
@@ -94,13 +94,16 @@ export class Survey {
       const isLast = isWhole && endsListed && point === early.at(-1) && point.stage !== 'first';
       this.points.push({ ...point, round, stage: isLast ? 'complete' : point.stage });
     }
-    // Unlike an early crash it resets no connections, so its states equal no earlier ones.
+    // Unlike an early crash, this resets no connections, so its states must not be merged with earlier ones.
     this.acknowledge();
     const place = { host, time, when: 'at losePower()', usesDisk: false };
     this.points.push(this.pointAt({ ...place, address: { powerLoss: round }, round, stage: 'complete' }));
   }
 
-  /** Listing states is slow when many writes are unsynced, and only a sample is tried then. In such a burst, a step counts the 1st, 2nd, 4th, 16th, 64th ... time. */
+  /**
+   * Whether a step becomes a crash point. Listing disk states is slow when many writes are unsynced, and only a sample
+   * is tried then. During such a burst, only the 1st, 2nd, 4th, 16th, 64th ... occurrence of a step is listed.
+   */
   private isWanted({ host, what }: Step): boolean {
     const burst = this.bursts.get(host);
     if (burst === undefined) return this.hasRoom(host);

@@ -1,6 +1,6 @@
 import { UsageError } from '../errors/usage-error.ts';
 
-/** Error of a simulated program that used a real clock, random numbers, timers, files or the network: its run can't be repeated. */
+/** Thrown when a simulated program uses real clocks, randomness, timers, files or the network, which would prevent replay. */
 export class NondeterminismError extends UsageError {
   override readonly name = 'NondeterminismError';
 }

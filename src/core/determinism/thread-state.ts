@@ -2,13 +2,13 @@ import type { Watch } from './watch.ts';
 
 /** State of a thread, shared by all copies of Momus in it: a program and a test runner may import one each. */
 interface ThreadState {
-  /** Guard state of the simulation whose code runs now; null while code of the host runs, the Node process around simulations. */
+  /** Guard state of the running simulation. Null while host code runs, that is, the Node process around the simulations. */
   watch: Watch | null;
   /** Settles when the last simulation that was started is over. */
   turn: Promise<void>;
-  /** Whether the functions of this thread are replaced (`guardThread`). */
+  /** Whether `guardThread` has patched this thread's globals. */
   installed: boolean;
-  /** Memory for other threads that watch this one: the number of events (`EVENTS`), and whether a checker runs (`CHECKING`). */
+  /** Shared memory for watchdog threads: the event count (`EVENTS`), and whether a checker is running (`CHECKING`). */
   signs: Int32Array;
   /** Returns the name of the simulated machine whose code runs now, if there is one. */
   host: () => string | null;
@@ -31,21 +31,21 @@ export const THREAD: ThreadState = (shared[KEY] ??= {
 });
 
 /**
- * Marks the code that runs from now on, until `leave`, as the simulation's. Its uncaught exceptions go to the simulation and
- * don't end the thread; after one the simulation must be entered again.
+ * Attributes all code to the simulation until `leave` is called. An uncaught exception goes to the simulation instead of
+ * ending the thread; the simulation must then be entered again.
  */
 export function enter(watch: Watch): void {
   THREAD.watch = watch;
   process.setUncaughtExceptionCaptureCallback((error) => {
-    // Node goes on with its own work first.
+    // Node runs its own code next.
     leave();
     watch.uncaught(error);
   });
 }
 
 /**
- * Lets the host's event loop turn once, for its timers, signals and I/O. Node then reports unhandled rejections; those of the
- * simulation go to `watch` alone.
+ * Runs one turn of the host's event loop, for its timers, signals and I/O. The unhandled rejections that Node reports
+ * during that turn go only to `watch`.
  */
 export async function yieldToHost(watch: Watch): Promise<void> {
   const others = process.listeners('unhandledRejection');
@@ -60,15 +60,15 @@ export async function yieldToHost(watch: Watch): Promise<void> {
   }
 }
 
-// Taken now: a program may replace the globals.
+// Captured at load time, since a program may replace the global.
 const setHostImmediate = setImmediate;
 
-/** Resolves once the host's event loop has turned. */
+/** Resolves after one turn of the host's event loop. */
 export function hostEvents(): Promise<void> {
   return new Promise((resolve) => setHostImmediate(resolve));
 }
 
-/** Marks the code that runs from now on as the host's. */
+/** Attributes all code from now on to the host. */
 export function leave(): void {
   THREAD.watch = null;
   process.setUncaughtExceptionCaptureCallback(null);
@@ -90,14 +90,14 @@ export function outside<T>(act: () => T): T {
   return as(null, act);
 }
 
-/** Makes a listener of a simulation run as code of the host: it may write a record to the real disk, say. */
-export function outsider<A extends unknown[], R>(listener: (...news: A) => R): (...news: A) => R {
+/** Wraps a listener so that it runs as host code, for example to write a record to the real disk. */
+export function outsider<A extends unknown[], R>(listener: (...args: A) => R): (...args: A) => R {
   // Listeners run for every event, so this avoids the closure that `outside` needs.
-  return (...news) => {
+  return (...args) => {
     const before = THREAD.watch;
     THREAD.watch = null;
     try {
-      return listener(...news);
+      return listener(...args);
     } finally {
       THREAD.watch = before;
     }
@@ -105,8 +105,8 @@ export function outsider<A extends unknown[], R>(listener: (...news: A) => R): (
 }
 
 /**
- * Waits until no other simulation runs in this thread, since nothing distinguishes their microtasks. Returns the function
- * that lets the next one begin.
+ * Waits until no other simulation runs in this thread, since their microtasks cannot be told apart. Returns a function
+ * that releases the lock.
  */
 export async function lockThread(): Promise<() => void> {
   const before = THREAD.turn;

@@ -12,9 +12,9 @@ export interface Watched {
   onUncaught?(error: unknown): void;
 }
 
-/** State of the guard against real clocks, chance and I/O (`guardThread`) for one simulation. */
+/** Per-simulation state of the guard (`guardThread`) that blocks real clocks, randomness and I/O. */
 export class Watch {
-  /** First refused call. It ends the run, even if the program caught the exception. */
+  /** The first forbidden call. It ends the run, even if the program caught the exception. */
   failure: { readonly error: unknown } | null = null;
   private readonly watched: Watched;
   private stream: RandomStream | null = null;
@@ -29,13 +29,13 @@ export class Watch {
     return this.stream;
   }
 
-  /** Calls back once the code that runs now has ended. */
+  /** Schedules a callback as a microtask. */
   defer(callback: () => void): void {
     this.watched.onDeferred?.();
     queueMicrotask(callback);
   }
 
-  /** Keeps the first failure. Promises that it rejects are not reported as unhandled as well. */
+  /** Records the first failure, and keeps later promise rejections from being reported as unhandled. */
   fail(error: unknown): void {
     if (this.failure !== null) return;
     this.failure = { error };
@@ -48,7 +48,7 @@ export class Watch {
     this.unhook = promiseHooks.createHook({ settled }) as () => void;
   }
 
-  /** Takes an uncaught exception or an unhandled rejection. */
+  /** Handles an uncaught exception or an unhandled rejection. */
   uncaught(error: unknown): void {
     if (error instanceof NondeterminismError) this.fail(error);
     else if (this.failure === null) this.watched.onUncaught?.(error);
@@ -59,7 +59,7 @@ export class Watch {
     if (this.failure !== null) throw this.failure.error;
   }
 
-  /** Ends what `fail` began, when the simulation is over. */
+  /** Removes the promise hook that `fail` installed. Call it when the simulation is over. */
   close(): void {
     this.unhook?.();
   }

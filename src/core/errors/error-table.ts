@@ -33,7 +33,7 @@ export function failedBy(
   table: readonly KnownError[],
   { reads = false, exactCodes = false }: { readonly reads?: boolean; readonly exactCodes?: boolean } = {},
 ): Completion {
-  const chain = [...errorsBehind(error)];
+  const chain = [...errorChain(error)];
   const known = table.find(({ match }) => chain.some((one) => matches(one, match, exactCodes)));
   const type = reads || known?.definite === true ? 'fail' : 'info';
   return { type, error: known?.name ?? chain.map(({ message }) => message).join(': ') };
@@ -44,12 +44,12 @@ interface PlainError {
   readonly message: string;
 }
 
-function* errorsBehind(error: unknown): Generator<PlainError> {
+function* errorChain(error: unknown): Generator<PlainError> {
   if (typeof error !== 'object' || error === null) return yield { code: '', message: String(error) };
   const { code, message, cause, errors } = error as Record<string, unknown>;
   yield { code: String(code ?? ''), message: String(message ?? error) };
-  if (cause !== undefined) yield* errorsBehind(cause);
-  if (Array.isArray(errors)) for (const one of errors) yield* errorsBehind(one);
+  if (cause !== undefined) yield* errorChain(cause);
+  if (Array.isArray(errors)) for (const one of errors) yield* errorChain(one);
 }
 
 function matches({ code, message }: PlainError, match: string | RegExp, exactCodes: boolean): boolean {

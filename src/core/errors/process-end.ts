@@ -4,9 +4,11 @@ import type { Observation } from '../world/world.ts';
 import { thrownBy } from './thrown.ts';
 
 /**
- * The event in the history of a program that ended by itself: `process/stop`, with the reason as its value, where it stopped on
- * purpose; else `process/crash`, with the message of its exception as its error and `at` and `stack` as its value. `expected` is there too
- * where an injected disk error explains the crash: fail-stop nodes die of one, so that it is no mistake.
+ * Returns the history event for a program that ended by itself.
+ *
+ * - `process/stop` if it stopped on purpose. The value is the reason.
+ * - `process/crash` otherwise. The error is the exception's message, and the value holds `at` and `stack`. It also holds
+ *   `expected` if an injected disk error explains the crash, which is correct behaviour for a fail-stop node.
  */
 export function endOfProcess(node: NodeId | undefined, error: unknown): Observation {
   if (error instanceof StoppedError) return { f: 'process/stop', node, value: error.message };

@@ -2,26 +2,26 @@ import { fileURLToPath } from 'node:url';
 
 /** One call on a stack. */
 export interface Frame {
-  /** As in `P.onRequest`; empty at the top level of a module. */
+  /** Function name, such as `P.onRequest`. Empty at the top level of a module. */
   readonly called: string;
-  /** Its whole path. */
+  /** Absolute path. */
   readonly file: string;
   readonly line: number;
   readonly column: number;
   readonly of: 'user' | 'package' | 'momus';
 }
 
-/** The folder of Momus's own modules, as source and compiled. */
+/** The root directory of Momus's own modules, whether source or compiled. */
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** Momus's own code in that folder, as source or compiled. Systems under test count as programs of a user. */
-const MACHINERY = /^(src[\\/](?!systems[\\/])|histories[\\/]|checkers[\\/]|nemeses[\\/]|workloads[\\/])/;
+/** Matches Momus's own code under `ROOT`. The bundled systems under test count as user code. */
+const MOMUS_CODE = /^(src[\\/](?!systems[\\/])|histories[\\/]|checkers[\\/]|nemeses[\\/]|workloads[\\/])/;
 
 const FRAME = /^\s+at (?:async )?(?:(.*?) \()?((?:file:\/\/|\/|[A-Za-z]:[\\/]).*?):(\d+):(\d+)\)?$/;
 
 /**
- * The frames of an error's stack, innermost first, without those inside Node. `message` is the error's own, which may quote
- * another stack.
+ * Parses an error's stack into frames, innermost first, omitting Node's internals. The error's `message` is skipped,
+ * because it may quote another stack.
  */
 export function framesOf(stack: string, message: string): readonly Frame[] {
   const calls = stack.slice(Math.max(0, stack.indexOf(message)) + message.length);
@@ -33,7 +33,7 @@ export function framesOf(stack: string, message: string): readonly Frame[] {
   });
 }
 
-/** Loaders add a query to what they load: `register.ts?namespace=1`. */
+/** Converts a location to a path, without the query that loaders append: `register.ts?namespace=1`. */
 function pathOf(place: string): string | undefined {
   const [path = ''] = place.split('?');
   if (!path.startsWith('file:')) return path;
@@ -44,12 +44,12 @@ function pathOf(place: string): string | undefined {
   }
 }
 
-/** Without what says nothing: `Object.<anonymous>` is the top level of a CommonJS module. */
+/** Drops uninformative names, such as `Object.<anonymous>` for the top level of a CommonJS module. */
 function nameOf(called: string): string {
   return called.includes('<anonymous>') ? '' : called;
 }
 
 function ownerOf(file: string): Frame['of'] {
-  if (file.startsWith(ROOT) && MACHINERY.test(file.slice(ROOT.length))) return 'momus';
+  if (file.startsWith(ROOT) && MOMUS_CODE.test(file.slice(ROOT.length))) return 'momus';
   return /[\\/]node_modules[\\/]/.test(file) ? 'package' : 'user';
 }

@@ -1,4 +1,4 @@
-/** The servers under test did not come up, so there is nothing to judge: the message says which, and what they printed last. */
+/** The servers under test did not start, so there is nothing to check. The message names them and quotes their last output. */
 export class StartError extends Error {
   override readonly name = 'StartError';
 }

@@ -2,19 +2,19 @@ import { inspect, types } from 'node:util';
 import { propertyOf } from './property-of.ts';
 import { type Frame, framesOf } from './stack-frames.ts';
 
-/** An exception of a program, described for people. Plain data. */
+/** A readable description of a program's exception, as plain data. */
 export interface Thrown {
   /** Its name and message on one line, as in `TypeError: Cannot read properties of undefined (reading 'length')`. */
   readonly error: string;
-  /** The innermost place in the user's own code, as in `register.ts:9:62`; absent where the stack shows none. */
+  /** The innermost location in the user's code, such as `register.ts:9:62`. Absent if the stack has none. */
   readonly at?: string | undefined;
   /** The calls in the user's own code that led there, innermost first, as in `P.onRequest (register.ts:9:62)`. */
   readonly stack: readonly string[];
 }
 
-/** Longest message that is kept, characters: some carry whole documents. */
-const LONGEST = 300;
-/** Stands between an error and its cause. */
+/** Maximum length of a message, in characters. Some messages contain whole documents. */
+const MAX_MESSAGE_LENGTH = 300;
+/** Separator between an error and its cause. */
 export const CAUSED = ', caused by ';
 
 const MAX_FRAMES = 10;
@@ -22,21 +22,21 @@ const MAX_FRAMES = 10;
 const MAX_CAUSES = 3;
 
 /**
- * Describes anything that a program can throw, and never throws itself. Places are lines of the user's source, also of
- * TypeScript, and don't depend on the folder in which Momus runs.
+ * Describes any thrown value, and never throws itself. Locations refer to the user's source, including TypeScript, and
+ * do not depend on the working directory.
  */
 export function thrownBy(error: unknown): Thrown {
   const chain = causesOf(error);
   const frames = chain.map(userFrames).find(({ length }) => length > 0) ?? [];
   const [innermost] = frames;
   return {
-    error: cut(chain.map(oneLine).join(CAUSED)),
-    at: innermost && placeOf(innermost),
-    stack: frames.slice(0, MAX_FRAMES).map(shownFrame),
+    error: truncate(chain.map(oneLine).join(CAUSED)),
+    at: innermost && locationOf(innermost),
+    stack: frames.slice(0, MAX_FRAMES).map(formatFrame),
   };
 }
 
-/** The error and what caused it, and what caused that. */
+/** Returns the error followed by its chain of causes. */
 function causesOf(error: unknown): readonly unknown[] {
   const chain = [error];
   while (chain.length <= MAX_CAUSES) {
@@ -50,7 +50,7 @@ function causesOf(error: unknown): readonly unknown[] {
 function oneLine(error: unknown): string {
   const title = titleOf(error);
   const several = propertyOf(error, 'errors');
-  // Errors of simulated programs have another class of this name.
+  // Compare by name: simulated programs have their own `AggregateError` class.
   if (nameOf(error) !== 'AggregateError' || !Array.isArray(several) || several.length === 0) return title;
   const more = several.length > MAX_CAUSES ? `; ${several.length - MAX_CAUSES} more` : '';
   return `${title}: ${several.slice(0, MAX_CAUSES).map(titleOf).join('; ')}${more}`;
@@ -59,11 +59,11 @@ function oneLine(error: unknown): string {
 function titleOf(error: unknown): string {
   const message = propertyOf(error, 'message');
   if (typeof message !== 'string')
-    return types.isNativeError(error) ? nameOf(error) : inOneLine(shownValue(error));
-  return inOneLine(message === '' ? nameOf(error) : `${nameOf(error)}: ${message}`);
+    return types.isNativeError(error) ? nameOf(error) : collapseWhitespace(formatValue(error));
+  return collapseWhitespace(message === '' ? nameOf(error) : `${nameOf(error)}: ${message}`);
 }
 
-/** The name of its class, where the author gave it no name of its own. */
+/** Returns the error's `name`, or its class name if it has no custom name. */
 function nameOf(error: unknown): string {
   const name = propertyOf(error, 'name');
   if (typeof name === 'string' && name !== '' && name !== 'Error') return name;
@@ -71,8 +71,8 @@ function nameOf(error: unknown): string {
   return types.isNativeError(error) && typeof ofClass === 'string' && ofClass !== '' ? ofClass : 'Error';
 }
 
-/** Anything can be thrown, also what can't be turned into a string. */
-function shownValue(value: unknown): string {
+/** Formats any thrown value, even one that cannot be converted to a string. */
+function formatValue(value: unknown): string {
   if (typeof value === 'string') return value;
   try {
     return inspect(value, { depth: 2, customInspect: false, breakLength: Number.POSITIVE_INFINITY });
@@ -81,7 +81,7 @@ function shownValue(value: unknown): string {
   }
 }
 
-/** The frames in the user's code; where there are none those in packages, then those in Momus. */
+/** Returns the frames in the user's code. Falls back to the frames in packages, then to the frames in Momus. */
 function userFrames(error: unknown): readonly Frame[] {
   const stack = propertyOf(error, 'stack');
   if (typeof stack !== 'string') return [];
@@ -92,25 +92,27 @@ function userFrames(error: unknown): readonly Frame[] {
   return frames.filter(({ of }) => of === nearest);
 }
 
-function shownFrame(frame: Frame): string {
-  return frame.called === '' ? placeOf(frame) : `${frame.called} (${placeOf(frame)})`;
+function formatFrame(frame: Frame): string {
+  return frame.called === '' ? locationOf(frame) : `${frame.called} (${locationOf(frame)})`;
 }
 
-/** The file by its name alone, the same in each folder and on each machine; an `index.ts` says too little by itself. */
-function placeOf({ file, line, column }: Frame): string {
+/** Uses the base name, which is the same on every machine. An `index.*` file also gets its directory's name. */
+function locationOf({ file, line, column }: Frame): string {
   const parts = file.split(/[\\/]/);
   const name = parts.slice(/^index\.\w+$/.test(parts.at(-1) ?? '') ? -2 : -1).join('/');
   return `${name}:${line}:${column}`;
 }
 
-function inOneLine(text: string): string {
-  // No more than can be kept, since the whole may be megabytes.
+function collapseWhitespace(text: string): string {
+  // Truncate first, since the text may be megabytes long.
   return text
-    .slice(0, 2 * LONGEST)
+    .slice(0, 2 * MAX_MESSAGE_LENGTH)
     .replace(/\s+/g, ' ')
     .trim();
 }
 
-function cut(text: string): string {
-  return text.length <= LONGEST ? text : `${text.slice(0, LONGEST).replace(/[\uD800-\uDBFF]$/, '')}...`;
+function truncate(text: string): string {
+  return text.length <= MAX_MESSAGE_LENGTH
+    ? text
+    : `${text.slice(0, MAX_MESSAGE_LENGTH).replace(/[\uD800-\uDBFF]$/, '')}...`;
 }

@@ -1,6 +1,6 @@
 import { printable } from '../../../histories/text/printable.ts';
 
-/** Most mistakes that are shown: more of them mostly have the same cause. */
+/** Maximum number of mistakes shown. Longer lists usually have a single cause. */
 const MAX_LINES = 20;
 
 /**
@@ -11,11 +11,14 @@ export class UsageError extends Error {
   override readonly name: string = 'UsageError';
 
   constructor(message: string | readonly string[], options?: ErrorOptions) {
-    super(typeof message === 'string' ? printable(message) : few(message).map(printable).join('\n'), options);
+    super(
+      typeof message === 'string' ? printable(message) : truncateLines(message).map(printable).join('\n'),
+      options,
+    );
   }
 }
 
-function few(lines: readonly string[]): readonly string[] {
+function truncateLines(lines: readonly string[]): readonly string[] {
   const more = lines.length - MAX_LINES;
   return more <= 1 ? lines : [...lines.slice(0, MAX_LINES), `and ${more} more`];
 }

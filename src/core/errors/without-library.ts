@@ -1,7 +1,7 @@
 import { KOFFI } from '../runtime/koffi.ts';
 import { UsageError } from './usage-error.ts';
 
-/** Advice for an error that says that the C library can't be called; null for any other. */
+/** Returns advice if the error means that libc cannot be called, otherwise null. */
 export function withoutLibrary(error: unknown): string | null {
   const { code = '', message } = error as NodeJS.ErrnoException;
   if (code.endsWith('MODULE_NOT_FOUND') && message.includes(`'${KOFFI}'`))
@@ -11,7 +11,7 @@ export function withoutLibrary(error: unknown): string | null {
     : null;
 }
 
-/** Throws a `UsageError` in the place of such an error. */
+/** Rethrows the error, as a `UsageError` with advice if it means that libc cannot be called. */
 export function refuseWithoutLibrary(error: unknown): never {
   const why = withoutLibrary(error);
   throw why === null ? error : new UsageError(why);

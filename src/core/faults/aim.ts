@@ -11,16 +11,16 @@ export const FAULT_EVENTS = {
 
 export type FaultEvent = keyof typeof FAULT_EVENTS;
 
-/** Fields that delay a fault of any kind until an event on its node. Only virtual time has such events; other worlds inject the fault at once. */
+/** Fields that delay a fault of any kind until an event on its node. Worlds without virtual time inject the fault at once. */
 export type Aim = {
   readonly on?: FaultEvent | undefined;
-  /** Which occurrence of the event, from 1 on. Default: the first. */
+  /** Which occurrence of the event, counting from 1. Default: the first. */
   readonly nth?: number | undefined;
   /** The fault strikes after this time (ns) if the event has not happened. Default: `USUAL_WAIT`. */
   readonly within?: number | undefined;
-  /** The nemesis has chosen the event itself, so it is no blind spot if the event never happens. */
+  /** The nemesis chose the event itself, so no blind spot is reported if the event never happens. */
   readonly optional?: boolean | undefined;
 };
 
-/** 200 ms. */
+/** Default of `Aim.within`: 200 ms. */
 export const USUAL_WAIT = 200_000_000;

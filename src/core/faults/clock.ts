@@ -1,4 +1,4 @@
-/** A forth-and-back jump of the wall clock, every `period` until `until` (true time, ns). */
+/** Makes the wall clock jump back and forth every `period` until `until` (true time, ns). */
 export interface Strobe {
   readonly by: number;
   readonly period: number;
@@ -9,9 +9,9 @@ export interface Strobe {
 /** An NTP-like correction: every `every` ns the wall clock is compared with true time. */
 export interface ClockCorrection {
   readonly every: number;
-  /** Offsets beyond this are stepped away at once, smaller ones slewed (ns; NTP: 125 ms). */
+  /** Larger offsets are stepped, smaller ones are slewed (ns; NTP: 125 ms). */
   readonly stepAbove: number;
-  /** How fast an offset is slewed away (parts in a million; NTP: 500). */
+  /** Slew rate (parts per million; NTP: 500). */
   readonly slewPpm: number;
 }
 
@@ -31,7 +31,7 @@ export interface ClockState {
   readonly strobe: Strobe | null;
 }
 
-/** A true clock whose wall time at the beginning of the run is `epoch` (ns). */
+/** Returns an accurate clock whose wall time at the start of the run is `epoch` (ns). */
 export function trueClock(epoch: number): ClockState {
   return { since: 0, monotonic: 0, wall: epoch, ppm: 0, slewPpm: 0, slewUntil: 0, strobe: null };
 }
@@ -47,7 +47,7 @@ export function wallAt(c: ClockState, t: number): number {
   return steadyWallAt(c, t) + strobeAt(c.strobe, t);
 }
 
-/** How long a timer of `delay` on this oscillator takes in true time, ns; by its own clock it is never early. */
+/** Converts a timer's `delay` on this oscillator to true time, ns. Rounds up, so the timer never fires early. */
 export function trueDuration(c: ClockState, delay: number): number {
   return c.ppm === 0 ? delay : Math.ceil(delay / (1 + c.ppm / 1e6));
 }
@@ -67,7 +67,7 @@ export function strobeClock(c: ClockState, t: number, by: number, period: number
   return changed(rebase(c, t), { strobe: { by, period, from: t, until: t + lasts } });
 }
 
-/** Sets wall time and rate right; the monotonic clock keeps its count. */
+/** Corrects the wall time and the rate. The monotonic clock keeps its value. */
 export function resetClock(c: ClockState, t: number, epoch: number): ClockState {
   return changed(rebase(c, t), { wall: epoch + t, ppm: 0, slewPpm: 0, slewUntil: 0, strobe: null });
 }

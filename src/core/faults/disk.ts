@@ -18,7 +18,7 @@ export interface DiskPolicy {
   readonly sabotage?: DiskSabotage;
 }
 
-/** A good SSD: 0.2 ms a sync and a short tail. */
+/** A good SSD: 0.2 ms per sync, with a short tail. */
 export const HEALTHY_DISK: DiskPolicy = {
   sync: { base: 200_000, tail: 200_000 },
   eio: 0,
@@ -32,8 +32,8 @@ export function syncDuration(policy: DiskPolicy, dice: Dice): number {
 }
 
 /**
- * Draws how many of `count` unsynced changes survive a power loss: so many whole ones, in order, and whether the next is
- * torn, that is, survives in part.
+ * Draws the outcome of a power loss for `count` unsynced changes. The first `whole` changes survive intact, and if `torn`
+ * is set, the next one survives in part.
  */
 export function survivors(fate: UnsyncedFate, count: number, dice: Dice): { whole: number; torn: boolean } {
   if (fate === 'lost' || count === 0) return { whole: 0, torn: false };
@@ -41,7 +41,7 @@ export function survivors(fate: UnsyncedFate, count: number, dice: Dice): { whol
   return { whole, torn: fate === 'torn' && whole < count };
 }
 
-/** The part of a torn write of text that reached the disk: any prefix, since records are shorter than the sectors of `tornBytes`. */
+/** Draws the part of a torn text write that reached the disk. It can be any prefix, since records are shorter than a sector. */
 export function tornPart(data: string, dice: Dice): string {
   return data.slice(0, dice.int(data.length + 1));
 }
@@ -53,16 +53,16 @@ export function flipBit(text: string, at: number, dice: Dice): string {
 }
 
 /**
- * How many of the first bytes of a torn write, `length` bytes from `at` on, reached the disk: up to a border between
- * sectors of 512 bytes or blocks of 4 KiB. A sector is written whole or not at all.
+ * Draws how many leading bytes of a torn write (`length` bytes at offset `at`) reached the disk. Sectors are written
+ * atomically, so the result ends on a 512-byte or 4 KiB boundary.
  */
 export function tornBytes(at: number, length: number, dice: Dice): number {
   const sector = dice.int(2) === 0 ? 512 : 4096;
   const first = Math.ceil((at + 1) / sector) * sector;
-  const borders = first >= at + length ? 0 : Math.ceil((at + length - first) / sector);
-  const border = dice.int(borders + 1);
-  return border === 0 ? 0 : first + (border - 1) * sector - at;
+  const boundaries = first >= at + length ? 0 : Math.ceil((at + length - first) / sector);
+  const boundary = dice.int(boundaries + 1);
+  return boundary === 0 ? 0 : first + (boundary - 1) * sector - at;
 }
 
-/** Marks an actor's disk under `Semantics.coarseDisk`, so that the built-in algorithms read their logs as they did then. */
+/** Marks an actor's disk under `Semantics.coarseDisk`, so that the built-in algorithms read their logs as older versions did. */
 export const COARSE_DISK: unique symbol = Symbol.for('momus.coarseDisk');

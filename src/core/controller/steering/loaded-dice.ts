@@ -1,20 +1,20 @@
 import type { NodeId } from '../../faults/fault.ts';
 import { type BranchPoints, RandomStream } from '../../world/random.ts';
 
-/** Results that the dice of a run's nemeses favour. */
+/** The bias of the nemeses' random generator. */
 export interface Leaning {
-  /** Whether whole numbers lean to the greatest, and with them strengths and times that are drawn on a logarithmic scale. */
+  /** Whether integers are biased upwards, and with them the strengths and durations drawn on a logarithmic scale. */
   readonly strong: boolean;
-  /** The node that comes first wherever one is chosen; undefined: none does. */
+  /** The node that is preferred whenever a node is chosen, if any. */
   readonly node: NodeId | undefined;
 }
 
-/** Draws of which a strong one is the greatest. */
+/** With `strong`, an integer is the maximum of this many draws. */
 const STRONG_DRAWS = 3;
 
 /**
- * Random numbers that favour some results. Each is one that fair dice may give too, so a nemesis, also a user's, is steered without
- * knowing it, and does nothing that it couldn't do by itself.
+ * A biased random generator. It returns only results that an unbiased generator could return, so it steers any nemesis,
+ * including a user's, without making it do anything that it could not do by itself.
  */
 export class LoadedDice extends RandomStream {
   private readonly leaning: Leaning;

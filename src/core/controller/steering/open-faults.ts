@@ -3,7 +3,7 @@ import { faultCalled } from '../../faults/kinds.ts';
 import { REPAIRS } from '../../faults/repair.ts';
 import type { Planned } from '../../generator/generator.ts';
 
-/** Faults that nemeses have injected and are still to repair. */
+/** Tracks the faults that nemeses have injected and not yet repaired. */
 export class OpenFaults {
   private readonly open: { readonly kind: FaultKind; readonly node: unknown }[] = [];
 
@@ -11,7 +11,7 @@ export class OpenFaults {
     return this.open.length > 0;
   }
 
-  /** Takes note of an operation of a nemesis; returns whether it is a fault, and not a repair. */
+  /** Records a nemesis operation. Returns true for a fault and false for a repair. */
   note({ f, value }: Planned): boolean {
     const kind = f as FaultKind;
     const { node, forever } = (value ?? {}) as { readonly node?: unknown; readonly forever?: boolean };
@@ -20,7 +20,7 @@ export class OpenFaults {
       if (faultCalled(kind)?.repair && !forever) this.open.push({ kind, node });
       return true;
     }
-    const at = this.open.findIndex((one) => one.node === node && repaired.includes(one.kind));
+    const at = this.open.findIndex((fault) => fault.node === node && repaired.includes(fault.kind));
     if (at >= 0) this.open.splice(at, 1);
     return false;
   }

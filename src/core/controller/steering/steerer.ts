@@ -9,13 +9,13 @@ import type { World } from '../../world/world.ts';
 import { LoadedDice } from './loaded-dice.ts';
 import { OpenFaults } from './open-faults.ts';
 
-/** Times after a fault in which cues are passed over, of which each run has one. */
-const RESTS: readonly Nanos[] = [60 * MILLISECOND, 400 * MILLISECOND];
+/** Cues are ignored for a cooldown period after each fault. Each run picks one of these lengths. */
+const COOLDOWNS: readonly Nanos[] = [60 * MILLISECOND, 400 * MILLISECOND];
 
-/** A fault comes from a microsecond to a millisecond after its cue: so often the microsecond may be doubled. */
+/** A fault follows its cue after 2^k microseconds, for a random k from 0 to this value: 1 µs to about 1 ms. */
 const MAX_DOUBLINGS = 10;
 
-/** Waits of nemeses that a cue skips at most: one of a user's may wait for ever. */
+/** Maximum number of nemesis waits that one cue skips, since a user's nemesis may wait forever. */
 const MAX_SKIPPED = 50;
 
 interface SteererOptions {
@@ -25,7 +25,7 @@ interface SteererOptions {
   readonly random: RandomStream;
 }
 
-/** The steerer of a run; undefined where none is asked for, or a script says when faults come. */
+/** Returns the steerer of a run, or undefined if the run is not steered or its faults are scripted. */
 export function steererOf(
   { steering, script }: { readonly steering?: Steering | undefined; readonly script?: object | undefined },
   world: SteererOptions['world'],
@@ -37,41 +37,49 @@ export function steererOf(
 }
 
 /**
- * Steers nemeses by giving them a clock of their own. It runs faster while all is well, slower while a fault lasts, and at a cue it
- * jumps to the next fault. So each nemesis keeps the order of its faults and repairs, and with that its bounds.
+ * Adjusts the timing of faults in a guided search by giving the nemeses a scaled clock:
+ *
+ * - While no fault is active, the clock runs `haste` times faster, so faults are more frequent.
+ * - While a fault is active, it runs `stretch` times slower, so faults last longer.
+ * - At a cue (an unusual event on a node), it jumps ahead to the next fault, which is biased towards that node.
+ *
+ * For example, a nemesis waits 10 s, kills a node and restarts it 1 s later. With `haste` 5 and `stretch` 3, the kill
+ * comes after 2 s, or earlier at a cue, and the restart 3 s after the kill. The order of faults and repairs does not
+ * change, so each nemesis keeps its limits, such as killing only a minority.
  */
 export class Steerer {
   private readonly options: SteererOptions;
   private readonly leaning: { readonly strong: boolean; node: NodeId | undefined };
   private readonly faults = new OpenFaults();
-  /** Time of the nemeses, and the true time at which it was that. */
+  /** The scaled clock that the nemeses see. */
   private time: Nanos;
-  private read: Nanos;
-  /** Node of the cue at which the next fault is due now. */
-  private cued: NodeId | undefined;
-  /** Time before which no cue counts. */
-  private restUntil: Nanos = 0;
-  private readonly rest: Nanos;
+  /** World time at which `time` was last updated. */
+  private updatedAt: Nanos;
+  /** The node of the cue that makes the next fault due now, if any. */
+  private cuedNode: NodeId | undefined;
+  /** World time until which cues are ignored. */
+  private cooldownUntil: Nanos = 0;
+  private readonly cooldown: Nanos;
 
   constructor(options: SteererOptions) {
     this.options = options;
     this.leaning = { strong: options.steering.strong, node: undefined };
-    this.time = this.read = options.world.now();
-    this.rest = options.random.pick(RESTS);
+    this.time = this.updatedAt = options.world.now();
+    this.cooldown = options.random.pick(COOLDOWNS);
   }
 
-  /** The stream for a nemesis, in place of this one. */
+  /** Returns a biased replacement for a nemesis's random stream. */
   load({ path, branch }: RandomStream): RandomStream {
     return new LoadedDice(path, branch, this.leaning);
   }
 
-  /** The faults of nemeses, steered. `wake` has the generator asked again. Call `end` when no more are wanted. */
+  /** Wraps the nemeses' generator. `wake` makes the interpreter poll it again. Call `end` to stop steering. */
   steer(nemeses: Generator, wake: () => void): Generator {
     if (this.options.steering.cues > 0) this.listen(wake);
     const { observe } = nemeses;
     return {
       next: (context) => this.next(nemeses, context),
-      observe: observe && ((event, context) => observe.call(nemeses, event, this.withOwnTime(context))),
+      observe: observe && ((event, context) => observe.call(nemeses, event, this.withScaledTime(context))),
     };
   }
 
@@ -82,11 +90,12 @@ export class Steerer {
     const { steering, world, cues, random } = this.options;
     const salt = random.uint32();
     this.end = cues.listen((kind, node) => {
-      if (world.now() < this.restUntil || (mix(salt, kind) >>> 0) / 2 ** 32 >= steering.cues) return;
-      this.restUntil = Number.POSITIVE_INFINITY;
-      // Never at the very time of the cue: as a script, the fault would come before it.
+      // Each run reacts to a random share (`steering.cues`) of the event kinds.
+      if (world.now() < this.cooldownUntil || (mix(salt, kind) >>> 0) / 2 ** 32 >= steering.cues) return;
+      this.cooldownUntil = Number.POSITIVE_INFINITY;
+      // Always delay: when the run is replayed as a script, a fault at the time of the cue would precede the cue.
       world.after(MICROSECOND * 2 ** random.int(MAX_DOUBLINGS + 1), () => {
-        this.cued = node;
+        this.cuedNode = node;
         wake();
       });
     });
@@ -94,26 +103,26 @@ export class Steerer {
 
   private next(nemeses: Generator, context: GeneratorContext): Step {
     for (let skipped = 0; ; skipped++) {
-      this.leaning.node = this.cued;
-      const step = nemeses.next(this.withOwnTime(context));
+      this.leaning.node = this.cuedNode;
+      const step = nemeses.next(this.withScaledTime(context));
       this.leaning.node = undefined;
       if (step === 'done') return step;
       if ('op' in step) {
-        if (this.faults.note(step.op)) this.beginRest(context.time);
+        if (this.faults.note(step.op)) this.beginCooldown(context.time);
         return step;
       }
       const { until } = step.pending;
       if (until === undefined) return step;
-      if (this.cued !== undefined && skipped === MAX_SKIPPED) this.beginRest(context.time);
-      if (this.cued === undefined)
+      if (this.cuedNode !== undefined && skipped === MAX_SKIPPED) this.beginCooldown(context.time);
+      if (this.cuedNode === undefined)
         return { pending: { until: context.time + Math.ceil((until - this.time) / this.speed) } };
       this.time = until;
     }
   }
 
-  private beginRest(now: Nanos): void {
-    this.cued = undefined;
-    this.restUntil = now + this.rest;
+  private beginCooldown(now: Nanos): void {
+    this.cuedNode = undefined;
+    this.cooldownUntil = now + this.cooldown;
   }
 
   private get speed(): number {
@@ -121,9 +130,9 @@ export class Steerer {
     return this.faults.any ? 1 / stretch : haste;
   }
 
-  private withOwnTime(context: GeneratorContext): GeneratorContext {
-    this.time += Math.ceil((context.time - this.read) * this.speed);
-    this.read = context.time;
+  private withScaledTime(context: GeneratorContext): GeneratorContext {
+    this.time += Math.ceil((context.time - this.updatedAt) * this.speed);
+    this.updatedAt = context.time;
     return { ...context, time: this.time };
   }
 }
