@@ -56,7 +56,7 @@ export interface Durability {
   readonly space: SpaceRules | null;
 }
 
-/** Calls that need room for metadata. `replace` is a rename over another file; `grow` is a truncation to a larger size. */
+/** Calls that need space for metadata. `replace` is a rename over another file; `grow` is a truncation to a larger size. */
 export type SpaceCall = 'create' | 'mkdir' | 'link' | 'rename' | 'replace' | 'allocate' | 'grow';
 
 /** The behaviour of a full disk. A write that needs a new block always fails. */
@@ -67,7 +67,7 @@ export interface SpaceRules {
   readonly mayFail: readonly SpaceCall[];
 }
 
-/** A journal without timers and heuristics: data is durable only when synced. For earlier semantics. */
+/** A journal without timers or heuristics: data is durable only when synced. Used to replay runs of older versions. */
 export const JOURNAL_ON_SYNC: Durability = {
   syncedNames: 'journal',
   commitsAll: 'any fsync',
@@ -147,7 +147,7 @@ export type FileSystemKind = keyof typeof DURABILITY;
 
 export const FILE_SYSTEMS = Object.keys(DURABILITY) as [FileSystemKind, ...FileSystemKind[]];
 
-/** The rules of a file system. `isCoarse`: `Semantics.coarseDisk`. */
+/** Returns the rules of a file system. `isCoarse` selects the older model of `Semantics.coarseDisk`. */
 export function durabilityOf(kind: FileSystemKind, isCoarse = false): Durability {
   const rules: Durability = DURABILITY[kind];
   if (!isCoarse) return rules;

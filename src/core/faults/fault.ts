@@ -8,8 +8,8 @@ export type { FaultKind } from './kinds.ts';
 export type NodeId = string;
 
 /**
- * All clients together, as grudges and links name them where clients are no machines of their own. What a cut holds up
- * between them and a node comes once it is healed: they talk over connections.
+ * The name for all clients in grudges and links, in worlds where clients are not separate machines. Clients use
+ * connections, so data that a partition blocks is delivered once it heals.
  */
 export const CLIENTS: NodeId = 'clients';
 
@@ -19,7 +19,7 @@ export type Grudge = Readonly<Record<NodeId, readonly NodeId[]>>;
 /** One directed link: sender, receiver. */
 export type Link = readonly [from: NodeId, to: NodeId];
 
-/** Fate of written but unsynced data when the power goes. */
+/** The fate of written but unsynced data in a power loss. */
 export type UnsyncedFate = FaultOf<'disk/lose-unsynced'>['fate'];
 
 /** A kind of damage to durable data. */
@@ -81,10 +81,10 @@ type KindIn<World extends Carrier> = {
   [K in FaultKind]: (typeof KINDS)[K]['worlds'][World] extends true ? K : never;
 }[FaultKind];
 
-/** Faults and repairs that a world declares to carry out. */
+/** The faults and repairs that a world declares it supports. */
 export type FaultIn<World extends Carrier> = Extract<Fault, { readonly kind: KindIn<World> }>;
 
-/** A fault as an operation of the nemesis: its kind is the function, the rest of it the value. */
+/** Converts a nemesis operation to a fault: `f` is the kind, and `value` holds the other fields. */
 export function faultOfOp(f: string, value: unknown): Fault {
   return { kind: f, ...(value as object) } as Fault;
 }

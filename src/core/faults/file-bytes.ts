@@ -1,15 +1,15 @@
-/** Bytes of a regular file, wherever a disk keeps them. */
+/** Access to the contents of a regular file, independent of how a disk stores them. */
 export interface FileBytes {
   readonly size: number;
-  /** A copy of `length` bytes from `at` on, as far as the file goes. */
+  /** Copies up to `length` bytes from offset `at`. */
   copy(at: number, length: number): Uint8Array;
-  /** Where nothing was written the file has zeros. */
+  /** Writes at offset `at`. A gap after the previous end of the file reads as zeros. */
   write(bytes: Uint8Array, at: number): void;
-  /** Cuts the file or lets it grow by zeros. The answer undoes that, once all later changes are undone. */
+  /** Truncates or zero-extends the file. Returns an undo function, to be called only after all later changes are undone. */
   resize(size: number): () => void;
 }
 
-/** A change of a file's bytes that can be undone, once all later ones of that file are. */
+/** An undoable change to a file's contents. The changes of a file must be undone in reverse order. */
 export interface DataChange {
   readonly file: FileBytes;
   readonly at: number;
@@ -19,9 +19,9 @@ export interface DataChange {
   readonly sizeAfter: number;
   /** The bytes that the write replaced, up to the previous end of the file. */
   readonly before: Uint8Array;
-  /** Identifies the content of a change that was detected later, and whose number therefore does not. */
+  /** Identifies the content of a change that was detected after the fact, whose number does not identify it. */
   readonly digest?: string;
-  /** Undoes it, but leaves the first `kept` of the written bytes: a torn write. */
+  /** Undoes the change, except for the first `kept` written bytes (a torn write). */
   undo(kept: number): void;
 }
 
@@ -61,14 +61,14 @@ export function resizeBytes(file: FileBytes, size: number): DataChange {
   };
 }
 
-/** Flips a bit for good, as a decaying disk does. */
+/** Flips a bit permanently (bit rot). */
 export function flipBitOf(file: FileBytes, at: number, bit: number): void {
   const byte = file.copy(at, 1);
   byte[0]! ^= 1 << bit;
   file.write(byte, at);
 }
 
-/** Far above any limit on memory, and low enough that sums stay exact when a huge sparse file is truncated. */
+/** Far above any memory limit, but low enough that sums stay exact when a huge sparse file is truncated. */
 const MAX_HELD = 2 ** 32;
 
 /** Bytes that must be kept to undo a change. */

@@ -1,8 +1,8 @@
 import type { Dice } from './random.ts';
 
 /**
- * How long a packet or an fsync takes: `base` plus an exponentially distributed `tail` (its mean), nanoseconds.
- * Real links look like this: a floor, and a tail that is rarely long.
+ * The duration of a packet's trip or an fsync, in ns: `base` plus an exponentially distributed delay with mean `tail`.
+ * Real links behave this way: they have a minimum latency and an occasional long delay.
  */
 export interface Latency {
   readonly base: number;
@@ -15,9 +15,9 @@ export function drawLatency(latency: Latency, dice: Dice): number {
 }
 
 /**
- * A variate of the unit exponential by von Neumann's comparison method (1951; Knuth, TAOCP 2, 3.4.1, algorithm S is
- * its descendant): comparisons and additions only, so every machine and engine draws the same bits, which `Math.log`
- * does not promise.
+ * Draws from the unit exponential distribution by von Neumann's comparison method (1951; Knuth, TAOCP 2, 3.4.1, whose
+ * algorithm S descends from it). It only compares and adds, so every machine and engine gives the same bits, which
+ * `Math.log` does not guarantee.
  */
 export function exponential(dice: Dice): number {
   for (let whole = 0; ; whole++) {

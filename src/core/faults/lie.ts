@@ -22,34 +22,34 @@ type Plan =
 
 /** Memory of a Byzantine node. Plain data. */
 export interface LiarState {
-  /** Values seen in each place of messages, its own and others': a forged message gets one of them, so that it looks sound. */
+  /** Values seen at each path in sent and received messages. Forged messages reuse them, so that they look plausible. */
   readonly seen: Map<string, unknown[]>;
-  /** Messages that its program sent, the latest last. */
+  /** Messages that the node's program sent, oldest first. */
   readonly said: unknown[];
-  /** The last message of its program, as text, and the decision about it. */
+  /** The program's latest message, serialized. `plan` applies to this message. */
   about: string;
   plan: Plan;
 }
 
-/** A place in a message: names of properties, and positions in lists. */
-type Place = readonly (string | number)[];
+/** A path into a message: property names and array indices. */
+type Path = readonly (string | number)[];
 
 const REMEMBERED_MESSAGES = 32;
-const REMEMBERED_PLACES = 1_000;
+const REMEMBERED_PATHS = 1_000;
 const REMEMBERED_VALUES = 16;
 
 export function newLiar(): LiarState {
   return { seen: new Map(), said: [], about: '', plan: { lie: 'none' } };
 }
 
-/** Notes the values of a message that it sent or received. */
+/** Records the values in a message that the node sent or received. */
 export function noteValues({ seen }: LiarState, message: unknown): void {
-  for (const place of placesOf(message)) {
-    const name = nameOf(place);
-    const value = at(message, place);
+  for (const path of pathsOf(message)) {
+    const name = nameOf(path);
+    const value = at(message, path);
     const values = seen.get(name);
     if (values === undefined) {
-      if (seen.size < REMEMBERED_PLACES) seen.set(name, [value]);
+      if (seen.size < REMEMBERED_PATHS) seen.set(name, [value]);
     } else if (!values.includes(value)) {
       values.push(value);
       if (values.length > REMEMBERED_VALUES) values.shift();
@@ -58,8 +58,8 @@ export function noteValues({ seen }: LiarState, message: unknown): void {
 }
 
 /**
- * Returns the messages that one receiver gets in place of `message`, which stays as it is: the message itself, another one,
- * or none. All receivers of a false message get the same one.
+ * Returns the messages that one receiver gets instead of `message`: the message itself, a false one, or none. All
+ * receivers of a false message get the same one. Does not modify `message`.
  */
 export function lie(policy: LiePolicy, state: LiarState, message: unknown, dice: Dice): readonly unknown[] {
   const text = message instanceof Uint8Array ? message.join() : JSON.stringify(message);
@@ -102,17 +102,17 @@ function planOf(policy: LiePolicy, state: LiarState, message: unknown, dice: Dic
   }
 }
 
-/** Returns the message with one value replaced by another that was seen in its place, or by a value near it. */
+/** Returns the message with one value replaced, by another value seen at the same path or else by a nearby value. */
 export function forged({ seen }: LiarState, message: unknown, dice: Dice): unknown {
   if (message instanceof Uint8Array) return flippedBit(message, dice);
-  const open = [...placesOf(message)];
-  while (open.length > 0) {
-    const [place] = open.splice(dice.int(open.length), 1);
-    const value = at(message, place!);
-    const others = (seen.get(nameOf(place!)) ?? []).filter((other) => other !== value);
-    if (others.length > 0) return withPart(message, place!, others[dice.int(others.length)]);
-    if (typeof value === 'number') return withPart(message, place!, value + (dice.int(2) === 0 ? 1 : -1));
-    if (typeof value === 'boolean') return withPart(message, place!, !value);
+  const candidates = [...pathsOf(message)];
+  while (candidates.length > 0) {
+    const [path] = candidates.splice(dice.int(candidates.length), 1);
+    const value = at(message, path!);
+    const others = (seen.get(nameOf(path!)) ?? []).filter((other) => other !== value);
+    if (others.length > 0) return withPart(message, path!, others[dice.int(others.length)]);
+    if (typeof value === 'number') return withPart(message, path!, value + (dice.int(2) === 0 ? 1 : -1));
+    if (typeof value === 'boolean') return withPart(message, path!, !value);
   }
   return message;
 }
@@ -123,27 +123,27 @@ function flippedBit(bytes: Uint8Array, dice: Dice): Uint8Array {
   return copy;
 }
 
-/** Places in a message that hold a number, a text, a truth value or null. */
-function* placesOf(message: unknown, place: Place = []): Generator<Place> {
+/** Yields the path of every number, string, boolean and null in a message. */
+function* pathsOf(message: unknown, path: Path = []): Generator<Path> {
   if (typeof message !== 'object' || message === null) {
-    yield place;
+    yield path;
   } else if (Array.isArray(message)) {
-    for (let i = 0; i < message.length; i++) yield* placesOf(message[i], [...place, i]);
+    for (let i = 0; i < message.length; i++) yield* pathsOf(message[i], [...path, i]);
   } else if (!ArrayBuffer.isView(message)) {
-    for (const [name, part] of Object.entries(message)) yield* placesOf(part, [...place, name]);
+    for (const [name, part] of Object.entries(message)) yield* pathsOf(part, [...path, name]);
   }
 }
 
-/** Name of a place; all positions of a list share one. */
-function nameOf(place: Place): string {
-  return place.map((step) => (typeof step === 'number' ? '[]' : step)).join('.');
+/** Formats a path. All indices of an array become `[]`. */
+function nameOf(path: Path): string {
+  return path.map((step) => (typeof step === 'number' ? '[]' : step)).join('.');
 }
 
-function at(message: unknown, place: Place): unknown {
-  return place.reduce<unknown>((part, step) => (part as Record<string | number, unknown>)[step], message);
+function at(message: unknown, path: Path): unknown {
+  return path.reduce<unknown>((part, step) => (part as Record<string | number, unknown>)[step], message);
 }
 
-function withPart(message: unknown, [step, ...rest]: Place, part: unknown): unknown {
+function withPart(message: unknown, [step, ...rest]: Path, part: unknown): unknown {
   if (step === undefined) return part;
   const inner = withPart((message as Record<string | number, unknown>)[step], rest, part);
   if (!Array.isArray(message)) return { ...(message as object), [step]: inner };

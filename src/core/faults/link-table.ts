@@ -6,11 +6,11 @@ import type { CutMode, LinkPolicy, LinkState } from './link.ts';
 const UNSHAPED: Partial<LinkPolicy> = {};
 
 /**
- * Policies of all directed links between some nodes, numbered `from * nodes + to`, as cuts and shapes have changed them.
- * Worlds carry packets by them.
+ * The current policies of all directed links between some nodes, with partitions and traffic shaping applied. Worlds
+ * consult it to deliver packets. The index of a link is `from * size + to`.
  */
 export class LinkTable {
-  /** Number of nodes that the table has room for. */
+  /** Capacity, in nodes. */
   size: number;
   policies: LinkPolicy[] = [];
   states: LinkState[] = [];
@@ -19,8 +19,11 @@ export class LinkTable {
   private readonly healthy: LinkPolicy;
   private shapes: Partial<LinkPolicy>[] = [];
   private cuts: (CutMode | 'none')[] = [];
-  /** Policies by their shapes and cuts. Links share them: 300 nodes have 90,000 links, and one fault may change half of them. */
-  private readonly made = new WeakMap<Partial<LinkPolicy>, Partial<Record<LinkPolicy['cut'], LinkPolicy>>>();
+  /** Policies by shape and cut mode. Links share them: 300 nodes have 90,000 links, and one fault may change half of them. */
+  private readonly policyCache = new WeakMap<
+    Partial<LinkPolicy>,
+    Partial<Record<LinkPolicy['cut'], LinkPolicy>>
+  >();
 
   constructor(nodes: readonly NodeId[], healthy: LinkPolicy) {
     this.size = nodes.length;
@@ -30,7 +33,7 @@ export class LinkTable {
     this.fill();
   }
 
-  /** Adds a node with healthy links to all others. Returns its number; the numbers of links may change. */
+  /** Adds a node with healthy links to all others, and returns its index. Link indices may change. */
   join(node: NodeId): number {
     const number = this.indexOf.size;
     if (number === this.size) this.enlarge(Math.max(8, 2 * this.size));
@@ -62,23 +65,23 @@ export class LinkTable {
     }
   }
 
-  /** Present policy of a link. */
+  /** Returns the current policy of a link. */
   policy(from: number, to: number): LinkPolicy {
     return this.policies[from * this.size + to]!;
   }
 
   cut(grudge: Grudge, mode: CutMode): void {
-    for (const link of this.refused(grudge)) this.setCut(link, mode);
+    for (const link of this.linksCutBy(grudge)) this.setCut(link, mode);
   }
 
-  /** Heals the cuts of `grudge`, or all. */
+  /** Heals the cuts of `grudge`, or all cuts if it is omitted. */
   heal(grudge?: Grudge): void {
-    const links = grudge === undefined ? this.cuts.keys() : this.refused(grudge);
+    const links = grudge === undefined ? this.cuts.keys() : this.linksCutBy(grudge);
     for (const link of links) if (this.cuts[link] !== 'none') this.setCut(link, 'none');
   }
 
   shape(links: readonly Link[], policy: Partial<LinkPolicy>): void {
-    // Links that had one shape get one again.
+    // Links that shared a shape object still share one afterwards.
     const changed = new Map<Partial<LinkPolicy>, Partial<LinkPolicy>>();
     for (const link of this.numbers(links)) {
       const before = this.shapes[link]!;
@@ -88,7 +91,7 @@ export class LinkTable {
     }
   }
 
-  /** Gives the links, or all, their first policy back. Returns those that had another. */
+  /** Removes the shaping from the given links, or from all links. Returns the links that were shaped. */
   unshape(links?: readonly Link[]): number[] {
     const shaped: number[] = [];
     for (const link of links === undefined ? this.shapes.keys() : this.numbers(links)) {
@@ -102,15 +105,15 @@ export class LinkTable {
     return shaped;
   }
 
-  /** Sender and receiver of a link, by its number. */
+  /** Returns the sender and receiver of a link. */
   protected ends(link: number): Link {
     return [this.names[Math.floor(link / this.size)]!, this.names[link % this.size]!];
   }
 
-  /** The numbers of links, without those of clients, unless they have joined these nodes. */
+  /** Returns the indices of links. Skips links to or from `CLIENTS`, unless the clients have joined the table. */
   numbers(links: readonly Link[]): number[] {
-    const strangers = this.indexOf.has(CLIENTS) ? undefined : CLIENTS;
-    const numberOf = (node: NodeId) => (node === strangers ? -1 : this.index(node));
+    const skipped = this.indexOf.has(CLIENTS) ? undefined : CLIENTS;
+    const numberOf = (node: NodeId) => (node === skipped ? -1 : this.index(node));
     const numbers: number[] = [];
     for (const [from, to] of links) {
       const sender = numberOf(from);
@@ -120,14 +123,14 @@ export class LinkTable {
     return numbers;
   }
 
-  /** The number of a node; throws where there is none of that name. */
+  /** Returns the index of a node. Throws if the node is unknown. */
   index(node: NodeId): number {
     const i = this.indexOf.get(node);
     if (i === undefined) throw new Error(`no node "${node}" in this network`);
     return i;
   }
 
-  private refused(grudge: Grudge): number[] {
+  private linksCutBy(grudge: Grudge): number[] {
     return this.numbers(cutLinks(grudge));
   }
 
@@ -139,9 +142,9 @@ export class LinkTable {
   private refresh(link: number): void {
     const shape = this.shapes[link]!;
     const cut = this.cuts[link]!;
-    let ofShape = this.made.get(shape);
-    if (ofShape === undefined) this.made.set(shape, (ofShape = {}));
-    this.policies[link] = ofShape[cut] ??= uniform({ ...this.healthy, ...shape, cut });
+    let byCut = this.policyCache.get(shape);
+    if (byCut === undefined) this.policyCache.set(shape, (byCut = {}));
+    this.policies[link] = byCut[cut] ??= uniform({ ...this.healthy, ...shape, cut });
   }
 }
 

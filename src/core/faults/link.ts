@@ -1,13 +1,13 @@
 import { drawLatency, type Latency } from './latency.ts';
 import type { Dice } from './random.ts';
 
-/** How a cut link treats a packet: swallows it, or answers with a reset so that both ends notice. */
+/** How a cut link treats a packet: it drops the packet silently, or sends a reset so that both ends notice. */
 export type CutMode = 'drop' | 'reset';
 
-/** Treatment of packets on one directed link. Plain data; the worlds carry it out. */
+/** The treatment of packets on one directed link. Plain data, which the worlds apply. */
 export interface LinkPolicy {
   readonly latency: Latency;
-  /** Probability that a packet vanishes. */
+  /** Probability that a packet is lost. */
   readonly loss: number;
   /** Probability that a packet arrives twice. */
   readonly duplicate: number;
@@ -15,7 +15,7 @@ export interface LinkPolicy {
   readonly reorder: number;
   /** Probability that one bit of a packet of bytes is flipped. */
   readonly corrupt: number;
-  /** Bytes a second; 0 means no limit. */
+  /** Bytes per second; 0 means no limit. */
   readonly bandwidth: number;
   readonly cut: CutMode | 'none';
 }
@@ -31,26 +31,26 @@ export const HEALTHY_LINK: LinkPolicy = {
   cut: 'none',
 };
 
-/** A real wire, which has a latency of its own: faults add to that. */
+/** The policy for a real link, which already has latency. Faults add to that latency. */
 export const BARE_LINK: LinkPolicy = { ...HEALTHY_LINK, latency: { base: 0, tail: 0 } };
 
-/** A held-back packet comes this much later than its latency would have it, exponentially distributed (mean, ns). */
+/** Extra delay of a reordered packet: exponentially distributed, with a mean of 5 ms. */
 const REORDER_TAIL: Latency = { base: 0, tail: 5_000_000 };
 
-/** State of one link between packets: plain numbers. */
+/** The state that a link keeps between packets. Times are in ns. */
 export interface LinkState {
-  /** When the last packet in order arrives; a later one does not overtake it. */
+  /** Arrival time of the latest in-order packet. Later packets do not overtake it. */
   lastArrival: number;
-  /** When the line is free again, under a bandwidth limit. */
+  /** The time at which a bandwidth-limited link is free again. */
   busyUntil: number;
 }
 
-/** A packet that vanishes. */
+/** The arrival time of a lost packet. */
 export const LOST = -1;
 
 /**
- * When a packet sent at `now` arrives (ns), or `LOST`. A link keeps its packets in order, as TCP and most LANs do,
- * except for those drawn to be held back. `bytes` matters only under a bandwidth limit.
+ * Returns the arrival time (ns) of a packet sent at `now`, or `LOST`. Packets stay in order, as in TCP and most LANs,
+ * except for those chosen for reordering. `bytes` matters only under a bandwidth limit.
  */
 export function arrival(
   policy: LinkPolicy,
@@ -61,18 +61,18 @@ export function arrival(
 ): number {
   if (policy.cut !== 'none') return LOST;
   if (policy.loss > 0 && dice.float() < policy.loss) return LOST;
-  let leaves = now;
+  let departure = now;
   if (policy.bandwidth > 0) {
-    leaves = Math.max(now, state.busyUntil) + Math.round((bytes * 1e9) / policy.bandwidth);
-    state.busyUntil = leaves;
+    departure = Math.max(now, state.busyUntil) + Math.round((bytes * 1e9) / policy.bandwidth);
+    state.busyUntil = departure;
   }
-  const at = leaves + drawLatency(policy.latency, dice);
+  const at = departure + drawLatency(policy.latency, dice);
   if (policy.reorder > 0 && dice.float() < policy.reorder) return at + drawLatency(REORDER_TAIL, dice);
   state.lastArrival = Math.max(at, state.lastArrival);
   return state.lastArrival;
 }
 
-/** Latest arrival (ns) of packets that were held up on a link whose policy is lifted at `now`; later packets don't wait for them. */
+/** Clears a link's backlog when its shaping is removed at `now`. Returns the time (ns) by which the delayed packets must arrive. */
 export function release(policy: LinkPolicy, state: LinkState, now: number): number {
   const by = now + policy.latency.base;
   state.lastArrival = Math.min(state.lastArrival, by);
@@ -80,13 +80,13 @@ export function release(policy: LinkPolicy, state: LinkState, now: number): numb
   return by;
 }
 
-/** When a second copy of a packet sent at `now` straggles in (ns), or `LOST` when the link makes none. */
+/** Returns the arrival time (ns) of a duplicate of a packet sent at `now`, or `LOST` if there is no duplicate. */
 export function secondArrival(policy: LinkPolicy, now: number, dice: Dice): number {
   if (policy.cut !== 'none' || policy.duplicate === 0 || dice.float() >= policy.duplicate) return LOST;
   return now + drawLatency(policy.latency, dice) + drawLatency(REORDER_TAIL, dice);
 }
 
-/** The packet with one bit flipped, if the link draws so; the original is left alone. */
+/** With probability `policy.corrupt`, returns a copy of the packet with one bit flipped. Otherwise returns the packet. */
 export function corrupted(policy: LinkPolicy, bytes: Uint8Array, dice: Dice): Uint8Array {
   if (policy.corrupt === 0 || bytes.length === 0 || dice.float() >= policy.corrupt) return bytes;
   const bit = dice.int(bytes.length * 8);

@@ -9,7 +9,7 @@ export function isNetworkFault(fault: Fault): fault is NetworkFault {
 
 type Change = (links: readonly Link[]) => readonly Link[];
 
-/** Returns the fault with its links changed; one that names none stays as it is. */
+/** Applies `change` to the links that a fault names. A fault without links is returned unchanged. */
 export function withLinks(fault: NetworkFault, change: Change): NetworkFault;
 export function withLinks(fault: Fault, change: Change): Fault;
 export function withLinks(fault: Fault, change: Change): Fault {
@@ -19,7 +19,7 @@ export function withLinks(fault: Fault, change: Change): Fault {
   return fault;
 }
 
-/** Extends a fault to a machine beside a node: what hits the node's links with others also hits the machine's. */
+/** Extends a fault to a node's companion machine: `neighbour` gets the same link faults as `node`, except between the two. */
 export function alsoBeside(fault: Fault, node: NodeId, neighbour: NodeId): Fault {
   return withLinks(fault, (links) =>
     links.flatMap(([from, to]): Link[] => [

@@ -1,4 +1,4 @@
-/** Random numbers, as fault policies draw them. */
+/** The random number generator that fault policies need. */
 export interface Dice {
   /** Uniform in [0, 1). */
   float(): number;

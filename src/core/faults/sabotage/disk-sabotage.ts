@@ -1,8 +1,8 @@
 import type { DiskSabotageKind } from './sabotage.ts';
 
 /**
- * The sabotage of one host's disk, which the disk finds in its policy. With `old-data` and `empty-data` the disk makes no change durable, so that
- * it can undo any of them when the host is killed.
+ * The sabotage of one host's disk, part of its `DiskPolicy`. With `old-data` and `empty-data`, the disk makes no change
+ * durable, so that it can undo any change when the host is killed.
  */
 export interface DiskSabotage {
   readonly kind: DiskSabotageKind;

@@ -15,7 +15,7 @@ export interface Sabotage {
   readonly kind: DiskSabotageKind | (typeof OPERATION_SABOTAGE)[number] | 'observe';
   /** A host, or the name of an operation. */
   readonly target: string;
-  /** The result of a skipped operation as JSON; absent: its argument. */
+  /** The result of a skipped operation, as JSON. Default: the operation's argument. */
   readonly result?: string | undefined;
 }
 
@@ -42,14 +42,14 @@ export function isOfDisks(kind: string): kind is DiskSabotageKind {
   return DISK_SABOTAGE.some((each) => each === kind);
 }
 
-/** The text of a sabotage in specs and on the command line: `old-data:db`, `skip:put=200`. */
+/** Formats a sabotage for specs and the command line: `old-data:db`, `skip:put=200`. */
 export function formatSabotage({ kind, target, result }: Sabotage): string {
   if (kind === 'observe') return kind;
   const escaped = target.replaceAll('%', '%25').replaceAll('=', '%3D');
   return `${kind}:${escaped}${result === undefined ? '' : `=${result}`}`;
 }
 
-/** Reads that text; undefined if it is invalid. */
+/** Parses the output of `formatSabotage`. Returns undefined if the text is invalid. */
 export function parseSabotage(text: string): Sabotage | undefined {
   if (text === 'observe') return { kind: text, target: ALL_HOSTS };
   const [, name, escaped = '', result] = /^([a-z-]+):([^=]+)(?:=(.+))?$/s.exec(text) ?? [];

@@ -2,10 +2,10 @@ import type { DiskPolicy } from '../disk.ts';
 import type { DiskSabotage } from './disk-sabotage.ts';
 import { ALL_HOSTS, isOfDisks, type Sabotage, type SabotageEffect, type SabotageLog } from './sabotage.ts';
 
-/** Machines by name, as far as sabotage needs them. */
+/** The disk of each machine, by machine name. */
 export type Disks = ReadonlyMap<string, { readonly disk: { policy: DiskPolicy } }>;
 
-/** The change to one operation. It may cross into another realm, so a result is JSON. */
+/** How to sabotage one operation. It may cross into another realm, so `result` is JSON. */
 export type Trick =
   | { readonly does: 'twice'; onRepeated(): void }
   /** Without `result` the operation returns its argument. */
@@ -17,7 +17,7 @@ interface Operation {
   readonly key?: unknown;
 }
 
-/** The first so many calls of an operation are sabotaged, and then every so many: short tests are hit, and long ones still make progress. */
+/** Calls 1, 2, 3, 6, 9 ... of an operation are sabotaged, so short tests are hit and long tests still make progress. */
 const STRIDE = 3;
 
 /** Carries out the sabotage of one run, and logs its effects. It uses no random numbers, so a run is unchanged until the first effect. */
@@ -41,7 +41,7 @@ export class Saboteur {
     return { hosts: [...this.hosts], effects: this.effects, attempts: this.attempts };
   }
 
-  /** A host starts a program. Only `empty-data` begins now: the others spare the setup, whose loss would just keep the program from starting. */
+  /** Called when a host starts a program. Only `empty-data` begins before the host is ready: losing the setup would only prevent the start. */
   onStarting(host: string, disks: Disks | undefined): void {
     this.hosts.add(host);
     if (this.sabotage.kind === 'empty-data' || this.ready.has(host)) this.attach(host, disks);
@@ -52,7 +52,7 @@ export class Saboteur {
     this.onStarting(host, disks);
   }
 
-  /** A function of the test acts for a host, and may use its files. */
+  /** Called when a test function runs on behalf of a host, and so may use its files. */
   onVisit(host: string, disks: Disks | undefined): void {
     if (!this.hosts.has(host)) this.attach(host, disks);
   }
@@ -69,7 +69,7 @@ export class Saboteur {
     disk.policy = { ...disk.policy, sabotage };
   }
 
-  /** Decides what happens to an operation that begins now; null: it runs as it is. */
+  /** Decides how to sabotage an operation that begins now. Returns null to leave it alone. */
   trickFor(operation: Operation): Trick | null {
     const { kind, target, result } = this.sabotage;
     if (operation.f !== target || isOfDisks(kind) || kind === 'observe') return null;

@@ -6,12 +6,12 @@ export class BlockSet {
     return this.ranges.length === 0;
   }
 
-  /** The number of its blocks from `from` up to, but not including, `to`. */
+  /** Counts the blocks of the set in `[from, to)`. */
   count(from: number, to: number): number {
     return this.within(from, to).reduce((sum, [a, b]) => sum + b - a, 0);
   }
 
-  /** Its ranges, clipped to these bounds. */
+  /** Returns the ranges of the set, clipped to `[from, to)`. */
   within(from: number, to: number): (readonly [from: number, to: number])[] {
     return this.ranges
       .map(([a, b]) => [Math.max(a, from), Math.min(b, to)] as const)
@@ -37,8 +37,8 @@ export class BlockSet {
     let end = first;
     while ((this.ranges[end]?.[0] ?? Infinity) < to) end++;
     if (end === first || from >= to) return;
-    const rests = [[this.ranges[first]![0], from] as const, [to, this.ranges[end - 1]![1]] as const];
-    this.ranges.splice(first, end - first, ...rests.filter(([a, b]) => a < b));
+    const remainders = [[this.ranges[first]![0], from] as const, [to, this.ranges[end - 1]![1]] as const];
+    this.ranges.splice(first, end - first, ...remainders.filter(([a, b]) => a < b));
   }
 
   /** The index of the first range that ends after this block. */

@@ -11,12 +11,12 @@ export interface DataFile<File> {
   open(): FileBytes;
 }
 
-/** Such a file as the disk model presents it. */
+/** A `DataFile` with the operations that the disk model adds for corruption. */
 export interface Victim {
   readonly file: string;
   /** Writes the file's unsynced data back, and returns its bytes. */
   open(): FileBytes;
-  /** Its latest durable writes, which a stale block can lack. */
+  /** The file's latest durable writes. A stale block may lack them. */
   recentWrites(): readonly DataChange[];
   markUnreadable(block: number): void;
 }
@@ -27,8 +27,8 @@ export interface Damage extends FileRanges {
 }
 
 /**
- * Whether a path matches the `file` of a fault. With `*` or `?` the pattern is a glob that matches the end of the path from a
- * slash on; `**` crosses directories. Otherwise it is a part of the path.
+ * Whether a path matches the `file` of a fault. A pattern with `*` or `?` is a glob that must match whole trailing
+ * components of the path; `**` crosses directories. Any other pattern matches as a substring.
  */
 export function matchesFile(path: string, pattern: string): boolean {
   if (!/[*?]/.test(pattern)) return path.includes(pattern);
@@ -122,7 +122,7 @@ function staleBlock({ recentWrites }: Victim, bytes: FileBytes, dice: Dice): Byt
   return null;
 }
 
-/** Only so much of a file is searched for data. */
+/** Only this many leading bytes of a file are searched for data. */
 const MAX_SEARCHED = 2 ** 30;
 const CHUNK = 2 ** 20;
 const ZEROS = Buffer.alloc(BLOCK);

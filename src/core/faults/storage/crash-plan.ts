@@ -44,7 +44,7 @@ export function planCrash<File>(
   return { lostNames, files: new Map(plans) };
 }
 
-/** The state in which the changes before `lostFrom` survive, and whatever a range sync made durable. */
+/** Returns the state in which only the changes before `lostFrom` survive, plus any data that a range sync made durable. */
 export function planPrefix<File>(
   { rules, journal, files }: Unsynced<File>,
   lostFrom: number,
@@ -68,7 +68,7 @@ export function planPrefix<File>(
   return { lostNames, files: new Map(plans) };
 }
 
-/** Loses any subset of the changes. A lost change takes with it the later ones that could not have happened without it. */
+/** Chooses any subset of the changes to lose. Later changes that depend on a lost change are lost too. */
 function unorderedLosses<File>(
   transactions: ReadonlyMap<number, readonly NameChange<File>[]>,
   chooser: Chooser,

@@ -4,7 +4,7 @@ import { type Chooser, lossesOf } from './file-plan.ts';
 
 /** The states in which a power loss may leave a disk now. In state 0 everything unsynced is lost. */
 export interface CrashStates {
-  /** One for each state. Equal digests mean equal disks, also at different moments of one run. */
+  /** One digest per state. Equal digests mean equal disks, even at different moments of one run. */
   readonly digests: readonly string[];
   /** False if there are more than `MAX_CRASH_STATES`, of which `digests` has a systematic sample. */
   readonly isComplete: boolean;
@@ -15,7 +15,7 @@ export const MAX_CRASH_STATES = 64;
 /**
  * Lists the states of a disk, by digest: every combination of names, sizes and blocks, and two tears of each block in flight. If there
  * are too many, it lists the states that differ from "all lost" or "all kept" in a single choice, and the prefixes, as ALICE does
- * (Pillai et al., OSDI 2014). `latest`: the number of the latest change.
+ * (Pillai et al., OSDI 2014). `latest` is the number of the latest change.
  */
 export function listCrashStates<File>(
   disk: Unsynced<File>,
@@ -23,7 +23,7 @@ export function listCrashStates<File>(
   latest: number,
 ): { plans: Map<string, CrashPlan<File>>; isComplete: boolean } {
   const plans = new Map<string, CrashPlan<File>>();
-  /** Returns false if there were more states than room. */
+  /** Returns false if there were too many states. */
   const collect = (candidates: Iterable<CrashPlan<File>>): boolean => {
     let tries = 0;
     for (const plan of candidates) {
@@ -43,7 +43,7 @@ export function listCrashStates<File>(
   return { plans, isComplete: false };
 }
 
-/** Whether the choices on the way to the newest state already make more combinations than there is room for. */
+/** Estimates whether there are too many combinations, from the choices that lead to the newest state. */
 function hasTooMany<File>(disk: Unsynced<File>): boolean {
   let product = 1;
   const pick = ({ length }: readonly number[]): number => {
@@ -69,7 +69,7 @@ function* combinations<File>(disk: Unsynced<File>): Generator<CrashPlan<File>> {
   } while (digits.length > 0);
 }
 
-/** The state with all the newest (or oldest) versions, then the states with the opposite in one choice. */
+/** Yields the state with all the newest (or oldest) versions, then the states that differ from it in one choice. */
 function* deviations<File>(disk: Unsynced<File>, isNewest: boolean): Generator<CrashPlan<File>> {
   let choices = 0;
   const chooser = (deviant: number): Chooser => {
@@ -99,7 +99,7 @@ function* tears<File>(disk: Unsynced<File>): Generator<CrashPlan<File>> {
   }
 }
 
-/** Identifies a state by the changes that it contains: all up to the latest survivor, less the lost parts. */
+/** Identifies a state by the changes that it contains: all changes up to the latest surviving one, minus the lost parts. */
 function digestOf<File>({ files }: Unsynced<File>, plan: CrashPlan<File>, latest: number): string {
   const lost = new Map<number, string>([...plan.lostNames].map((number) => [number, '']));
   const contents: [number, string][] = [];

@@ -24,7 +24,7 @@ export function takeWhile<Entry>(entries: Entry[], holds: (entry: Entry) => bool
   return entries.splice(0, stay === -1 ? entries.length : stay);
 }
 
-/** The numbers of the blocks that these bytes are in. */
+/** Returns the numbers of the blocks that a byte range touches. */
 export function blocksOf({ at, length }: Pick<DataChange, 'at' | 'length'>): number[] {
   const first = Math.floor(at / BLOCK);
   return Array.from(

@@ -7,7 +7,7 @@ export interface FileRanges {
   readonly ranges: readonly ByteRange[];
 }
 
-/** Something that happened on a disk. Changes are reported after they are made, in the middle of the system call. */
+/** An event on a disk. A change is reported after it is made, but before its system call returns. */
 export type DiskEvent =
   | { readonly call: 'write'; readonly file: string; readonly at: number; readonly bytes: Uint8Array }
   | { readonly call: 'truncate'; readonly file: string; readonly size: number }
@@ -18,7 +18,7 @@ export type DiskEvent =
   | { readonly call: 'synced'; readonly file: string; readonly failed: boolean }
   | ({ readonly call: 'lost' } & FileRanges);
 
-/** The history event with the outcome of a power loss that struck after its own events (`afterCalls`). */
+/** The `f` of the history event that records the outcome of a delayed power loss (`afterCalls`). */
 export const LATE_LOSS = 'power/lost';
 
 export type DiskObservers = Set<(event: DiskEvent) => void>;
@@ -41,7 +41,7 @@ export function mergeRanges(ranges: readonly ByteRange[]): ByteRange[] {
   return merged;
 }
 
-/** One entry per file, in the order of the names. */
+/** Merges the ranges into one entry per file, sorted by name. */
 export function mergeFiles(files: readonly FileRanges[]): FileRanges[] {
   const byName = new Map<string, (readonly ByteRange[])[]>();
   for (const { file, ranges } of files) {
