@@ -1,8 +1,7 @@
 import { type FaultKind, KINDS } from './kinds.ts';
 
 /**
- * Changes every point in time and duration among the fields of a fault. The fields keep their order, which shows in
- * histories.
+ * Applies `change` to every time and duration in a fault. The fields keep their order, which is visible in histories.
  */
 export function withTimes<T extends object>(
   kind: string,
@@ -15,7 +14,7 @@ export function withTimes<T extends object>(
   );
 }
 
-/** Where times stand in faults of a kind. */
+/** Returns the paths of the time fields in a fault of this kind. */
 function timesIn(kind: string): readonly (readonly string[])[] {
   if (!Object.hasOwn(KINDS, kind)) return [];
   return Object.entries(KINDS[kind as FaultKind].fields).flatMap(([name, type]) => {

@@ -60,12 +60,12 @@ export interface SyncScope {
   readonly range?: ByteRange | undefined;
 }
 
-/** The most memory held to undo changes. Beyond it everything is written back, as the kernel does under memory pressure. */
+/** Memory limit for undo data. Beyond it everything is written back, as the kernel does under memory pressure. */
 const MAX_UNSYNCED = 512 * 2 ** 20;
 
 /**
- * The disk model, which all worlds share. Programs see each change at once; this class keeps the means to undo it until it is durable
- * by the rules of the file system (`Durability`). `File` is whatever identifies a file in a world.
+ * The disk model, shared by all worlds. Programs see each change at once, and this class keeps undo data for the change until
+ * the file system's rules (`Durability`) make it durable. `File` is the type by which a world identifies files.
  */
 export class UnsyncedChanges<File> {
   readonly rules: Durability;
@@ -116,7 +116,7 @@ export class UnsyncedChanges<File> {
     if (this.held > MAX_UNSYNCED) this.syncAll();
   }
 
-  /** The latest change renamed this file over another, or the file was closed after a rewrite. Some file systems then start to write its data. */
+  /** Starts the write-back that some file systems begin when a file is renamed over another, or closed after a rewrite. */
   startWriteBack(file: File, cause: 'replace' | 'rewrite', now: number): void {
     const { flushOnReplace, flushOnRewrite, flushOrders } = this.rules;
     if (!this.files.has(file) || !(cause === 'replace' ? flushOnReplace : flushOnRewrite)) return;
@@ -140,7 +140,7 @@ export class UnsyncedChanges<File> {
       this.addData(this.stamp(now), id, writeBytes(bytes, new Uint8Array(tail.length), size));
   }
 
-  /** Orders a truncation that was just added with the changes of names. Unsynced bytes that it leaves stay unordered, and so does it then. */
+  /** Orders the truncation that was just added relative to name changes, unless the file still has unsynced data below the cut. */
   journalTruncation(id: File, { number, time }: Stamp): void {
     const { changes = [], bytes } = this.files.get(id) ?? {};
     const isTail = this.rules.zeroesTail && changes.length === 2 && changes[0]!.change.at === bytes!.size;
@@ -180,7 +180,7 @@ export class UnsyncedChanges<File> {
     return damage;
   }
 
-  /** The offset of the first unreadable byte among these, or null. */
+  /** Returns the offset of the first unreadable byte in a range, or null. */
   firstUnreadable(file: File, at: number, length: number): number | null {
     const starts = [...(this.files.get(file)?.unreadable ?? [])].map((block) => block * BLOCK);
     const hit = starts.filter((start) => start < at + length && start + BLOCK > at);
@@ -257,13 +257,13 @@ export class UnsyncedChanges<File> {
     this.syncNames();
   }
 
-  /** The files and bytes that a power loss could take now. */
+  /** Returns the files and bytes that a power loss could lose now. */
   unsyncedData(now = 0): FileRanges[] {
     if (!this.options.isForgiving) this.writeBack(now);
     return mergeFiles(this.describe(planPrefix(this, 0)));
   }
 
-  /** `unseen`: changes that have happened but are not yet recorded, and that stay unrecorded. */
+  /** Lists the states that a power loss could leave now. `unseen` changes are not yet recorded, and count only for this call. */
   crashStates(now = 0, unseen: readonly (readonly [File, DataChange])[] = []): CrashStates {
     this.writeBack(now);
     const { count } = this;
@@ -278,7 +278,7 @@ export class UnsyncedChanges<File> {
     return { digests: [...plans.keys()], isComplete };
   }
 
-  /** Undoes what a power loss takes. `state` selects one of `crashStates` instead of a random state. No program may have a file open. */
+  /** Simulates a power loss. `state` selects one of `crashStates` instead of a random state. No program may have a file open. */
   losePower(
     fate: UnsyncedFate,
     dice: Dice,
@@ -301,7 +301,7 @@ export class UnsyncedChanges<File> {
       sabotage.onLoss(data.length + [...plan.lostNames].filter((number) => number <= latest).length);
     }
     this.ignored.clear();
-    // A lost change of the size may take holes and reserved blocks with it.
+    // Losing a change of size may also lose holes and reserved blocks.
     for (const { id, entry } of losses) if (isResize(entry)) this.options.space?.forget(id);
     const reverted = [...this.files].flatMap(([id, file]) => {
       const ranges = applyPlan(file, plan.files.get(id)!);
@@ -326,7 +326,7 @@ export class UnsyncedChanges<File> {
     };
   }
 
-  /** Makes durable what the kernel's timers have written by now. */
+  /** Makes durable the changes that the kernel's timers have written back by `now`. */
   writeBack(now: number): void {
     if (rollsBack(this.sabotage())) return;
     const { phase = 0, isForgiving } = this.options;

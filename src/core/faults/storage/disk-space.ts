@@ -4,11 +4,11 @@ import type { Dice } from '../random.ts';
 import { BlockSet } from './block-set.ts';
 import { BLOCK } from './dirty-file.ts';
 
-/** The blocks of a file that are not simply written. */
+/** The holes and preallocated blocks of a file. */
 interface Layout {
-  /** Blocks below the size that have no space. */
+  /** Blocks below the file's size that have no space allocated. */
   readonly holes: BlockSet;
-  /** Blocks that `fallocate` has reserved and nothing has written, also beyond the size. */
+  /** Unwritten blocks that `fallocate` has reserved. They may lie beyond the file's size. */
   readonly reserved: BlockSet;
 }
 
@@ -45,7 +45,7 @@ export class DiskSpace<File> {
     if (!isFull) this.current = null;
   }
 
-  /** The number of leading bytes of a write that fit, in a file of `size` bytes. */
+  /** Returns how many leading bytes of a write fit on the disk. `size` is the file's size. */
   admit(file: File, size: number, at: number, length: number): number {
     if (!this.isFull) return length;
     if (this.rules === null || length === 0) return 0;
@@ -69,7 +69,7 @@ export class DiskSpace<File> {
   refuses(call: SpaceCall): boolean {
     if (!this.isFull || this.rules === null) return false;
     if (this.rules.mayFail.includes(call)) return this.dice.float() < this.shortage.refusal;
-    // Where a directory does not fit into its inode, it needs a block.
+    // A directory that does not fit into its inode needs a block.
     return call === 'mkdir' && !this.take(1);
   }
 
@@ -112,7 +112,7 @@ export class DiskSpace<File> {
     this.layoutOf(file).holes.add(from, Math.min(to, blocksIn(size)));
   }
 
-  /** A file of `size` bytes has lost its last name. Programs that have it open still write to its blocks. */
+  /** Records that a file of `size` bytes was unlinked. Programs that have it open can still write to its blocks. */
   removed(file: File, size: number): void {
     this.free(file, 0, blocksIn(size));
     this.forget(file);

@@ -17,7 +17,7 @@ import type { ByteRange } from './disk-event.ts';
 export interface Chooser {
   /** Picks a version and returns its index. Each version is given as the number of its latest change; the first is the durable one. */
   pick(versions: readonly number[]): number;
-  /** Picks the sectors of a block that keep their previous content, as a bit mask. `written`: the mask of the sectors being written. */
+  /** Picks the sectors of a block that keep their previous content, out of those being `written`. Both are bit masks. */
   tear(written: number): number;
 }
 
@@ -55,7 +55,7 @@ export function planFile(file: DirtyFile, rules: Durability, bounds: FileBounds,
   for (const [block, writes] of file.writesByBlock) {
     if (block * BLOCK >= size) continue;
     const end = (block + 1) * BLOCK;
-    // A truncation frees blocks. Data from before a surviving one cannot reappear, and data from after a lost one cannot appear.
+    // A truncation frees blocks. Data written before a surviving truncation cannot reappear, and data written after a lost one cannot appear.
     const cuts = truncations.filter((entry) => truncates(entry, block)).map(({ number }) => number);
     const ceiling = cuts.find((number) => number > sized) ?? Infinity;
     const precedesSize =
@@ -122,7 +122,7 @@ export interface ChangeLoss {
   readonly isWhole: boolean;
 }
 
-/** The changes that a plan takes in whole or in part. */
+/** Returns the changes that a plan loses, in whole or in part. */
 export function lossesOf(file: DirtyFile, { lostFrom, size, blocks, tornBytes = 0 }: FilePlan): ChangeLoss[] {
   const lastKeptResize = file.changes.findLast((entry) => entry.number < lostFrom && isResize(entry));
   const lostIn = (entry: DataEntry, block: number): ByteRange[] => {
@@ -170,7 +170,7 @@ export function applyPlan(file: DirtyFile, { lostFrom, size, blocks, tornBytes =
     for (const { number: undone, change } of file.takeAfter(number).reverse())
       change.undo(undone === lostFrom ? tornBytes : 0);
   };
-  // The file goes back in time once. Each block that differs from the final state is copied on the way.
+  // Undo the changes in one backward pass, and copy each block that needs a different version when the pass reaches it.
   const stops = [...(blocks ?? [])].flatMap(([block, { kept, torn }]) => {
     const writes = writesByBlock.get(block)!;
     const present = Math.max(kept, writes.findLastIndex(({ number }) => number < lostFrom) + 1);

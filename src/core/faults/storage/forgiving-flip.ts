@@ -1,7 +1,7 @@
 import type { Dice } from '../random.ts';
 import type { DataEntry, DirtyFile } from './dirty-file.ts';
 
-/** Random positions that are tried. */
+/** Maximum number of random positions to try. */
 const TRIES = 1000;
 
 /** Draws the bit to flip under `Semantics.forgivingDisk`: any bit of a durable byte in one of these files. Returns null if it finds none. */

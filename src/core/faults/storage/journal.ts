@@ -26,7 +26,7 @@ export interface NameChange<File> {
 
 export type NameEntry<File> = Stamp & { readonly change: NameChange<File> };
 
-/** The journal passes this entry only once the file's data, or only its size, is on the disk as of change `upTo`. */
+/** An ordering constraint: later entries commit only once the file's data (or only its size) is on the disk as of change `upTo`. */
 export interface FlushEntry<File> extends Stamp {
   readonly flushed: File;
   readonly upTo: number;
@@ -54,7 +54,7 @@ export class NameSet<File> {
     return this.names.get(owner)?.has(name) ?? false;
   }
 
-  /** Whether it has any entry of a directory. */
+  /** Whether the set has any entry of a directory. */
   hasIn(folder: File): boolean {
     return this.names.has(folder);
   }
@@ -101,7 +101,7 @@ export class Journal<File> {
     this.running.push(entry);
   }
 
-  /** Enters the write-backs that have completed by now. `latest`: the number of the latest change. */
+  /** Appends the write-backs that have completed by `now`. `latest` is the number of the latest change. */
   advance(now: number, latest: number): void {
     if (this.running.length === 0) return;
     for (const entry of takeWhile(this.running, ({ time }) => time <= now))
@@ -129,9 +129,9 @@ export class Journal<File> {
   }
 
   /**
-   * Makes the entries of a directory durable, or the attributes of a file. Earlier changes of the same names come with them, and so
-   * do the earlier moves of a directory, which is therefore never in two places. `withName`: the file's own name too, and those of
-   * the directories above it.
+   * Makes the entries of a directory, or the attributes of a file, durable. Earlier changes of the same names are committed
+   * too, as are earlier moves of a directory, so that it is never in two places. With `withName`, the commit also covers the
+   * names of the file and of its ancestor directories.
    */
   commitOwn(synced: File, upTo: number, withName: boolean): void {
     const durable = new Set<number>();

@@ -4,7 +4,7 @@ import type { DataEntry } from './dirty-file.ts';
 const MAX_WRITES = 64;
 const MAX_LENGTH = 2 ** 20;
 
-/** The latest durable writes of a disk, which a stale block can lack. */
+/** Remembers the latest durable writes of a disk, so that `stale` corruption can revert them. */
 export class RecentWrites<File> {
   private readonly writes: { file: File | null; readonly change: DataChange }[] = [];
 

@@ -8,8 +8,8 @@ import { INVOKE, NEMESIS, OK } from '../../../../histories/op.ts';
 import { UNFINISHED } from '../tools/clients.ts';
 
 /**
- * Answers `unknown` if no operation succeeded, or with `lenient` reports a blind spot. Few successes, and clients or faults that the test did not
- * await, are blind spots. `refused`: the reason why a connection was last refused.
+ * Returns `unknown` if no operation succeeded, or only a blind spot with `lenient`. A low success rate is a blind spot, as
+ * are clients or faults that the test did not await. `refused` is the reason why a connection was last refused.
  */
 export function attempts(refused: string | undefined, lenient = false): Checker {
   return {
@@ -38,7 +38,10 @@ function checkAttempts(history: History, refused: string | undefined, lenient: b
     blindSpot('pending-work', `the test ended before its ${what}, which it did not await`),
   );
   const verdictWith = (...spots: readonly BlindSpot[]): Verdict => ({
-    ...{ checker: 'attempts', valid: true, anomalies: [], counts: { operations, ok } },
+    checker: 'attempts',
+    valid: true,
+    anomalies: [],
+    counts: { operations, ok },
     ...listing([...pending, ...spots]),
   });
   if (ok >= LEAST_SHARE * operations) return verdictWith(...mostlyFailed(history));

@@ -1,5 +1,5 @@
-/** The event of the history for a database that let a transaction wait for another one, which real ones do only for the same rows. */
+/** History event: a simulated database made one transaction wait for another. A real one does so only if they touch the same rows. */
 export const TOOK_TURNS = 'database/turns';
 
-/** The event for two such transactions that might have conflicted; its value names a `table`. */
+/** History event: two transactions that ran serially might have conflicted. The value names the `table`. */
 export const KEPT_APART = 'database/kept-apart';

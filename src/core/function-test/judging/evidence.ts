@@ -14,7 +14,7 @@ import { blindSpotVerdicts } from '../../spec/blind-spots.ts';
 import { TESTER } from '../run/tester.ts';
 import { unreadWrites } from './unread-writes.ts';
 
-/** Judges whether a function test verified what it declared. Returns only the verdicts that have something to say. */
+/** Judges whether a function test verified what it declared. Returns only verdicts with a finding or a blind spot. */
 export function evidenceVerdicts(
   history: History,
   { checked, unanswered, uncheckedFault }: LedgerEvidence,
@@ -29,7 +29,7 @@ export function evidenceVerdicts(
         `the function of "${name}" never returned an answer: ${error}`,
       ),
     );
-  // The `vacuity` checker reports these keys, which says more than the two rules below.
+  // The `vacuity` checker reports such writes in more detail than `nothingChecked` and `unreadWrites` do.
   const isReported = unverifiedWrites(history, checked.length > 0).length > 0;
   const afterFault = isReported || uncheckedFault === undefined ? [] : [nothingChecked(uncheckedFault)];
   if (checked.length > 0) {
@@ -71,7 +71,7 @@ function blindSpots(spots: readonly BlindSpot[]): Verdict[] {
   return blindSpotVerdicts('evidence', spots).map(inPrint);
 }
 
-/** The kinds of the `always` and `eventually` invariants that were evaluated at least once, by their names. */
+/** Maps the name of each `always` or `eventually` invariant that was evaluated at least once to its kind. */
 function evaluatedInvariants(history: History): Map<string, string> {
   const names = new Map<string, string>();
   for (let i = 0; i < history.length; i++) {

@@ -7,8 +7,8 @@ import type { LedgerEvidence } from '../../ledger/ledger.ts';
 const ADVICE = 'record plain data, or give the class a toJSON method';
 
 /**
- * Judges the values that checkers compared although the history misrepresents them. Values that all look equal leave no verdict. If the comparison
- * may not depend on the lost part, they are a blind spot.
+ * Reports values that checkers compared although the history does not record them faithfully. If they all look equal in the
+ * history, the verdict is `unknown`. If the comparison may not depend on the missing part, they are a blind spot.
  */
 export function flawedValues({ checked, flaws = [] }: LedgerEvidence): Verdict[] {
   const spots: BlindSpot[] = [];

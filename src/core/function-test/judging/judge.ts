@@ -46,16 +46,16 @@ interface Performed {
   readonly variables?: TestSpec['variables'] | undefined;
   /** Likely causes, in case the run fails. */
   readonly hints?: readonly string[] | undefined;
-  /** Notes on this machine, which the history has not. */
+  /** Notes about this machine, which are not part of the history. */
   readonly notes?: readonly string[] | undefined;
 }
 
-/** Creates the watch that ends a run at its first violation if `failFast` is set. `check` throws the violations that it finds, so they need none. */
+/** Creates the monitor that ends a run at its first violation if `failFast` is set. It omits `check`, which throws its own violations. */
 export function failFastOf({ failFast = false }: Pick<TestTask, 'failFast'>): FailFast {
   return new FailFast(failFast ? [promises(), crashes()] : []);
 }
 
-/** Judges the run of a test that is a function: a pure function of its history and its ledger. */
+/** Judges the run of a function test. The result depends only on the history and the ledger. */
 export function judgeFunctionTest(
   spec: TestSpec,
   {
@@ -123,7 +123,7 @@ export function judgeFunctionTest(
   };
 }
 
-/** The spec with which a run repeats: it names the programs that were traced, and the images and variables that were used. */
+/** Returns the spec that replays a run. It records the programs that were traced, and the images and variables that were used. */
 function asPerformed(
   asked: TestSpec,
   { traced = [], images, variables }: Pick<Performed, 'traced' | 'images' | 'variables'>,

@@ -6,10 +6,10 @@ import { blindSpotVerdicts } from '../../spec/blind-spots.ts';
 import type { Script, ScriptedFault } from '../../spec/script.ts';
 import { formatDuration } from '../../world/nanos.ts';
 
-/** Faults that are named in a sentence. */
+/** Maximum number of faults named in the message. */
 const MAX_NAMED = 3;
 
-/** Doubts a pass without all faults of the script: the test injects only those that fall into the time of one of its `faults(...)`. */
+/** Reports a blind spot if scripted faults were not injected. A test injects only faults that are due during one of its `faults(...)` calls. */
 export function missedFaults(
   { faults = [] }: Partial<Script> = {},
   injected: readonly ScriptedFault[] = [],
@@ -17,18 +17,18 @@ export function missedFaults(
   const wanted = faults.filter(isFault);
   const missed = new Set(wanted);
   for (const { at: began, ...fault } of injected) {
-    // It may have begun later than planned, since the one before was still under way.
+    // A fault may begin later than planned if the previous fault was still in progress.
     const planned = wanted.findLast((one) => missed.has(one) && one.at <= began && isSame(one, fault));
     if (planned !== undefined) missed.delete(planned);
   }
   if (missed.size === 0) return [];
   const names = [...missed].slice(0, MAX_NAMED).map(({ kind, at }) => `${kind} at ${formatDuration(at)}`);
   const more = missed.size > MAX_NAMED ? ' ...' : '';
-  const doubt =
+  const text =
     missed.size === wanted.length
       ? 'no fault of the script was injected: none falls into the time of a faults(...) of the test'
       : `${missed.size} of ${wanted.length} faults of the script were not injected, since they fall into the time of no faults(...) of the test: ${names.join(', ')}${more}`;
-  return blindSpotVerdicts('vacuity', [blindSpot('ineffective-fault:script', doubt)]);
+  return blindSpotVerdicts('vacuity', [blindSpot('ineffective-fault:script', text)]);
 }
 
 const isFault = ({ kind }: ScriptedFault): boolean => !(kind in REPAIRS);

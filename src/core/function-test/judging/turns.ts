@@ -2,12 +2,12 @@ import type { Checker } from '../../../../checkers/checker.ts';
 import type { History } from '../../../../histories/history.ts';
 import { KEPT_APART, TOOK_TURNS } from './database-events.ts';
 
-/** Names the machines on which the database runs transactions at the same time. */
+/** Advice on how to get a database that runs transactions concurrently. */
 const ELSEWHERE = 'the real one runs in its place on Linux, where it is installed';
 
 /**
- * Makes a pass `unknown` where a simulated database ran transactions one after another that might have conflicted: lost updates and write skew
- * between them show only in a real one. Transactions that waited, but touched different tables, change no verdict.
+ * Turns a pass into `unknown` if a simulated database serialized transactions that might have conflicted, since only a real
+ * database can show lost updates and write skew between them. Transactions on different tables do not affect the verdict.
  */
 export function turns(): Checker {
   return { name: 'transactions', about: 'says whether transactions could get in each other’s way', check };
@@ -15,8 +15,8 @@ export function turns(): Checker {
 
 function check(history: History) {
   const common = { checker: 'transactions', anomalies: [], counts: {}, vacuous: [] };
-  const [apart] = eventsOf(history, KEPT_APART);
-  if (apart !== undefined) return { ...common, valid: 'unknown' as const, reason: reasonFor(apart) };
+  const [conflict] = eventsOf(history, KEPT_APART);
+  if (conflict !== undefined) return { ...common, valid: 'unknown' as const, reason: reasonFor(conflict) };
   const nodes = eventsOf(history, TOOK_TURNS).map(({ node }) => node);
   const note =
     `the simulated PostgreSQL on ${nodes.join(', ')} ran transactions one after another, ` +

@@ -5,12 +5,12 @@ import { INVOKE, NEMESIS } from '../../../../histories/op.ts';
 import { counted } from '../../text/counts.ts';
 import { TESTER } from '../run/tester.ts';
 
-/** Kinds of operations that are named in a sentence. */
+/** Maximum number of operation kinds named in the message. */
 const MAX_NAMED = 3;
 
 /**
- * Reports operations that had not ended when the test did. Those of the test itself may have failed unseen, since it did not wait for them; those
- * of programs and functions on hosts may well go on.
+ * Reports operations that were still in flight when the test ended. The test's own operations are a blind spot, since they
+ * may have failed unnoticed. Operations of programs and of functions on hosts may legitimately continue, and get only a note.
  */
 export function unended(history: History): Verdict[] {
   const open = Array.from({ length: history.length }, (_, i) => i).filter(
@@ -21,19 +21,30 @@ export function unended(history: History): Verdict[] {
   const others = open.filter((i) => history.node(i) !== TESTER);
   return [
     {
-      ...{ checker: 'operations', valid: true, anomalies: [], counts: { unended: open.length } },
+      checker: 'operations',
+      valid: true,
+      anomalies: [],
+      counts: { unended: open.length },
       ...listing(
         own.length === 0
           ? []
-          : [blindSpot('pending-work', `the test did not wait for the end of ${named(history, own)}`)],
+          : [
+              blindSpot(
+                'pending-work',
+                `the test did not wait for the end of ${describeOperations(history, own)}`,
+              ),
+            ],
       ),
-      notes: others.length === 0 ? [] : [`still under way when the test ended: ${named(history, others)}`],
+      notes:
+        others.length === 0
+          ? []
+          : [`still under way when the test ended: ${describeOperations(history, others)}`],
     },
   ];
 }
 
-/** `3 operations (add at ann, read at bob)` */
-function named(history: History, operations: readonly number[]): string {
+/** For example `3 operations (add at ann, read at bob)`. */
+function describeOperations(history: History, operations: readonly number[]): string {
   const kinds = new Set(operations.map((i) => `${history.fName(i)} at ${history.node(i)}`));
   const names = [...kinds].slice(0, MAX_NAMED).join(', ');
   return `${counted(operations.length, 'operation')} (${names}${kinds.size > MAX_NAMED ? ' ...' : ''})`;

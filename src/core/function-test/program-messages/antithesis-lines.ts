@@ -8,7 +8,7 @@ import { promiseNote } from './promise-note.ts';
  * antithesishq/antithesis-sdk-go.
  */
 const ASSERTION = z.object({
-  /** False: it stands in the code, by a catalogue that was made when the program was built. */
+  /** False for a catalogue entry, generated at build time, which only declares that the assertion exists. */
   hit: z.boolean(),
   must_hit: z.boolean(),
   assert_type: z.enum(['always', 'sometimes', 'reachability']),
@@ -21,17 +21,17 @@ const ASSERTION = z.object({
 /** The event by which a system reports that testing may begin. */
 export const SETUP_COMPLETE = 'setup complete';
 
-/** Lines about the SDK itself, and hints for a search that Antithesis makes: each comes with an assertion, which says all that counts here. */
-const WITHOUT_MEANING: readonly string[] = ['antithesis_sdk', 'antithesis_guidance'];
+/** SDK metadata and search guidance are ignored. Guidance always comes with an assertion, which has all that Momus needs. */
+const IGNORED_KINDS: readonly string[] = ['antithesis_sdk', 'antithesis_guidance'];
 
-/** Reads a line of Antithesis' SDKs, which is an object with one field. Null: it says nothing about the system. */
-export function readAntithesisLine(kind: string, said: unknown): Note | null {
-  if (WITHOUT_MEANING.includes(kind)) return null;
+/** Parses a line from an Antithesis SDK, which is an object with one field. Returns null for lines that are ignored. */
+export function readAntithesisLine(kind: string, payload: unknown): Note | null {
+  if (IGNORED_KINDS.includes(kind)) return null;
   if (kind !== 'antithesis_assert') {
     const event = kind === 'antithesis_setup' ? SETUP_COMPLETE : kind;
-    return { f: 'event', value: { event, details: said } };
+    return { f: 'event', value: { event, details: payload } };
   }
-  const parsed = ASSERTION.safeParse(said);
+  const parsed = ASSERTION.safeParse(payload);
   if (!parsed.success) throw new Error(z.prettifyError(parsed.error).replaceAll(/\s+/g, ' '));
   const { hit, must_hit, assert_type, message, condition, location, details } = parsed.data;
   if (!hit && !must_hit) return null;
@@ -39,10 +39,11 @@ export function readAntithesisLine(kind: string, said: unknown): Note | null {
   const promise = assert_type === 'reachability' ? reachability : assert_type;
   // The condition of `unreachable` is true in some SDKs and false in others.
   const holds = !hit ? null : assert_type === 'reachability' ? must_hit : condition;
-  const hasPlace = location != null && location.file !== '';
+  const hasLocation = location != null && location.file !== '';
   return promiseNote(promise, message, {
-    ...{ holds, details: isEmpty(details) ? undefined : details },
-    at: hasPlace ? `${basename(location.file)}:${location.begin_line}` : undefined,
+    holds,
+    details: isEmpty(details) ? undefined : details,
+    at: hasLocation ? `${basename(location.file)}:${location.begin_line}` : undefined,
   });
 }
 

@@ -2,15 +2,18 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { LINES_FILE, LINES_TO, MESSAGES_TO, messageLine, PROGRAM_MARK } from '../../world/program-lines.ts';
 import type { Message } from './messages.ts';
 
-/** Sends a message to the test at once: it arrives even if this program is killed next. */
+/** Sends a message to the test synchronously, so it arrives even if the program is killed right afterwards. */
 export type Send = (message: Message) => void;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Limit for the ancestors whose environment is read. */
+/** Maximum number of ancestor processes whose environment is read. */
 const MAX_ANCESTORS = 32;
 
-/** Finds the way to the test that started this process, directly or not; undefined if no test did. A parent may have cleared the environment. */
+/**
+ * Returns a channel to the test that started this process, directly or indirectly, or undefined if no test did. On Linux it
+ * also searches the ancestors' environments, since a parent may have cleared the variables.
+ */
 export function channelToTest(): Send | undefined {
   const own = channelIn(process.env);
   if (own !== undefined || process.platform !== 'linux') return own;
@@ -28,7 +31,7 @@ function channelIn({
   [LINES_TO]: lines,
 }: Environment): Send | undefined {
   if (!file) return lines ? linesTo(lines) : undefined;
-  // Another program that was killed as it wrote may have left a part of a line.
+  // The leading newline ends any partial line left by a program that was killed while writing.
   return (what) =>
     appendFileSync(file, `\n${JSON.stringify({ program, at: Number(process.hrtime.bigint()), what })}\n`);
 }

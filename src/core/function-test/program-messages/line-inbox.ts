@@ -20,7 +20,7 @@ export class LineInbox {
     chmodSync(this.file, 0o666);
   }
 
-  /** Takes the lines that were written since the last call. */
+  /** Returns the lines written since the last call. */
   take(): string[] {
     const lines: string[] = [];
     for (;;) {

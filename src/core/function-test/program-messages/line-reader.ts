@@ -7,25 +7,25 @@ import { readAntithesisLine } from './antithesis-lines.ts';
 import type { Message } from './messages.ts';
 import { KIND_FIELDS, type OperationLine, readOwnLine } from './own-lines.ts';
 
-/** The event of the history for a line that was not understood. */
+/** The history event for a line that could not be parsed. */
 export const UNREAD = 'line/unread';
 
-/** Characters of such a line that are kept. */
-const LONGEST = 500;
+/** Maximum number of characters recorded from such a line. */
+const MAX_LINE_LENGTH = 500;
 
-/** Places in a line at which another one is looked for. */
-const MAX_BEGINNINGS = 100;
+/** Maximum number of positions that `skipPartialLine` tries. */
+const MAX_START_POSITIONS = 100;
 
-/** Reads the lines that one program writes for its test, from its start to its end. */
+/** Parses the lines that one program writes for its test, over the program's lifetime. */
 export class LineReader {
   private readonly program: string;
-  /** Begins the names of its operations, which no other program's may have. */
+  /** Prefix of the program's operation IDs, unique among programs. */
   private readonly prefix: string;
   private operations = 0;
-  /** Operations under way, by the processes that do them. */
+  /** The ID of each process's operation in flight. */
   private readonly open = new Map<string | number, string>();
-  /** Findings that the history has already: the first of each kind is enough. */
-  private readonly said = new Set<string>();
+  /** Assertion results that are already in the history. Only the first of each kind is recorded. */
+  private readonly reported = new Set<string>();
 
   private readonly semantics: Semantics;
 
@@ -35,25 +35,25 @@ export class LineReader {
     this.prefix = prefix;
   }
 
-  /** Null: the line says nothing new. */
+  /** Returns the line's message, or null if the line is ignored or a duplicate. */
   read(line: string): Message | null {
     try {
       if (line.startsWith(`{"${MESSAGE_FIELD}":`)) return JSON.parse(line)[MESSAGE_FIELD];
-      const said = meaningOf(line, this.semantics);
-      if (said === null) return null;
-      return 'process' in said ? this.operation(said) : this.news(said);
+      const content = parseLine(line, this.semantics);
+      if (content === null) return null;
+      return 'process' in content ? this.operation(content) : this.deduplicate(content);
     } catch (error) {
       const { message: why } = error as Error;
-      return { f: UNREAD, value: { line: line.slice(0, LONGEST), program: this.program, why } };
+      return { f: UNREAD, value: { line: line.slice(0, MAX_LINE_LENGTH), program: this.program, why } };
     }
   }
 
-  private news(note: Note): Note | null {
+  private deduplicate(note: Note): Note | null {
     const { promise, name, held } = note.value as Readonly<Record<string, unknown>>;
-    const what = `${promise} ${name} ${held}`;
+    const key = `${promise} ${name} ${held}`;
     if (note.f !== 'promise') return note;
-    if (this.said.has(what)) return null;
-    this.said.add(what);
+    if (this.reported.has(key)) return null;
+    this.reported.add(key);
     return note;
   }
 
@@ -76,28 +76,28 @@ export class LineReader {
   }
 }
 
-function meaningOf(text: string, { legacyCompose }: Semantics): Note | OperationLine | null {
-  const line: unknown = JSON.parse(isJson(text) ? text : withoutHalf(text));
+function parseLine(text: string, { legacyCompose }: Semantics): Note | OperationLine | null {
+  const line: unknown = JSON.parse(isJson(text) ? text : skipPartialLine(text));
   if (typeof line !== 'object' || line === null || Array.isArray(line))
     throw new Error('it is no JSON object');
-  const [[name, said] = ['', null], ...more] = Object.entries(line);
-  const isObject = typeof said === 'object' && said !== null;
+  const [[name, content] = ['', null], ...more] = Object.entries(line);
+  const isObject = typeof content === 'object' && content !== null;
   // An SDK writes an event as `{ NAME: DETAILS }`, with any name and any details.
   const isSdkEvent = !legacyCompose && more.length === 0 && name !== '';
-  if (isSdkEvent && (name === 'event' || name === 'type') && typeof said === 'object')
-    return readAntithesisLine(name, said);
+  if (isSdkEvent && (name === 'event' || name === 'type') && typeof content === 'object')
+    return readAntithesisLine(name, content);
   const kind = KIND_FIELDS.find((field) => Object.hasOwn(line, field));
   if (kind !== undefined) return readOwnLine(kind, line);
   // A scalar under a name such as `alway` is more likely a mistyped assertion.
-  const isEvent = isObject || (isSdkEvent && (said === null || didYouMean(name, KIND_FIELDS) === ''));
-  if (more.length === 0 && isEvent) return readAntithesisLine(name, said);
+  const isEvent = isObject || (isSdkEvent && (content === null || didYouMean(name, KIND_FIELDS) === ''));
+  if (more.length === 0 && isEvent) return readAntithesisLine(name, content);
   throw new Error(`none of its fields is ${KIND_FIELDS.join(', ')}${didYouMean(name, KIND_FIELDS)}`);
 }
 
-/** Another process may have been killed as it wrote the beginning of a line, which this one then ends with its own. */
-function withoutHalf(text: string): string {
+/** Strips a partial line from the start of `text`, left there by another process that was killed while writing. */
+function skipPartialLine(text: string): string {
   let at = 0;
-  for (let i = 0; i < MAX_BEGINNINGS; i++) {
+  for (let i = 0; i < MAX_START_POSITIONS; i++) {
     at = text.indexOf('{"', at + 1);
     if (at < 0) break;
     const rest = text.slice(at);
