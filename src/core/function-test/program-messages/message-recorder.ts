@@ -5,18 +5,18 @@ import type { Recording } from '../run/recording.ts';
 import { LineReader } from './line-reader.ts';
 import type { Message } from './messages.ts';
 
-/** Records in the history and the ledger of a test what programs on its hosts send. */
+/** Records the messages of programs in the test's history and ledger. */
 export interface MessageRecorder {
   message(program: object, host: string, message: Message): void;
-  /** Reads a line that a program in any language has written. Null: it says nothing new. `name`: that of the program. */
+  /** Parses a line that the program called `name` wrote. Returns null if the line is ignored or a duplicate. */
   read(program: object, name: string, line: string): Message | null;
-  /** Reads such a line, and records what it says. */
+  /** Parses a line and records its message. */
   line(program: object, name: string, host: string, line: string): void;
-  /** A program has ended, with all that it was doing. It may be started again. */
+  /** Discards the parser state of a program that has ended. The program may be started again. */
   end(program: object): void;
 }
 
-/** Creates such a recorder. It matches the end of an operation with its beginning by the host and the operation's name. */
+/** Creates a `MessageRecorder`. It pairs completions with invocations by host and operation ID. */
 export function messageRecorder(
   recording: Recording,
   ledger: Ledger,
@@ -24,7 +24,7 @@ export function messageRecorder(
 ): MessageRecorder {
   const operations = new Map<string, number>();
   const readers = new Map<object, LineReader>();
-  let made = 0;
+  let readerCount = 0;
   return {
     message(program, host, message) {
       // A real program reports only the first evaluation of an invariant.
@@ -40,7 +40,7 @@ export function messageRecorder(
       else recording.end(operations.get(`${host}/${message.operation}`)!, message.ended);
     },
     read(program, name, line) {
-      const reader = readers.get(program) ?? new LineReader(name, `lines/${++made}`, semantics);
+      const reader = readers.get(program) ?? new LineReader(name, `lines/${++readerCount}`, semantics);
       readers.set(program, reader);
       return reader.read(line);
     },

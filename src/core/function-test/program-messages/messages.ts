@@ -3,7 +3,7 @@ import type { Completion, Invocation } from '../../world/client.ts';
 import type { Note } from '../run/recording.ts';
 import type { ErrorSource } from '../tools/backend.ts';
 
-/** A message of a real program to its test. `operation`: a name that no other operation has on its host. */
+/** A message from a real program to its test. `operation` is an ID that is unique on the program's host. */
 export type Message =
   | { readonly operation: string; readonly asked: Invocation }
   | { readonly operation: string; readonly ended: Completion }
@@ -17,5 +17,5 @@ export type LedgerMessage =
   | { readonly blindSpot: string; readonly name: BlindSpotName }
   | { readonly unanswered: string; readonly why: string };
 
-/** Marks the lines of a program's standard error that are messages, if it imports `momus/test` of release 0.2. */
+/** Prefix of the messages that a program writes to standard error if it imports `momus/test` from release 0.2. */
 export const MARK = '\u0002momus ';

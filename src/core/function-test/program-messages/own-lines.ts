@@ -3,7 +3,7 @@ import type { Completion, Invocation } from '../../world/client.ts';
 import type { Note } from '../run/recording.ts';
 import { promiseNote } from './promise-note.ts';
 
-/** The beginning or the end of an operation. A process of the program does one at a time. */
+/** The invocation or completion of an operation. Each `process` has at most one operation in flight. */
 export type OperationLine = { readonly process: string | number } & (
   | { readonly asked: Invocation }
   | { readonly ended: Completion }
@@ -13,23 +13,23 @@ const name = z.string().min(1);
 const process = z.union([z.string(), z.number()]).default(0);
 const key = z.union([z.string(), z.number()]).optional();
 const value = z.unknown();
-const about = { details: z.unknown().optional(), at: z.string().optional() };
-/** Null: the promise stands in the code of the program, which has not come there yet. */
+const annotations = { details: z.unknown().optional(), at: z.string().optional() };
+/** Null declares an assertion that is in the program's code but has not been reached yet. */
 const holds = z.boolean().nullable();
 
-/** Schemas of all lines, by the field that only lines of that kind have. */
+/** The schema of each kind of line, keyed by the field that identifies the kind. */
 const KINDS = {
   always: z
-    .strictObject({ always: name, holds, ...about })
+    .strictObject({ always: name, holds, ...annotations })
     .transform(({ always, ...line }) => promiseNote('always', always, line)),
   sometimes: z
-    .strictObject({ sometimes: name, holds: holds.default(true), ...about })
+    .strictObject({ sometimes: name, holds: holds.default(true), ...annotations })
     .transform(({ sometimes, ...line }) => promiseNote('sometimes', sometimes, line)),
   reachable: z
-    .strictObject({ reachable: name, holds: z.literal([true, null]).default(true), ...about })
+    .strictObject({ reachable: name, holds: z.literal([true, null]).default(true), ...annotations })
     .transform(({ reachable, ...line }) => promiseNote('reachable', reachable, line)),
   unreachable: z
-    .strictObject({ unreachable: name, ...about })
+    .strictObject({ unreachable: name, ...annotations })
     .transform(({ unreachable, ...line }) =>
       promiseNote('unreachable', unreachable, { ...line, holds: false }),
     ),
@@ -43,7 +43,10 @@ const KINDS = {
     z
       .strictObject({
         type: z.literal(['ok', 'fail', 'info']),
-        ...{ f: name.optional(), value: value.optional(), key, process },
+        f: name.optional(),
+        value: value.optional(),
+        key,
+        process,
         error: z.string().optional(),
       })
       .transform(
@@ -52,10 +55,10 @@ const KINDS = {
   ]),
 };
 
-/** Names of the fields by which lines are told apart. */
+/** The fields that identify the kind of a line. */
 export const KIND_FIELDS = Object.keys(KINDS) as readonly (keyof typeof KINDS)[];
 
-/** Reads a line of a certain kind, as `docs/databases-and-other-languages.md` describes it. Throws an error that says what is wrong with it. */
+/** Parses a line in the format of `docs/databases-and-other-languages.md`. Throws an error that describes the first mistake. */
 export function readOwnLine(kind: keyof typeof KINDS, line: object): Note | OperationLine {
   const parsed = KINDS[kind].safeParse(line);
   if (parsed.success) return parsed.data;

@@ -10,13 +10,13 @@ import { announcePromises } from '../tools/promises.ts';
 import type { TestTools } from '../tools/test-tools.ts';
 import { channelToTest, type Send } from './channel.ts';
 
-/** Tools of a real program that a test has started, which can send messages to its test and get no answers; undefined in any other process. */
+/** The test tools in a real program that a test started; undefined in any other process. They can send messages, but not receive responses. */
 export const programTools: TestTools | undefined = toolsFor(channelToTest());
 
 function toolsFor(send: Send | undefined): TestTools | undefined {
   if (send === undefined) return undefined;
   const backend = sendingBackend(send);
-  announcePromises(backend, ownText());
+  announcePromises(backend, readOwnSource());
   process.on('uncaughtExceptionMonitor', (error) => {
     const isHandled = process.listenerCount('uncaughtException') > 0;
     backend.raise(error, isHandled ? 'handler' : isMainThread ? 'process' : 'thread');
@@ -24,12 +24,12 @@ function toolsFor(send: Send | undefined): TestTools | undefined {
   return createTools(backend, { keepApart() {}, countSent });
 }
 
-/** Creates a backend that sends records to the test. Tools that need an answer throw, since none can come. */
+/** Creates a backend that sends records to the test. Tools that need a response throw, since the channel is one-way. */
 function sendingBackend(send: Send): Backend {
   const operation = (number: number) => `${process.pid}/${threadId}/${number}`;
   let operations = 0;
   const errors = new WeakMap<object, string>();
-  const served: Partial<Backend> = {
+  const supported: Partial<Backend> = {
     random: () => Math.random(),
     setWhere() {},
     trickFor: () => null,
@@ -62,9 +62,9 @@ function sendingBackend(send: Send): Backend {
     // The tool throws the error itself.
     misuse() {},
   };
-  return new Proxy(served as Backend, {
+  return new Proxy(supported as Backend, {
     get: (_, name) =>
-      Reflect.get(served, name) ??
+      Reflect.get(supported, name) ??
       (() => {
         throw new Error(
           `${String(name)}: real programs can't ask this of their test, only the test itself can`,
@@ -73,12 +73,12 @@ function sendingBackend(send: Send): Backend {
   });
 }
 
-/** Reads the source of this program: promises that stand in it are known, even if it never comes to them. */
-function ownText(): string {
+/** Reads this program's source, so that its invariants are known even if they are never reached. */
+function readOwnSource(): string {
   try {
     return readFileSync(process.argv[1]!, 'utf8');
   } catch {
-    // Its source came from elsewhere.
+    // The source is not in a readable file.
     return '';
   }
 }

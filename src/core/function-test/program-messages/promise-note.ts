@@ -1,23 +1,25 @@
 import type { Note } from '../run/recording.ts';
 import { shown } from '../tools/promises.ts';
 
-/** A promise that a line of a program speaks of. */
+/** The result of an assertion, as a program reports it in a line. */
 export interface PromiseLine {
-  /** Whether it was kept; null: the program has not come to it yet. */
+  /** Whether the assertion held. Null if the program has not reached it yet. */
   readonly holds: boolean | null;
   readonly details?: unknown;
-  /** Its place in the code: `shop.py:12`. */
+  /** Source location, such as `shop.py:12`. */
   readonly at?: string | undefined;
 }
 
-/** Describes it as `always` and `sometimes` of `momus/test` do. */
+/** Converts an assertion's result to the note that `always` and `sometimes` of `momus/test` record. */
 export function promiseNote(promise: string, name: string, { holds, details, at }: PromiseLine): Note {
   if (holds === null) return { f: 'promise', value: { promise, name } };
   const isBroken = !holds && promise !== 'sometimes';
   return {
     f: 'promise',
     value: {
-      ...{ promise, name, held: holds },
+      promise,
+      name,
+      held: holds,
       ...(isBroken && details !== undefined && { details: shown(details) }),
       ...(at !== undefined && { at }),
     },

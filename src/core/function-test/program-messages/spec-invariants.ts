@@ -8,12 +8,12 @@ type Invariants = Pick<TestTools, 'always' | 'sometimes'>;
 const INVARIANTS = Symbol.for('momus/spec-invariants');
 const shared = globalThis as { [INVARIANTS]?: Invariants | undefined };
 
-/** `always` and `sometimes` of the spec test that this thread runs now, for its actors and clients. */
+/** Returns `always` and `sometimes` for the actors and clients of the spec test running in this thread. */
 export function specInvariants(): Invariants | undefined {
   return shared[INVARIANTS];
 }
 
-/** Passes the calls of `always` and `sometimes` in this thread to `onNote` while `run` is under way. */
+/** Passes this thread's calls of `always` and `sometimes` to `onNote` until `run` settles. */
 export async function withSpecInvariants<T>(onNote: (note: Note) => void, run: () => Promise<T>): Promise<T> {
   const seen = new Set<string>();
   const note = (promise: string, name: string, held: unknown, details?: unknown) => {

@@ -1,22 +1,24 @@
 import { framesOf } from '../../errors/stack-frames.ts';
 import { failureOf, type Place } from './failure.ts';
 
-/** Largest number of promises whose origin is kept. */
-const MOST = 100;
+/** Maximum number of promises whose origin is kept. */
+const MAX_ORIGINS = 100;
 
-/** Lines at which code began to wait, by the promises that it made: each `await` makes one. */
+/** Tracks where code last waited. Each `await` creates a promise, so the promises' origins are the awaiting lines. */
 export class AwaitedLines {
-  private readonly made: Error[] = [];
+  private readonly origins: Error[] = [];
 
-  /** Records a promise by an error that was created together with it, whose stack shows the line. */
-  add(calls: Error): void {
-    this.made.push(calls);
-    if (this.made.length > MOST) this.made.shift();
+  /** Records the origin of a promise, given as an error that was created at the same point for its stack. */
+  add(origin: Error): void {
+    this.origins.push(origin);
+    if (this.origins.length > MAX_ORIGINS) this.origins.shift();
   }
 
-  /** Finds the last such line of the user's own code. Call it where stacks of these errors can be made. */
+  /** Returns the latest origin in the user's code. Call it while the errors' process can still format their stacks. */
   last(): Place | undefined {
-    const last = this.made.findLast(({ stack = '' }) => framesOf(stack, '').some(({ of }) => of === 'user'));
+    const last = this.origins.findLast(({ stack = '' }) =>
+      framesOf(stack, '').some(({ of }) => of === 'user'),
+    );
     return last && failureOf(last);
   }
 }

@@ -27,7 +27,7 @@ export interface CrashProgress {
   readonly powerLosses: number;
 }
 
-/** The part of a function test's run that serves a search of crash points: it lists them, or crashes a host at one. */
+/** The crash-point logic of a function test's run: it either lists the crash points or crashes a host at one of them. */
 export class CrashRun {
   crash: Crash;
   /** Whether the early crash made a call of `run` or `start` throw, or return nothing. */
@@ -35,17 +35,17 @@ export class CrashRun {
   restartFailed = false;
   /** When the run reached its crash point. */
   struckAt: Nanos | undefined;
-  /** Says where the host crashed, in case the run fails. */
+  /** Describes where the host crashed, for the report if the run fails. */
   readonly hints: string[] = [];
-  /** The number of functions of the test that run on hosts. */
+  /** The number of test functions currently running on hosts. */
   visits = 0;
   private readonly options: CrashRunOptions;
   private readonly sites: CrashSites;
   private readonly survey: Survey | undefined;
   private readonly steps = new Map<NodeId, number>();
-  /** When each host last lost power by hand; infinite while that fault is about to strike. */
+  /** The time of each host's last `losePower()`; infinite while that fault is about to strike. */
   private readonly lostPower = new Map<NodeId, Nanos>();
-  /** Hosts that have had a step since then. */
+  /** Hosts that have had a step since their last power loss. */
   private readonly active = new Set<NodeId>();
   private powerLosses = 0;
   private isDown = false;
@@ -86,31 +86,31 @@ export class CrashRun {
     if (type === 'ok') this.survey?.acknowledge();
   }
 
-  /** The test calls `run` or `start` on a host. */
+  /** Called when the test calls `run` or `start` on a host. */
   onCall(host: NodeId): void {
     if (this.survey !== undefined) this.survey.calls++;
     if (!this.active.has(host)) this.sites.note(host, 'the start of its work');
   }
 
-  /** A host does something from which the test may conclude that an operation is complete. */
+  /** Called when a host does something from which the test may conclude that an operation is complete. */
   onAcknowledgement(host: NodeId, what: string): void {
     if (host === TESTER) return;
     this.survey?.acknowledge();
     this.sites.note(host, what);
   }
 
-  /** `faults(...)` begins with a nemesis that cuts the power of these hosts. */
+  /** Called when `faults(...)` starts a nemesis that cuts the power of these hosts. */
   onNemesis(hosts: readonly NodeId[], lasts: Nanos): void {
     this.hasNemesis = true;
     if (this.options.isScripted) this.survey?.openWindow(hosts, this.options.hosts.now(), lasts);
   }
 
-  /** The test throws while `faults(...)` is under way. */
+  /** Called when the test throws during `faults(...)`. */
   onErrorAmidFaults(error: unknown): void {
     if (this.hasNemesis && !isBug(error) && INTERRUPTION.test(messagesOf(error))) this.wasInterrupted = true;
   }
 
-  /** Prepares a fault by hand. Returns the fault to inject, and the function to call when it strikes. */
+  /** Prepares a manually injected fault. Returns the fault to inject, and the function to call when it strikes. */
   prepare(fault: Fault): { readonly fault: Fault; onStrike?(): void } {
     if (fault.kind !== 'disk/lose-unsynced') return { fault };
     const { node } = fault;
@@ -136,7 +136,7 @@ export class CrashRun {
   private onStep(step: Step): void {
     const { host, time } = step;
     if (host === TESTER) return;
-    // A function of the test sees each of its calls return, and may count any of them as an acknowledgement.
+    // A test function on a host sees each of its calls return, and may treat any of them as an acknowledgement.
     if (this.visits > 0) this.survey?.acknowledge();
     if (this.hasNemesis) this.survey?.addTimed(step);
     if (this.hasNemesis || time <= (this.lostPower.get(host) ?? -1)) return;

@@ -9,11 +9,11 @@ export interface CrashingOptions {
   readonly run: CrashRun | undefined;
 }
 
-/** The backend of a process in a search of crash points. It reports the test's calls, and lets none of them reach a host that has crashed early. */
+/** Wraps a backend for a crash-point search. It reports the test's calls, and blocks calls to a host that has crashed early. */
 export function crashingBackend(backend: Backend, { caller, hosts, run }: CrashingOptions): Backend {
   if (run === undefined) return backend;
   const killsOf = (host: string) => caller.killsOf?.(host) ?? 0;
-  /** A power loss ends the programs first, and then undoes their writes. The test must not go on in between. */
+  /** Defers a callback until a power loss is complete. It kills the programs first and then undoes their writes; the test must not run in between. */
   const afterFault = <Result>(host: string, done: (result: Result) => void) => {
     const kills = killsOf(host);
     return (result: Result): void => {

@@ -31,7 +31,7 @@ import { isSimulated, type World } from '../../world/world.ts';
 import type { AimedNemesis } from '../tools/backend.ts';
 import { type Staged, stagedFaults } from './staged-faults.ts';
 
-/** System calls for files that a program may still make before it dies. */
+/** Maximum number of file system calls by which a kill is delayed. */
 const MAX_CALLS = 20;
 
 /** The system model in which ordinary programs run. */
@@ -42,9 +42,9 @@ export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
   readonly random: RandomStream;
   readonly semantics: Semantics;
   readonly lasts: Nanos;
-  /** Faults that are injected in place of those that the nemeses would draw, as far as they fall into this time. */
+  /** Replaces the nemeses' random faults. Only the scripted faults that are due during `lasts` are injected. */
   readonly script?: Script | undefined;
-  /** Times the faults of the nemeses; absent: they come as these draw them. */
+  /** Adjusts the timing of the nemeses' faults in a guided search. */
   readonly steerer?: Steerer | undefined;
   /** The progress of the test, by which a script may time its faults. */
   readonly staged: Staged;
@@ -52,19 +52,19 @@ export interface FaultsOptions extends Pick<InterpreterOptions, 'onEvent'> {
   readonly stop?: AbortSignal | undefined;
   /** Called with the hosts of each `disk` nemesis that may cut the power. */
   readonly onPowerLoss: (hosts: readonly string[]) => void;
-  /** Called with each nemesis that is to draw faults. */
+  /** Called with each nemesis, unless the faults are scripted. */
   readonly onNemesis: (nemesis: DeclaredNemesis) => void;
 }
 
-/** Injects faults for a while, then undoes all. Rejects with a `UsageError` for an unknown nemesis. */
+/** Injects faults for `options.lasts`, then heals them all. Rejects with a `UsageError` for an unknown nemesis. */
 export async function playFaults(plan: readonly AimedNemesis[], options: FaultsOptions): Promise<void> {
   const { world, random, lasts, script, steerer, staged, onEvent } = options;
   refuseUnsupported('the script', kindsIn(script), world, policyIn(script));
   const dice = steerer?.load(random) ?? random;
-  const together = any(
+  const combined = any(
     ...plan.map((aimed, i) => generatorOf(aimed, options, dice.fork(`${i}`), random.fork(`${i}/events`))),
   );
-  const steered = steerer?.steer(together, () => interpreter.wake()) ?? together;
+  const steered = steerer?.steer(combined, () => interpreter.wake()) ?? combined;
   const calls = { 'process/kill': random.fork('calls'), 'disk/lose-unsynced': random.fork('calls/power') };
   const drawn = onNemesis(
     withRandom(
@@ -75,10 +75,10 @@ export async function playFaults(plan: readonly AimedNemesis[], options: FaultsO
   const isStaged = script?.faults.some(({ after }) => after !== undefined) === true;
   const faults = script === undefined || isStaged ? drawn : scripted(script, world.now(), lasts);
   const interpreter = new Interpreter({ world, concurrency: 0, timeout: 0, random, onEvent });
-  const most = Math.min(lasts, Math.max(0, (script?.until ?? Number.POSITIVE_INFINITY) - world.now()));
+  const duration = Math.min(lasts, Math.max(0, (script?.until ?? Number.POSITIVE_INFINITY) - world.now()));
   const all = isStaged
     ? stagedFaults(script, lasts, staged)
-    : timeLimit(most, branching(random.branch, faults));
+    : timeLimit(duration, branching(random.branch, faults));
   onAbort(options.stop, () => interpreter.wake());
   await interpreter.play(phases(untilAborted(all, options.stop), onNemesis(once({ f: HEAL, value: null }))));
   steerer?.end();
@@ -92,7 +92,7 @@ function untilAborted(generator: Generator, stop: AbortSignal | undefined): Gene
   };
 }
 
-/** Rejects faults that the world cannot inject. That is no usage error: a test for several worlds may catch it, and gets a blind spot then. */
+/** Throws for faults that the world cannot inject. This is not a `UsageError`, so a test for several worlds may catch it and get a blind spot. */
 function refuseUnsupported(...faults: Parameters<typeof refuseFaults>): void {
   try {
     refuseFaults(...faults);
@@ -101,14 +101,14 @@ function refuseUnsupported(...faults: Parameters<typeof refuseFaults>): void {
   }
 }
 
-/** Delays half of all kills and power failures by a few system calls, so that they also strike between two calls that no time separates. */
+/** Delays half of all kills and power losses by a few system calls, so that they can also strike between calls at the same virtual time. */
 function amidCalls(op: Planned, streams: Readonly<Record<string, RandomStream>>): Planned {
   const random = own(streams, op.f);
   if (random === undefined || random.chance(0.5) || (op.value as Aim).on !== undefined) return op;
   return { ...op, value: { ...(op.value as object), afterCalls: 1 + random.int(MAX_CALLS) } };
 }
 
-/** Makes a nemesis that injects what a script has for this time, and waits for its end. */
+/** Returns a generator that injects the scripted faults due in the next `lasts` ns, and ends after that time. */
 function scripted({ faults }: Script, now: Nanos, lasts: Nanos): Generator {
   const due = faults.filter(({ at }) => at >= now && at < now + lasts);
   return any(timeline(nemesisMoves(due)), sleep(lasts));
@@ -155,7 +155,7 @@ function generatorOf(
     parameters: given,
     semantics: options.semantics,
   });
-  // A steered run has cues of its own.
+  // A steered run times its faults by cues instead.
   const byDefault = isVirtual && options.steerer === undefined && !options.semantics.timedFaults;
   return aimedAtEvents(faults, { name, parameters: given, byDefault, random: events });
 }

@@ -1,12 +1,12 @@
 import type { RandomStream } from '../../world/random.ts';
 import type { Backend } from '../tools/backend.ts';
 
-/** Creates the source of a test's random numbers. Each name has a stream of its own, so that draws by one name never change those by another. */
-export function drawsFrom(own: RandomStream): Backend['random'] {
+/** Creates a test's source of random numbers. Each name has its own stream, so draws under one name never affect another. */
+export function drawsFrom(defaultStream: RandomStream): Backend['random'] {
   const named = new Map<string, RandomStream>();
   return (name) => {
-    if (name === undefined) return own.float();
-    const stream = named.get(name) ?? own.fork(name);
+    if (name === undefined) return defaultStream.float();
+    const stream = named.get(name) ?? defaultStream.fork(name);
     named.set(name, stream);
     return stream.float();
   };

@@ -8,45 +8,45 @@ import { shownFile } from '../../text/place.ts';
 import type { Observation } from '../../world/world.ts';
 import { TESTER } from './tester.ts';
 
-/** The event of the history for a test that has failed. */
+/** The history event for a failed test. */
 export const FAILED = 'test/failed';
 
-/** A line of a test, with the calls that led there. */
+/** A source location in a test, with its call stack. */
 export interface Place {
-  /** The innermost place in the test's own code. */
+  /** The innermost location in the test's own code. */
   readonly at: string | null;
   readonly stack: readonly string[];
 }
 
-/** An error that a test threw, for the history and for people. Plain data. */
+/** An error that a test threw, as plain data for the history and reports. */
 export interface TestFailure extends Place, Explanation {
-  /** Its name and message on one line. */
+  /** The error's name and message, on one line. */
   readonly error: string;
-  /** Its whole message, where that has several lines: assertions show there what differs. */
+  /** The full message, if it has several lines, such as an assertion's diff. */
   readonly message?: string | undefined;
-  /** The values that an assertion compared, as texts. */
+  /** The values that an assertion compared, formatted. */
   readonly actual?: string | undefined;
   readonly expected?: string | undefined;
-  /** The checker that had found a violation, if that was why. */
+  /** The checker whose violation caused the error, if any. */
   readonly checker?: string | undefined;
 }
 
-/** The error as a test runner shows it best. It has paths of this machine, so it stands in no history. */
+/** An error in the form that test runners display. It contains local paths, so it is never recorded in a history. */
 export interface ThrownInside {
   readonly name: string;
   readonly message: string;
   readonly stack: string;
-  /** The values that an assertion compared; as texts where they can't leave their process. */
+  /** The values that an assertion compared. Values that cannot be cloned are formatted as text. */
   readonly actual?: unknown;
   readonly expected?: unknown;
 }
 
-/** Characters kept of a text. */
-const LONGEST = 10_000;
+/** Maximum length of a message or a formatted value. */
+const MAX_LENGTH = 10_000;
 
-/** Describes an error that a test threw. Call it while its process still runs: stacks are made there. */
+/** Describes an error that a test threw. Call it while the test's process is alive, since that process formats the stack. */
 export function failureOf(error: unknown): TestFailure {
-  const { error: what, at = syntaxPlace(error), stack } = thrownBy(error);
+  const { error: what, at = syntaxErrorLocation(error), stack } = thrownBy(error);
   const message = propertyOf(error, 'message');
   const [actual, expected] = [propertyOf(error, 'actual'), propertyOf(error, 'expected')];
   const isLong = typeof message === 'string' && message.includes('\n');
@@ -55,39 +55,39 @@ export function failureOf(error: unknown): TestFailure {
     error: what,
     at,
     stack,
-    ...(isLong ? { message: message.slice(0, LONGEST) } : {}),
-    ...(compares ? { actual: shown(actual), expected: shown(expected) } : {}),
+    ...(isLong ? { message: message.slice(0, MAX_LENGTH) } : {}),
+    ...(compares ? { actual: formatValue(actual), expected: formatValue(expected) } : {}),
   };
 }
 
-/** Says how an error came about that nobody caught, as in `unhandled rejection in shop.test.mjs on api (is an await missing?)`. */
+/** Describes the origin of an uncaught error, as in `unhandled rejection in shop.test.mjs on api (is an await missing?)`. */
 export function uncaughtIn(file: string, how = 'uncaught exception', host = TESTER): string {
   const where = host === TESTER ? '' : ` on ${host}`;
   const advice = how === 'unhandled rejection' ? ' (is an await missing?)' : '';
   return `${how} in ${basename(file)}${where}${advice}`;
 }
 
-/** A test that has set an exit code other than 0 says by that, as programs do, that something failed. */
+/** Returns a failure if the test set a non-zero `process.exitCode`. */
 export function failureByExitCode(code: unknown): TestFailure | undefined {
   return Number(code ?? 0) === 0
     ? undefined
     : { error: `the test set process.exitCode to ${code}`, at: null, stack: [] };
 }
 
-/** Says why a test file can't be loaded. Messages of Momus name the place themselves. */
+/** Explains why a test file cannot be loaded. The message of a `UsageError` already includes the location. */
 export function mistakeIn(file: string, { error, at }: TestFailure): string {
   if (error.startsWith('UsageError: ')) return error.slice('UsageError: '.length);
   return `${at ?? shownFile(file)}: ${error}`;
 }
 
-/** Finds the place of a syntax error, which stands above the stack, as `/path/a.mjs:3`: there are no calls. */
-function syntaxPlace(error: unknown): string | null {
+/** Returns the location of a syntax error. Node prints it above the stack, as `/path/a.mjs:3`, and not in a frame. */
+function syntaxErrorLocation(error: unknown): string | null {
   if (!isNativeError(error) || error.name !== 'SyntaxError') return null;
   const [, path, line] = /^(?:file:\/\/)?(\/.+?):(\d+)\n/.exec(error.stack ?? '') ?? [];
   return path === undefined ? null : `${basename(path)}:${line}`;
 }
 
-/** Describes an error for a test runner. Call it while its process still runs. `failure`: adds what is known of it. */
+/** Describes an error for a test runner, with the causes and hints of `failure`. Call it while the test's process is alive. */
 export function thrownInside(error: unknown, failure?: TestFailure): ThrownInside {
   const text = (property: string) => {
     const value = propertyOf(error, property);
@@ -108,11 +108,11 @@ function portable(value: unknown): unknown {
   try {
     return structuredClone(value);
   } catch {
-    return shown(value);
+    return formatValue(value);
   }
 }
 
-/** Makes the event for the history, with the last lines of output of each host. */
+/** Returns the history event for a failure, with each host's last lines of output. */
 export function failedEvent(
   { error, ...value }: TestFailure,
   output: Readonly<Record<string, readonly string[]>>,
@@ -120,6 +120,6 @@ export function failedEvent(
   return { f: FAILED, value: Object.keys(output).length === 0 ? value : { ...value, output }, error };
 }
 
-function shown(value: unknown): string {
-  return inspect(value, { depth: 10, sorted: true, breakLength: 80 }).slice(0, LONGEST);
+function formatValue(value: unknown): string {
+  return inspect(value, { depth: 10, sorted: true, breakLength: 80 }).slice(0, MAX_LENGTH);
 }

@@ -4,7 +4,7 @@ import { didYouMean } from '../../text/did-you-mean.ts';
 import type { Backend, Done } from '../tools/backend.ts';
 import type { Hosts } from './hosts.ts';
 
-/** Translates the tools by which a test injects single faults, as `kill` and `cut`, into the faults of nemeses. */
+/** Implements the tools that inject a single fault, such as `kill` and `cut`, with the same faults that nemeses use. */
 export function faultsByHand(
   hosts: Pick<Hosts, 'names' | 'isUsed'>,
   inject: (fault: Fault, done: Done) => void,
@@ -36,7 +36,7 @@ export function faultsByHand(
   };
 }
 
-/** Gives the links between a host and another one, or all others: both ways, or only what it sends (`out`) or receives. */
+/** Returns the links between `host` and `other` (default: all other hosts). `way` limits them to incoming or outgoing links. */
 function linksOf(names: readonly NodeId[], host: NodeId, other?: NodeId, way?: 'in' | 'out'): Link[] {
   const others = other === undefined ? names.filter((name) => name !== host) : [other];
   return others.flatMap((name): Link[] => [

@@ -10,93 +10,96 @@ import type { Place } from './failure.ts';
 
 /** A program that a test wants to start on a host. */
 export interface ProgramToStart {
-  /** As the test names it: a file beside it, a server, any program of this machine. */
+  /** The name that the test gave: a file next to the test, a server, or any installed program. */
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** The folder of the test. */
+  /** The directory of the test file. */
   readonly folder: string;
 }
 
 /**
- * The hosts of one run, with the time that passes there and the process in which the test's function runs. Hosts come into being when the test
- * names them. Answers go to callbacks, which in virtual time may be called at once: a promise would let time pass.
+ * The hosts of one run, with their clock and the process that runs the test function. A host is created when the test first
+ * names it. Results go to callbacks, which may be synchronous in virtual time: a promise would let time pass.
  */
 export interface Hosts {
   /** All hosts so far, that of the test itself included. */
   readonly names: readonly NodeId[];
   /** Time since the run began. */
   now(): Nanos;
-  /** Calls `wake` once `delay` has passed; after none at all, once the code that runs now has come to its end. */
+  /** Calls `wake` after `delay`. With a delay of 0, calls it once the currently running code has finished. */
   after(delay: Nanos, wake: () => void): Cancel;
-  /** Makes a host of this name, unless there is one. */
+  /** Creates a host, unless it already exists. */
   add(name: NodeId): void;
   addressOf(host: NodeId): string;
-  /** Gives a host the folder with an unpacked image as its root. `kept`: folders there that have what the first start of its program makes. A text says why it can't have it. */
+  /**
+   * Makes `folder`, an unpacked image, the host's root directory. `kept` lists the directories in it that hold the data
+   * created by the program's first start. Returns an error message, or null on success.
+   */
   setRoot(host: NodeId, folder: string, kept: readonly string[]): string | null;
-  /** Whether a program or a function of the test ever ran there, so that a fault would hit something. */
+  /** Whether a program or a test function ever ran on the host, so that a fault would hit something. */
   isUsed(host: NodeId): boolean;
-  /** Everything that its programs have printed, where Momus has started them. */
+  /** The output of the programs that Momus started on the host. */
   outputOf(host: NodeId): string;
-  /** The last lines of output that is kept in logs of the hosts. */
+  /** The last lines of the hosts' log files. */
   lastLines?(): LastOutput;
-  /** The programs that ran where the test named a server, if that could mean several. */
+  /** The program that ran for each server that the test named, if the name could mean several programs. */
   servers?(): Servers;
-  /** The images that services of compose files use; undefined: there are none. */
+  /** The images that Compose services use, if any. */
   images?(): TestSpec['images'];
-  /** Variables that compose files read from the environment; undefined: there were none. */
+  /** The environment variables that Compose files read, if any. */
   variables?(): TestSpec['variables'];
-  /** Notes for the user on this machine, which the history has not, since it is to repeat on others. */
+  /** Notes about this machine. They are kept out of the history, which must replay on other machines. */
   readonly notes?: readonly string[];
-  /** Starts a program; `done` is called when others can count on it. */
+  /** Starts a program, and calls `done` when it is ready. */
   start(host: NodeId, program: ProgramToStart, done: Done): void;
-  /** Runs a program to its end, which no fault lets begin anew. */
+  /** Runs a program to completion. It is not restarted after a fault. */
   execute(host: NodeId, program: ProgramToStart, done: (end: CommandEnd) => void): void;
-  /** Calls back when others can count on all programs that have just begun on a host. */
+  /** Calls back when all newly started programs on a host are ready. */
   ready(host: NodeId, done: Done): void;
-  /** Looks anew whether others can count on all programs of a host; with an error where one has ended. */
+  /** Checks again that all programs on a host are ready. Reports an error if one has exited. */
   stillReady(host: NodeId, done: Done): void;
   readonly compose: Backend['compose'];
   /** The test commands of the services that `compose` started last. */
   readonly suite?: TestSuite | undefined;
-  /** Records what programs have sent until now, so that it stands before the next event of the test. */
+  /** Records the messages that programs have sent so far, so that they precede the test's next event. */
   receiveMessages?(): void;
-  /** Explains errors of the network, where the world knows more of it than programs do. */
+  /** Explains network errors, if the world knows more about them than programs do. */
   readonly hints?: NetworkExplanations;
   /** These hosts as nemeses see them. */
   asWorld(): World;
   /** Runs the test's function, and lets time pass until `ended` resolves. */
   play(ended: Promise<void>): Promise<void>;
-  /** The kinds of work that the test's own process still waits for, such as `a timer`. Idle connections are none. */
+  /** The kinds of work that the test's own process still waits for, such as `a timer`. Idle connections do not count. */
   pendingWork(): readonly string[];
   /** Undoes every fault, ends every program, and returns counts of what happened. */
   stop(): Promise<Readonly<Record<string, number>>>;
-  /** Finds the line at which a test waited that had to be ended, where that takes another run. */
+  /** Finds the line at which an aborted test was waiting, in worlds that need a second run for that. */
   findPlace?(): Promise<Partial<Place>>;
 }
 
 export interface NetworkExplanations {
   explain(error: string, host: NodeId): string | undefined;
-  /** Why a connection was refused last: to an address, or from a host; default: of all. */
+  /** Why the latest connection was refused. `key` limits the search to a target address or a source host. */
   whyRefused(key?: string, isHttp?: boolean): string | undefined;
 }
 
-/** A process whose code calls tools of the test: the test's own, or that of a program on a simulated machine. */
+/** A process that calls the test tools: the test's own process, or a program on a simulated machine. */
 export interface Caller {
-  /** The host on which it runs. */
+  /** The host on which the process runs. */
   readonly host: NodeId;
-  /** Stands for it in the history, where its operations end with it. */
+  /** Identifies the process in the recording, so that its operations end when it does. */
   readonly program: object;
-  /** False once it was killed; its code may still run to its next system call. */
+  /** False once the process was killed. Its code may still run until its next system call. */
   isAlive(): boolean;
-  /** From now on `where` says for which host the code of this process acts; undefined: for its own. */
+  /** Sets the function that returns the host on whose behalf the current code acts, or undefined for the process's own host. */
   readonly setWhere: Backend['setWhere'];
-  /** How often faults have ended the programs of a host; absent in real time. */
+  /** How often faults have killed the programs of a host. Absent in real-time worlds. */
   readonly killsOf?: Backend['killsOf'];
-  /** Begins a function that acts for a program on a host; `killed` is called when that is killed. Returns what ends it. */
+  /** Registers a test function as a program on a host. Calls `killed` if a fault kills it. Returns a function that unregisters it. */
   visit(host: NodeId, killed: () => void): () => void;
-  /** Makes a callback that enters this process, and keeps it alive until then. */
+  /** Wraps a callback so that it runs inside this process, which stays alive until then. */
   entering(done: Done): Done;
-  /** Injects a fault that this process asks for; `begin` is called when it strikes, and what that returns with the effect. */
+  /** Injects a fault for this process. Calls `begin` when the fault strikes, and passes the effect to the function that `begin` returns. */
   inject(fault: Fault, begin: () => (effect: unknown) => void, done: Done): void;
 }

@@ -2,22 +2,22 @@ import type { Op } from '../../../../histories/op.ts';
 import type { Moment } from '../../spec/script.ts';
 import type { Nanos } from '../../world/nanos.ts';
 
-/** Times at which the operations of each host have begun and ended, by their numbers. */
+/** Records the times of each host's invocations and completions, in order. */
 export class OperationCounts {
   private readonly times = new Map<string, Nanos[]>();
 
-  /** Takes an event of the history. */
+  /** Records a history event. */
   note({ process, type, node, time }: Pick<Op, 'process' | 'type' | 'node' | 'time'>): void {
     if (process === 'nemesis' || node === undefined) return;
     this.of(node, type === 'invoke').push(time);
   }
 
-  /** How many operations of a host have begun, or have ended. */
+  /** Counts a host's invocations if `haveBegun` is true, otherwise its completions. */
   count(host: string, haveBegun: boolean): number {
     return this.of(host, haveBegun).length;
   }
 
-  /** When a moment came, by its operation; undefined: it has not come yet. */
+  /** Returns the time of the invocation or completion that a `Moment` refers to, or undefined if it has not happened yet. */
   timeOf({ host, begun, ended }: Moment & { readonly host: string }): Nanos | undefined {
     return this.of(host, begun !== undefined)[(begun ?? ended ?? 1) - 1];
   }

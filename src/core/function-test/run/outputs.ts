@@ -3,18 +3,18 @@ import type { Printed } from '../../spec/outcome.ts';
 import { lastToShow } from '../../text/last-lines.ts';
 import { inSeconds, type Nanos } from '../../world/nanos.ts';
 
-/** Characters of output that are kept of each host. Up to twice as many are in memory, since each cut copies the rest. */
-const LONGEST = 1_000_000;
+/** Characters of output kept per host. The buffer grows to twice this size before it is trimmed, since trimming copies it. */
+const MAX_OUTPUT_LENGTH = 1_000_000;
 
-/** Lines of each host that are shown with a failure; more where an error was printed last. */
+/** Lines per host that are shown with a failure. More are shown if the output ends with an error. */
 const LAST_LINES = 5;
 
-/** Lines of each host from which they are taken. */
+/** Lines kept per host, from which those lines are chosen. */
 const KEPT_LINES = 100;
 
-/** Lines of all hosts that are kept to be shown, and characters of each. */
+/** Limits for `printed`: lines across all hosts, and characters per line. */
 const MAX_LINES = 1_000;
-const LONGEST_LINE = 2_000;
+const MAX_LINE_LENGTH = 2_000;
 
 /** A line of output, and the time at which it began. */
 interface Line {
@@ -24,54 +24,54 @@ interface Line {
   isWhole: boolean;
 }
 
-/** Output of all programs, by their hosts. */
+/** Collects the output of all programs, by host. */
 export class Outputs {
   private readonly texts = new Map<NodeId, string>();
   private readonly lines = new Map<NodeId, Line[]>();
-  /** The first lines of all hosts, in their order. */
+  /** The first lines of all hosts, in chronological order. */
   private readonly first: Line[] = [];
   private count = 0;
 
-  /** `isShown`: whether people see it beside the result; it is kept in any case. */
+  /** Appends output. If `isShown` is false, the text is kept but left out of `printed`. */
   add(host: NodeId, text: string, at: Nanos, isShown = true): void {
     const all = `${this.texts.get(host) ?? ''}${text}`;
-    this.texts.set(host, all.length > 2 * LONGEST ? all.slice(-LONGEST) : all);
+    this.texts.set(host, all.length > 2 * MAX_OUTPUT_LENGTH ? all.slice(-MAX_OUTPUT_LENGTH) : all);
     const lines = this.lines.get(host) ?? [];
     for (const part of text.split(/(?<=\n)/)) {
       const last = lines.at(-1);
       const isWhole = part.endsWith('\n');
       if (last === undefined || last.isWhole)
-        lines.push(this.begun({ host, at, text: part, isWhole }, isShown));
+        lines.push(this.startLine({ host, at, text: part, isWhole }, isShown));
       else Object.assign(last, { text: last.text + part, isWhole });
     }
     if (lines.length > 2 * KEPT_LINES) lines.splice(0, lines.length - KEPT_LINES);
     this.lines.set(host, lines);
   }
 
-  private begun(line: Line, isShown: boolean): Line {
+  private startLine(line: Line, isShown: boolean): Line {
     if (!isShown || line.text.trim() === '') return line;
     this.count++;
     if (this.first.length < MAX_LINES) this.first.push(line);
     return line;
   }
 
-  /** Gives the output of all hosts in its order; undefined where there is none. */
+  /** Returns the output of all hosts in chronological order, or undefined if there is none. */
   printed(): Printed | undefined {
     if (this.count === 0) return undefined;
     const lines = this.first.map(({ host, at, text }) => ({
       host,
       at,
-      text: text.trimEnd().slice(0, LONGEST_LINE),
+      text: text.trimEnd().slice(0, MAX_LINE_LENGTH),
     }));
     return { lines, more: this.count - lines.length };
   }
 
-  /** Gives the output of a host, or the end of it. */
+  /** Returns a host's output, or only its end if it is long. */
   textOf(host: NodeId): string {
-    return (this.texts.get(host) ?? '').slice(-LONGEST);
+    return (this.texts.get(host) ?? '').slice(-MAX_OUTPUT_LENGTH);
   }
 
-  /** Gives the last lines of each host that has printed something, with their times: `3.201 s  listening`. */
+  /** Returns the last lines of each host that has output, with their times: `3.201 s  listening`. */
   lastLines(): Readonly<Record<NodeId, readonly string[]>> {
     return Object.fromEntries(
       [...this.lines].map(([host, lines]) => {

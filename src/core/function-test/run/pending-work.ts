@@ -4,15 +4,15 @@ import { formatDuration, MILLISECOND, type Nanos, SECOND } from '../../world/nan
 import { isSimulated } from '../../world/world.ts';
 import type { Hosts } from './hosts.ts';
 
-/** Time that pending work gets after its test has returned. */
+/** Grace period for work that is still pending when a test returns. */
 const VIRTUAL_GRACE: Nanos = 10 * SECOND;
 const REAL_GRACE: Nanos = 3 * SECOND;
 
 const POLL_INTERVAL: Nanos = 50 * MILLISECOND;
 
 /**
- * Lets the work go on that a test left pending when it returned, so that assertions in it still run, and reports that work in the ledger.
- * `isDecided`: whether the run has failed meanwhile.
+ * Waits for the work that a test left pending, so that its assertions still run, and reports that work in the ledger.
+ * Stops waiting once `isDecided` reports that the run has failed.
  */
 export function awaitPendingWork(hosts: Hosts, ledger: Ledger, isDecided: () => boolean): Promise<void> {
   const atReturn = hosts.pendingWork();

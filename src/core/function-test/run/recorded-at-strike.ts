@@ -5,8 +5,8 @@ import { isSimulated, type World } from '../../world/world.ts';
 type Event = Omit<Op, 'index' | 'time'>;
 
 /**
- * Delays the invocation of a fault that waits for an event until the fault strikes. Reports of programs and faults by hand are events of the nemesis
- * too, and one that came in between would be paired with the invocation.
+ * Delays recording the invocation of an event-triggered fault until the fault strikes. Programs' reports and manual faults
+ * are nemesis events too, so one that arrived in between would be paired with the invocation.
  */
 export function recordedAtStrike(
   world: World,

@@ -10,44 +10,44 @@ import type { Nanos } from '../../world/nanos.ts';
 import type { Observation } from '../../world/world.ts';
 import { ValueFlaws } from './value-flaws.ts';
 
-/** A process of the test by its identity: a program, or the name of a host for which functions of the test act. */
+/** The performer of an operation: a program, or the name of a host on whose behalf test functions act. */
 export type Actor = object | string;
 
-/** Operations that take and return locks, as the checkers of locks know them. */
+/** The names that the lock checkers expect for acquiring and releasing a lock. */
 const ACQUIRE = 'acquire';
 const RELEASE = 'release';
 
-/** An event that the code of a test or a program reports, with the calls that led to it. */
+/** An event that a test or a program reports, with its call stack. */
 export interface Note {
   readonly f: string;
   readonly value: object;
   readonly stack?: string | undefined;
 }
 
-/** An operation under way. */
-interface Open {
+/** An operation in flight. */
+interface OpenOperation {
   readonly actor: Actor;
   readonly process: number;
   readonly node: string;
   readonly asked: Invocation;
 }
 
-/** Records the history of a test that is a function. */
+/** Records the history of a function test. */
 export class Recording {
   readonly flaws = new ValueFlaws();
   private readonly builder = new HistoryBuilder();
   private readonly now: () => Nanos;
   private readonly onEvent: EventListener;
   private readonly receiveMessages: () => void;
-  /** Idle processes of the history by their actors. An actor that does two things at once has two. */
+  /** The idle process IDs of each actor. An actor gets one process for each of its concurrent operations. */
   private readonly idle = new Map<Actor, number[]>();
-  private readonly open = new Map<number, Open>();
+  private readonly open = new Map<number, OpenOperation>();
   /** Keys of the locks that each actor holds. */
   private readonly held = new Map<Actor, Set<Key | undefined>>();
   private operations = 0;
   private processes = 0;
 
-  /** `receiveMessages` records what programs have sent until now, so that it stands before the next event. */
+  /** `receiveMessages` records the messages that programs have sent so far, so that they precede the next event. */
   constructor(now: () => Nanos, onEvent: EventListener = () => {}, receiveMessages = () => {}) {
     this.now = now;
     this.onEvent = onEvent;
@@ -59,11 +59,11 @@ export class Recording {
     return this.builder.build();
   }
 
-  /** Records the beginning of an operation, and returns its number. */
+  /** Records an invocation, and returns the operation's number. */
   begin(actor: Actor, node: string, asked: Invocation): number {
     const process = this.idle.get(actor)?.shift() ?? this.processes++;
     const { f, value, key } = asked;
-    const operation = { actor, process, node, asked: { f, value: ofHost(value), key: nearestKey(key) } };
+    const operation = { actor, process, node, asked: { f, value: copyValue(value), key: nearestKey(key) } };
     const number = ++this.operations;
     this.open.set(number, operation);
     this.append({ process, node, type: 'invoke', ...operation.asked });
@@ -71,18 +71,18 @@ export class Recording {
     return number;
   }
 
-  /** Records the end of an operation; without a value it keeps that of its beginning. */
+  /** Records a completion. If it has no value, it gets the invocation's value. */
   end(operation: number, { type, value, error }: Completion): void {
     const open = this.open.get(operation);
-    // Its program was killed before.
+    // `lose` has already completed the operation, because its program was killed.
     if (open === undefined) return;
     this.open.delete(operation);
     const { actor, process, node, asked } = open;
-    const given = value === undefined ? asked.value : ofHost(value);
+    const given = value === undefined ? asked.value : copyValue(value);
     this.append({ process, node, type, f: asked.f, key: asked.key, value: given, error });
     if (type === 'ok') this.flaws.onResult(asked.f, this.builder.length - 1, asked.value, value);
-    if (type === 'ok') this.keepLocks(actor, asked);
-    // An operation with an unknown outcome may still take effect, so its process does nothing more.
+    if (type === 'ok') this.trackLocks(actor, asked);
+    // An operation with an unknown outcome may still take effect, so its process is not reused.
     if (type !== 'info')
       this.idle.set(
         actor,
@@ -90,7 +90,7 @@ export class Recording {
       );
   }
 
-  /** Ends all that a killed actor was doing, with an unknown outcome, and releases its locks. */
+  /** Completes a killed actor's operations as `info`, and records an `info` release of each of its locks. */
   lose(actor: Actor, node: string, error: string): void {
     for (const [operation, open] of [...this.open])
       if (open.actor === actor) this.end(operation, { type: 'info', error });
@@ -100,13 +100,13 @@ export class Recording {
     this.idle.delete(actor);
   }
 
-  private keepLocks(actor: Actor, { f, key }: Invocation): void {
+  private trackLocks(actor: Actor, { f, key }: Invocation): void {
     const held = this.held.get(actor) ?? new Set();
     if (f === ACQUIRE) this.held.set(actor, held.add(key));
     else if (f === RELEASE) held.delete(key);
   }
 
-  /** Records a fault that is injected by hand. Call the returned function with its effect. */
+  /** Records a manually injected fault. Call the returned function with the fault's effect. */
   inject({ kind, ...value }: Fault): (effect: unknown) => void {
     this.append({ process: 'nemesis', type: 'invoke', f: kind, value });
     return (effect) => this.append({ process: 'nemesis', type: 'info', f: kind, value: effect ?? null });
@@ -115,7 +115,7 @@ export class Recording {
   /** Records an event that the code reports, with its line if that is known. */
   note(node: string, { f, value, stack }: Note): void {
     const at = stack === undefined ? {} : { at: thrownBy({ stack }).at };
-    this.observe({ f, node, value: { ...(ofHost(value) as object), ...at } });
+    this.observe({ f, node, value: { ...(copyValue(value) as object), ...at } });
   }
 
   /** Records an event that the world reports. */
@@ -131,7 +131,7 @@ export class Recording {
   }
 }
 
-/** Copies a value of a simulated process, which that can't change any more. */
-function ofHost(value: unknown): unknown {
+/** Copies a value out of a simulated process, so that the process can no longer mutate it. */
+function copyValue(value: unknown): unknown {
   return nearestValue(value) ?? null;
 }

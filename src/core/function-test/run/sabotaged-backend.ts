@@ -4,7 +4,7 @@ import type { Invocation } from '../../world/client.ts';
 import type { Backend } from '../tools/backend.ts';
 import type { Hosts } from './hosts.ts';
 
-/** The backend of a process in a mutation test: it reports hosts and operations to the saboteur. */
+/** Wraps a backend for a mutation test, so that it reports hosts and operations to the saboteur. */
 export function sabotagedBackend(backend: Backend, hosts: Hosts, saboteur: Saboteur | undefined): Backend {
   if (saboteur === undefined) return backend;
   const open = new Map<number, Invocation>();

@@ -7,37 +7,37 @@ import { nemesisMoves, type Script, type ScriptedFault } from '../../spec/script
 import { MILLISECOND, type Nanos } from '../../world/nanos.ts';
 import type { OperationCounts } from './operation-counts.ts';
 
-/** How often it is looked whether an operation has come so far. */
-const LOOK_EVERY: Nanos = MILLISECOND;
+/** How often to check whether the operation that a fault waits for has happened. */
+const POLL_INTERVAL: Nanos = MILLISECOND;
 
-/** How much longer than recorded a call may wait for operations: real time is slower on a busy machine. */
-const PATIENCE = 3;
+/** A call may last this many times its recorded duration, since operations are slower on a busy machine. */
+const MAX_SLOWDOWN = 3;
 
-/** The progress of a test at a call of `faults(...)`, by which faults are staged. */
+/** The progress of a test at a call of `faults(...)`, which determines when scripted faults are due. */
 export interface Staged {
-  /** Which call it is, from 1 on. */
+  /** The number of the call, counting from 1. */
   readonly call: number;
   readonly operations: OperationCounts;
 }
 
-/** The faults that a recorded run injected in this call, each when operations have come as far as they had then. */
+/** Replays the faults that a recorded run injected in this call. Each fault waits until the operations have made the same progress. */
 export function stagedFaults(
   { faults, until }: Script,
   lasts: Nanos,
   { call, operations }: Staged,
 ): Generator {
   const due = faults.filter(({ after }) => after?.call === call);
-  const injected = inTurn(due, operations);
+  const injected = inSequence(due, operations);
   // A shrunk run repairs all faults as soon as they have done their harm.
   const all =
     until === undefined
       ? any(injected, sleep(lasts))
       : phases(injected, sleep(Math.max(0, until - (due.at(-1)?.at ?? until))));
-  return timeLimit(PATIENCE * lasts, all);
+  return timeLimit(MAX_SLOWDOWN * lasts, all);
 }
 
 /** Injects faults one after another. */
-function inTurn(faults: readonly ScriptedFault[], operations: OperationCounts): Generator {
+function inSequence(faults: readonly ScriptedFault[], operations: OperationCounts): Generator {
   const moves = nemesisMoves(faults);
   let next = 0;
   let began: Nanos | undefined;
@@ -49,7 +49,7 @@ function inTurn(faults: readonly ScriptedFault[], operations: OperationCounts): 
       if (!free.includes('nemesis')) return { pending: {} };
       const { host, ...after } = faults[next]!.after!;
       const since = host === undefined ? began : operations.timeOf({ host, ...after });
-      if (since === undefined) return { pending: { until: time + LOOK_EVERY } };
+      if (since === undefined) return { pending: { until: time + POLL_INTERVAL } };
       const at = Math.max(since, began) + after.by;
       if (at > time) return { pending: { until: at } };
       next++;

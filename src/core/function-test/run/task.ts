@@ -17,7 +17,7 @@ import type { Seed } from '../../world/random.ts';
 import type { UsedProgram } from '../../world/used-program.ts';
 import type { ThrownInside } from './failure.ts';
 
-/** The settings of a spec that a function test uses as they are. */
+/** The settings of a spec that a function test uses unchanged. */
 type Setting =
   | 'timeLimit'
   | 'failFast'
@@ -46,14 +46,14 @@ export interface TestTask extends Optional<Pick<TestSpec, Setting>> {
   readonly date?: number | undefined;
   /** The file system of all hosts; default: the seed draws one for each. */
   readonly fileSystem?: FileSystemName | undefined;
-  /** Parameters in place of those that the test declares. */
+  /** Overrides the parameters that the test declares. */
   readonly parameters?: Counts | undefined;
   /** Whether the test declares `crashPoints`. */
   readonly wantsCrashPoints?: boolean | undefined;
   readonly sabotage?: Sabotage | undefined;
 }
 
-/** The settings in which the runs of a search differ, and which take effect only at some time during a run. */
+/** The settings that vary between the runs of a search. They take effect only partway through a run. */
 export type Variant = Pick<TestTask, 'branch' | 'steering' | 'script' | 'crash'>;
 
 type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
@@ -63,13 +63,13 @@ export interface TestListeners {
   readonly onEvent?: EventListener | undefined;
   /** Receives every event of the simulator, far more than the history has. */
   readonly onHappening?: HappeningListener | undefined;
-  /** The moment at which a run in virtual time halts, and what is done there. */
+  /** The moment at which a run in virtual time halts, and the action to take there. */
   readonly halt?: Halt | undefined;
-  /** Called when the run begins anew, with a program traced that was simulated or in another process: its events so far count no more. */
+  /** Called when the run restarts, to trace a program that was simulated or to move to another process. Earlier events are void. */
   readonly onRestart?: (() => void) | undefined;
 }
 
-/** The result of one run of a test that is a function. */
+/** The result of one run of a function test. */
 export interface TestResult {
   readonly history: History;
   /** Verdicts of the checkers that the test has called, and of its ledger. */
@@ -80,33 +80,33 @@ export interface TestResult {
   readonly faults: readonly ScriptedFault[];
   /** When each call of `faults(...)` began. */
   readonly faultsBegan: readonly Nanos[];
-  /** The programs that ran traced in the simulator, as the spec of the run names them; absent in other worlds. */
+  /** The programs that were traced in the simulator, named as in the spec. Absent in other worlds. */
   readonly traced?: readonly string[] | undefined;
-  /** The programs that ran where the test named a server, by host: `PostgreSQL 15.18`. */
+  /** The program that ran for each server that the test named, by host: `PostgreSQL 15.18`. */
   readonly servers?: Servers | undefined;
-  /** The programs of this machine that the run started. */
+  /** The installed programs that the run started. */
   readonly programs?: readonly UsedProgram[] | undefined;
-  /** A usage error that makes the run worthless, such as a missing program. */
+  /** A usage error that invalidates the run, such as a missing program. */
   readonly mistake?: string | undefined;
-  /** The images that services of compose files used, as the spec of the run names them. */
+  /** The images that Compose services used, named as in the spec. */
   readonly images?: TestSpec['images'] | undefined;
   /** Variables that the test and its compose files read from the shell. */
   readonly variables?: TestSpec['variables'] | undefined;
-  /** Notes on this machine, which the history has not. */
+  /** Notes about this machine, which are not part of the history. */
   readonly notes?: readonly string[] | undefined;
-  /** The result for a search of crash points. */
+  /** The result for a crash-point search. */
   readonly crash?: CrashReport | undefined;
   /** Likely causes, in case the run fails. */
   readonly hints?: readonly string[] | undefined;
   /** The last lines of output of each host. */
   readonly output: LastOutput;
-  /** The output of all hosts, where that is kept. */
+  /** The output of all hosts, if it was kept. */
   readonly printed?: Printed | undefined;
-  /** The violation that ended it before its time. */
+  /** The violation that ended the run early. */
   readonly endedBy?: EarlyEnd | undefined;
-  /** The reason why a connection was refused last, where the world knows it. */
+  /** The reason why a connection was last refused, if the world knows it. */
   readonly refused?: string | undefined;
-  /** Coverage of a run that is steered. */
+  /** The coverage of a steered run. */
   readonly moments?: Moments | undefined;
   /** The effects of the sabotage, in a mutation test. */
   readonly sabotaged?: SabotageLog | undefined;

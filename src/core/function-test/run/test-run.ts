@@ -43,8 +43,8 @@ import type { TestListeners, TestResult, TestTask, Variant } from './task.ts';
 import { TESTER } from './tester.ts';
 import { createBackend } from './tool-backend.ts';
 
-/** A test that ends within this share of the time of `faults(...)` has not awaited them; later it may have had enough. */
-const HARDLY_BEGUN = 0.1;
+/** A test that ends within this fraction of its `faults(...)` forgot to await the call. A later end may be deliberate. */
+const UNAWAITED_FRACTION = 0.1;
 
 /** A run at the moment when its test returned. */
 interface AtReturn {
@@ -55,7 +55,7 @@ interface AtReturn {
   readonly output: TestResult['output'];
 }
 
-/** One run of a test that is a function, on hosts of any kind: its history, its faults, and how it ends. */
+/** One run of a function test, in any world. It records the history, injects the faults and decides how the run ends. */
 export class TestRun {
   task: TestTask & TestListeners;
   readonly random: RandomStream;
@@ -64,9 +64,9 @@ export class TestRun {
   readonly outputs: Outputs;
   /** Undefined unless the run is steered. */
   readonly coverage: Coverage | undefined;
-  /** The first thing that went wrong in the test. */
+  /** The test's first failure. */
   failure: TestFailure | undefined;
-  /** Undefined unless the run belongs to a search of crash points. */
+  /** Undefined unless the run belongs to a crash-point search. */
   readonly crashRun: CrashRun | undefined;
   /** Called when the test calls `faults(...)`, which begins in a later event of the same virtual time. */
   beforeFaults: (() => void) | undefined;
@@ -74,27 +74,27 @@ export class TestRun {
   private readonly hosts: Hosts;
   private readonly failFast: FailFast;
   private readonly saboteur: Saboteur | undefined;
-  /** A wrong call of a tool, which leaves nothing to judge. */
+  /** An invalid call of a tool. The run then has no verdict. */
   private misuse: UsageError | undefined;
   private hasReturned = false;
   /** Events since the test returned; null before that. They only enter the history if the pending work finds a violation. */
   private lateEvents: Op[] | null = null;
-  private over!: () => void;
+  private resolveEnded!: () => void;
   private readonly ended = new Promise<void>((resolve) => {
-    this.over = resolve;
+    this.resolveEnded = resolve;
   });
-  /** Set once hosts are being taken away: no fault may hit them any more, and errors that this causes are not the test's. */
+  /** Set once teardown begins. No more faults are injected, and errors from the teardown do not count against the test. */
   private isOver = false;
   /** When each call of `faults(...)` began. */
   private readonly plans: Nanos[] = [];
   private readonly operations = new OperationCounts();
   private readonly signals = new Signals();
-  /** `faults(...)` under way. */
+  /** The call of `faults(...)` in progress. */
   private plan: { readonly began: Nanos; readonly lasts: Nanos } | null = null;
   /** Faults that `faults(...)` has injected. */
   private readonly drawn: ScriptedFault[] = [];
 
-  /** `outputs`: where the test's own output is kept already. */
+  /** Pass `outputs` if the test's own output is already being collected. */
   constructor(
     task: TestTask & TestListeners,
     hostsOf: (run: TestRun) => Hosts,
@@ -137,7 +137,7 @@ export class TestRun {
     return this.plans.length > 0;
   }
 
-  /** Turns the copy of a snapshot into another run, which is identical so far. */
+  /** Turns a restored snapshot into a different run that has been identical so far. */
   continueAs({ branch, steering, script, crash }: Variant): void {
     this.task = { ...this.task, branch, steering, script, crash };
     this.random.branch!.exchange(branch, steering?.branches ?? []);
@@ -162,7 +162,7 @@ export class TestRun {
     } finally {
       this.isOver = true;
       counts = await hosts.stop().catch((error) => {
-        // What can't be undone fails the test, unless something else has before.
+        // A failed teardown fails the test, unless the test has already failed.
         this.failure ??= this.failureOf(error);
         return { nanos: hosts.now() };
       });
@@ -201,10 +201,10 @@ export class TestRun {
     };
   }
 
-  /** Lets pending work of a test that has returned go on. Returns the run as it was before that; undefined if nothing was pending. */
+  /** Waits for the work that a returned test left pending. Returns the run's state before that wait, or undefined if nothing was pending. */
   private async finishPendingWork(): Promise<AtReturn | undefined> {
     const { hosts, recording, ledger } = this;
-    if (this.plan !== null && hosts.now() - this.plan.began < this.plan.lasts * HARDLY_BEGUN) {
+    if (this.plan !== null && hosts.now() - this.plan.began < this.plan.lasts * UNAWAITED_FRACTION) {
       recording.observe({ f: UNFINISHED, value: { what: 'faults(...)' } });
       // The run cannot pass any more, so it injects no further faults into real processes.
       if (!isSimulated(hosts.asWorld().kind)) return undefined;
@@ -245,21 +245,21 @@ export class TestRun {
   }
 
   /**
-   * Ends the test. It is over only when the code that runs now has come to its end: what nobody has caught by then, such as the error of a
-   * function that the test did not await, still fails it.
+   * Ends the test once the currently running code has finished. An uncaught error before then, such as the error of a function
+   * that the test did not await, still fails the test.
    */
   end(failure?: TestFailure): void {
     if (this.isOver) return;
     this.failure ??= failure;
-    this.hosts.after(0, this.over);
+    this.hosts.after(0, this.resolveEnded);
   }
 
-  /** Ends the test by an error; `how`: how it came about, if the test's function did not throw it. */
+  /** Fails the test with an error. `how` describes its origin if the test function did not throw it. */
   fail(error: unknown, how?: string): void {
     if (this.isOver) return;
     const isLate = this.lateEvents !== null;
     if (this.plan !== null) this.crashRun?.onErrorAmidFaults(error);
-    // A client that a test has left open may lose its connection, and that is no violation.
+    // A client that the test left open may lose its connection, which is not a violation.
     if (isLate && !isBug(error) && !isThrownByUser(error))
       this.ledger.addBlindSpot(
         'pending-work',
@@ -279,7 +279,7 @@ export class TestRun {
     return failure;
   }
 
-  /** Serves the tools of a test in one process. */
+  /** Creates the backend of the test tools for one process. */
   backendFor(caller: Caller): Backend {
     const backend = createBackend(caller, {
       hosts: this.hosts,

@@ -1,2 +1,2 @@
-/** Name of the host on which the test itself runs; no fault hits it unless it is named. */
+/** Name of the host on which the test itself runs. Faults hit it only if they name it explicitly. */
 export const TESTER = 'test';
