@@ -17,28 +17,28 @@ export interface BackendOptions extends Pick<Backend, 'random' | 'faults' | 'pla
   readonly ledger: Ledger;
   readonly semantics: Semantics;
   readonly seed: Seed;
-  /** The folder in which programs are looked for. */
+  /** The directory against which program paths are resolved. */
   readonly folder: string;
   /** Injects a fault, and records it. */
   inject(fault: Fault, done: Done): void;
 }
 
-/** In place of the number of an operation: none was recorded, since its process was killed before. */
+/** The operation number returned when nothing was recorded, because the process had already been killed. */
 const NOT_RECORDED = 0;
 
-/** Seeds alternate, so that a test with a single seed loses everything and a test with two sees a subset too. */
+/** Alternates by seed, so that a test with one seed loses all unsynced data and a test with two also loses a subset. */
 function defaultFate({ semantics, seed }: BackendOptions): 'lost' | 'subset' {
   return semantics.forgivingDisk || Number(seed) % 2 === 1 ? 'lost' : 'subset';
 }
 
-/** Performs what one process of a test asks for by the functions of `momus/test`. */
+/** Creates the backend that carries out one process's calls of `momus/test`. */
 export function createBackend(caller: Caller, options: BackendOptions): Backend {
   const { hosts, recording, ledger, folder, inject } = options;
-  /** Names the host for which the process acts within `host(name).run`; undefined: it acts for its own. */
+  /** Returns the host on whose behalf the code runs inside `host(name).run`, or undefined outside it. */
   let where: () => NodeId | undefined = () => undefined;
   const started = new Set<string>();
   const here = () => where() ?? caller.host;
-  /** Adds the reason to an error of the network that is among the details of a promise. */
+  /** If an invariant's details contain a network error, appends the error's likely cause. */
   const withHint = (value: { readonly details?: unknown }): object => {
     const { details } = value;
     const hint = typeof details === 'string' ? hosts.hints?.explain(details, here()) : undefined;
@@ -67,7 +67,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
     start(host, file, args, env, done) {
       hosts.add(host);
       ledger.diskFaults.start(host);
-      // A program that is not just restarted may be the one that verifies.
+      // A new program, unlike a restarted one, may be the test's verifier.
       if (!started.has(`${file} ${args}`)) ledger.lastFault.onVerification();
       started.add(`${file} ${args}`);
       hosts.start(host, { file, args: [...args], env: { ...env }, folder }, caller.entering(done));
@@ -115,7 +115,7 @@ export function createBackend(caller: Caller, options: BackendOptions): Backend 
       ledger.lastFault.onCheck();
       return failure;
     },
-    // The code of a killed process fails because its calls do.
+    // Ignore the errors of a killed process, whose calls all fail.
     raise: (error, source) => caller.isAlive() && ledger.raise(error, source, here()),
     withdraw: (error) => void ledger.withdraw(error),
     unanswered: (invariant, error) => ledger.addUnanswered(invariant, error),

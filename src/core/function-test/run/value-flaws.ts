@@ -1,10 +1,10 @@
 import { isObservation, isReadName } from '../../../../checkers/any-run/reads.ts';
 import { type HiddenState, hiddenStateOf } from '../../../../histories/hidden-state.ts';
 
-/** A way in which the history misrepresents the values of the operations with one name. Plain data. */
+/** A way in which the history misrepresents the values of the operations named `f`. Plain data. */
 export interface ValueFlaw {
   readonly f: string;
-  /** The first event that has it. */
+  /** Index of the first affected event. */
   readonly event: number;
   /** Absent if a read returned nothing, so that its argument was recorded as its result. */
   readonly hidden?: HiddenState;
@@ -13,7 +13,7 @@ export interface ValueFlaw {
 /** Operations besides reads whose results checkers compare. An update may return anything, such as its `Response`. */
 const RETURNS_DATA: readonly string[] = ['dequeue', 'pop', 'generate', 'txn', 'echo', 'propose'];
 
-/** The text in place of an object that a real program could not send. */
+/** Matches the placeholder, such as `[Map]`, for an object that a real program could not send. */
 const PLACEHOLDER = /^\[([A-Z][a-z]\w+)\]$/;
 
 /** Collects the values that `record` could not keep faithfully. They matter only if a checker examines their operations. */
@@ -48,7 +48,7 @@ function hiddenIn(value: unknown): HiddenState | undefined {
   try {
     return hiddenStateOf(value);
   } catch {
-    // A getter of the user's threw.
+    // A user-defined getter threw.
     return undefined;
   }
 }

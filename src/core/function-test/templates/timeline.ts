@@ -4,9 +4,9 @@ import type { CommandKind, TestCommand } from '../../world/test-commands.ts';
 import type { Signals } from './signals.ts';
 
 /** How long to wait for the setup, and for a command that has to finish. */
-const PATIENCE: Nanos = 10 * MINUTE;
+const TIMEOUT: Nanos = 10 * MINUTE;
 
-/** The most `parallel_driver_` commands that run at once. */
+/** Maximum number of concurrent `parallel_driver_` commands. */
 const MAX_PARALLEL = 6;
 
 /** The longest pause between the starts of two drivers, and between two `anytime_` commands. */
@@ -56,9 +56,9 @@ export class Timeline {
   /** Plays the timeline, with faults for at most `lasts`. Rejects if the system never reports that it is set up. */
   async play(lasts: Nanos): Promise<void> {
     const { stage, random } = this;
-    if (!(await this.until(() => stage.signals.isSetUp, PATIENCE)))
+    if (!(await this.until(() => stage.signals.isSetUp, TIMEOUT)))
       throw new Error(
-        `no service signalled setup_complete within ${formatDuration(PATIENCE)}; call it in an SDK, or write it to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl`,
+        `no service signalled setup_complete within ${formatDuration(TIMEOUT)}; call it in an SDK, or write it to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl`,
       );
     this.startOne(this.ofKind('first'), random.fork('first'));
     if (!(await this.finish('first'))) return;
@@ -98,15 +98,15 @@ export class Timeline {
     ];
     if (singletons.length > 0 && (repeated.length === 0 || random.chance(0.5))) {
       this.startOne(singletons, random);
-      // It usually checks its own results at its end, so it is not cut short.
-      await this.until(() => this.count('singleton_driver') === 0, left() + PATIENCE);
+      // A singleton driver usually checks its results at the end, so it is not cut short.
+      await this.until(() => this.count('singleton_driver') === 0, left() + TIMEOUT);
       return;
     }
     const width = 2 + random.int(MAX_PARALLEL - 1);
     while (left() > 0) {
       const next = this.pick(repeated, random);
-      const most = next?.kind === 'parallel_driver' ? width - 1 : 0;
-      const mayStart = () => this.count('serial_driver') === 0 && this.count('parallel_driver') <= most;
+      const maxRunning = next?.kind === 'parallel_driver' ? width - 1 : 0;
+      const mayStart = () => this.count('serial_driver') === 0 && this.count('parallel_driver') <= maxRunning;
       if (!(await this.until(mayStart, left()))) return;
       if (next !== undefined) this.start(next);
       // Half of the drivers start right after the previous one, so that short drivers overlap too.
@@ -144,10 +144,10 @@ export class Timeline {
 
   /** Waits for the commands of these kinds. If they take too long, kills them and returns false. */
   private async finish(...kinds: CommandKind[]): Promise<boolean> {
-    if (await this.until(() => this.count(...kinds) === 0, PATIENCE)) return true;
+    if (await this.until(() => this.count(...kinds) === 0, TIMEOUT)) return true;
     for (const command of this.ofKind(...kinds).filter((one) => this.running.get(one)))
       this.stage.blindSpot(
-        `${command.template}/${command.name} did not finish within ${formatDuration(PATIENCE)} and was killed`,
+        `${command.template}/${command.name} did not finish within ${formatDuration(TIMEOUT)} and was killed`,
       );
     await this.kill(kinds);
     return false;

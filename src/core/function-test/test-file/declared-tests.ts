@@ -59,7 +59,7 @@ export interface TestOptions<P extends Counts = Counts> {
   readonly accept?: Readonly<Record<string, string>>;
   /** Accepts a run in which no operation succeeded, as `--few-successes` does. */
   readonly fewSuccesses?: boolean;
-  /** Addresses of hosts that run already, for the `running` world; a function is called when the test first needs one. */
+  /** Addresses of hosts that are already running, for the `running` world. A function is called when the test first needs a host. */
   readonly running?: RunningOptions | (() => RunningOptions);
 }
 
@@ -78,8 +78,8 @@ const OPTIONS = [
   'running',
 ] satisfies (keyof TestOptions)[];
 
-/** Advice for the names that other test runners use. */
-const INSTEAD = {
+/** Suggestions for option names that other test runners use. */
+const SUGGESTIONS = {
   timeout: 'use timeLimit',
   seed: 'use test.each([seed])',
   seeds: 'use test.each(seeds)',
@@ -101,7 +101,7 @@ export interface Declared extends DeclaredTest {
   readonly begin: Suites['begin'];
 }
 
-/** Creates what the file of a test imports from `momus/test`: a `test` that collects its tests, and the tools. */
+/** Creates the `momus/test` module for a test file: the tools, and a `test` function that collects the declarations. */
 export function createModule(
   tools: TestTools,
   suites: Suites,
@@ -145,10 +145,10 @@ export function createModule(
   return { exports: { test, ...tools }, declared };
 }
 
-/** The function for a test with an unknown option, which fails only that test; undefined if all options are known. */
+/** If a test has invalid options, returns a replacement body that throws, so that only this test fails. */
 function misuseOf(name: string, options: TestOptions): Declared['act'] | undefined {
   try {
-    refuseUnknownOptions(`test "${name}"`, options, OPTIONS, INSTEAD);
+    refuseUnknownOptions(`test "${name}"`, options, OPTIONS, SUGGESTIONS);
     const mistake = mistakeIn(options);
     if (mistake !== undefined) throw new MisuseError(`test "${name}": accept: ${mistake}`);
     return undefined;
@@ -165,7 +165,7 @@ function mistakeIn({ accept = {} }: TestOptions): string | undefined {
     .find((mistake) => mistake !== undefined);
 }
 
-/** Gives the seeds for which `each` declares a test: a number stands for so many, from 1 on. */
+/** Returns the seeds for `test.each`. A number `n` means the seeds 1 to `n`. */
 export function seedsOf(test: string, seeds: number | readonly Seed[]): readonly Seed[] {
   const isCount = typeof seeds === 'number';
   if (isCount ? !Number.isInteger(seeds) || seeds > MAX_SEEDS : typeof seeds === 'string')
@@ -184,7 +184,7 @@ function readOptions(options: TestOptions, name: string): Omit<DeclaredTest, 'na
     throw new TypeError(
       `test "${name}": crashPoints must be true, or a whole number from 1 on; got ${crashPoints}`,
     );
-  // Throws where there is no such zone.
+  // Throws if the time zone is unknown.
   if (timeZone !== undefined) Intl.DateTimeFormat('en', { timeZone });
   if (fileSystem !== undefined && !FILE_SYSTEMS.includes(fileSystem))
     throw new TypeError(`test "${name}": fileSystem is ext4, xfs, btrfs or posix; got ${fileSystem}`);
@@ -209,10 +209,10 @@ function readOptions(options: TestOptions, name: string): Omit<DeclaredTest, 'na
   };
 }
 
-/** Functions that a test has called and not awaited may go on for so long after it: their mistakes are the test's. */
-const AFTERWARDS = '10 s';
+/** How long to wait for functions that the test did not await. Their errors in that time still fail the test. */
+const GRACE_PERIOD = '10 s';
 
-/** Calls the function of a test with its tools and parameters; `done` gets what it throws, if it does. */
+/** Calls a test function with its tools and parameters. `done` receives the error, if it throws. */
 export function runTest(
   { act, parameters, text, begin }: Declared,
   tools: TestTools,
@@ -229,7 +229,7 @@ export function runTest(
         backend.blindSpot('returned-false', 'the test returned false, which does not fail it');
       if (/Generator\]$/.test(Object.prototype.toString.call(result)))
         throw new MisuseError('the function of a test must not be a generator: its body would never run');
-      return allSettled(AFTERWARDS);
+      return allSettled(GRACE_PERIOD);
     })
     .then(() => {
       if (areClientsLeft()) backend.note(UNFINISHED, { what: 'clients(...)' });

@@ -1,12 +1,12 @@
 import type { Suites } from './suites.ts';
 
-// biome-ignore lint/suspicious/noExplicitAny: packages of the user's
+// biome-ignore lint/suspicious/noExplicitAny: the user's packages have no types here
 type Untyped = any;
 
-/** Loads a package of the user's, in this process. */
+/** Loads one of the user's packages into this process. */
 type Load = (name: string) => Untyped;
 
-/** Stands for parts of test runners that have no effect here: all its properties and calls give itself. */
+/** A no-op replacement for parts of test runners. Every property access and call returns the proxy itself. */
 const ignored: Untyped = new Proxy(() => {}, {
   get: (target, name) => (name in target ? Reflect.get(target, name) : ignored),
   apply: () => ignored,
@@ -24,7 +24,7 @@ function runnerTest({ refuseNested }: Suites): Untyped {
   return test;
 }
 
-/** Creates the exports that both test runners have. Their own tests run outside the simulation, and not here. */
+/** Creates the exports common to vitest and `node:test`. The runners' own tests are ignored, since they run outside the simulation. */
 function common(suites: Suites): Record<string, unknown> {
   const { describe, before, after } = suites;
   const test = runnerTest(suites);
@@ -44,7 +44,7 @@ function common(suites: Suites): Record<string, unknown> {
   };
 }
 
-/** Creates what a test file imports from `vitest` in the simulation: `expect`, `vi.fn`, groups and hooks. `onExpect` is called for each assertion. */
+/** Creates the `vitest` module for the simulation: `expect`, `vi.fn`, suites and hooks. `onExpect` is called for each assertion. */
 export function createVitest(suites: Suites, load: Load, onExpect = () => {}): object {
   const { before, after } = suites;
   return {
@@ -60,18 +60,18 @@ export function createVitest(suites: Suites, load: Load, onExpect = () => {}): o
   };
 }
 
-/** Creates what it imports from `node:test`: groups and hooks. */
+/** Creates the `node:test` module for the simulation: suites and hooks. */
 export function createNodeTest(suites: Suites): object {
   const { before, after } = suites;
-  const whole = (...declared: readonly unknown[]) => runnerTest(suites)(...declared);
-  return Object.assign(whole, common(suites), { before, after, default: whole });
+  const defaultExport = (...declared: readonly unknown[]) => runnerTest(suites)(...declared);
+  return Object.assign(defaultExport, common(suites), { before, after, default: defaultExport });
 }
 
-let expected: Untyped;
+let cachedExpect: Untyped;
 
-/** The `expect` of vitest, made of the same parts but for what needs its runner: snapshots, `poll`, `soft`. */
+/** Builds vitest's `expect` from its own packages, without the features that need its runner: snapshots, `poll` and `soft`. */
 function createExpect(load: Load, onExpect: () => void): Untyped {
-  if (expected !== undefined) return expected;
+  if (cachedExpect !== undefined) return cachedExpect;
   const parts = load('@vitest/expect');
   const chai = parts.chai ?? load('chai');
   for (const plugin of [parts.JestExtend, parts.JestChaiExpect, parts.JestAsymmetricMatchers])
@@ -87,7 +87,7 @@ function createExpect(load: Load, onExpect: () => void): Untyped {
   );
   parts.setState({ assertionCalls: 0 }, expect);
   (globalThis as Untyped)[parts.GLOBAL_EXPECT] = expect;
-  expected = expect;
+  cachedExpect = expect;
   return expect;
 }
 

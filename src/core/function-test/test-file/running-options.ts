@@ -1,18 +1,19 @@
 /**
- * A command for a host: a command line, in which `{host}` and `{address}` stand for it, or a function. `cut` and `heal` name the host that no longer
- * receives anything from `{other}` (`{otherAddress}`); without that it is cut off from all others.
+ * A command that injects a fault on a host: a function, or a command line with the placeholders `{host}` and `{address}`.
+ * `cut` must make the host drop all traffic from `{other}` (`{otherAddress}`), and `heal` must undo that. A command without
+ * these placeholders applies to the traffic from all other hosts.
  */
 export type Command = string | ((host: string, other: string) => unknown);
 
-/** Commands that a test can give for hosts that run already, by the names of its own tools. */
+/** The commands that a test can define for already running hosts, named after the tools that use them. */
 export const COMMANDS = ['kill', 'start', 'pause', 'resume', 'losePower', 'cut', 'heal', 'reset'] as const;
 export type CommandName = (typeof COMMANDS)[number];
 
-/** Addresses of hosts that run already, and commands that inject faults there. */
+/** Addresses of hosts that are already running, and commands that inject faults on them. */
 export interface RunningOptions extends Readonly<Partial<Record<CommandName, Command>>> {
   /**
-   * Addresses by the names that the test has for its hosts: `localhost:3000`, `10.0.0.7`, `db.staging.example.com`. Where there is a port,
-   * connections to any port of this host go to that one.
+   * The address of each host, by its name in the test: `localhost:3000`, `10.0.0.7`, `db.staging.example.com`. If an address
+   * has a port, all connections to the host go to that port.
    */
   readonly hosts?: Readonly<Record<string, string>>;
 }

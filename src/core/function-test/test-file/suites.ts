@@ -3,7 +3,7 @@ import { MisuseError } from '../tools/options.ts';
 /** A function that runs before or after each test of a group. */
 type Hook = () => unknown;
 
-/** A group of tests, as `describe` makes it. */
+/** A group of tests, created by `describe`. */
 interface Suite {
   readonly name: string;
   readonly parent: Suite | null;
@@ -11,16 +11,16 @@ interface Suite {
   readonly after: Hook[];
 }
 
-/** Groups of tests while their file is loaded. Each run is of one test alone, so `beforeAll` is `beforeEach`. */
+/** Tracks `describe` groups and hooks while a test file loads. Each run executes a single test, so `beforeAll` equals `beforeEach`. */
 export interface Suites {
-  /** Gives the name of a test with those of the groups around it: `accounts > no deposit is lost`. */
+  /** Prefixes a test's name with the names of the enclosing groups: `accounts > no deposit is lost`. */
   fullName(test: string): string;
-  /** Adds the hooks of the groups around it to a test. */
+  /** Wraps a test function in the hooks of the enclosing groups. */
   withHooks<T>(act: (tools: T) => unknown): (tools: T) => Promise<unknown>;
   describe(name: string, define: () => unknown): void;
   before(hook: Hook): void;
   after(hook: Hook): void;
-  /** Ends the declarations, because a test begins. `misuse` ends its run with a usage error. */
+  /** Called when a test begins. Any later declaration is passed to `misuse`, which ends the run with a usage error. */
   begin(misuse: (error: Error) => void): void;
   /** Rejects a declaration that comes after a test has begun, since it would never run. */
   refuseNested(what: string): void;
@@ -48,14 +48,14 @@ export function createSuites(): Suites {
       return names.join(' > ');
     },
     withHooks(act) {
-      const around: Suite[] = [];
-      for (let suite: Suite | null = current; suite !== null; suite = suite.parent) around.unshift(suite);
+      const enclosing: Suite[] = [];
+      for (let suite: Suite | null = current; suite !== null; suite = suite.parent) enclosing.unshift(suite);
       return async (tools) => {
-        for (const { before } of around) for (const hook of before) await hook();
+        for (const { before } of enclosing) for (const hook of before) await hook();
         try {
           return await act(tools);
         } finally {
-          for (const { after } of around.toReversed()) for (const hook of after) await hook();
+          for (const { after } of enclosing.toReversed()) for (const hook of after) await hook();
         }
       };
     },

@@ -6,10 +6,10 @@ import type { Completion, Invocation } from '../../world/client.ts';
 import type { CommandEnd } from '../../world/command-end.ts';
 import type { ComposeOptions } from './test-tools.ts';
 
-/** Receives an error's text, or null. */
+/** A completion callback. Receives an error message, or null on success. */
 export type Done = (error: string | null) => void;
 
-/** A nemesis as a test writes it, with the hosts at which it is aimed; or all `but` some. */
+/** A nemesis as written in a test, with its target hosts: either a list, or all hosts except those in `but`. */
 export type AimedNemesis = readonly [
   text: string,
   hosts: readonly string[] | { readonly but: readonly string[] },
@@ -19,7 +19,7 @@ export type AimedNemesis = readonly [
 export interface TemplatePlan {
   /** Undefined: the seed chooses a template. */
   readonly name: string | undefined;
-  /** How long drivers start and faults are injected. */
+  /** How long to keep starting drivers and injecting faults. */
   readonly ms: number;
   readonly nemeses: readonly AimedNemesis[];
 }
@@ -32,8 +32,13 @@ export interface CheckFailure {
 }
 
 /**
- * Where an error was seen: in the function of a tool; by a tool that takes it for the effect of a fault (`ignored`); at its creation, before any `catch` (`caught`); by an `uncaughtException` handler; or
- * uncaught in a child process, a worker thread, or a child process of the test itself (`command`).
+ * Where an error was seen:
+ * - `record`, `always`, `clients`: in the function passed to that tool.
+ * - `ignored`: by a tool that treats it as the effect of a fault.
+ * - `caught`: when it was created, before any `catch`.
+ * - `handler`: by an `uncaughtException` handler.
+ * - `process`, `thread`: uncaught in a child process or a worker thread.
+ * - `command`: uncaught in a child process of the test itself.
  */
 export type ErrorSource =
   | 'record'
@@ -46,9 +51,9 @@ export type ErrorSource =
   | 'thread'
   | 'command';
 
-/** The crashes of hosts in a search of crash points, as functions of the test on those hosts notice them. */
+/** The state of a crash-point search, as needed by test functions that run on hosts. */
 export interface Crashes {
-  /** How often faults have ended the programs of a host. */
+  /** How often faults have killed the programs of a host. */
   killsOf(host: string): number;
   /** Defined while a host is down after an early crash: the error of a call to it, or null if the call returns nothing. */
   outageOf(host: string): { readonly error: string | null } | undefined;
@@ -56,28 +61,31 @@ export interface Crashes {
 }
 
 /**
- * Serves the tools that one process of a test calls. It may belong to another realm than that process, so it takes and returns plain values, and
- * calls back instead of making promises, which would never settle in a simulated process.
+ * Implements the tools for one process of a test. The backend may live in another realm, so it takes and returns plain values.
+ * It uses callbacks, because its promises would never settle in a simulated process.
  */
 export interface Backend {
   /** Draws a number in [0, 1) from the test's own stream, or from the one with this name. */
   random(stream?: string): number;
-  /** From now on `where` says for which host the code of this process acts; undefined: for its own. `cutOff` returns a test of whether that host has crashed since the code began. */
+  /**
+   * Registers two functions about the currently running code. `where` returns the host on whose behalf it acts, or undefined
+   * for the process's own host. `cutOff` returns a predicate for whether that host has crashed since the code began.
+   */
   setWhere(where: () => string | undefined, cutOff?: () => (() => boolean) | undefined): void;
-  /** How often faults have ended the programs of a host. Absent where a kill cannot cut off the functions on that host from its files. */
+  /** How often faults have killed the programs of a host. Absent if a kill cannot stop a test function's access to the host's files. */
   readonly killsOf?: ((host: string) => number) | undefined;
-  /** Present in a search of crash points. */
+  /** Present in a crash-point search. */
   readonly crashes?: Crashes;
-  /** Begins a function that acts for a program on a host; `killed` is called when that is killed. Returns what ends it. */
+  /** Registers a test function as a program on a host. Calls `killed` if a fault kills it. Returns a function that unregisters it. */
   visit(host: string, killed: () => void): () => void;
   addressOf(host: string): string;
-  /** Gives a host a folder as its root, seen from that of the test; returns why it can't have it, or null. */
+  /** Sets a host's root directory, relative to the test's directory. Returns an error message, or null on success. */
   setRoot(host: string, folder: string, kept: readonly string[]): string | null;
-  /** Explains why no fault can hit this host: there is none of this name, or nothing was started there; null: one can. */
+  /** Checks a fault's target. Returns an error message if the host does not exist or, for `program`, if nothing was started on it. */
   mistakeIn(host: string, has: 'name' | 'program'): string | null;
   outputOf(host: string): string;
   start(host: string, program: string, args: readonly string[], env: object, done: Done): void;
-  /** Runs a program to its end. */
+  /** Runs a program to completion. */
   execute(
     host: string,
     program: string,
@@ -95,28 +103,28 @@ export interface Backend {
   playTemplates(plan: TemplatePlan, done: Done): void;
   kill(host: string, done: Done): void;
   restart(host: string, done: Done): void;
-  /** Calls back when others can count on the programs of a host. */
+  /** Calls back when the programs of a host are ready. */
   ready(host: string, done: Done): void;
   pause(host: string, done: Done): void;
   resume(host: string, done: Done): void;
-  /** A `fate` of null depends on the seed. */
+  /** If `fate` is null, the seed determines it. */
   losePower(host: string, fate: UnsyncedFate | null, done: Done): void;
   cut(host: string, other: string | undefined, way: 'in' | 'out' | undefined, done: Done): void;
   heal(host: string | undefined, other: string | undefined, done: Done): void;
   reset(host: string, other: string | undefined, done: Done): void;
   faults(plan: readonly AimedNemesis[], ms: number, done: Done): void;
-  /** Records the beginning of an operation, and returns its number. */
+  /** Records an invocation, and returns the operation's number. */
   begin(asked: Invocation): number;
   end(operation: number, ended: Completion): void;
-  /** How a mutation test changes an operation that has just begun; null: not at all. */
+  /** Returns how a mutation test sabotages an operation that has just begun, or null. */
   trickFor(operation: number): Trick | null;
-  /** Records an event that the code reports, with its line if `place` was made there. */
+  /** Records an event that the code reports. The stack of `place` gives its source location. */
   note(f: string, value: object, place?: Error): void;
   /** Runs a checker on the history so far; null if it passed. */
   check(checker: Checker): CheckFailure | null;
-  /** Enters an error into the ledger unless it is ordinary at its source. Returns whether it is a violation. */
+  /** Adds an error to the ledger, unless such errors are expected from this source. Returns whether it is a violation. */
   raise(error: unknown, source: ErrorSource): boolean;
-  /** Removes an error from the ledger that is reported in another way, or retried. */
+  /** Removes an error from the ledger because it is reported in another way, or retried. */
   withdraw(error: unknown): void;
   /** Records that the function of an invariant threw, or gave no answer in time. */
   unanswered(invariant: string, error: string): void;

@@ -3,34 +3,34 @@ import { MisuseError, refuseUnknownOptions, validated } from './options.ts';
 import type { Client, ClientsOptions, RecordOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
 
-/** Operations a second of all clients together, unless the test says otherwise. */
-const RATE = 100;
+/** Default rate of all clients together, in operations per second. */
+const DEFAULT_RATE = 100;
 
-/** Time after which a client goes on without the answer to its operation, whose outcome is unknown then. */
-const PATIENCE: Time = '5 s';
+/** Default time after which a client stops waiting for a response, and the operation's outcome is unknown. */
+const DEFAULT_TIMEOUT: Time = '5 s';
 
 /** Limit for the clients of one call, as for `--concurrency`. */
 const MAX_CLIENTS = 10_000;
 
 const OPTIONS = ['rate', 'for', 'operations', 'on', 'timeout', 'fails'] satisfies (keyof ClientsOptions)[];
 
-/** Advice for the names that load generators use. */
-const INSTEAD = { duration: 'use for', time: 'use for', ops: 'use operations', count: 'use operations' };
+/** Suggestions for option names that load generators use. */
+const SUGGESTIONS = { duration: 'use for', time: 'use for', ops: 'use operations', count: 'use operations' };
 
-/** The event of the history for a test that ended before something that it had begun. */
+/** The history event for a test that ended before its clients or faults did. */
 export const UNFINISHED = 'test/unfinished';
 
-/** Calls of `clients` under way, with the times at which they end. */
-const underWay = new Set<{ readonly ends: number }>();
+/** The calls of `clients` in progress, with their end times. */
+const activeCalls = new Set<{ readonly ends: number }>();
 
-/** Says whether clients would go on for a second or more, since the test has not awaited them. */
+/** Whether any clients would run for more than another second, which means that the test did not await them. */
 export function areClientsLeft(): boolean {
-  if (underWay.size === 0) return false;
+  if (activeCalls.size === 0) return false;
   const soon = performance.now() + 1000;
-  return [...underWay].some(({ ends }) => ends > soon);
+  return [...activeCalls].some(({ ends }) => ends > soon);
 }
 
-/** Creates the tool `clients`. `drawing` makes a tool `random` from a source of numbers in [0, 1). */
+/** Creates the `clients` tool. `drawing` builds a `random` tool from a source of numbers in [0, 1). */
 export function createClients(
   backend: Backend,
   tools: Omit<TestTools, 'clients'>,
@@ -40,23 +40,23 @@ export function createClients(
   /** Whether the host of the calling code was killed. */
   isKilled: () => boolean,
 ): TestTools['clients'] {
-  let made = 0;
+  let clientCount = 0;
   return async (count, options, act) => {
     const {
-      rate = RATE,
+      rate = DEFAULT_RATE,
       for: lasts,
       operations,
       on,
       fails,
-      timeout = PATIENCE,
-    } = validated(backend.misuse, () => read(count, options, act));
+      timeout = DEFAULT_TIMEOUT,
+    } = validated(backend.misuse, () => validateOptions(count, options, act));
     const end = performance.now() + timeOf(lasts ?? (operations === undefined ? '10 s' : '1 h'));
     let left = operations ?? Number.POSITIVE_INFINITY;
     let hasActed = false;
     const given: RecordOptions = { timeout, ...(fails && { fails }) };
 
-    const live = async (name: string, home: string): Promise<void> => {
-      // Each client draws from a stream of its own, so that its actions never depend on how long others take.
+    const runClient = async (name: string, home: string): Promise<void> => {
+      // Each client has its own random stream, so that its choices never depend on how long other clients take.
       const source = () => backend.random(name);
       const client: Client = {
         ...tools,
@@ -65,7 +65,7 @@ export function createClients(
         record: (f, value, does, more) => tools.record(f, value, does, { ...given, ...more }),
       };
       let isOver = false;
-      /** When its next operation is due, however long the last one took. Operations that it has missed by then are left out. */
+      /** When the next operation is due, regardless of how long the last one took. Missed operations are skipped. */
       let due = performance.now();
       const session = async () => {
         for (;;) {
@@ -85,23 +85,23 @@ export function createClients(
         }
         isOver = true;
       };
-      // A client that is killed with its host begins anew, as another process of the history.
+      // A client that is killed with its host restarts as a new process in the history.
       while (!isOver) await tools.host(home).run(session);
     };
 
-    const places = typeof on === 'string' ? [on] : on;
-    const mine = { ends: end };
-    underWay.add(mine);
+    const hosts = typeof on === 'string' ? [on] : on;
+    const thisCall = { ends: end };
+    activeCalls.add(thisCall);
     try {
       await Promise.all(
         Array.from({ length: count }, (_, i) => {
-          const name = `client${++made}`;
-          if (places === undefined) homes.add(name);
-          return live(name, places?.[i % places.length] ?? name);
+          const name = `client${++clientCount}`;
+          if (hosts === undefined) homes.add(name);
+          return runClient(name, hosts?.[i % hosts.length] ?? name);
         }),
       );
     } finally {
-      underWay.delete(mine);
+      activeCalls.delete(thisCall);
     }
     if (hasActed) return;
     const unit = typeof lasts === 'number' ? ` (for: ${lasts} means ${lasts} ms)` : '';
@@ -109,13 +109,13 @@ export function createClients(
   };
 }
 
-function read(count: number, options: ClientsOptions, act: unknown): ClientsOptions {
+function validateOptions(count: number, options: ClientsOptions, act: unknown): ClientsOptions {
   if (!Number.isSafeInteger(count) || count < 1 || count > MAX_CLIENTS)
     throw new MisuseError(`clients(count, ...) needs a whole number from 1 to ${MAX_CLIENTS}; got ${count}`);
   if (typeof act !== 'function')
     throw new MisuseError('clients(count, { rate: 100 }, act) needs a function that does one operation');
-  refuseUnknownOptions('clients(...)', options, OPTIONS, INSTEAD);
-  const { rate = RATE, operations = 1, on = ['any'] } = options;
+  refuseUnknownOptions('clients(...)', options, OPTIONS, SUGGESTIONS);
+  const { rate = DEFAULT_RATE, operations = 1, on = ['any'] } = options;
   if (!(rate > 0)) throw new MisuseError(`clients: rate is operations a second, more than 0; got ${rate}`);
   if (!Number.isSafeInteger(operations) || operations < 1)
     throw new MisuseError(`clients: operations is a whole number from 1 on; got ${operations}`);

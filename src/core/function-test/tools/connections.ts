@@ -1,30 +1,30 @@
 import type { Agent } from 'node:http';
 import { createRequire } from 'node:module';
 
-// biome-ignore lint/suspicious/noExplicitAny: parts of Node that have no types
+// biome-ignore lint/suspicious/noExplicitAny: Node internals have no types
 type Untyped = any;
 
 const require = createRequire('/');
 
-/** The host for which a request was made. */
+/** Key of the request option that holds the host on whose behalf a request was made. */
 const MACHINE = Symbol('machine');
 
 /**
- * Gives each host for which functions of this process act its own HTTP connections. Clients of HTTP keep connections for their next requests, so
- * a request of one host would go out by the network of another.
+ * Gives each host on whose behalf this process acts its own HTTP connection pool. With a shared pool, one host's request
+ * could reuse another host's connection, and so bypass its own network faults.
  */
 export function keepApart(here: () => string | undefined): void {
   nameByMachine(require('node:http').Agent.prototype, here);
   const { fetch } = globalThis;
   globalThis.fetch = ((...args) => {
-    // Brings the library of `fetch`, which makes its dispatcher.
+    // Makes Node load undici, which creates the global dispatcher.
     void globalThis.Headers;
     dispatchByMachine(here);
     return fetch(...args);
   }) as typeof fetch;
 }
 
-/** Adds the host to the name by which agents look for a connection, also those of https. */
+/** Adds the host to the key under which HTTP and HTTPS agents pool their connections. */
 function nameByMachine(agent: Agent, here: () => string | undefined): void {
   const { getName } = agent;
   agent.getName = function (options: Untyped = {}) {
@@ -33,16 +33,16 @@ function nameByMachine(agent: Agent, here: () => string | undefined): void {
   };
 }
 
-const apart = new WeakSet<object>();
+const perHostDispatchers = new WeakSet<object>();
 
-/** Replaces the dispatcher that `fetch` and packages of the same library share by one that has an agent for each host. */
+/** Replaces undici's global dispatcher, which `fetch` uses, with a proxy that has one agent per host. */
 function dispatchByMachine(here: () => string | undefined): void {
   for (const key of Object.getOwnPropertySymbols(globalThis)) {
     const shared = (globalThis as Untyped)[key];
-    // A dispatcher of the user's can't be made a second time.
+    // A custom dispatcher is left alone, since it cannot be instantiated again.
     if (!key.description?.startsWith('undici.globalDispatcher') || shared?.constructor?.name !== 'Agent')
       continue;
-    if (apart.has(shared)) continue;
+    if (perHostDispatchers.has(shared)) continue;
     const agents = new Map<string | undefined, Untyped>([[undefined, shared]]);
     const dispatcher = new Proxy(shared, {
       get(_, name) {
@@ -53,14 +53,14 @@ function dispatchByMachine(here: () => string | undefined): void {
         return typeof value === 'function' && name !== 'constructor' ? value.bind(agent) : value;
       },
     });
-    apart.add(dispatcher);
+    perHostDispatchers.add(dispatcher);
     (globalThis as Untyped)[key] = dispatcher;
   }
 }
 
 /**
- * Counts from now on how often each host sends something, but for data written to a connection that never comes about. Returns what reads the
- * count of the host for which code now acts.
+ * Starts counting each host's socket writes, except writes to a connection that is never established. Returns a function
+ * that reads the count of the current host.
  */
 export function countSent(here: () => string | undefined): () => number {
   const counts = new Map<string | undefined, number>();

@@ -1,8 +1,8 @@
 import type { Crashes } from './backend.ts';
 
 /**
- * Calls a function that acts for a host in a search of crash points. If the host crashes early, the call throws or returns nothing, as the search
- * asks: it must not look like an acknowledgement by accident. `source`: the text of the user's function.
+ * Calls a test function on a host during a crash-point search. If the host crashes early, the call throws or returns undefined,
+ * as the search dictates, so that it cannot be mistaken for an acknowledgement. `source` is the function's source text.
  */
 export function crashable<R>(host: string, crashes: Crashes, act: () => R, source: string): R {
   const interrupted = (): R => {

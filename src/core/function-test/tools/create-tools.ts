@@ -24,16 +24,16 @@ import type {
 } from './test-tools.ts';
 import { timeOf } from './time.ts';
 
-/** Makes a promise of this process for an answer that the backend gives by a callback. */
+/** Wraps a callback-style backend call in a promise of this process. */
 function promised(begin: (done: Done) => void): Promise<void> {
-  // The callback comes later, without the line that has asked.
+  // Capture the caller's stack now, since the callback runs later.
   const place = new Error();
   return new Promise((resolve, reject) =>
     begin((error) => (error === null ? resolve() : reject(errorAt(place, error)))),
   );
 }
 
-/** Makes such a promise for the end of a command. */
+/** Like `promised`, for the result of a command. */
 function promisedEnd(begin: (done: (end: CommandEnd) => void) => void): Promise<CommandResult> {
   const place = new Error();
   return new Promise((resolve, reject) =>
@@ -54,22 +54,22 @@ const HOST_OPTIONS: readonly string[] = ['root', 'keep'] satisfies readonly (key
 const COMPOSE_OPTIONS = ['profiles', 'services', 'env', 'templates'] satisfies (keyof ComposeOptions)[];
 const TEMPLATE_OPTIONS = ['name', 'for', 'faults'] satisfies (keyof TemplateOptions)[];
 
-/** Functions and starts of programs that are under way, though perhaps nobody awaits them. */
-const underWay = new Set<Promise<void>>();
+/** The functions and program starts in progress, whether or not the test awaits them. */
+const inProgress = new Set<Promise<void>>();
 
 /**
- * Notes a promise until it has settled, and returns one in its place: Node reports a rejection that nobody handles only of a promise to which
- * nothing is attached.
+ * Tracks a promise until it settles. Returns a derived promise, because attaching a handler to the original would keep Node
+ * from reporting its rejection as unhandled.
  */
-function followed<T>(result: T): T {
+function tracked<T>(result: T): T {
   if (!(result instanceof Promise)) return result;
   let end = () => {};
   const ended = new Promise<void>((resolve) => {
     end = resolve;
   });
-  underWay.add(ended);
+  inProgress.add(ended);
   const over = () => {
-    underWay.delete(ended);
+    inProgress.delete(ended);
     end();
   };
   return result.then(
@@ -84,14 +84,14 @@ function followed<T>(result: T): T {
   ) as T;
 }
 
-/** Resolves once all of them have settled, but after `most` at the latest: some go on for ever. */
-export async function allSettled(most: Time): Promise<void> {
-  if (underWay.size === 0) return;
+/** Resolves once all tracked promises have settled, or after `timeout`, since some never do. */
+export async function allSettled(timeout: Time): Promise<void> {
+  if (inProgress.size === 0) return;
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise((resolve) => {
-    timer = setTimeout(resolve, timeOf(most));
+    timer = setTimeout(resolve, timeOf(timeout));
   });
-  await Promise.race([Promise.all(underWay), late]);
+  await Promise.race([Promise.all(inProgress), late]);
   clearTimeout(timer);
 }
 
@@ -105,10 +105,10 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
   };
   const here = () => where.getStore()?.name;
   backend.setWhere(here, killsOf && (() => where.getStore()?.isCutOff));
-  let areApart = false;
+  let hasPerHostPools = false;
   const visit: Visiting = (name, act, source) => {
-    if (!areApart) keepApart(here);
-    areApart = true;
+    if (!hasPerHostPools) keepApart(here);
+    hasPerHostPools = true;
     const call = () => visiting(name, backend, where, act, source);
     return crashes === undefined ? call() : crashable(name, crashes, call, source);
   };
@@ -130,7 +130,7 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
       return typeof of === 'number' ? drawn : of[drawn];
     }) as TestTools['random'];
 
-  /** Refuses a mistyped name, whose fault would hit nothing. */
+  /** Rejects a mistyped host name, whose fault would hit nothing. */
   const refuseUnknown = (has: 'name' | 'program', ...names: readonly (string | undefined)[]) => {
     for (const name of names) {
       const mistake = name === undefined ? null : backend.mistakeIn(name, has);
@@ -166,9 +166,9 @@ export function createTools(backend: Backend, { keepApart, countSent }: Connecti
     return known;
   };
 
-  /** Hosts of clients, which faults hit only where they are named. */
+  /** The hosts created for clients. Faults hit them only if they are named explicitly. */
   const homes = new Set<string>();
-  /** Calls of `faults` under way. */
+  /** The calls of `faults` in progress. */
   const plans = new Set<Promise<void>>();
 
   const tools = {
@@ -233,12 +233,12 @@ function templatePlan({ templates = false }: ComposeOptions): TemplatePlan | nul
   if (templates === false) return null;
   const options = templates === true ? {} : templates;
   refuseUnknownOptions('compose(..., { templates })', options, TEMPLATE_OPTIONS);
-  // Like Antithesis, this kills no container unless it is asked to.
+  // As in Antithesis, no container is killed by default.
   const { name, faults = { partition: true, packet: true, pause: true } } = options;
   return { name, ms: timeOf(options.for ?? faults.for ?? '30 s'), nemeses: aimed(faults, []) };
 }
 
-/** Reads the nemeses of a plan. `but`: hosts that are hit only where they are named. */
+/** Returns the nemeses of a plan, with their targets. The hosts in `but` are hit only if they are named explicitly. */
 function aimed(plan: FaultPlan, but: readonly string[]): AimedNemesis[] {
   return Object.entries(plan).flatMap(([nemesis, hosts]): AimedNemesis[] => {
     if (nemesis === 'for' || hosts === undefined) return [];
@@ -252,23 +252,23 @@ function aimed(plan: FaultPlan, but: readonly string[]): AimedNemesis[] {
   });
 }
 
-/** A function that acts for a program on a host. */
+/** A call of a test function on behalf of a host, as in `host(name).run(fn)`. */
 interface Visit {
   readonly name: string;
   isKilled: boolean;
-  /** Whether its host has crashed since it began, even if it has returned before. */
+  /** Whether the host has crashed since the call began, even if the function has already returned. */
   isCutOff(): boolean;
 }
 
 type CurrentVisit = AsyncLocalStorage<Visit>;
 
-/** Calls a function that acts for the host with this name. `source`: the text of the user's function. */
+/** Calls a function on behalf of the named host. `source` is the source text of the user's function. */
 type Visiting = <R>(name: string, act: () => R, source: string) => R;
 
-function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => void): TestHost {
+function hostOf(name: string, backend: Backend, visit: Visiting, requireStarted: () => void): TestHost {
   const prepare = (method: string, rest: readonly unknown[]) => {
     validated(backend.misuse, () => refuseMore(`host('${name}').${method}`, rest));
-    mustRun();
+    requireStarted();
   };
   return {
     name,
@@ -278,14 +278,14 @@ function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => 
     },
     start(program, ...given) {
       const { args, env } = validated(backend.misuse, () => startArguments(program, given));
-      return followed(promised((done) => backend.start(name, program, args.map(String), env, done)));
+      return tracked(promised((done) => backend.start(name, program, args.map(String), env, done)));
     },
     run: ((act: string | ((...args: readonly unknown[]) => unknown), ...given: readonly unknown[]) => {
       if (typeof act === 'function') return visit(name, () => act(...given), String(act));
       const { args, env } = validated(backend.misuse, () =>
         startArguments(act, given as readonly (string | StartOptions)[], 'run'),
       );
-      return followed(promisedEnd((done) => backend.execute(name, act, args.map(String), env, done)));
+      return tracked(promisedEnd((done) => backend.execute(name, act, args.map(String), env, done)));
     }) as TestHost['run'],
     kill(...rest: readonly unknown[]) {
       prepare('kill()', rest);
@@ -315,10 +315,10 @@ function hostOf(name: string, backend: Backend, visit: Visiting, mustRun: () => 
   };
 }
 
-/** Calls in a source text that verify something. */
+/** Matches assertions in source text. */
 const VERIFIES = /\b(assert(\.\w+)*|expect|check)\(/;
 
-/** Calls a function that acts for a host. If that is killed meanwhile, its promise has no value, and the function no effect any more. */
+/** Calls a function on behalf of a host. If the host is killed meanwhile, the call resolves to undefined and has no further effect. */
 function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: () => R, source: string): R {
   const kills = backend.killsOf?.(name);
   const visit: Visit = { name, isKilled: false, isCutOff: () => backend.killsOf?.(name) !== kills };
@@ -344,7 +344,7 @@ function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: (
     end();
     return visit.isCutOff() ? (undefined as R) : result;
   }
-  const whole = () =>
+  const raceWithKill = () =>
     new Promise((resolve, reject) => {
       killed = () => resolve(undefined);
       if (visit.isKilled) killed();
@@ -355,6 +355,6 @@ function visiting<R>(name: string, backend: Backend, where: CurrentVisit, act: (
         reject(error);
       });
     });
-  // Made there, a rejection that nobody handles is reported for that host.
-  return where.run(visit, () => followed(whole())) as R;
+  // Create the promise in the host's context, so that an unhandled rejection is attributed to that host.
+  return where.run(visit, () => tracked(raceWithKill())) as R;
 }

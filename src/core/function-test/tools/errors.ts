@@ -1,10 +1,10 @@
 import { propertyOf } from '../../errors/property-of.ts';
 import type { CheckFailure } from './backend.ts';
 
-/** Causes that are followed: some lead back to where they began. */
+/** Maximum number of causes followed, since a chain may be circular. */
 const MAX_CAUSES = 10;
 
-/** Says whether a connection was refused, so that the request can't have had any effect. */
+/** Whether a connection was refused, in which case the request cannot have had any effect. */
 export function isRefused(error: unknown): boolean {
   let cause = error;
   for (let i = 0; i < MAX_CAUSES && cause !== undefined; i++) {
@@ -36,12 +36,12 @@ export function isViolation(error: unknown): boolean {
 
 /** Describes an error in a few words, for the history. */
 export function reasonOf(error: unknown): string {
-  // Numbers say little, as the 23 of a request that took too long.
+  // Prefer string codes. Numeric codes, such as 23 for a timed-out request, are uninformative.
   const codes = [propertyOf(error, 'code'), propertyOf(propertyOf(error, 'cause'), 'code')];
   return String(codes.find((one) => typeof one === 'string') ?? messageOf(error));
 }
 
-/** Gives the messages of an error and its causes: `fetch failed: connect ECONNREFUSED 10.0.0.2:80`. */
+/** Joins the messages of an error and its causes: `fetch failed: connect ECONNREFUSED 10.0.0.2:80`. */
 export function messagesOf(error: unknown): string {
   const messages = new Set<string>();
   let cause = error;
@@ -53,7 +53,7 @@ export function messagesOf(error: unknown): string {
   return [...messages].filter((one) => one !== '').join(': ');
 }
 
-/** Gives the message of anything that can be thrown. */
+/** Returns the message of any thrown value. */
 export function messageOf(error: unknown): string {
   try {
     return String(propertyOf(error, 'message') ?? error);

@@ -26,7 +26,7 @@ export function refuseOther(call: string, what: string, given: unknown, choices:
   throw new MisuseError(`${call}: ${what} must be one of ${all}; got ${described(given)}${hint}`);
 }
 
-/** Rejects names of hosts that are no strings, such as a host itself or a list. */
+/** Rejects host names that are not strings, such as a host object or a list. */
 export function refuseNonNames(call: string, ...names: readonly unknown[]): void {
   const wrong = names.find((name) => name !== undefined && typeof name !== 'string');
   if (wrong !== undefined)

@@ -1,9 +1,9 @@
 import { didYouMean } from '../../text/did-you-mean.ts';
 
-/** A wrong call of `momus/test`. It ends the command with a usage error, not the test with a failure. */
+/** An invalid call of `momus/test`. It ends the command with a usage error instead of failing the test. */
 export class MisuseError extends TypeError {}
 
-/** Rejects an option that `call` does not have, because it would have no effect. `instead`: advice for names that other tools use. */
+/** Rejects an option that `call` does not have, because it would have no effect. `instead` maps other tools' option names to advice. */
 export function refuseUnknownOptions(
   call: string,
   given: unknown,
