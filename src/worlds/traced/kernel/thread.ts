@@ -20,50 +20,50 @@ import { endlessLoop, MAX_SPINS, SpinWatch } from './time/spin-watch.ts';
 import type { Credentials } from './users/credentials.ts';
 import { MASK_BYTES, WaitingThread } from './waiting-thread.ts';
 
-/** A thread that spins is switched away for so long (ns), in which others may do what it waits for. Each time that it spins on, this takes `SPIN_GROWTH` times as long, up to the second that it has computed. */
+/** A thread that computes without system calls is preempted for this long (ns), so that others can run. Each further pause is `SPIN_GROWTH` times longer, up to 1 s. */
 const SPIN_PAUSE = 1_000_000;
 const SPIN_GROWTH = 32;
 
-/** A thread that waits in a loop is switched away for twice as long each time, at most so often. */
-const MAX_LONGER = 10;
+/** The pause of a thread in a spin loop doubles each time, at most this often. */
+const MAX_DOUBLINGS = 10;
 
-/** The first pause of a thread that waits for another in a loop (ns): shorter, since such a loop is soon recognized. */
+/** The first pause in a spin loop with a pause instruction (ns). It is short because such a loop is cheap to detect. */
 const LOOP_PAUSE = 5_000;
 
-/** A thread of a traced program. It runs only within `go`, from one call to the next, and is stopped at all other times. */
+/** A traced thread. It runs only within `go`, from one system call to the next, and is stopped at all other times. */
 export class LinuxThread extends WaitingThread implements Thread {
   clearAddress = 0;
-  /** The signal that the real kernel is to deliver now, and what was blocked before. */
+  /** The signal that the real kernel is about to deliver, and the signal mask before delivery. */
   private delivery: { readonly signal: Signal; readonly blocked: bigint } | null = null;
-  /** Handlers of signals that have not returned. */
+  /** The number of signal handlers that have not returned. */
   private handlers = 0;
-  /** How often it has been switched away since its last call because it spins. */
+  /** Preemptions for using CPU time, since the last system call. */
   private spins = 0;
-  /** How often it has been switched away because it waits in a loop. */
+  /** Consecutive preemptions in a detected spin loop. */
   private waits = 0;
-  /** Its registers at the last pause that stopped it. */
+  /** The registers at the last trapped pause instruction. */
   private paused: Registers | null = null;
-  /** It was in a loop without a pause when it was switched away. */
+  /** Whether the thread was preempted in a spin loop that has no pause instruction. */
   private isInLoop = false;
-  /** It was in a loop when it last ran outside of handlers, and may return there. */
+  /** Whether the thread was in a spin loop before its signal handlers ran, and may return to that loop. */
   private looped = false;
-  /** When it goes on, where it was switched away because it makes no calls. */
+  /** The alarm that resumes the thread after a preemption. */
   private pause: Alarm | null = null;
-  /** When that pause began, and how long it lasts at most. */
+  /** The start and the maximum length of the current preemption. */
   private computing: { readonly since: Nanos; readonly most: Nanos } = { since: 0, most: 0 };
   private readonly busy = new BusyTime();
-  /** Looks (`FREE_LOOKS`) since its last call of another kind. */
+  /** Consecutive free calls, such as logging (see `FREE_LOOKS`). */
   private looks = 0;
 
-  /** A new thread begins a little later. */
+  /** Schedules the start of a new thread. */
   begin(): void {
     this.after(this.wakeTime(), this.goStep);
   }
 
-  /** Makes the call at which it stands, or goes on with one that waited. */
+  /** Runs the handler of the current system call, or runs it again for a blocked call. */
   perform(): void {
     const { process } = this;
-    // A wake-up that a pause has postponed still arrives when the call has ended meanwhile.
+    // A wake-up that was deferred by a pause can arrive after the call has completed.
     if (!this.isInCall) return;
     this.isInCall = false;
     this.isWaiting = false;
@@ -97,7 +97,7 @@ export class LinuxThread extends WaitingThread implements Thread {
       return;
     }
     const isSignalled = this.raise();
-    // Another thread has taken the signal that had ended its waiting.
+    // Another thread has taken the signal that interrupted the wait.
     if (this.meanwhile !== null && !isSignalled) this.result(ERRNO.EINTR);
     this.settle();
     const began = machine.showClock();
@@ -144,7 +144,6 @@ export class LinuxThread extends WaitingThread implements Thread {
     return this.process.signals.next(this) !== null;
   }
 
-  /** A signal that it doesn't block has come: it ends its waiting. */
   attend(signal: number): void {
     if (this.pause !== null) {
       this.pause.wake = null;
@@ -159,7 +158,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     return `${this.process.name} ${this.id} ${CALL_NAMES.get(this.call) ?? this.call}`;
   }
 
-  /** Makes the call at which it stands if that changes nothing: then it goes on as if it had made none. */
+  /** Handles the current call if it is free (`Kernel.answerLook`), so that the time slice continues. Returns whether it was free. */
   private look(): boolean {
     this.process.machine.runState.countCall(this.process);
     this.isMade = false;
@@ -172,11 +171,11 @@ export class LinuxThread extends WaitingThread implements Thread {
     return true;
   }
 
-  /** Deals with stops until one is a call. `began`: what the clock showed when it began to run. */
+  /** Handles ptrace stops until the thread makes a system call, is preempted or exits. `began` is the monotonic time at which it resumed. */
   follow(stopped: Stop, began: Nanos): void {
     const { process, tracee } = this;
     let watch: SpinWatch | undefined;
-    /** How often its registers were the same at a pause. */
+    /** Consecutive pause instructions with identical registers. */
     let rounds = 0;
     for (let stop = stopped; ; ) {
       if (stop === 'call' && this.look()) {
@@ -184,8 +183,8 @@ export class LinuxThread extends WaitingThread implements Thread {
         continue;
       }
       // Interruptions come at real times, so they must not flush the writes of the fast path.
-      const isSecond = stop === 'signal' && tracee.signal === SIGXCPU;
-      if (stop !== 'stop' && !isSecond) process.stretch.end();
+      const isCpuSecond = stop === 'signal' && tracee.signal === SIGXCPU;
+      if (stop !== 'stop' && !isCpuSecond) process.stretch.end();
       if (stop === 'call') {
         if (this.handlers > 0 && this.askedCall === CALL.rt_sigreturn) {
           this.handlers--;
@@ -220,7 +219,7 @@ export class LinuxThread extends WaitingThread implements Thread {
           return;
         }
         if (!isSame) {
-          // It has got on since it last waited.
+          // The thread has made progress since it last waited.
           this.waits = 0;
           this.paused = new Registers().copy(tracee.registers);
         }
@@ -239,7 +238,7 @@ export class LinuxThread extends WaitingThread implements Thread {
         stop = found === 'computes' ? tracee.run() : found;
         continue;
       }
-      if (isSecond) {
+      if (isCpuSecond) {
         process.machine.runState.stall.sample(process, this.spins > 0);
         // The signal comes after each second of the whole process, so the first one may hit a thread that has only just resumed.
         const found = this.lookForLoop(
@@ -266,46 +265,46 @@ export class LinuxThread extends WaitingThread implements Thread {
       const isAnswered = stop === 'signal' && answerInstruction(tracee, process);
       if (isAnswered && this.yieldsAtTrap(began)) return;
       const isOurs = stop !== 'signal' || isAnswered || endStepping(tracee);
-      // Of the real kernel's signals only faults reach the program; all others come from its machine.
+      // Only synchronous faults come from the real kernel. The virtual kernel sends all other signals.
       const signal = isOurs || (bitOf(tracee.signal) & FAULTS) === 0n ? 0 : tracee.signal;
-      // A fault that is blocked ends the process.
+      // A blocked fault signal kills the process.
       const handles = (bitOf(signal || 1) & blockedBy(tracee)) === 0n;
       if (signal !== 0 && !this.survives(signal, handles)) return;
       stop = tracee.run(signal);
     }
   }
 
-  /** Lets it go on, first with its next signal, if there is one that it doesn't block any more. */
+  /** Resumes the thread, first delivering its next unblocked signal. */
   private resume(): Stop {
     this.raise();
     return this.tracee.run();
   }
 
-  /** Has the real kernel deliver its next signal as soon as it goes on. False: there is none. */
+  /** Makes the real kernel deliver the next signal when the thread resumes. Returns false if none is pending. */
   private raise(blocked?: bigint): boolean {
     const { process, tracee, meanwhile } = this;
     const signal = process.signals.take(this, blocked);
     if (signal === null) return false;
     this.delivery = { signal, blocked: blocked ?? this.blocked };
-    // The kernel lets it in and puts back the mask from before.
+    // rt_sigsuspend admits the signal under the temporary mask, and then restores the original mask.
     if (meanwhile !== null) this.prepare({ 0: meanwhile.at, 1: MASK_BYTES }, CALL.rt_sigsuspend);
     signalThread(process.realId, tracee.tid, signal.number);
     return true;
   }
 
-  /** Lets the real kernel deliver a signal that was sent to the thread. False: that ends the process. */
+  /** Prepares a signal-delivery stop to inject the signal. Returns false if the signal kills the process. */
   private deliver({ signal, blocked }: { readonly signal: Signal; readonly blocked: bigint }): boolean {
     const { actions } = this.process.signals;
     this.delivery = null;
     this.tracee.describeSignal(signal.info);
-    const meanwhile = blocked | actions.blockedBy(signal.number);
+    const handlerMask = blocked | actions.blockedBy(signal.number);
     if (!this.survives(signal.number)) return false;
-    // The kernel begins all handlers before the first of them runs.
-    this.raise(meanwhile);
+    // Linux sets up the frames of all pending handlers before the first handler runs.
+    this.raise(handlerMask);
     return true;
   }
 
-  /** Its process has a handler for a signal that it gets now; else that ends it. */
+  /** Returns true if a handler catches the signal. Otherwise terminates the process. */
   private survives(signal: number, handles = true): boolean {
     const { process, tracee } = this;
     if (handles && process.signals.actions.effectOf(signal) === 'handler') {
@@ -313,14 +312,14 @@ export class LinuxThread extends WaitingThread implements Thread {
       this.handlers++;
       return true;
     }
-    // The kernel ends all threads, and reports the end of this one only once somebody has seen that of the others.
+    // The real kernel kills all threads, and reports this thread's exit only after the others have been reaped.
     process.releaseLocks();
     tracee.letGo('call', signal);
     process.end(128 + signal);
     return false;
   }
 
-  /** It makes no call, and may wait for what another thread is to do: those get their turn. Where it stands now differs from run to run. */
+  /** Preempts a thread that makes no system calls, since it may be waiting for another thread. The preemption point is not reproducible. */
   private spin(began: Nanos): void {
     const { process } = this;
     const { machine } = process;
@@ -336,19 +335,19 @@ export class LinuxThread extends WaitingThread implements Thread {
     return pause > 0;
   }
 
-  /** It does nothing until another thread has changed what it looks at, and stands where it does in each run. */
+  /** Parks a thread at a reproducible point of a spin loop, with exponential backoff. */
   private waitInLoop(began: Nanos, first: Nanos): void {
     if (this.isInLoop && this.waits === MAX_SPINS) throw endlessLoop(this.process);
-    this.pauseFor(began, first * 2 ** Math.min(this.waits++, MAX_LONGER));
+    this.pauseFor(began, first * 2 ** Math.min(this.waits++, MAX_DOUBLINGS));
   }
 
-  /** It was in a loop: looks whether it still is, which costs less than to wait until it has computed for a second. */
+  /** Checks whether the thread is still in its spin loop, which is cheaper than waiting for a second of CPU time. */
   private goRound(began: Nanos): void {
     const found = this.lookForLoop(began);
     if (found !== 'waits') this.follow(found === 'computes' ? this.tracee.run() : found, began);
   }
 
-  /** Switches it away if it waits in a loop. A `Stop`: something else has stopped it meanwhile. */
+  /** Parks the thread if it is in a spin loop. Returns a `Stop` if something else stopped it during the check. */
   private lookForLoop(began: Nanos, maxSteps?: number): Stop | 'waits' | 'computes' {
     const found = followLoop(this.tracee, maxSteps);
     this.isInLoop = found !== null && typeof found !== 'string' && found.pause === null;
@@ -360,7 +359,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     return 'waits';
   }
 
-  /** Ends its time slice, and lets it go on after a pause. */
+  /** Ends the time slice, and resumes the thread after a pause. */
   private pauseFor(began: Nanos, pause: Nanos): void {
     this.process.stretch.end();
     const ran = this.ranFor(began);
@@ -374,7 +373,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     this.pause = pause;
   }
 
-  /** A pause counts as time that it has computed. Timers that run by this time don't shorten the pause: else hardly any would pass while they ring. */
+  /** Resumes the thread and charges the pause as CPU time. Charging afterwards keeps CPU timers from cutting every pause short. */
   private endPause(): void {
     const { processor, machine } = this.process;
     const { since, most } = this.computing;
@@ -383,7 +382,7 @@ export class LinuxThread extends WaitingThread implements Thread {
     if (!this.hasEnded) this.go();
   }
 
-  /** How long it has run since the clock showed `began`, and `more`. */
+  /** Charges and returns the duration of the time slice that started at `began`, plus `more`. */
   private ranFor(began: Nanos, more: Nanos = 0): Nanos {
     const time = this.process.machine.ranFor(began) + more;
     this.process.processor.spend(time);

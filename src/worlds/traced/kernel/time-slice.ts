@@ -6,31 +6,31 @@ import type { SharedPage } from '../trace/clock-page.ts';
 import type { PathQuestion } from '../trace/stat-cache.ts';
 import { WRITABLE as MOST, NONE, OUTGOING_BYTES } from '../trace/syscall-fast-path.ts';
 
-/** In one stretch of so many, each call that moves data stops the program after all: else some schedules would never be seen. */
+/** One time slice in this many disables the fast path for data transfers. Otherwise some interleavings could never occur. */
 export const PLAIN = 8;
 
 /**
- * The time from one stop of a process to the next, in which the program may answer some system calls itself (`fast-path-code.ts`). It gets the state of its descriptors at the
- * beginning, and its calls are carried out at the end. Nothing else happens in between, so the order makes no difference.
+ * The time between two ptrace stops of a process, during which it may answer some system calls itself (`fast-path-code.ts`). `begin` publishes
+ * the state of its descriptors, and `end` applies its reads and writes. Nothing else runs in between, so the delay is not observable.
  */
 export class TimeSlice {
-  /** Descriptors that were asked last: they may have nothing more to give. */
+  /** The descriptors that were last read and last polled. They are likely to be used again while idle. */
   read = -1;
   poll = -1;
   private readonly page: SharedPage;
   private readonly table: DescriptorTable;
   private readonly coversFiles: boolean;
-  /** Connections that were used lately. */
+  /** Descriptors of recently used connections, in a ring buffer. */
   private readonly used = new Int32Array(MOST).fill(-1);
-  /** Their descriptions, as of this generation of the table. */
+  /** The descriptions of `used`, valid for `generation` of the table. */
   private readonly connections: (Description | undefined)[] = Array(MOST).fill(undefined);
   private generation = -1;
   private next = 0;
-  /** The descriptor whose bytes the program may read by itself; -1: none. */
+  /** The descriptor whose pending bytes are in the shared page, or -1. */
   private brought = -1;
-  /** Whether its calls about real files pass without a stop. */
+  /** Whether calls on real files pass without a stop in this time slice. */
   private passes = false;
-  /** Question about a file that it has asked just now. */
+  /** The path query that the process has just made. */
   private asked: PathQuestion | null = null;
 
   /** Without `coversFiles`, programs also stop when they use a real file, write to a pipe, or repeat a question about a path. */
@@ -40,13 +40,13 @@ export class TimeSlice {
     this.coversFiles = coversFiles;
   }
 
-  /** There was something to read. */
+  /** Records a successful read. */
   wasRead(fd: number): void {
     this.read = fd;
     this.use(fd);
   }
 
-  /** A descriptor was read from or written to. */
+  /** Records a read or write, which makes a connection eligible for the fast path. */
   use(fd: number): void {
     if (this.used.includes(fd)) return;
     const description = this.table.get(fd);
@@ -57,22 +57,22 @@ export class TimeSlice {
     this.next = (this.next + 1) % MOST;
   }
 
-  /** It has asked something of a path, and goes on with the answer. */
+  /** Caches a path query, such as `stat`, for the next time slice. */
   ask(question: PathQuestion): void {
     if (this.coversFiles) this.asked = question;
   }
 
-  /** Others run before it goes on: the answer may be another one then. */
+  /** Drops the cached path query, because other threads will run first and may change its result. */
   forget(): void {
     this.asked = null;
   }
 
-  /** It has copied a descriptor without an end of the stretch, and has to stop at the copy, too. */
+  /** Updates the fast path after a descriptor was duplicated within the time slice, so that calls on the duplicate also stop. */
   copied(): void {
     if (this.passes) this.page.plainCalls.begin(this.table.first);
   }
 
-  /** `thread`: the number of the one that goes on. `plain`: it gets to know only which descriptors are idle. `isWatched`: others watch what happens to files. */
+  /** Starts a time slice of the thread with this ID. With `plain`, only idle descriptors are published. With `isWatched`, calls on files must stop. */
   begin(thread: number, plain: boolean, isWatched: boolean): void {
     const { page, table, used, connections } = this;
     const calls = page.ownCalls;
@@ -110,7 +110,7 @@ export class TimeSlice {
 
   end(): void {
     const { page, table } = this;
-    // The call at which it stands now may change the answer.
+    // The call that ended the time slice may change the query's result.
     this.asked = null;
     const calls = page.ownCalls;
     const taken = calls.taken();

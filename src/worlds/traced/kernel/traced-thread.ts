@@ -9,20 +9,20 @@ import { badAddress, CallError } from './call-error.ts';
 import { ERRNO } from './errno.ts';
 import { PASS_THROUGH } from './kernel.ts';
 
-/** Results by which the kernel begins a call anew (ERESTARTSYS to ERESTART_RESTARTBLOCK). */
+/** The range of kernel-internal results that restart a call (ERESTART_RESTARTBLOCK to ERESTARTSYS). */
 const FIRST_RESTART = -516;
 const LAST_RESTART = -512;
 
 const PAGE_SIZE = 4096;
 const NOTHING = Buffer.alloc(0);
 
-const PLACES = PROCESSOR.registers;
-const ARGUMENTS = PLACES.arguments;
+const REGISTERS = PROCESSOR.registers;
+const ARGUMENTS = REGISTERS.arguments;
 
-/** The registers of the thread for which the real kernel makes a call. Nothing else runs meanwhile. */
+/** Holds a thread's registers during a native call. One buffer suffices, because nothing else runs meanwhile. */
 const saved = new Registers();
 
-/** A thread that stands at a system call: what it asks for, its memory, and the real kernel's answer. */
+/** Low-level access to a thread that is stopped at a system call: its arguments, its memory, and calls into the real kernel. */
 export class TracedThread {
   readonly tracee: Tracee;
   call = -1;
@@ -32,9 +32,9 @@ export class TracedThread {
     this.tracee = tracee;
   }
 
-  /** The number of the call at which it has stopped. */
+  /** The system call number in the thread's registers. */
   protected get askedCall(): number {
-    return this.tracee.look().int(PLACES.call);
+    return this.tracee.look().int(REGISTERS.call);
   }
 
   argument(i: number): number {
@@ -102,13 +102,13 @@ export class TracedThread {
     return text.toString();
   }
 
-  /** Sets the result of its call, for when it goes on. */
+  /** Sets the result that the thread sees when it resumes. */
   protected result(result: number): void {
     if (result >= FIRST_RESTART && result <= LAST_RESTART) this.tracee.rewind(this.call);
     else this.tracee.answer(result);
   }
 
-  /** Has the real kernel make a call, up to its end. The registers are then what they were. */
+  /** Runs a call to completion in the real kernel, and restores the registers. */
   protected ask(changed: Readonly<Record<number, number>>, call: number): number {
     const { tracee } = this;
     const before = saved.copy(tracee.registers);
@@ -118,38 +118,41 @@ export class TracedThread {
     return this.endCall(before);
   }
 
-  /** It stands behind its call, which was made already: from there it makes another. */
+  /** Injects another call by re-executing the system call instruction, after the original call has completed. */
   private askAgain(before: Registers, changed: Readonly<Record<number, number>>, call: number): number {
     const args = ARGUMENTS.map((register, i) => changed[i] ?? before.get(register));
-    return this.tracee.inject(before.get(PLACES.counter) - PROCESSOR.instructions.call.length, call, ...args);
+    return this.tracee.inject(
+      before.get(REGISTERS.counter) - PROCESSOR.instructions.call.length,
+      call,
+      ...args,
+    );
   }
 
-  /** Whether its program itself puts back the path of the call at which it stands (`x86-64/stat-cache-code.ts`): the real kernel may get another one. */
+  /** See `Thread.restoresPath` and `x86-64/stat-cache-code.ts`. */
   get restoresPath(): boolean {
-    return !this.isMade && this.tracee.registers.get(PLACES.counter) === BEHIND_PLAIN;
+    return !this.isMade && this.tracee.registers.get(REGISTERS.counter) === BEHIND_PLAIN;
   }
 
-  /** The real kernel is to make the call with other arguments, without a stop at its end. */
   passWith(changed: Readonly<Record<number, number>>): typeof PASS_THROUGH {
     this.prepare(changed, this.call);
     return PASS_THROUGH;
   }
 
-  /** The call that is made when it goes on. */
+  /** Sets the call and the arguments that the real kernel executes when the thread resumes. */
   protected prepare(changed: Readonly<Record<number, number>>, call: number): void {
     const registers = this.tracee.change();
     for (let i = 0; i < ARGUMENTS.length; i++) {
       const value = changed[i];
       if (value !== undefined) registers.set(ARGUMENTS[i]!, value);
     }
-    registers.set(PLACES.call, call);
+    registers.set(REGISTERS.call, call);
   }
 
-  /** It stands at the end of a call: gives its result, and the registers from before. */
+  /** At a syscall-exit stop, restores the registers and returns the call's result. */
   protected endCall(before: Registers): number {
     const { tracee } = this;
     this.isMade = true;
-    const result = tracee.look().long(PLACES.result);
+    const result = tracee.look().long(REGISTERS.result);
     tracee.change().copy(before);
     return result;
   }

@@ -15,7 +15,7 @@ const WORDS: Readonly<Record<number, readonly string[]>> = {
   [ERRNO.ENOEXEC]: ['enoexec', 'exec format error'],
 };
 
-/** Calls by which a thread shows that it went on with its work. */
+/** Calls that show that a thread has continued with its work. */
 const PROGRESS = numbersOf('listen', 'accept', 'accept4');
 
 /** Calls that only belong to an error message or to abort(3). */
@@ -25,11 +25,11 @@ const IDENTITY = numbersOf('getpid', 'gettid');
 const SIGABRT = 6;
 const CRASHES = FAULTS | bitOf(SIGABRT);
 
-/** Keeps the unsupported system calls of a traced process, to decide at its end whether it died of one. */
+/** Records the unsupported system calls of a traced process, to decide at its exit whether it died of one. */
 export class UnsupportedCalls implements UnsupportedLog {
   private readonly process: Pick<Process, 'machine'>;
   private readonly uses = new UnsupportedUses();
-  /** Calls since its first unsupported one. */
+  /** The number of calls since the first unsupported call. */
   private calls = 0;
   /** The cause of death of the child that failed last. A shell or a supervisor may fail in turn. */
   private ofChild = new UnsupportedUses();

@@ -1,2 +1,2 @@
-/** The user and the group as which programs run, no matter who runs Momus. */
+/** The virtual UID and GID of programs, regardless of who runs Momus. */
 export const USER = 1000;

@@ -2,7 +2,7 @@ import type { Nanos } from '../../../../core/world/nanos.ts';
 import { CALL } from '../../trace/calls.ts';
 import { type Outcome, WAITS } from '../kernel.ts';
 
-/** Calls that return events, such as requests of clients. */
+/** Calls that return I/O events, such as client requests. */
 const EVENT_CALLS: ReadonlySet<number> = new Set([
   ...[
     CALL.epoll_wait,
@@ -20,14 +20,14 @@ export function hasEvents(call: number, outcome: Outcome): boolean {
   return typeof outcome === 'number' && outcome > 0 && EVENT_CALLS.has(call);
 }
 
-/** After so many calls in a row each takes a microsecond longer. With each further `CALLS` of them that doubles, at most `DOUBLED` times. */
+/** After `CALLS` calls without blocking, each call takes an extra `STEP`. That doubles every further `CALLS` calls, at most `MAX_DOUBLINGS` times. */
 const CALLS = 10_000;
-const DOUBLED = 5;
+const MAX_DOUBLINGS = 5;
 const STEP: Nanos = 1_000;
 
-/** The second yield of a loop of clock reads takes this long, and each further one twice as long, at most `YIELD_DOUBLED` times. */
+/** The duration of the second yield in a loop of clock reads. It doubles with each further yield, at most `MAX_YIELD_DOUBLINGS` times. */
 const YIELD: Nanos = 250_000;
-const YIELD_DOUBLED = 4;
+const MAX_YIELD_DOUBLINGS = 4;
 
 /** A thread yields after so many trapped instructions such as `rdtsc` without a system call, and then after every `TRAPS_PER_YIELD` more. */
 const FIRST_TRAPS = 4_000;
@@ -35,34 +35,35 @@ const FIRST_TRAPS = 4_000;
 const TRAPS_PER_YIELD = 400;
 
 /**
- * How much longer the calls of a thread take that never waits. Such a thread often works until some time has passed, and each call costs far more real time than virtual time. It
- * costs no less than what the call takes at most. A server that always finds the next request is not such a thread: it would answer ever later, and time-outs would expire.
+ * Fast-forwards a thread that never blocks. Such a thread often works until a deadline, and each of its calls costs far more real time than virtual
+ * time. The added time is capped at about the real cost of a call. Receiving events resets it: otherwise a saturated server would respond ever
+ * more slowly, and its clients would time out.
  */
 export class BusyTime {
   private made = 0;
   private yields = 0;
   private traps = 0;
 
-  /** Counts a call that it has made. */
+  /** Counts a completed or blocked system call. */
   count(call: number, outcome: Outcome): void {
     this.made = outcome === WAITS || hasEvents(call, outcome) ? 0 : this.made + 1;
   }
 
-  /** The added time of the call at which it has stopped. `isClockLoop`: the vDSO has made it yield, after far more real time than virtual time. */
+  /** The extra time for the current call. `isClockLoop` means that the vDSO forced this yield after many clock reads. */
   atCall(isClockLoop: boolean): Nanos {
     this.traps = 0;
     this.yields = isClockLoop ? this.yields + 1 : 0;
-    return this.perCall + (this.yields < 2 ? 0 : YIELD << Math.min(YIELD_DOUBLED, this.yields - 2));
+    return this.perCall + (this.yields < 2 ? 0 : YIELD << Math.min(MAX_YIELD_DOUBLINGS, this.yields - 2));
   }
 
   /** Counts a trapped instruction. Returns how long the thread yields now; usually 0. */
   atTrap(): Nanos {
     const yields = (++this.traps - FIRST_TRAPS) / TRAPS_PER_YIELD;
-    return yields >= 0 && Number.isInteger(yields) ? YIELD << Math.min(YIELD_DOUBLED, yields) : 0;
+    return yields >= 0 && Number.isInteger(yields) ? YIELD << Math.min(MAX_YIELD_DOUBLINGS, yields) : 0;
   }
 
   get perCall(): Nanos {
     const { made } = this;
-    return made < CALLS ? 0 : STEP << Math.min(DOUBLED, Math.floor(made / CALLS) - 1);
+    return made < CALLS ? 0 : STEP << Math.min(MAX_DOUBLINGS, Math.floor(made / CALLS) - 1);
   }
 }

@@ -18,7 +18,7 @@ const BOOT_FACTOR = 4;
 /** The user is notified once this share of the budget is used. */
 const NOTICE_AT = 1 / 3;
 
-/** One call in so many is attributed to its program. A prime, so that the samples do not follow a loop. */
+/** The sampling interval, in calls. It is prime so that the samples do not line up with a loop. */
 const SAMPLE = 997;
 
 /** The budget for a value of `MOMUS_MAX_CALLS`. Throws a `UsageError` unless that is empty or a positive number. */
@@ -90,7 +90,7 @@ export class CallBudget {
   }
 
   private describe(now: Nanos): string {
-    const [name, calls] = [...this.callers].reduce((most, one) => (one[1] > most[1] ? one : most));
+    const [name, calls] = [...this.callers].reduce((most, entry) => (entry[1] > most[1] ? entry : most));
     const all = grouped(Math.round(this.calls / 1_000) * 1_000);
     const span = `from ${(this.since / SECOND).toFixed(1)} s to ${(now / SECOND).toFixed(1)} s`;
     const share = Math.round((100 * calls) / this.calls);

@@ -2,13 +2,13 @@ import { type ClockState, monotonicAt, trueDuration, wallAt } from '../../../../
 import { type Nanos, SECOND } from '../../../../core/world/nanos.ts';
 import type { SharedPage } from '../../trace/clock-page.ts';
 
-/** How long a machine has been up when a run begins: not 0, which some programs take for no time at all. */
+/** The uptime at the start of a run. It is not 0, because some programs treat 0 as "unset". */
 const UPTIME: Nanos = 10_000 * SECOND;
 
 /** Clocks that show the time of day (time.h): REALTIME, REALTIME_COARSE, REALTIME_ALARM, TAI. */
 const WALL_CLOCKS = [0, 5, 8, 11];
 
-/** A moment by a clock of the machine, ns. */
+/** A point in time on one of the machine's clocks. */
 export interface Deadline {
   readonly clock: 'monotonic' | 'wall';
   readonly at: Nanos;
@@ -18,7 +18,7 @@ export interface Deadline {
 export class MachineClock {
   state: ClockState;
   private readonly page: SharedPage;
-  /** The date at which the wall clock is at 0, s since 1970. */
+  /** The date that wall time 0 stands for, in seconds since 1970. */
   private readonly date: number;
   private ahead = Number.NaN;
 
@@ -28,7 +28,7 @@ export class MachineClock {
     this.page = page;
   }
 
-  /** Puts the time into the memory that programs read; gives what the monotonic clock shows there. It never goes back. */
+  /** Writes the time to the shared page. Returns the monotonic time, which never decreases. */
   show(now: Nanos): Nanos {
     const monotonic = monotonicAt(this.state, now);
     const ahead = wallAt(this.state, now) - monotonic;
@@ -41,19 +41,19 @@ export class MachineClock {
     return shown;
   }
 
-  /** The time of a clock, as a `struct timespec`. */
+  /** Reads a clock as a `struct timespec`. */
   read(clock: number, now: Nanos): Buffer {
     const monotonic = this.show(now);
     const time = WALL_CLOCKS.includes(clock) ? monotonic - UPTIME + this.ahead : monotonic;
     return timespec(Math.floor(time / SECOND) + (WALL_CLOCKS.includes(clock) ? this.date : 0), time % SECOND);
   }
 
-  /** So long from now. */
+  /** Converts a delay to a deadline. */
   after(delay: Nanos, now: Nanos): Deadline {
     return { clock: 'monotonic', at: monotonicAt(this.state, now) + delay };
   }
 
-  /** When a clock shows a time, given as a `struct timespec`. */
+  /** Converts an absolute `struct timespec` on a clock to a deadline. */
   when(clock: number, time: Buffer): Deadline {
     const seconds = Number(time.readBigInt64LE(0));
     const nanos = Number(time.readBigInt64LE(8));
@@ -61,7 +61,7 @@ export class MachineClock {
     return { clock: 'monotonic', at: seconds * SECOND + nanos - UPTIME };
   }
 
-  /** How long until then by true time; 0 when it is over. */
+  /** The true time until a deadline, or 0 if it has passed. */
   trueTimeUntil({ clock, at }: Deadline, now: Nanos): Nanos {
     const shown = clock === 'wall' ? wallAt(this.state, now) : monotonicAt(this.state, now);
     return trueDuration(this.state, Math.max(0, at - shown));
@@ -75,19 +75,19 @@ export function timespec(seconds: number, nanos: number): Buffer {
   return bytes;
 }
 
-/** A time in ns as a `struct timespec`, or with microseconds as a `struct timeval`. */
+/** Encodes nanoseconds as a `struct timespec`, or as a `struct timeval` if `unit` is 1,000. */
 export function timespecOf(time: Nanos, unit: 1 | 1_000 = 1): Buffer {
   return timespec(Math.floor(time / SECOND), Math.floor((time % SECOND) / unit));
 }
 
-/** Whether a `struct timespec` or `timeval` is valid. `parts`: how many units of its second word make a second. */
+/** Whether a `struct timespec` or `timeval` is valid. `parts` is the number of fractional units per second. */
 export function isTime(time: Buffer, parts = 1e9): boolean {
   if (time.length < 16) return false;
   const [seconds, rest] = [time.readBigInt64LE(0), time.readBigInt64LE(8)];
   return seconds >= 0n && rest >= 0n && rest < BigInt(parts);
 }
 
-/** A `struct timespec`, or with microseconds a `struct timeval`, in ns. */
+/** Decodes a `struct timespec`, or a `struct timeval` if `unit` is 1,000, to nanoseconds. */
 export function durationOf(time: Buffer, unit: 1 | 1_000 = 1): Nanos {
   return Number(time.readBigInt64LE(0)) * SECOND + Number(time.readBigInt64LE(8)) * unit;
 }

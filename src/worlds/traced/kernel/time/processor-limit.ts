@@ -4,7 +4,7 @@ import type { Process } from '../kernel.ts';
 import { RLIM_INFINITY, RLIMIT_CPU } from '../resource-limits.ts';
 import { CODE, SIGKILL, signalFrom } from '../signals.ts';
 
-/** Kills a process at the hard limit of its processor time. From the soft limit on it gets SIGXCPU each second until then. */
+/** Enforces RLIMIT_CPU: sends SIGXCPU every second from the soft limit on, and SIGKILL at the hard limit. */
 export function enforceProcessorLimit(process: Process): void {
   const { limits, processor, signals } = process;
   const limit = limits.get(RLIMIT_CPU)!;

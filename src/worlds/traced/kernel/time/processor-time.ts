@@ -5,10 +5,10 @@ interface ProcessorAlarm extends Alarm {
   readonly at: Nanos;
 }
 
-/** How long a process has computed, and what is to happen once that was long enough (CLOCK_PROCESS_CPUTIME_ID in clock_gettime(2)). */
+/** The virtual CPU time of a process, with alarms on it (CLOCK_PROCESS_CPUTIME_ID in clock_gettime(2)). */
 export class ProcessorTime {
   used: Nanos = 0;
-  /** That of its children, and theirs, for whose end it has waited. */
+  /** CPU time of the descendants that have been reaped. */
   ofChildren: Nanos = 0;
   private alarms: readonly ProcessorAlarm[] = [];
   private next = Number.POSITIVE_INFINITY;
@@ -22,7 +22,7 @@ export class ProcessorTime {
     }
   }
 
-  /** Acts once it has used so much. */
+  /** Calls `wake` when the CPU time reaches `time`. */
   at(time: Nanos, wake: () => void): Alarm {
     const alarm: ProcessorAlarm = { at: time, wake };
     this.set([...this.alarms, alarm].sort((a, b) => a.at - b.at));

@@ -7,107 +7,128 @@ import { CALL, numbersOf } from '../../trace/calls.ts';
 import type { Outcome, Thread } from '../kernel.ts';
 import { hasEvents } from './busy-time.ts';
 
-/** Calls without arguments, or whose arguments change without any work: numbers that the kernel counts up, and memory for the time. */
-const ALIKE = numbersOf(
+/** Calls whose arguments are left out of the signature: they have none, or only counters and output buffers that change without any progress. */
+const IGNORES_ARGUMENTS = numbersOf(
   ...(['getpid', 'getppid', 'gettid', 'getpgrp', 'getuid', 'geteuid', 'getgid', 'getegid'] as const),
   ...(['sched_yield', 'fork', 'vfork', 'rt_sigreturn', 'inotify_rm_watch'] as const),
   ...(['gettimeofday', 'clock_gettime', 'time', 'times', 'getrusage'] as const),
   ...(['getitimer', 'timer_gettime', 'timerfd_gettime'] as const),
 );
 
-/** Calls with one argument. Others are taken to have three. */
-const WITH_ONE = numbersOf(
+/** Calls with one argument. For all other calls, the signature covers the first three. */
+const ONE_ARGUMENT = numbersOf(
   ...(['close', 'dup', 'alarm', 'pipe', 'unlink', 'rmdir', 'chdir', 'fsync', 'fdatasync'] as const),
   ...(['getpgid', 'getsid', 'exit', 'exit_group', 'epoll_create', 'epoll_create1'] as const),
 );
 
-/** Calls that move on in an open file. */
-const IN_FILES = numbersOf('read', 'readv', 'write', 'writev');
+/** Calls that advance the file offset, which is then part of their signature. */
+const ADVANCES_OFFSET = numbersOf('read', 'readv', 'write', 'writev');
 
-/** The first calls after one that was new are not looked at, so that programs that work have no cost from this. From the next ones it learns what is repeated. */
-const UNSEEN = 1_000;
-const LEARNT = 2_000;
-/** A loop has at most so many different calls. */
-const MAX_DIFFERENT = 64;
+/** The first calls of a streak are only counted, so that ordinary programs do not pay for signatures. */
+const LEARNING_STARTS = 1_000;
+/** Up to this length of a streak, new signatures are taken to be part of the loop. */
+const LEARNING_ENDS = 2_000;
+/** The maximum number of distinct signatures in a loop. */
+const MAX_SIGNATURES = 64;
 
-/** Then each call takes a microsecond longer. With each further `DOUBLES_AFTER` that doubles, at most `DOUBLED` times. */
-const STEP: Nanos = 1_000;
-const DOUBLES_AFTER = 1_000;
-const DOUBLED = 11;
-/** Fewer times where threads wake each other: they may get on with work in their memory, which no call shows. So time passes no faster for them than in real life. */
-const DOUBLED_WITH_THREADS = 4;
+/** The extra time per call when learning ends. It doubles every `CALLS_PER_DOUBLING` calls. */
+const FIRST_DELAY: Nanos = 1_000;
+const CALLS_PER_DOUBLING = 1_000;
+const MAX_DOUBLINGS = 11;
+/** Threads that use futexes may be making progress in memory, which no call shows. This cap keeps their virtual time from outrunning real time. */
+const MAX_DOUBLINGS_WITH_FUTEXES = 4;
 
-/** The programs of a machine have paused when none has made a call for so long (ns), besides what calls take longer. */
-const PAUSE: Nanos = 200_000;
+/** A gap between two calls that exceeds this, plus twice the current delay, means that the machine was idle. */
+const IDLE_GAP: Nanos = 200_000;
 
-/** Of what an argument points to, so many bytes are compared. */
-const COMPARED = 64;
-const FIRST_ADDRESS = 0x1_0000;
+/** The number of bytes hashed behind each pointer argument. */
+const HASHED_BYTES = 64;
+/** Smaller arguments are not treated as pointers. */
+const MIN_ADDRESS = 0x1_0000;
 
 /**
- * How much longer the calls of a machine take whose programs do nothing but repeat themselves: thousands of calls without a pause and without an event, none of which is new by its
- * arguments and data. Such programs wait for a time, or for a signal, and each of their calls costs far more real time than virtual time. Programs that get on with their work
- * make calls that are new, and keep their pace: else their time-outs would expire too early.
+ * Fast-forwards a machine whose programs only poll, by adding virtual time to each system call. Polling costs far more real time than virtual
+ * time. Programs that make progress must keep their pace, or their timeouts would expire too early.
+ *
+ * A *streak* is a sequence of calls without progress. It ends when the machine is idle or a call returns I/O events. Once learning has started,
+ * it also ends when a socket transfers data, and once learning has ended, at any call with a new signature (a hash of its arguments and data).
+ *
+ * Example: a program calls `access("/ready")` and `sched_yield()` in a loop until 5 s have passed.
+ *
+ * | calls        | phase    | extra time per call                     |
+ * |--------------|----------|-----------------------------------------|
+ * | 1 to 1,000   | counting | none                                    |
+ * | up to 2,000  | learning | none; the two signatures are recorded   |
+ * | from 2,000   | skipping | 1 µs, and twice that every 1,000 calls  |
+ * | from 13,000  | skipping | 2,048 µs, the maximum                   |
+ *
+ * The loop ends after about 14,500 calls instead of millions. If the program checked a different path each time, it would exceed
+ * `MAX_SIGNATURES` while learning, and the streak would start over.
  */
 export class Repetition {
-  /** Calls since the last one that was new, or the last pause. */
-  private calls = 0;
-  private last: Nanos = 0;
-  private mostDoubled = DOUBLED;
-  private readonly known = new Set<number>();
+  /** The length of the current streak. */
+  private streak = 0;
+  private lastCallAt: Nanos = 0;
+  private maxDoublings = MAX_DOUBLINGS;
+  private readonly signatures = new Set<number>();
 
-  /** Counts a call that a thread has made. */
+  /** Extends or ends the streak after a call's handler has run. */
   count(thread: Thread, outcome: Outcome, now: Nanos): void {
-    const isPause = now - this.last > PAUSE + 2 * this.perCall;
-    this.last = now;
-    if (isPause || hasEvents(thread.call, outcome)) this.calls = 0;
-    if (++this.calls <= UNSEEN) return;
-    if (this.calls === UNSEEN + 1) {
-      this.known.clear();
-      this.mostDoubled = DOUBLED;
-    }
-    if (thread.call === CALL.futex) this.mostDoubled = DOUBLED_WITH_THREADS;
-    if (movesBytes(thread, outcome) || !this.knows(signatureOf(thread))) this.calls = 0;
+    const wasIdle = now - this.lastCallAt > IDLE_GAP + 2 * this.perCall;
+    this.lastCallAt = now;
+    if (wasIdle || hasEvents(thread.call, outcome)) this.streak = 0;
+    if (++this.streak <= LEARNING_STARTS) return;
+    if (this.streak === LEARNING_STARTS + 1) this.startLearning();
+    if (thread.call === CALL.futex) this.maxDoublings = MAX_DOUBLINGS_WITH_FUTEXES;
+    if (transfersData(thread, outcome) || !this.fitsLoop(signatureOf(thread))) this.streak = 0;
   }
 
+  /** The virtual time to add to the next call. */
   get perCall(): Nanos {
-    const more = this.calls - LEARNT;
-    return more < 0 ? 0 : STEP << Math.min(this.mostDoubled, Math.floor(more / DOUBLES_AFTER));
+    const skipped = this.streak - LEARNING_ENDS;
+    if (skipped < 0) return 0;
+    return FIRST_DELAY << Math.min(this.maxDoublings, Math.floor(skipped / CALLS_PER_DOUBLING));
   }
 
-  private knows(call: number): boolean {
-    const { known } = this;
-    if (known.has(call)) return true;
-    known.add(call);
-    return this.calls <= LEARNT && known.size <= MAX_DIFFERENT;
+  private startLearning(): void {
+    this.signatures.clear();
+    this.maxDoublings = MAX_DOUBLINGS;
+  }
+
+  /** Records a signature, and returns whether it is known or may still be learned. */
+  private fitsLoop(signature: number): boolean {
+    const { signatures } = this;
+    if (signatures.has(signature)) return true;
+    signatures.add(signature);
+    return this.streak <= LEARNING_ENDS && signatures.size <= MAX_SIGNATURES;
   }
 }
 
-/** Whether it has read from a socket of the network or written to one: that is work, even if the bytes are the same as before. */
-function movesBytes(thread: Thread, outcome: Outcome): boolean {
+/** Whether a call succeeded with a positive result on a socket. That counts as progress even if the bytes repeat. */
+function transfersData(thread: Thread, outcome: Outcome): boolean {
   if (typeof outcome !== 'number' || outcome <= 0) return false;
   const description = thread.process.table.get(thread.int(0));
   return description instanceof StreamDescription || description instanceof DatagramDescription;
 }
 
-/** A number that is the same for calls with the same arguments and data. */
+/** Hashes a call's number, its arguments and the data that they point to. */
 function signatureOf(thread: Thread): number {
   const { call, process } = thread;
-  if (ALIKE.has(call)) return call;
+  if (IGNORES_ARGUMENTS.has(call)) return call;
   let hash = call;
-  for (const i of WITH_ONE.has(call) ? [0] : [0, 1, 2]) {
+  for (const i of ONE_ARGUMENT.has(call) ? [0] : [0, 1, 2]) {
     const address = thread.argument(i);
     hash = mix(hash, address);
-    // The third argument is a size, or a place for results.
-    if (i === 2 || address < FIRST_ADDRESS) continue;
-    for (const byte of thread.read(address, COMPARED)) hash = mix(hash, byte);
+    // The third argument is a size or an output buffer.
+    if (i === 2 || address < MIN_ADDRESS) continue;
+    for (const byte of thread.read(address, HASHED_BYTES)) hash = mix(hash, byte);
   }
-  const isFile = IN_FILES.has(call) && process.table.get(thread.int(0)) === undefined;
-  return isFile ? mix(hash, placeIn(thread)) : hash;
+  const isFile = ADVANCES_OFFSET.has(call) && process.table.get(thread.int(0)) === undefined;
+  return isFile ? mix(hash, fileOffsetOf(thread)) : hash;
 }
 
-/** Where the thread is in the file that it reads or writes; 0: it has none open. */
-function placeIn(thread: Thread): number {
+/** The offset of the file that the call reads or writes, or 0 if the descriptor is not open. */
+function fileOffsetOf(thread: Thread): number {
   try {
     return outside(() => openState(thread, thread.int(0)).position);
   } catch {

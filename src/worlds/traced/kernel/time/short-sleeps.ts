@@ -26,7 +26,7 @@ export function sleepDeadline(thread: Thread, span: Nanos): Deadline {
 }
 
 /**
- * To be called when a thread begins to wait for the disk, or stalls. If Go's monitor thread overslept now, no other goroutine would run during the sync,
+ * Call this when a thread starts waiting for the disk, or stalls. If Go's monitor thread overslept now, no other goroutine would run during the sync,
  * which would hide every bug where a response overtakes its sync.
  */
 export function endOversleeping(process: Process): void {

@@ -1,13 +1,13 @@
 import { StartError } from '../../../../core/errors/start-error.ts';
 import type { Process } from '../kernel.ts';
 
-/** A thread that was preempted so often without a system call is in an endless loop. */
+/** A thread that is preempted this often without a system call is in an endless loop. */
 export const MAX_SPINS = 120;
 
-/** A thread spins once it has used so many seconds of CPU time without a system call. */
+/** A thread counts as spinning after this many seconds of CPU time without a system call. */
 const SPINS_AFTER = 2;
 
-/** Clock reads in a second of CPU time from which on a thread does little else. */
+/** A thread that reads the clock this often per CPU second does little else. */
 const TIGHT_LOOP = 1_000_000;
 
 /** Clock reads after which such a loop counts as spinning, too. MySQL and MariaDB make up to 40 million to calibrate their timers. */

@@ -48,7 +48,7 @@ export class StallNotice {
     this.busy.set(name, (this.busy.get(name) ?? 0) + gap);
     if ([...this.busy.values()].reduce((sum, time) => sum + time) < NOTIFY_AFTER) return;
     this.hasNotified = true;
-    const [busiest] = [...this.busy].reduce((most, one) => (one[1] > most[1] ? one : most));
+    const [busiest] = [...this.busy].reduce((most, entry) => (entry[1] > most[1] ? entry : most));
     const text = `no progress for ${NOTIFY_AFTER / 1_000} s: ${busiest} is busy, at ${(now / SECOND).toFixed(1)} s of virtual time`;
     outside(() => this.print(text));
   }

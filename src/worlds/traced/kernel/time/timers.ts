@@ -6,34 +6,34 @@ import { CODE, type Signal, signalFrom, signalOfTimer } from '../signals.ts';
 /** The signal that a timer sends when it expires. */
 export interface Notice {
   readonly signal: number;
-  /** The thread that gets it; null: the process. */
+  /** The target thread, or null for the whole process. */
   readonly to: Thread | null;
-  /** Eight bytes that come with it. */
+  /** The 8-byte `sigval`. */
   readonly value: Uint8Array;
 }
 
-/** Clocks of the processor's time, besides the negative ones. */
+/** CLOCK_PROCESS_CPUTIME_ID and CLOCK_THREAD_CPUTIME_ID. Negative clock IDs also measure CPU time. */
 const PROCESSOR_CLOCKS: readonly number[] = [2, 3];
 
 const DELAYTIMER_MAX = 0x7fff_ffff;
 
 /** A timer whose signal has no effect expires no more often than this, to save work. */
-const SHORTEST_UNSEEN = MILLISECOND;
+const MIN_IGNORED_INTERVAL = MILLISECOND;
 
 export const isProcessorClock = (clock: number): boolean => clock < 0 || PROCESSOR_CLOCKS.includes(clock);
 
-/** A timer that sends signals. It is set again only when its last signal was delivered, and counts how often it should have expired meanwhile (timer_getoverrun(2)). */
+/** A POSIX timer. It is rearmed only after its last signal is delivered, and counts the expirations missed meanwhile (timer_getoverrun(2)). */
 export class SignalTimer implements ProcessTimer {
   interval: Nanos = 0;
   overruns = 0;
   readonly clock: number;
   protected readonly process: Process;
   private readonly id: number;
-  /** Null: it sends no signal. */
+  /** Null if the timer sends no signal (SIGEV_NONE). */
   private readonly notice: Notice | null;
   private alarm: Alarm | null = null;
   private expires: Nanos = 0;
-  /** Its last signal waits to be delivered. */
+  /** Whether the timer's last signal is still pending. */
   private isSent = false;
 
   constructor(process: Process, id: number, clock: number, notice: Notice | null) {
@@ -62,7 +62,7 @@ export class SignalTimer implements ProcessTimer {
     this.interval = 0;
   }
 
-  /** The signal that it sends; null: none. */
+  /** The signal to send at expiry, if any. */
   protected signal(): Signal | null {
     const { notice } = this;
     return notice === null ? null : signalOfTimer(this.id, notice.signal, notice.value);
@@ -91,7 +91,7 @@ export class SignalTimer implements ProcessTimer {
       const taken = () => this.deliver(signal);
       this.isSent = process.signals.receive({ ...signal, taken }, notice?.to);
     }
-    if (!process.hasEnded && !this.isSent && this.interval > 0) this.runOn(SHORTEST_UNSEEN);
+    if (!process.hasEnded && !this.isSent && this.interval > 0) this.runOn(MIN_IGNORED_INTERVAL);
   }
 
   private deliver({ info }: Signal): void {
@@ -103,16 +103,16 @@ export class SignalTimer implements ProcessTimer {
     if (this.notice !== null) info.writeInt32LE(this.overruns, OVERRUNS);
   }
 
-  /** Expires at the next multiple of its interval that is at least so far away. */
-  private runOn(least: Nanos): void {
+  /** Rearms the timer for the next multiple of its interval that is more than `minDelay` away. */
+  private runOn(minDelay: Nanos): void {
     const { expires, interval, now } = this;
-    const missed = Math.max(0, Math.floor((now + least - expires) / interval));
+    const missed = Math.max(0, Math.floor((now + minDelay - expires) / interval));
     this.overruns = Math.min(missed, DELAYTIMER_MAX);
     this.expireAt(expires + (missed + 1) * interval);
   }
 }
 
-/** A timer that each process has from its beginning, with a fixed signal (setitimer(2)). */
+/** One of the three built-in timers of a process, each with a fixed signal (setitimer(2)). */
 export class IntervalTimer extends SignalTimer {
   private readonly number: number;
 

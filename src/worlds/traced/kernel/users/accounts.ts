@@ -4,7 +4,7 @@ import { type Account, accountBy } from '../../../local/accounts.ts';
 import { lookAt } from '../../disk/look-at.ts';
 import type { MachineFiles } from '../files/machine-files.ts';
 
-/** Looks up a user in the files of a machine, which may differ from those of its image by now. A text says that there is none. */
+/** Looks up a user in the machine's current account files, which may differ from its image's. Returns an error message if there is no such user. */
 export function accountOn(files: MachineFiles, given = ''): Account | string {
   return accountBy(given, (path) => {
     const file = files.realTarget(path);

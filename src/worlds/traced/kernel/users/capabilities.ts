@@ -1,4 +1,4 @@
-/** The bit of a capability in a set, by its number (linux/capability.h). */
+/** Converts a capability number (linux/capability.h) to its bit in a set. */
 export const capability = (number: number): bigint => 1n << BigInt(number);
 
 export const CAP_CHOWN = capability(0);
@@ -17,14 +17,14 @@ export const CAP_MKNOD = capability(27);
 
 export const CAP_LAST_CAP = 40;
 
-/** The capabilities of root in a container, as Docker starts it. */
+/** Docker's default capabilities for root in a container. */
 export const OF_CONTAINERS = 0xa80425fbn;
 
-/** Capabilities about files, which go with the number by which files are accessed (setfsuid(2)). */
+/** The file system capabilities, which follow the file system UID (setfsuid(2)). */
 export const OF_FILES =
   CAP_CHOWN | CAP_DAC_OVERRIDE | CAP_DAC_READ_SEARCH | CAP_FOWNER | CAP_FSETID | CAP_MKNOD | capability(9);
 
-/** The sets of a thread (capabilities(7)). */
+/** The capability sets of a thread (capabilities(7)). */
 export interface Capabilities {
   readonly inheritable: bigint;
   readonly permitted: bigint;
@@ -37,7 +37,7 @@ export const NO_CAPABILITIES: Capabilities = {
   ...{ inheritable: 0n, permitted: 0n, effective: 0n, bounding: 0n, ambient: 0n },
 };
 
-/** Whether each member of `set` is in `of`, too. */
-export function isSubset(set: bigint, of: bigint): boolean {
-  return (set & ~of) === 0n;
+/** Whether `set` is a subset of `superset`. */
+export function isSubset(set: bigint, superset: bigint): boolean {
+  return (set & ~superset) === 0n;
 }

@@ -8,23 +8,23 @@ import {
   OF_FILES,
 } from './capabilities.ts';
 
-/** The numbers of a user or of a group that a thread has. */
+/** A thread's user IDs, or its group IDs. */
 export interface Ids {
   readonly real: number;
   readonly effective: number;
   readonly saved: number;
-  /** The one by which files are accessed. */
+  /** The file system ID (setfsuid(2)). */
   readonly files: number;
 }
 
-/** The users and groups as which a thread acts, and what it may do besides (credentials(7)). They never change: a thread gets others. */
+/** The IDs and capabilities of a thread (credentials(7)). Immutable: a change creates a new object. */
 export interface Credentials {
   readonly user: Ids;
   readonly group: Ids;
-  /** Further groups of which it is a member. */
+  /** Supplementary group IDs. */
   readonly groups: readonly number[];
   readonly capabilities: Capabilities;
-  /** How root's privileges work (`SECBIT_...` in capabilities(7)). */
+  /** The `SECBIT_*` flags (capabilities(7)). */
   readonly securebits: number;
 }
 
@@ -38,15 +38,14 @@ export const SECBIT_NO_CAP_AMBIENT_RAISE = 0x40;
 const ROOT = 0;
 const same = (id: number): Ids => ({ real: id, effective: id, saved: id, files: id });
 
-/** A process, and the user and group as which it acts, as others learn of them. */
+/** The PID, UID and GID of a process, as reported to other processes. */
 export interface Identity {
-  /** The number of the process. */
   readonly id: number;
   readonly user: number;
   readonly group: number;
 }
 
-/** `which`: the numbers that count: signals name the real ones, sockets the effective ones (SO_PEERCRED). */
+/** Signals report the real IDs, whereas sockets report the effective IDs (SO_PEERCRED). */
 export function identityOf(
   { id, credentials }: { readonly id: number; readonly credentials: Credentials },
   which: 'real' | 'effective' = 'real',
@@ -54,12 +53,12 @@ export function identityOf(
   return { id, user: credentials.user[which], group: credentials.group[which] };
 }
 
-/** As all programs of a machine without users run. */
+/** The credentials of all programs on a single-user machine. */
 export const ONLY_USER: Credentials = {
   ...{ user: same(USER), group: same(USER), groups: [], capabilities: NO_CAPABILITIES, securebits: 0 },
 };
 
-/** Credentials with which a container begins. */
+/** The initial credentials of a container's process. */
 export function credentialsOf(user: number, group: number, groups: readonly number[] = []): Credentials {
   const own = user === ROOT ? OF_CONTAINERS : 0n;
   return {
@@ -77,134 +76,144 @@ export function has({ capabilities }: Credentials, capability: bigint): boolean 
   return (capabilities.effective & capability) !== 0n;
 }
 
-/** Whether files of this group are also theirs. */
+/** Whether the credentials include a group, for file access. */
 export function isMember({ group, groups }: Credentials, id: number): boolean {
   return group.files === id || groups.includes(id);
 }
 
-/** In the place of a number: that stays as it is. */
+/** An ID argument that leaves the ID unchanged. */
 export const UNCHANGED = -1;
 
 type Kind = 'user' | 'group';
 
-/** Credentials after a call that changes numbers; null: they may not do so. */
+/** The credentials after a call that changes IDs, or null if the change is not permitted. */
 export type Changed = Credentials | null;
 
 /** setuid(2) and setgid(2). */
-export function setId(now: Credentials, kind: Kind, id: number): Changed {
-  const ids = now[kind];
-  if (mayChoose(now, kind)) return withIds(now, kind, same(id));
+export function setId(current: Credentials, kind: Kind, id: number): Changed {
+  const ids = current[kind];
+  if (maySetAnyId(current, kind)) return withIds(current, kind, same(id));
   return id === ids.real || id === ids.saved
-    ? withIds(now, kind, { ...ids, effective: id, files: id })
+    ? withIds(current, kind, { ...ids, effective: id, files: id })
     : null;
 }
 
 /** setreuid(2) and setregid(2). */
-export function setRealAndEffective(now: Credentials, kind: Kind, real: number, effective: number): Changed {
-  const ids = now[kind];
-  const mayAll = mayChoose(now, kind);
-  if (!mayAll && ![UNCHANGED, ids.real, ids.effective].includes(real)) return null;
-  if (!mayAll && ![UNCHANGED, ids.real, ids.effective, ids.saved].includes(effective)) return null;
-  const next = chosen(effective, ids.effective);
+export function setRealAndEffective(
+  current: Credentials,
+  kind: Kind,
+  real: number,
+  effective: number,
+): Changed {
+  const ids = current[kind];
+  const isPrivileged = maySetAnyId(current, kind);
+  if (!isPrivileged && ![UNCHANGED, ids.real, ids.effective].includes(real)) return null;
+  if (!isPrivileged && ![UNCHANGED, ids.real, ids.effective, ids.saved].includes(effective)) return null;
+  const next = orUnchanged(effective, ids.effective);
   const isSaved = real !== UNCHANGED || (effective !== UNCHANGED && effective !== ids.real);
-  return withIds(now, kind, {
-    ...{ real: chosen(real, ids.real), effective: next, files: next, saved: isSaved ? next : ids.saved },
+  return withIds(current, kind, {
+    ...{ real: orUnchanged(real, ids.real), effective: next, files: next, saved: isSaved ? next : ids.saved },
   });
 }
 
 /** setresuid(2) and setresgid(2). */
 export function setThree(
-  now: Credentials,
+  current: Credentials,
   kind: Kind,
   [real, effective, saved]: readonly [number, number, number],
 ): Changed {
-  const ids = now[kind];
+  const ids = current[kind];
   const own = [UNCHANGED, ids.real, ids.effective, ids.saved];
-  if (!mayChoose(now, kind) && ![real, effective, saved].every((id) => own.includes(id))) return null;
-  const next = chosen(effective, ids.effective);
-  return withIds(now, kind, {
-    ...{ real: chosen(real, ids.real), effective: next, files: next, saved: chosen(saved, ids.saved) },
+  if (!maySetAnyId(current, kind) && ![real, effective, saved].every((id) => own.includes(id))) return null;
+  const next = orUnchanged(effective, ids.effective);
+  return withIds(current, kind, {
+    ...{
+      real: orUnchanged(real, ids.real),
+      effective: next,
+      files: next,
+      saved: orUnchanged(saved, ids.saved),
+    },
   });
 }
 
 /** setfsuid(2) and setfsgid(2), which never fail. */
-export function setForFiles(now: Credentials, kind: Kind, id: number): Credentials {
-  const ids = now[kind];
-  if (!mayChoose(now, kind) && !Object.values(ids).includes(id)) return now;
-  const next = { ...now, [kind]: { ...ids, files: id } };
-  if (kind === 'group' || (now.securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
-  const { effective, permitted } = now.capabilities;
+export function setForFiles(current: Credentials, kind: Kind, id: number): Credentials {
+  const ids = current[kind];
+  if (!maySetAnyId(current, kind) && !Object.values(ids).includes(id)) return current;
+  const next = { ...current, [kind]: { ...ids, files: id } };
+  if (kind === 'group' || (current.securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
+  const { effective, permitted } = current.capabilities;
   if (ids.files === ROOT && id !== ROOT) return withCapabilities(next, { effective: effective & ~OF_FILES });
   if (ids.files !== ROOT && id === ROOT)
     return withCapabilities(next, { effective: effective | (permitted & OF_FILES) });
   return next;
 }
 
-/** As the real user and group access files, to whom access(2) refers. */
-export function asRealUser(now: Credentials): Credentials {
-  const { user, group, capabilities, securebits } = now;
+/** The credentials for access(2), which checks against the real IDs. */
+export function asRealUser(current: Credentials): Credentials {
+  const { user, group, capabilities, securebits } = current;
   const next = {
-    ...now,
+    ...current,
     ...{ user: { ...user, files: user.real }, group: { ...group, files: group.real } },
   };
   if ((securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
   return withCapabilities(next, { effective: user.real === ROOT ? capabilities.permitted : 0n });
 }
 
-export function withCapabilities(now: Credentials, changed: Partial<Capabilities>): Credentials {
-  return { ...now, capabilities: { ...now.capabilities, ...changed } };
+export function withCapabilities(current: Credentials, changed: Partial<Capabilities>): Credentials {
+  return { ...current, capabilities: { ...current.capabilities, ...changed } };
 }
 
-function chosen(id: number, before: number): number {
+function orUnchanged(id: number, before: number): number {
   return id === UNCHANGED ? before : id;
 }
 
-function mayChoose(now: Credentials, kind: Kind): boolean {
-  return has(now, kind === 'user' ? CAP_SETUID : CAP_SETGID);
+function maySetAnyId(current: Credentials, kind: Kind): boolean {
+  return has(current, kind === 'user' ? CAP_SETUID : CAP_SETGID);
 }
 
-/** Changes the numbers. A user who is no longer root loses its capabilities, and one who acts as root again has those that are permitted. */
-function withIds(now: Credentials, kind: Kind, ids: Ids): Credentials {
-  const next = { ...now, [kind]: ids };
-  if (kind === 'group' || (now.securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
-  let { permitted, effective, ambient } = now.capabilities;
+/** Sets IDs and adjusts capabilities: leaving root drops them, and regaining effective UID 0 enables the permitted set. */
+function withIds(current: Credentials, kind: Kind, ids: Ids): Credentials {
+  const next = { ...current, [kind]: ids };
+  if (kind === 'group' || (current.securebits & SECBIT_NO_SETUID_FIXUP) !== 0) return next;
+  let { permitted, effective, ambient } = current.capabilities;
   const isRoot = ({ real, effective, saved }: Ids) => [real, effective, saved].includes(ROOT);
-  if (isRoot(now.user) && !isRoot(ids)) {
-    if ((now.securebits & SECBIT_KEEP_CAPS) === 0) [permitted, effective] = [0n, 0n];
+  if (isRoot(current.user) && !isRoot(ids)) {
+    if ((current.securebits & SECBIT_KEEP_CAPS) === 0) [permitted, effective] = [0n, 0n];
     ambient = 0n;
   }
-  if (now.user.effective === ROOT && ids.effective !== ROOT) effective = 0n;
-  if (now.user.effective !== ROOT && ids.effective === ROOT) effective = permitted;
+  if (current.user.effective === ROOT && ids.effective !== ROOT) effective = 0n;
+  if (current.user.effective !== ROOT && ids.effective === ROOT) effective = permitted;
   return withCapabilities(next, { permitted, effective, ambient });
 }
 
-/** The owners that a program file gives to those who run it; null: none (S_ISUID and S_ISGID in inode(7)). */
+/** The IDs that an executable's set-user-ID and set-group-ID bits grant, or null for an unset bit (inode(7)). */
 export interface GivenIds {
   readonly user: number | null;
   readonly group: number | null;
 }
 
-/** Credentials of a new program (execve(2)). `isBound`: it gets no more privileges than it had (PR_SET_NO_NEW_PRIVS). */
-export function forProgram(now: Credentials, given: GivenIds, isBound: boolean): Credentials {
-  const { user, group, capabilities: before } = now;
-  let effectiveUser = (isBound ? null : given.user) ?? user.effective;
-  let effectiveGroup = (isBound ? null : given.group) ?? group.effective;
+/** The credentials after execve(2). With `noNewPrivileges` (PR_SET_NO_NEW_PRIVS), the program gains no privileges. */
+export function forProgram(current: Credentials, given: GivenIds, noNewPrivileges: boolean): Credentials {
+  const { user, group, capabilities: before } = current;
+  let effectiveUser = (noNewPrivileges ? null : given.user) ?? user.effective;
+  let effectiveGroup = (noNewPrivileges ? null : given.group) ?? group.effective;
   const isPrivileged =
-    (now.securebits & SECBIT_NOROOT) === 0 && (effectiveUser === ROOT || user.real === ROOT);
+    (current.securebits & SECBIT_NOROOT) === 0 && (effectiveUser === ROOT || user.real === ROOT);
   const isEffective = isPrivileged && effectiveUser === ROOT;
   let permitted = isPrivileged ? before.bounding | before.inheritable : 0n;
-  const isOther = effectiveUser !== user.real || effectiveGroup !== group.real;
-  if (isBound && (isOther || (permitted & ~before.permitted) !== 0n)) {
+  const isSetId = effectiveUser !== user.real || effectiveGroup !== group.real;
+  if (noNewPrivileges && (isSetId || (permitted & ~before.permitted) !== 0n)) {
     [effectiveUser, effectiveGroup] = [user.real, group.real];
     permitted &= before.permitted;
   }
-  const ambient = isOther ? 0n : before.ambient;
+  const ambient = isSetId ? 0n : before.ambient;
   permitted |= ambient;
   return {
-    ...now,
+    ...current,
     user: { real: user.real, effective: effectiveUser, saved: effectiveUser, files: effectiveUser },
     group: { real: group.real, effective: effectiveGroup, saved: effectiveGroup, files: effectiveGroup },
     capabilities: { ...before, permitted, effective: isEffective ? permitted : ambient, ambient },
-    securebits: now.securebits & ~SECBIT_KEEP_CAPS,
+    securebits: current.securebits & ~SECBIT_KEEP_CAPS,
   };
 }

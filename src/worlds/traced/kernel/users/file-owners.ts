@@ -14,7 +14,7 @@ export interface RealFile {
   readonly gid: number;
 }
 
-/** An unpacked image of a file system, and the list of its owners; null: the real disk has them. */
+/** An unpacked image and the path of its ownership list. If `owners` is null, the real owners apply. */
 export interface Image {
   readonly folder: string;
   readonly owners: string | null;
@@ -22,39 +22,39 @@ export interface Image {
 
 const ALLPERMS = 0o7777;
 
-/** The owner and the permissions of a file that Momus makes for a machine: those on the real disk depend on the umask of its user. */
+/** The default ownership of a file that Momus creates for a machine. The real mode is not used, because it depends on the umask. */
 export function ownedByRoot(file: Pick<RealFile, 'mode'>): Ownership {
   const type = file.mode & TYPE_MASK;
   return { user: 0, group: 0, mode: type === SYMLINK ? 0o777 : type === DIRECTORY ? 0o755 : 0o644 };
 }
 
-/** A line of the list beside an image. */
+/** A line of an ownership list. */
 type Entry = readonly [path: string, user: number, group: number, mode?: number];
 
-/** Owners in images, which stay as they are, by the lists beside them. */
+/** Cache of parsed ownership lists, by path. Images never change. */
 const LISTED = new Map<string, ReadonlyMap<string, Ownership>>();
 
 /**
- * The owners and permissions of a machine's files, as its programs see them. On the real disk all belong to the user of Momus, who may always read and write them: so it makes no difference who that is. Files are known by
- * device and inode.
+ * The virtual owners and modes of a machine's files, keyed by real device and inode. On the real disk, all files belong to the user who runs
+ * Momus and stay readable and writable, so that user's identity does not matter.
  */
 export class FileOwners {
   private readonly known = new Map<string, { now: Ownership }>();
   private readonly listed: ReadonlyMap<string, Ownership> | null;
-  /** The lists beside folders that are mounted. */
+  /** The ownership lists of mounted directories. */
   private readonly mounted: ReadonlyMap<string, Ownership>[] = [];
 
   constructor({ folder, owners }: Image) {
     this.listed = owners === null ? null : listIn(folder, owners);
   }
 
-  /** Notes the owners in a folder that is mounted. */
+  /** Adds the ownership list of a mounted directory. */
   mount(folder: string, list: string): void {
     this.mounted.push(listIn(folder, list));
   }
 
-  /** `isBrought`: the file was there before the machine, and is not of its image. As on most machines, it belongs to the first ordinary user. */
-  of(file: RealFile, isBrought = false): Ownership {
+  /** Returns a file's ownership. A file on a bind mount (`isBindMounted`) belongs to the first ordinary user by default, as on most machines. */
+  of(file: RealFile, isBindMounted = false): Ownership {
     const key = keyOf(file);
     const known = this.known.get(key)?.now ?? this.listed?.get(key);
     if (known !== undefined) return known;
@@ -62,8 +62,8 @@ export class FileOwners {
       const owner = list.get(key);
       if (owner !== undefined) return owner;
     }
-    const owner = isBrought ? USER : 0;
-    const isKnown = isBrought || this.listed === null;
+    const owner = isBindMounted ? USER : 0;
+    const isKnown = isBindMounted || this.listed === null;
     return {
       user: isKnown && file.uid !== process.getuid!() ? file.uid : owner,
       group: isKnown && file.gid !== process.getgid!() ? file.gid : owner,
@@ -71,12 +71,12 @@ export class FileOwners {
     };
   }
 
-  /** Whether anybody was given the file. */
+  /** Whether the run has assigned an owner to the file. */
   knows(file: RealFile): boolean {
     return this.known.has(keyOf(file));
   }
 
-  /** Gives a file to somebody, or other permissions than those before. Returns the function that undoes it. */
+  /** Changes a file's owner or mode. Returns an undo function. */
   set(file: RealFile, before: Ownership, ownership: Ownership): () => void {
     const entry = this.known.get(keyOf(file)) ?? { now: before };
     this.known.set(keyOf(file), entry);
@@ -86,21 +86,21 @@ export class FileOwners {
     };
   }
 
-  /** Notes that a file is new. It may have the inode of a removed one. */
+  /** Records a new file, which may have reused the inode of a removed file. */
   created(file: RealFile, ownership: Ownership): void {
     this.known.set(keyOf(file), { now: ownership });
   }
 
-  /** Keeps the owner of a file. The returned function gives it to the file that has taken the place of this one: until then another may get its inode. */
-  keep(file: RealFile, isBrought = false): (next: RealFile) => void {
-    const entry = this.known.get(keyOf(file)) ?? { now: this.of(file, isBrought) };
+  /** Saves a file's ownership, since its inode may be reused. The returned function applies it to a copy or restored version of the file. */
+  keep(file: RealFile, isBindMounted = false): (next: RealFile) => void {
+    const entry = this.known.get(keyOf(file)) ?? { now: this.of(file, isBindMounted) };
     return (next) => {
       this.known.set(keyOf(next), entry);
     };
   }
 }
 
-/** Owners of files in folders that several machines have, by these folders. */
+/** The ownership tables of shared volumes, by real directory. */
 const SHARED = new Map<string, FileOwners>();
 
 export function ownersOfShared(folder: string): FileOwners {
@@ -121,9 +121,9 @@ function listIn(folder: string, list: string): ReadonlyMap<string, Ownership> {
     for (const line of readFileSync(list, 'utf8').split('\n')) {
       if (line === '') continue;
       const [path, user, group, mode] = JSON.parse(line) as Entry;
-      const about = lstatSync(join(folder, path), { throwIfNoEntry: false });
-      if (about !== undefined)
-        owners.set(keyOf(about), { user, group, mode: (mode ?? about.mode) & ALLPERMS });
+      const stats = lstatSync(join(folder, path), { throwIfNoEntry: false });
+      if (stats !== undefined)
+        owners.set(keyOf(stats), { user, group, mode: (mode ?? stats.mode) & ALLPERMS });
     }
   });
   LISTED.set(list, owners);
