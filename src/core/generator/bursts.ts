@@ -9,7 +9,7 @@ export interface Bursts {
   readonly length: number;
 }
 
-/** The bursts that keep a test's average rate; undefined if its load is even. */
+/** Returns bursts that preserve a test's average rate, or undefined if the test has no bursts. */
 export function burstsOf(test: {
   readonly burst?: number | undefined;
   readonly concurrency: number;

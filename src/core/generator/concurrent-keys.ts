@@ -27,7 +27,7 @@ export function concurrentKeys(
   });
 }
 
-/** A generator whose operations are about `key`, and which observes only what happens to that. */
+/** Sets `key` on a generator's operations, and lets it observe only the events with that key. */
 function ofKey(key: Key, generator: Generator): Generator {
   const keyed = map((op) => ({ ...op, key }), generator);
   return {

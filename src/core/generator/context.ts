@@ -1,14 +1,14 @@
 import type { Process } from '../../../histories/op.ts';
 import type { GeneratorContext, Thread } from './generator.ts';
 
-/** The thread on which a process runs: each new process of thread `t` is numbered `concurrency` above the last. */
+/** Returns the thread that runs a process. Thread `t` runs the processes `t`, `t + concurrency`, `t + 2 * concurrency` ... */
 export function threadOf(process: Process, concurrency: number): Thread {
   return process === 'nemesis' ? process : process % concurrency;
 }
 
 /**
- * Shows contexts as a generator sees them that may use only some of the threads. Contexts come by the thousand and most
- * have the same lists as the one before, so what was made of those is kept.
+ * Returns a function that restricts a context to the threads that `keep` accepts. It caches the filtered lists, since there
+ * are thousands of contexts and most have the same lists as the previous one.
  */
 export function restriction(
   keep: (thread: Thread) => boolean,

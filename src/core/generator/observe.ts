@@ -1,6 +1,6 @@
 import type { Generator } from './generator.ts';
 
-/** Passes events on to all of these generators; undefined when none of them observes. */
+/** Returns an `observe` function that forwards events to all generators, or undefined if none of them observes. */
 export function observeAll(generators: readonly Generator[]): Generator['observe'] {
   const observers = generators.filter((generator) => generator.observe !== undefined);
   if (observers.length === 0) return undefined;

@@ -8,7 +8,7 @@ export interface Draft {
   readonly f: string;
   readonly value: unknown;
   readonly key?: Key | undefined;
-  /** The node that must serve it; by default the one that the thread is bound to. */
+  /** The node that must serve the operation. Default: the node that the thread is bound to. */
   readonly node?: NodeId | undefined;
 }
 
@@ -44,7 +44,7 @@ export function once(draft: Draft): Generator {
   };
 }
 
-/** Draws a free thread, so that all threads do about the same work. */
+/** Picks a free thread at random, so that all threads do about the same amount of work. */
 function drawFree({ free, random }: GeneratorContext): Thread | null {
   if (free.length < 2) return free[0] ?? null;
   return random.pick(free);

@@ -26,7 +26,7 @@ export function sleep(duration: Nanos): Generator {
   };
 }
 
-/** Asks the generator only once the pause after its last operation is over: what it gives must be performed at once. */
+/** Pauses after each operation. The generator is polled only after the pause, since any operation that it returns must be invoked at once. */
 function spaced(generator: Generator, pause: (context: GeneratorContext) => Nanos): Generator {
   let nextTime = 0;
   return {

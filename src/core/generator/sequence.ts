@@ -20,7 +20,7 @@ export function sequence(...generators: readonly Generator[]): Generator {
   };
 }
 
-/** The generators that `following` makes, one after another until it gives null; each is made when its turn comes. */
+/** Runs generators one after another. Calls `following` lazily for each next generator, until it returns null. */
 export function chain(following: () => Generator | null): Generator {
   let current: Generator | null | undefined;
   return {
@@ -43,15 +43,15 @@ export function chain(following: () => Generator | null): Generator {
  */
 export function cycle(make: () => Generator, times = Number.POSITIVE_INFINITY): Generator {
   let begun = 0;
-  let barren = false;
+  let wasEmpty = false;
   return chain(() => {
-    if (barren || begun++ >= times) return null;
-    barren = true;
+    if (wasEmpty || begun++ >= times) return null;
+    wasEmpty = true;
     const generator = make();
     return {
       next(context) {
         const step = generator.next(context);
-        if (step !== 'done') barren = false;
+        if (step !== 'done') wasEmpty = false;
         return step;
       },
       observe: generator.observe?.bind(generator),

@@ -5,19 +5,19 @@ import { MILLISECOND, type Nanos } from '../world/nanos.ts';
 import { RandomStream } from '../world/random.ts';
 import type { Generator, GeneratorContext, Planned, Thread } from './generator.ts';
 
-/** Completion of an operation in a simulation without a world, and its time since the invocation. */
+/** The completion of an operation in `simulateGenerator`. `after` is its latency. */
 export interface SimulatedCompletion extends Completion {
   readonly after: Nanos;
 }
 
 export interface SimulateOptions {
-  /** Client threads; default 3. The nemesis comes on top. */
+  /** Number of client threads, not counting the nemesis. Default: 3. */
   readonly concurrency?: number;
   readonly nodes?: readonly NodeId[];
   readonly random?: RandomStream;
-  /** The model of latency and outcome; by default everything is ok after 10 ms. */
+  /** Decides each operation's latency and outcome. Default: `ok` after 10 ms. */
   readonly complete?: (op: Planned, context: GeneratorContext) => SimulatedCompletion;
-  /** Events after which an endless generator is cut off; default 10,000. */
+  /** Number of events after which an infinite generator is stopped. Default: 10,000. */
   readonly maxEvents?: number;
 }
 
@@ -79,7 +79,7 @@ export function simulateGenerator(generator: Generator, options: SimulateOptions
   return events;
 }
 
-/** The one that ends first; of several, the one that began first. */
+/** Returns the operation that ends first. Ties go to the operation that began first. */
 function earliest(running: Iterable<Running>): Running | undefined {
   let first: Running | undefined;
   for (const one of running) if (first === undefined || one.end < first.end) first = one;

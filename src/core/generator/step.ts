@@ -1,9 +1,9 @@
 import type { GeneratorContext, Pending, Step } from './generator.ts';
 
-/** Nothing now; ask again after the next event. */
+/** No operation yet; poll again after the next event. */
 export const WAIT: Step = { pending: {} };
 
-/** Whichever of the two ends first. */
+/** Returns the wait that ends first. */
 export function sooner(a: Pending, b: Pending): Pending {
   if (a.until === undefined) return b;
   if (b.until === undefined) return a;
@@ -11,8 +11,8 @@ export function sooner(a: Pending, b: Pending): Pending {
 }
 
 /**
- * Asks `count` sources one after another, round from number `start`: the first operation that one gives; else the
- * soonest time at which one wants to be asked again; done when all are.
+ * Polls `count` sources round-robin, beginning at index `start`, and returns the first operation. If there is none, returns
+ * the earliest wait, or `done` if all sources are exhausted.
  */
 export function askInTurn(
   count: number,

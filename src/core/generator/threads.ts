@@ -50,15 +50,15 @@ export function reserve(
   });
 }
 
-/** Threads that share a generator which nobody else uses. */
+/** A group of threads with its own generator. */
 export interface Team {
   readonly threads: readonly Thread[];
   readonly generator: Generator;
 }
 
 /**
- * Divides the threads into teams when first asked, and observes from then on. The team of a free thread drawn at random
- * is asked first, so that each gets its share. Done when every team is.
+ * Divides the threads into teams when it is first polled, and ignores earlier events. For fairness, each poll starts with the
+ * team of a random free thread. Ends when the generators of all teams are exhausted.
  */
 export function teams(divide: (threads: readonly Thread[]) => readonly Team[]): Generator {
   let all: readonly Team[] | undefined;
@@ -69,13 +69,13 @@ export function teams(divide: (threads: readonly Thread[]) => readonly Team[]): 
         all = divide(context.threads);
         for (const [i, team] of all.entries()) for (const thread of team.threads) numberOf.set(thread, i);
       }
-      const those = all;
-      const free: Thread[][] = those.map(() => []);
+      const currentTeams = all;
+      const free: Thread[][] = currentTeams.map(() => []);
       for (const thread of context.free) free[numberOf.get(thread)!]!.push(thread);
       const drawn = context.free.length > 0 ? context.random.pick(context.free) : context.threads[0];
       const start = drawn === undefined ? 0 : numberOf.get(drawn)!;
-      return askInTurn(those.length, start, context, (i) => {
-        const { threads, generator } = those[i]!;
+      return askInTurn(currentTeams.length, start, context, (i) => {
+        const { threads, generator } = currentTeams[i]!;
         return generator.next({ ...context, threads, free: free[i]! });
       });
     },

@@ -1,12 +1,12 @@
 import type { Nanos } from '../world/nanos.ts';
 import type { Generator, Planned, Thread } from './generator.ts';
 
-/** An operation with the time at which it begins, or as soon after as its thread is free. */
+/** An operation that begins at time `at`, or as soon afterwards as its thread is free. */
 export interface Timed extends Planned {
   readonly at: Nanos;
 }
 
-/** Operations at given times on given threads; those of one thread keep their order. */
+/** Emits operations at given times on given threads. The operations of each thread keep their order. */
 export function timeline(operations: readonly Timed[]): Generator {
   const queues = new Map<Thread, Timed[]>();
   for (const operation of operations) {
@@ -27,7 +27,7 @@ export function timeline(operations: readonly Timed[]): Generator {
         }
       }
       if (queues.size === 0) return 'done';
-      // Everybody with something to do is busy: an event will come.
+      // Every thread with remaining operations is busy, so wait for a completion.
       if (soonest === undefined) return { pending: {} };
       if (soonest.at > time) return { pending: { until: soonest.at } };
       queues.get(soonest.thread)!.pop();

@@ -28,10 +28,10 @@ export function filter(keep: (op: Planned) => boolean, generator: Generator): Ge
   };
 }
 
-/** Draws from `random` instead of the stream at hand, so that what it draws does not depend on its neighbours. */
+/** Gives a generator its own random stream, so that its random numbers do not depend on other generators. */
 export function withRandom(random: RandomStream, generator: Generator): Generator {
   const observe = generator.observe?.bind(generator);
-  // Field by field: a copy by spreading has another hidden class, which slows every generator that reads it.
+  // Copy field by field: a spread copy has a different hidden class, which slows every generator that reads it.
   const changed = ({ time, nodes, concurrency, threads, free }: GeneratorContext): GeneratorContext => ({
     time,
     random,

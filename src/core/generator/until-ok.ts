@@ -19,10 +19,10 @@ export function untilOk(generator: Generator): Generator {
     observe(event, context) {
       const thread = threadOf(event.process, context.concurrency);
       if (event.type !== 'invoke' && open.has(thread)) {
-        const meant = open.get(thread);
+        const intended = open.get(thread);
         open.delete(thread);
-        // A client that turns to another node says so.
-        ok ||= event.type === 'ok' && (meant ?? event.node) === (event.node ?? meant);
+        // A client that falls back to another node reports that node in its completion.
+        ok ||= event.type === 'ok' && (intended ?? event.node) === (event.node ?? intended);
       }
       generator.observe?.(event, context);
     },

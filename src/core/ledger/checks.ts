@@ -30,7 +30,7 @@ export class Checks {
     const verdict = runChecker(checker, history, { budget: DEFAULT_BUDGET });
     THREAD.signs[CHECKING] = 0;
     const id = `${checker.name}: ${checker.about}`;
-    // A checker that does not say what it compared is the user's own code.
+    // Only user-written checkers do not report what they compared.
     const comparesWhole = verdict.compared !== undefined && checker.selectsValues !== true;
     const check = { verdict, scope: { ...scopeOf(checker, history.length), comparesWhole } };
     const earlier = this.failed.get(id);
@@ -73,7 +73,7 @@ export class Checks {
     );
   }
 
-  /** One verdict for each checker. `thrown`: the checker whose error ended the test. */
+  /** Returns one verdict per checker. `thrown` names the checker whose error ended the test. */
   verdicts(thrown: string | undefined): Verdict[] {
     const passes = [...this.passed].flatMap(([id, { verdict }]) => (this.failed.has(id) ? [] : [verdict]));
     const failures = [...this.failed.values()].map(({ verdict }) =>

@@ -39,7 +39,7 @@ export function isBug(error: unknown): boolean {
   return isAssertion(error) || isProgrammingError(error);
 }
 
-/** Whether the user's code threw an error itself, as opposed to passing on one of Node, a package or the network. */
+/** Whether the user's own code threw the error, rather than propagating an error from Node, a package or the network. */
 export function isThrownByUser(error: unknown): boolean {
   const stack = propertyOf(error, 'stack');
   if (typeof stack !== 'string') return true;
@@ -47,14 +47,14 @@ export function isThrownByUser(error: unknown): boolean {
   return framesOf(innermost, '').some(({ of }) => of === 'user');
 }
 
-/** Whether an error is that of a failing or full disk. */
+/** Whether an error reports a failing or full disk. */
 export function isDiskError(error: unknown): boolean {
   return [error, propertyOf(error, 'cause')].some((one) =>
     ['EIO', 'ENOSPC', 'SQLITE_FULL', 'SQLITE_IOERR'].includes(propertyOf(one, 'code') as string),
   );
 }
 
-/** The ledger entry for an error that was seen at `source`; undefined if the error is ordinary there. */
+/** Returns the ledger entry for an error seen at `source`, or undefined if such errors are expected there. */
 export function entryFor(error: unknown, source: ErrorSource): RaisedError | undefined {
   const entry = (kind: RaisedError['kind'], how: string, name?: RaisedError['name']) => ({
     ...thrownBy(error),
@@ -94,7 +94,7 @@ export function entryFor(error: unknown, source: ErrorSource): RaisedError | und
         : undefined;
     case 'process':
       return entry('crashed', 'a child process crashed');
-    // Its parent receives the error, and may well expect it.
+    // The parent thread receives the error, and may expect it.
     case 'thread':
       return entry(isBug(error) ? 'crashed' : 'blind-spot', 'a worker thread crashed');
     case 'command':

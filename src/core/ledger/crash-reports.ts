@@ -6,7 +6,7 @@ export interface CrashReport {
   readonly isCertain: boolean;
 }
 
-/** Characters around a signature in which the line with the error is looked for. */
+/** Number of characters before and after a signature that are searched for the error line. */
 const CONTEXT = 10_000;
 
 const ERROR_LINE = /^[\w.]*(Error|Exception)\b.*/gm;

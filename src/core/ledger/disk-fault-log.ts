@@ -1,18 +1,18 @@
 import type { Fault, NodeId } from '../faults/fault.ts';
 
-interface Trouble {
+interface Exposure {
   readonly what: string;
-  /** Whether it had ended when the servers were started. */
+  /** Whether the fault had already ended when the servers were started. */
   readonly over: boolean;
 }
 
-/** Which injected disk faults the servers of each node have met: a server that met one may end, which is no mistake of its own. */
+/** Tracks the injected disk faults that each node's servers were exposed to. Such a server may exit without that being a bug. */
 export class DiskFaultLog {
-  private readonly now = new Map<NodeId, string>();
-  private readonly met = new Map<NodeId, Trouble>();
+  private readonly active = new Map<NodeId, string>();
+  private readonly exposures = new Map<NodeId, Exposure>();
   private readonly damaged = new Map<NodeId, string>();
 
-  /** A fault begins or ends. */
+  /** Records a fault or a repair. */
   inject(fault: Fault): void {
     if (fault.kind === 'disk/eio') this.begin(fault.node, 'its disk was failing (disk/eio)');
     else if (fault.kind === 'disk/enospc') this.begin(fault.node, 'its disk was full (disk/enospc)');
@@ -20,32 +20,32 @@ export class DiskFaultLog {
       this.damaged.set(fault.node, 'bits on its disk were flipped (disk/bit-flip)');
     else if (fault.kind === 'disk/corrupt')
       this.damaged.set(fault.node, 'its data was corrupted (disk/corrupt)');
-    else if (fault.kind === 'disk/heal') this.now.delete(fault.node);
+    else if (fault.kind === 'disk/heal') this.active.delete(fault.node);
   }
 
   healAll(): void {
-    this.now.clear();
+    this.active.clear();
   }
 
   /**
-   * The servers of a node are started. They may still meet what those before them met: the kernel reports a write that failed
-   * only to the process that next syncs the file.
+   * Records that a node's servers are started. They inherit the previous servers' exposure once, because the kernel reports a
+   * failed write to the next process that syncs the file.
    */
   start(node: NodeId): void {
-    const before = this.met.get(node);
-    const what = this.now.get(node);
-    this.met.delete(node);
-    if (what !== undefined) this.met.set(node, { what, over: false });
-    else if (before?.over === false) this.met.set(node, { ...before, over: true });
+    const before = this.exposures.get(node);
+    const what = this.active.get(node);
+    this.exposures.delete(node);
+    if (what !== undefined) this.exposures.set(node, { what, over: false });
+    else if (before?.over === false) this.exposures.set(node, { ...before, over: true });
   }
 
-  /** Why servers of this node may end; undefined: for no reason. */
+  /** Returns the disk fault that would explain an exit of this node's servers, if any. */
   of(node: NodeId): string | undefined {
-    return this.met.get(node)?.what ?? this.damaged.get(node);
+    return this.exposures.get(node)?.what ?? this.damaged.get(node);
   }
 
   private begin(node: NodeId, what: string): void {
-    this.now.set(node, what);
-    this.met.set(node, { what, over: false });
+    this.active.set(node, what);
+    this.exposures.set(node, { what, over: false });
   }
 }

@@ -11,7 +11,7 @@ import { type Nanos, SECOND } from '../world/nanos.ts';
 export interface RaisedError extends Thrown {
   /** `failed` and `crashed` are kinds of violations. A `blind-spot` may be a violation, but Momus cannot know. */
   readonly kind: 'failed' | 'crashed' | 'blind-spot';
-  /** Its name as a blind spot. Default: `uncaught-error`. */
+  /** The name under which it is reported as a blind spot. Default: `uncaught-error`. */
   readonly name?: BlindSpotName | undefined;
   /** The circumstances, as the subject and verb of a sentence: `a child process crashed`. */
   readonly how: string;
@@ -25,7 +25,7 @@ interface Entry extends RaisedError {
   readonly time: Nanos | undefined;
 }
 
-/** Entries that are kept of violations, and of blind spots. */
+/** Maximum number of entries, for violations and for blind spots separately. */
 const MAX_ENTRIES = 100;
 
 /** A program that fails within this time after one of its processes crashed has failed because of that crash. */
@@ -57,7 +57,7 @@ export class RaisedErrors {
     return [...this.violations.values(), ...this.suspects.values()].some((entry) => entry.host === host);
   }
 
-  /** The violations, each distinct one once. */
+  /** Returns the violations, without duplicates. */
   anomalies(history: History): Anomaly[] {
     return distinct(this.violations, history).map((entry) => ({
       kind: entry.kind,
@@ -78,7 +78,7 @@ function described({ error, at }: Thrown): string {
   return at === undefined ? error : `${error} at ${at}`;
 }
 
-/** One entry for each host and place in the code, without crashes that made their program fail: the history has that failure, and decides what it means. */
+/** Returns one entry per host and source location. Omits crashes that made their program fail, since the history already has that failure. */
 function distinct(entries: ReadonlyMap<unknown, Entry>, history: History): Entry[] {
   if (entries.size === 0) return [];
   const exits = programFailures(history);

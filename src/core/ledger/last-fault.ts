@@ -2,14 +2,14 @@ import type { Op } from '../../../histories/op.ts';
 
 /** Tracks whether a function test verified anything after its last fault. */
 export class LastFault {
-  /** The first of the faults after which nothing was verified: `process/kill on db`. */
+  /** The earliest fault after which nothing was verified: `process/kill on db`. */
   unchecked: string | undefined;
-  /** Whether the source of the test has checks that pass unreported. It is asked only if a fault seems unchecked. */
+  /** Whether the test's source has checks that pass unreported. Called only if a fault seems unchecked. */
   mayCheckUnseen: () => boolean = () => false;
   private hasOperation = false;
   private isBlind = false;
 
-  /** A fault strikes. Of the faults of one `faults(...)` only the first counts, since the test cannot know which is the last. */
+  /** Records a fault. Only the first fault of a `faults(...)` call counts, since the test cannot know which is the last. */
   onFault(description: string): void {
     this.hasOperation = false;
     if (!this.isBlind) this.unchecked ??= description;

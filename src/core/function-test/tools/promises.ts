@@ -6,27 +6,27 @@ import { refuseUnknownOptions, validated } from './options.ts';
 import type { EventuallyOptions, TestTools, Time } from './test-tools.ts';
 import { timeOf } from './time.ts';
 
-/** Kinds of promises that code makes about itself: for each moment, for the end, or for some run among many. */
+/** The kinds of invariant: true at every moment, true at the end, or true in at least one of many runs. */
 type Kind = 'always' | 'eventually' | 'sometimes';
 
-/** The condition of a promise, checked again and again. */
+/** The condition of an invariant, which is evaluated repeatedly. */
 type Condition = () => boolean | Promise<boolean>;
 
-/** Time between two checks of a condition, and the time after which an answer is late. */
-const EVERY: Time = '100 ms';
-const ANSWERED_WITHIN: Time = '5 s';
+/** The interval between evaluations of a condition, and the timeout of one evaluation. */
+const POLL_INTERVAL: Time = '100 ms';
+const CONDITION_TIMEOUT: Time = '5 s';
 
-/** Checks of conditions that must always hold: they go on until the test ends, and are made once more then. */
+/** The active `always` checks. They repeat until the test ends, and then run one last time. */
 const watched = new Set<(isLast?: boolean) => Promise<void>>();
 
-/** Checks each condition of `always` for the last time. */
+/** Evaluates each `always` condition one last time. */
 export async function lastChecks(): Promise<void> {
   const checks = [...watched];
   stopWatching();
   for (const check of checks) await check(true);
 }
 
-/** Stops all checks: the next test in this process must not go on with those of one that has failed. */
+/** Stops all checks, so that a failed test's checks do not continue into the next test in this process. */
 export function stopWatching(): void {
   watched.clear();
 }
@@ -38,17 +38,17 @@ interface Pauses {
   rest(time: Time): Promise<void>;
 }
 
-/** Creates the tools by which code makes promises about itself. `plans`: the calls of `faults(...)` that are under way. */
+/** Creates the tools `always`, `eventually` and `sometimes`. `plans` holds the calls of `faults(...)` in progress. */
 export function createPromises(
   backend: Pick<Backend, 'note' | 'raise' | 'withdraw' | 'unanswered' | 'blindSpot' | 'verified' | 'misuse'>,
   { sleep, rest }: Pauses,
   plans: ReadonlySet<Promise<void>>,
 ): Pick<TestTools, 'always' | 'eventually' | 'sometimes'> {
-  /** Findings that the history has already: the first of each kind is enough. */
+  /** Results that are already in the history. Only the first of each kind is recorded. */
   const recorded = new Set<string>();
-  /** When each promise was last found to hold, ms. */
+  /** The time (ms) at which each invariant last held. */
   const lastHeld = new Map<string, number>();
-  /** How close each `sometimes` has come. */
+  /** The highest closeness that each `sometimes` has reached. */
   const closest = new Map<string, number>();
   const record = (kind: Kind, name: string, held: boolean, place: Error, details?: unknown) => {
     if (isFirst(kind, name, held)) note(kind, name, held, place, details);
@@ -67,7 +67,9 @@ export function createPromises(
     backend.note(
       'promise',
       {
-        ...{ promise: kind, name, held },
+        promise: kind,
+        name,
+        held,
         ...(details !== undefined && { details: shown(details) }),
         ...(!held && heldAt !== undefined && { heldBefore: Math.round((performance.now() - heldAt) * 1e6) }),
       },
@@ -75,22 +77,22 @@ export function createPromises(
     );
   };
 
-  /** Calls the function of an invariant. `onLate` receives an answer that comes after the time limit. */
-  async function ask(
+  /** Evaluates an invariant's condition. `onLate` receives a result that arrives after the timeout. */
+  async function evaluate(
     kind: Kind,
     name: string,
     holds: Condition,
     onLate?: (answer: Answer) => void,
   ): Promise<Answer> {
     let isLate = false;
-    const late = rest(ANSWERED_WITHIN).then((): Answer => {
+    const late = rest(CONDITION_TIMEOUT).then((): Answer => {
       isLate = true;
-      return { why: `no answer within ${ANSWERED_WITHIN}` };
+      return { why: `no answer within ${CONDITION_TIMEOUT}` };
     });
     const asked = async (): Promise<Answer> => {
       let answer: Answer;
       try {
-        answer = { holds: truth(kind, name, await holds()) };
+        answer = { holds: requireBoolean(kind, name, await holds()) };
       } catch (error) {
         answer = answerTo(kind, error);
       }
@@ -100,7 +102,7 @@ export function createPromises(
     return Promise.race([asked(), late]);
   }
 
-  /** Interprets an error of the function of an invariant. Throws it again if it shows a bug in the test. */
+  /** Interprets an error thrown by an invariant's condition. Rethrows it if it indicates a bug in the test. */
   function answerTo(kind: Kind, error: unknown): Answer {
     if (isAssertion(error) || isViolation(error)) {
       backend.withdraw(error);
@@ -116,11 +118,11 @@ export function createPromises(
 
   function watch(name: string, holds: Condition, place: Error): void {
     const check = async (isLast = false) => {
-      // An answer that comes too late to be waited for still counts if it is false.
+      // A result that arrives after the timeout still counts if it is false.
       const onAnswer = (answer: Answer) => {
         if ('holds' in answer && !answer.holds) record('always', name, false, place, answer.why);
       };
-      const answer = await ask('always', name, holds, onAnswer);
+      const answer = await evaluate('always', name, holds, onAnswer);
       if ('holds' in answer) record('always', name, answer.holds, place, answer.why);
       else if (!lastHeld.has(name)) backend.unanswered(name, String(answer.why));
       else if (isLast)
@@ -133,7 +135,7 @@ export function createPromises(
     const checkAll = async () => {
       while (watched.has(check)) {
         await check();
-        await rest(EVERY);
+        await rest(POLL_INTERVAL);
       }
     };
     void checkAll();
@@ -142,11 +144,11 @@ export function createPromises(
   return {
     always(name: string, holds: boolean | Condition, details?: unknown) {
       if (typeof holds === 'function') return watch(name, holds, new Error());
-      const held = truth('always', name, holds);
+      const held = requireBoolean('always', name, holds);
       if (isFirst('always', name, held)) note('always', name, held, new Error(), holds ? undefined : details);
     },
     sometimes(name, ...given) {
-      const held = given.length === 0 || truth('sometimes', name, given[0]);
+      const held = given.length === 0 || requireBoolean('sometimes', name, given[0]);
       const [, closeness] = given;
       if (held || closeness === undefined || !Number.isFinite(closeness))
         return isFirst('sometimes', name, held) ? note('sometimes', name, held, new Error()) : undefined;
@@ -171,24 +173,24 @@ export function createPromises(
       if (!hadFaults && plans.size > 0) await Promise.all(plans);
       const until = performance.now() + timeOf(within);
       for (;;) {
-        const answer = await ask('eventually', name, holds);
+        const answer = await evaluate('eventually', name, holds);
         if ('holds' in answer && answer.holds) return record('eventually', name, true, place);
         if (performance.now() >= until) return record('eventually', name, false, place, answer.why);
-        await sleep(EVERY);
+        await sleep(POLL_INTERVAL);
       }
     },
   };
 }
 
-/** A closeness to two digits, so that one which creeps up makes few events. */
+/** Rounds a closeness to two significant digits, so that a slowly rising value produces few events. */
 function levelOf(closeness: number): number {
   return Number(closeness.toPrecision(2));
 }
 
-/** The answer of a condition. An error, as faults cause them, says nothing of the promise. */
+/** The result of a condition. `holds` is absent after an error or a timeout, which a fault may have caused. */
 type Answer = { readonly holds: boolean; readonly why?: unknown } | { readonly why: unknown };
 
-/** Shows the details of a promise as text. */
+/** Formats the details of an invariant as text. */
 export function shown(details: unknown): string {
   if (typeof details === 'string') return details;
   try {
@@ -201,21 +203,21 @@ export function shown(details: unknown): string {
 /** The error for a condition that is neither true nor false. */
 class NotBoolean extends TypeError {}
 
-/** Refuses anything but true and false: the condition of a function that forgets to return one would pass for one that holds. */
-function truth(kind: Kind, name: string, value: unknown): boolean {
+/** Rejects non-boolean results, such as that of a condition with a missing `return`. */
+function requireBoolean(kind: Kind, name: string, value: unknown): boolean {
   if (typeof value === 'boolean') return value;
   throw new NotBoolean(
     `${kind}('${name}', ...) needs true or false; got ${value === null ? 'null' : typeof value}`,
   );
 }
 
-/** Calls in a source text that name a promise by a literal. */
-const NAMED =
+/** Matches calls that name an invariant with a string literal. */
+const INVARIANT_CALL =
   /\b(always|eventually|sometimes)\(\s*(?:'((?:[^'\\\n]|\\.)+)'|"((?:[^"\\\n]|\\.)+)"|`([^`$\\]+)`)/g;
 
-/** Records which promises stand in a source text, so that one to which no run ever comes is noticed. */
+/** Declares the invariants that appear in a source text, so that an invariant that no run reaches is reported. */
 export function announcePromises(backend: Backend, text: string): void {
-  for (const [, promise, ...quoted] of text.matchAll(NAMED)) {
+  for (const [, promise, ...quoted] of text.matchAll(INVARIANT_CALL)) {
     const name = unescaped(quoted.find((one) => one !== undefined)!);
     backend.note('promise', { promise, name });
   }
@@ -231,7 +233,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   0: '\0',
 };
 
-/** Reads a string literal as JavaScript does. */
+/** Decodes the escape sequences of a JavaScript string literal. */
 function unescaped(code: string): string {
   return code.replace(
     /\\(?:u\{([\da-f]+)\}|u([\da-f]{4})|x([\da-f]{2})|(.))/gi,

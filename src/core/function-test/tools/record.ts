@@ -7,15 +7,15 @@ import { withTrick } from './tricks.ts';
 
 /** The code that calls `record`. */
 interface Caller {
-  /** Says whether its host was killed, so that it goes no further. */
+  /** Whether the caller's host was killed, in which case the caller must not continue. */
   isKilled(): boolean;
-  /** Begins to count how often each host sends something. Returns what reads the count of its own. */
+  /** Starts counting socket writes. Returns a function that reads the count of the caller's host. */
   countSent(): () => number;
 }
 
 const OPTIONS: readonly string[] = ['key', 'fails', 'timeout'] satisfies readonly (keyof RecordOptions)[];
 
-/** Creates the tool `record`. Whatever the function of an operation does, the end of the operation is recorded. */
+/** Creates the `record` tool. It records a completion whether the operation's function returns or throws. */
 export function createRecord(
   backend: Pick<Backend, 'begin' | 'end' | 'raise' | 'misuse' | 'trickFor'>,
   { isKilled, countSent }: Caller,
@@ -34,25 +34,27 @@ export function createRecord(
       throw new TypeError(`record(f, value, act) needs the name of the operation first; got ${typeof f}`);
     if (typeof act !== 'function')
       throw new TypeError(`record('${f}', value, act) needs a function that does it; got ${typeof act}`);
-    const most = timeout === undefined ? undefined : timeOf(timeout);
+    const timeoutMs = timeout === undefined ? undefined : timeOf(timeout);
     if (isKilled()) return never();
     sent ??= countSent();
     const before = sent();
-    // An earlier request of the operation may have done something.
+    // A refused connection proves nothing if the operation had already sent another request.
     const isWithoutEffect = fails ?? ((error: unknown) => isRefused(error) && sent!() === before);
     const operation = backend.begin({ f, value, key });
     const isBug = (error: unknown) => !isKilled() && (isViolation(error) || backend.raise(error, 'record'));
     const run = withTrick(act, backend.trickFor(operation));
     let answer: Awaited<R>;
     try {
-      answer = await (most === undefined ? run(value) : inTime(most, timeout!, () => run(value), isBug));
+      answer = await (timeoutMs === undefined
+        ? run(value)
+        : withTimeout(timeoutMs, timeout!, () => run(value), isBug));
     } catch (error) {
       if (isKilled()) return never();
       const isFatal = isBug(error);
       let type: 'fail' | 'info' = 'info';
       try {
-        const without = isWithoutEffect(error);
-        if (without instanceof Promise ? await without : without) type = 'fail';
+        const hadNoEffect = isWithoutEffect(error);
+        if (hadNoEffect instanceof Promise ? await hadNoEffect : hadNoEffect) type = 'fail';
       } finally {
         backend.end(operation, { type, error: reasonOf(error) });
       }
@@ -66,26 +68,26 @@ export function createRecord(
   };
 }
 
-/** Rejects when `act` takes longer, which goes on all the same. `onLate` receives an error that it throws after that. */
-function inTime<R>(
-  most: number,
-  named: Time,
+/** Rejects if `act` takes longer than `timeoutMs`, without cancelling it. `onLate` receives any error that it throws afterwards. */
+function withTimeout<R>(
+  timeoutMs: number,
+  timeoutText: Time,
   act: () => R | Promise<R>,
   onLate: (error: unknown) => void,
 ): Promise<R> {
   return new Promise((resolve, reject) => {
     let fail: (error: unknown) => void = reject;
     const late = () => {
-      reject(new Error(`no answer within ${named}`));
+      reject(new Error(`no answer within ${timeoutText}`));
       fail = onLate;
     };
-    const timer = setTimeout(late, most);
-    const over = () => clearTimeout(timer);
-    new Promise<R>((answer) => answer(act())).finally(over).then(resolve, (error) => fail(error));
+    const timer = setTimeout(late, timeoutMs);
+    const clearTimer = () => clearTimeout(timer);
+    new Promise<R>((answer) => answer(act())).finally(clearTimer).then(resolve, (error) => fail(error));
   });
 }
 
-/** Never settles: a program that was killed goes no further. */
+/** Never settles, so that the code of a killed program does not continue. */
 function never(): Promise<never> {
   return new Promise(() => {});
 }

@@ -1,16 +1,15 @@
 import { MisuseError, refuseUnknownOptions } from './options.ts';
 import type { StartOptions } from './test-tools.ts';
 
-/** Names of all options. */
 const OPTIONS: readonly string[] = ['args', 'env'] satisfies readonly (keyof StartOptions)[];
 
-/** Reads the arguments that `start` or `run` was given after the name of the program. */
+/** Parses the arguments that follow the program's name in `start` or `run`. */
 export function startArguments(
   program: string,
   given: readonly (string | number | StartOptions)[],
   tool: 'start' | 'run' = 'start',
 ): Required<StartOptions> {
-  // A function around `start` may pass on an optional argument that it did not get.
+  // A wrapper around `start` may forward an omitted optional argument as undefined.
   if (given.length > 0 && given.at(-1) === undefined)
     return startArguments(program, given.slice(0, -1), tool);
   const last = given.at(-1);

@@ -120,7 +120,7 @@ export interface ComposeOptions {
 export interface TemplateOptions {
   /** The template to run. Default: the seed chooses one. */
   readonly name?: string;
-  /** How long drivers start and faults are injected. Default: 30 s. */
+  /** How long to keep starting drivers and injecting faults. Default: 30 s. */
   readonly for?: Time;
   /**
    * The nemeses and their targets, as in `faults`. For `kill`, `pause` and `disk`, `true` spares the hosts

@@ -2,11 +2,17 @@ import type { Time } from './test-tools.ts';
 
 /** Milliseconds in each unit. */
 const MS: Readonly<Record<string, number>> = {
-  ...{ ms: 1, s: 1e3, min: 6e4, m: 6e4, h: 36e5 },
-  ...{ d: 864e5, day: 864e5, days: 864e5 },
+  ms: 1,
+  s: 1e3,
+  min: 6e4,
+  m: 6e4,
+  h: 36e5,
+  d: 864e5,
+  day: 864e5,
+  days: 864e5,
 };
 
-/** Reads a time as tests write it; the result is in ms. */
+/** Converts a duration such as `'10 s'` to milliseconds. */
 export function timeOf(time: Time): number {
   if (typeof time === 'number' && time >= 0) return time;
   const [, amount, unit = ''] = /^([\d.]+)\s*([a-z]+)$/.exec(String(time).trim()) ?? [];

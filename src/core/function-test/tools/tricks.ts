@@ -1,6 +1,6 @@
 import type { Trick } from '../../faults/sabotage/saboteur.ts';
 
-/** The function of a recorded operation, changed as a mutation test asks. */
+/** Applies a mutation test's sabotage to the function of a recorded operation. */
 export function withTrick<V, R>(
   act: (value: V) => R | Promise<R>,
   trick: Trick | null,
