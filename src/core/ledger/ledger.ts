@@ -22,8 +22,8 @@ import { DiskFaultLog } from './disk-fault-log.ts';
 import { type RaisedError, RaisedErrors } from './errors.ts';
 import { LastFault } from './last-fault.ts';
 
-/** Characters that are kept of an error in a program's output. */
-const LONGEST_ERROR = 300;
+/** Maximum length of an error taken from a program's output. */
+const MAX_ERROR_LENGTH = 300;
 
 /** The evidence that the verdict needs besides the history and the verdicts of the ledger. Plain data. */
 export interface LedgerEvidence {
@@ -38,13 +38,13 @@ export interface LedgerEvidence {
 }
 
 /**
- * Collects what a run raises and verifies outside its history: checker results, errors and blind spots. An entry is made where it arises, before
- * any code can catch it. The ledger is no part of the fingerprint, so new evidence does not change stored runs.
+ * Collects the evidence of a run that is not in its history: checker results, errors and blind spots. Each entry is made at its
+ * source, before any code can catch it. The ledger is not part of the fingerprint, so new evidence does not change stored runs.
  */
 export class Ledger {
   readonly checks = new Checks();
   readonly lastFault = new LastFault();
-  /** The injected disk faults that the programs of each host have met. */
+  /** The injected disk faults that each host's programs were exposed to. */
   readonly diskFaults = new DiskFaultLog();
   private readonly errors = new RaisedErrors();
   private readonly hadDiskFaults = new Set<string>();
@@ -62,7 +62,7 @@ export class Ledger {
     this.now = now;
   }
 
-  /** Follows the history, for its violations and disk faults. */
+  /** Receives each history event, to track violations and disk faults. */
   observe(event: Op): void {
     this.inHistory.onEvent(event);
     this.lastFault.observe(event);
@@ -87,8 +87,8 @@ export class Ledger {
   }
 
   /**
-   * Adds an error unless it is ordinary at its source, and returns whether it is a violation. `id` identifies the error for `withdraw`, if the object
-   * itself does not.
+   * Adds an error, unless such errors are expected from this source, and returns whether it is a violation. `id` identifies the
+   * error for `withdraw`, and defaults to the error object.
    */
   raise(error: unknown, source: ErrorSource, host: string, id: unknown = error): boolean {
     if (source === 'ignored' && this.hadFaults) return false;
@@ -103,13 +103,13 @@ export class Ledger {
     const report = crashReportIn(output);
     if (report === undefined || this.errors.has(host) || this.hadDiskFaults.has(host)) return;
     const { error } = report;
-    // The process may have died of such a call.
+    // After an unsupported system call, a crash may be Momus's fault.
     const isCertain = report.isCertain && host !== TESTER && !this.hadUnsupportedCalls.has(host);
     const how = isCertain ? 'a child process or thread crashed' : 'the output shows an uncaught error';
     this.errors.add(report, {
       kind: isCertain ? 'crashed' : 'blind-spot',
       how,
-      error: error.slice(0, LONGEST_ERROR),
+      error: error.slice(0, MAX_ERROR_LENGTH),
       stack: [],
       host,
       time: undefined,
@@ -147,10 +147,10 @@ export class Ledger {
     };
   }
 
-  /** The verdicts of the checkers and, if it has entries, that of the ledger. `thrown`: the checker whose error ended the test. */
+  /** Returns the checkers' verdicts, plus the ledger's own if it has entries. `thrown` names the checker whose error ended the test. */
   verdicts(history: History, thrown: string | undefined): Verdict[] {
     const found = this.errors.anomalies(history);
-    // A process that dies of a feature that the simulator lacks has done nothing wrong.
+    // A crash caused by a feature that the simulator lacks is not a violation.
     const unsupported = found.find(({ message }) => isUnsupportedEnd('process/crash', message));
     const anomalies = found.filter(({ message }) => !isUnsupportedEnd('process/crash', message));
     const spots = [

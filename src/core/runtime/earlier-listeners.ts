@@ -2,7 +2,7 @@ import type { NodeId } from '../faults/fault.ts';
 import { CONSOLE_LEVELS, type Endpoint, type Happening, type HappeningListener } from '../world/happening.ts';
 import { formatDuration, type Nanos } from '../world/nanos.ts';
 
-/** The listeners of Momus 0.1.0, for programs that were written for it. `onHappening` gets all of that, and more. */
+/** The listeners of Momus 0.1.0, kept for compatibility. `onHappening` supersedes them. */
 export interface EarlierListeners {
   /** Called with a line for each event of a simulated world. */
   readonly onStep?: ((line: string) => void) | undefined;
@@ -10,14 +10,14 @@ export interface EarlierListeners {
   readonly onTravel?: ((travel: Travel) => void) | undefined;
 }
 
-/** A message on its way. */
+/** A message in transit. */
 export interface Travel {
   readonly from: Endpoint;
   readonly to: Endpoint;
   readonly sent: Nanos;
-  /** Time of arrival at the other end, which may be dead by then; null when it is lost on the way. */
+  /** Arrival time, or null if the message is lost. The receiver may have crashed by then. */
   readonly arrives: Nanos | null;
-  /** The request, the answer, or the message between nodes. */
+  /** The request, the response, or the message between nodes. */
   readonly content: unknown;
 }
 
@@ -28,7 +28,7 @@ export interface TraceEvent {
   readonly event: unknown;
 }
 
-/** One listener that calls these, and `onTrace` with what programs trace; undefined where there are none. */
+/** Adapts the listeners of Momus 0.1.0 to a `HappeningListener`. Returns undefined if none is given. */
 export function forEarlier({
   onStep,
   onTravel,
@@ -37,7 +37,7 @@ export function forEarlier({
   | HappeningListener
   | undefined {
   if (onStep === undefined && onTravel === undefined && onTrace === undefined) return undefined;
-  // A listener takes over the console of the programs, which print all the same here.
+  // Setting a listener captures the programs' console output, so forward it to the real console.
   const print = Object.fromEntries(CONSOLE_LEVELS.map((level) => [level, console[level]]));
   return (happening) => {
     if (happening.what === 'console') print[happening.level]!(happening.text);
@@ -53,12 +53,12 @@ export function forEarlier({
   };
 }
 
-/** Describes an event that has an effect in the world, in a line; undefined for events that only add details. */
+/** Formats an event as one line. Returns undefined for events that have no effect in the world. */
 function stepLine(happening: Happening): string | undefined {
   const at = formatDuration(happening.time);
   switch (happening.what) {
     case 'received':
-      return `${at} ${named(happening.from)} -> ${named(happening.to)} ${JSON.stringify(happening.content)}`;
+      return `${at} ${endpointName(happening.from)} -> ${endpointName(happening.to)} ${JSON.stringify(happening.content)}`;
     case 'timer':
       return `${at} ${happening.node} timer ${happening.name}`;
     case 'synced':
@@ -68,7 +68,7 @@ function stepLine(happening: Happening): string | undefined {
   }
 }
 
-/** Clients by their processes: `c0`. */
-function named(end: Endpoint): string {
+/** Formats an endpoint. A client is named after its process, as in `c0`. */
+function endpointName(end: Endpoint): string {
   return typeof end === 'number' ? `c${end}` : end;
 }

@@ -1,12 +1,12 @@
 import { createRequire } from 'node:module';
 import type koffi from 'koffi';
 
-/** The package that calls C libraries from this kind of machine. */
+/** The package with koffi's native addon for this platform. */
 export const KOFFI = `@koromix/koffi-${process.platform}-${process.arch}`;
 
 /**
- * Calls C libraries, to which Node has no door. It is koffi's part for this machine, without the package around it: that has an install
- * script, for which package managers refuse an installation, or ask.
+ * Loads koffi, the FFI library through which Momus calls C. It loads the native addon directly, because the main `koffi`
+ * package has an install script, which package managers block or prompt for.
  */
 export function openKoffi(): typeof koffi {
   return createRequire(import.meta.url)(KOFFI);

@@ -1,6 +1,6 @@
 /**
- * Calls `act` once the signal is aborted, and gives a function that takes that back. A signal that is aborted already sends no event any more, so then
- * `act` is called as soon as the caller's code has come to its next wait.
+ * Calls `act` when the signal is aborted, and returns a function that removes the listener. An already aborted signal fires
+ * no event, so in that case `act` is queued as a microtask.
  */
 export function onAbort(signal: AbortSignal | undefined, act: () => void): () => void {
   if (signal?.aborted) queueMicrotask(act);

@@ -10,10 +10,10 @@ export interface ProcessStat {
   readonly state: string;
   readonly parent: number;
   readonly flags: number;
-  /** Its own CPU time, and that of the children for which it has waited, ms. */
+  /** CPU time in ms, of the process itself and of the children that it has waited for. */
   readonly cpu: number;
   readonly childrenCpu: number;
-  /** When it started, in ticks since the machine did. */
+  /** Start time, in ticks since boot. */
   readonly started: string;
   readonly residentPages: number;
 }
@@ -26,7 +26,7 @@ export function processStat(id: number | string): ProcessStat | null {
   } catch {
     return null;
   }
-  // The name may contain anything, also parentheses.
+  // The name may contain any character, including parentheses.
   const end = text.lastIndexOf(')');
   if (end < 0) return null;
   const fields = text.slice(end + 2).split(' ');
@@ -44,7 +44,7 @@ export function processStat(id: number | string): ProcessStat | null {
   };
 }
 
-/** Whether a process runs, or waits for nothing but a CPU or a disk. */
+/** Whether a process is running, or waiting only for a CPU or a disk. */
 export function isAtWork(stat: ProcessStat | null): boolean {
   return stat?.state === 'R' || stat?.state === 'D';
 }

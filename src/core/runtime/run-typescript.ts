@@ -7,32 +7,32 @@ import { shownFile } from '../text/place.ts';
 let registered = false;
 
 /**
- * Makes this thread able to import TypeScript: with the tsx that is installed beside the file, which knows all of the language, or
- * else as Node does by itself from 22.18 on. Throws a `UsageError` where there is neither.
+ * Enables TypeScript imports in this thread. Prefers a tsx installed next to the file, since it supports the whole language,
+ * and falls back to Node's type stripping (22.18 and later). Throws a `UsageError` if neither is available.
  */
 export async function runTypeScript(file: string): Promise<void> {
   if (registered) return;
-  const tsx = tsxNear(file) ?? (NODE_CAN ? undefined : tsxNear(import.meta.filename ?? file));
+  const tsx = resolveTsx(file) ?? (NODE_STRIPS_TYPES ? undefined : resolveTsx(import.meta.filename ?? file));
   if (tsx !== undefined) {
-    // For the whole thread: in a namespace of its own it would load all of Momus a second time.
+    // Register for the whole thread: a separate namespace would load all of Momus a second time.
     const { register } = (await import(tsx)) as { register(): void };
     register();
     registered = true;
-  } else if (!NODE_CAN) {
+  } else if (!NODE_STRIPS_TYPES) {
     throw new UsageError(
       `${shownFile(file)}: Node ${process.version} can't import TypeScript by itself; npm install tsx beside it, or compile it to .mjs`,
     );
   }
 }
 
-const NODE_CAN = 'typescript' in process.features && process.features.typescript !== false;
+const NODE_STRIPS_TYPES = 'typescript' in process.features && process.features.typescript !== false;
 
 interface TsxManifest {
   readonly exports: { readonly './esm/api': { readonly import: { readonly default: string } } };
 }
 
-/** The entry for imports: `require.resolve` would find the one for `require`, which registers a loader that isn't there. */
-function tsxNear(file: string): string | undefined {
+/** Resolves tsx's ESM API from `file`. `require.resolve` would find the CommonJS entry, which registers a loader that does not exist. */
+function resolveTsx(file: string): string | undefined {
   try {
     const manifest = createRequire(file).resolve('tsx/package.json');
     const { exports } = JSON.parse(readFileSync(manifest, 'utf8')) as TsxManifest;

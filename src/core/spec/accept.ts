@@ -1,7 +1,7 @@
 import { BLIND_SPOT_KINDS, type BlindSpotKind } from '../../../checkers/glossary/blind-spots.ts';
 import { didYouMean } from '../text/did-you-mean.ts';
 
-/** The blind spots that a test accepts: the reason for each, by its name. */
+/** The blind spots that a test accepts, as a map from name to reason. */
 export type Accept = Readonly<Record<string, string>>;
 
 export const ACCEPT_FORM =
@@ -20,12 +20,12 @@ export function mistakeInAccept(name: string, reason: unknown): string | undefin
   return undefined;
 }
 
-/** The reason with which a blind spot is accepted, by its full name or by its kind; undefined if it is not. */
+/** Returns the reason for accepting a blind spot, looked up by full name and then by kind, or undefined if it is not accepted. */
 export function reasonFor(name: string, accept: Accept): string | undefined {
   return [name, kindOf(name)].filter((one) => Object.hasOwn(accept, one)).map((one) => accept[one])[0];
 }
 
-/** The accepted name that probably is a misspelling of this name's subject. Only a run shows which subjects exist. */
+/** Returns an accepted name that is probably a misspelling of `name`. Subjects (after the colon) can be checked only after a run. */
 export function misspellingOf(name: string, accept: Accept): string | undefined {
   const subjectOf = (one: string) => one.slice(kindOf(one).length + 1);
   return Object.keys(accept).find(
@@ -33,7 +33,7 @@ export function misspellingOf(name: string, accept: Accept): string | undefined 
   );
 }
 
-/** Merges several sources as a setting of a spec, which is absent if they accept nothing. Later reasons win. */
+/** Merges several `accept` maps into a spec setting, which is omitted if empty. Later reasons win. */
 export function accepting(...sources: readonly (Accept | undefined)[]): { readonly accept?: Accept } {
   const accept: Accept = Object.assign({}, ...sources);
   return Object.keys(accept).length === 0 ? {} : { accept };

@@ -8,7 +8,7 @@ import type { TestSpec } from './test-spec.ts';
 
 type Placed = Pick<TestSpec, 'world' | 'traced'>;
 
-/** The world that a setting chooses; undefined where it leaves the choice to Momus. */
+/** Returns the world that a setting selects, or undefined for `auto`. */
 export function chosenWorld<World extends string>(world: World | typeof AUTO | undefined): World | undefined {
   return world === AUTO ? undefined : world;
 }
@@ -29,8 +29,8 @@ export function tracesPrograms({ world, traced }: Placed): boolean {
 }
 
 /**
- * The world that `auto` stands for: the first of the system's worlds that supports the other settings. `needsVirtualTime`: the command needs
- * deterministic runs, as `--explore` does.
+ * Resolves `auto` to the first of the system's worlds that supports the other settings. Set `needsVirtualTime` if the command
+ * needs deterministic runs, as `--explore` does.
  */
 export function autoWorld(system: System, input: SpecInput, needsVirtualTime = false): WorldKind {
   const { hosts, switches, schedule = 'uniform', cores = 1, branch, steering, sabotage = 'none' } = input;

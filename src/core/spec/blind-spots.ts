@@ -3,19 +3,19 @@ import type { AcceptedBlindSpot, BlindSpot, Verdict } from '../../../checkers/ch
 import { printable } from '../../../histories/text/printable.ts';
 import { type Accept, misspellingOf, reasonFor } from './accept.ts';
 
-/** States that at least one run should reach (`sometimes`), each by the sentence that reports that no run has. */
+/** Whether a run reached each goal (`sometimes`). The key is the sentence that reports the goal as unreached. */
 export type Reached = Readonly<Record<string, boolean>>;
 
 /** The contribution of a run to the blind spots of its test. Plain data. */
 export interface Evidence {
-  /** Blind spots of this run, whatever other runs did. */
+  /** Blind spots of this run, regardless of other runs. */
   readonly doubts?: readonly string[] | undefined;
   /** An invariant or goal is a blind spot only if no run of the test reached it. */
   readonly reached?: Reached | undefined;
   /** The names of the blind spots in `doubts` and `reached`, by their descriptions. */
   readonly names?: Verdict['names'];
   readonly accepted?: readonly AcceptedBlindSpot[] | undefined;
-  /** Standing limits of the world. */
+  /** Permanent limitations of the world. */
   readonly limits?: readonly string[] | undefined;
 }
 
@@ -45,7 +45,7 @@ export function blindSpotsOf(verdicts: readonly Verdict[]): BlindSpot[] {
   return [...doubtsOf(verdicts), ...unreachedIn(evidenceOf(verdicts))];
 }
 
-/** A verdict may repeat the goals of another without their names, as that of a search of crash points does. */
+/** Merges the names of all verdicts, since one verdict, such as a crash-point search's, may repeat another's goals without names. */
 function namesIn(verdicts: readonly Verdict[]): Verdict['names'] {
   return Object.assign({}, ...verdicts.map(({ names }) => names));
 }
@@ -54,7 +54,7 @@ function distinct<Spot extends BlindSpot>(spots: readonly Spot[]): Spot[] {
   return spots.filter(({ text }, i) => spots.findIndex((other) => other.text === text) === i);
 }
 
-/** A blind spot of several runs, with its description in the first of them. */
+/** A blind spot shared by several runs, as described in the first of them. */
 export interface SharedBlindSpot<Run> extends BlindSpot {
   readonly runs: number;
   readonly first: Run;
@@ -64,7 +64,7 @@ export interface SharedBlindSpot<Run> extends BlindSpot {
 
 /** Aggregates blind spots over the runs of one test. Descriptions that differ only in their numbers are the same blind spot. */
 export class BlindSpots<Run> {
-  /** Standing limits of the world. */
+  /** Permanent limitations of the world. */
   readonly limits = new Set<string>();
   private readonly spots = new Map<string, SharedBlindSpot<Run>>();
   private readonly acceptedSpots = new Map<string, AcceptedBlindSpot>();
@@ -120,7 +120,7 @@ function kindOfBlindSpot(text: string): string {
   return text.replace(/(?<![\w:.])\d[\d,.]*( \w+?)?s?\b/g, '#$1');
 }
 
-/** The settings that decide what a blind spot does to a verdict. */
+/** The settings that determine how a blind spot affects a verdict. */
 export interface Strictness {
   readonly strict?: boolean | undefined;
   readonly accept?: Accept | undefined;

@@ -4,16 +4,16 @@ import type { SystemModel } from '../world/system-model.ts';
 
 /** Nodes that may be faulty in a run. */
 export interface FaultyNodes {
-  /** Nodes that may crash, pause, or lose their disk or the time. */
+  /** Nodes that may crash, pause, or have disk or clock faults. */
   readonly mayFail: readonly NodeId[];
   /** Nodes that may send false messages. */
   readonly mayLie: readonly NodeId[];
 }
 
 /**
- * Draws the faulty nodes. In a Byzantine model a node that crashes is one of those that may lie, and a system tolerates `bears` of them and
- * no more. A system that declares no such number gets fewer liars than a third of its nodes, the most that any system could tolerate
- * without signatures (Pease, Shostak and Lamport 1980), but at least one, since the test asked for a Byzantine model.
+ * Draws the faulty nodes. In a Byzantine model, crashed and lying nodes share one budget, `bears`, the number that the system
+ * tolerates. If the system declares none, fewer than a third of the nodes lie, which is the most that any system can tolerate
+ * without signatures (Pease, Shostak and Lamport 1980). At least one does, since the test asked for a Byzantine model.
  */
 export function faultyNodes(
   nodes: readonly NodeId[],
@@ -21,6 +21,6 @@ export function faultyNodes(
   random: RandomStream,
 ): FaultyNodes {
   if (model.nodes !== 'byzantine') return { mayFail: nodes, mayLie: [] };
-  const few = random.shuffle(nodes).slice(0, bears ?? Math.max(1, Math.floor((nodes.length - 1) / 3)));
-  return { mayFail: bears === undefined ? nodes : few, mayLie: few };
+  const faulty = random.shuffle(nodes).slice(0, bears ?? Math.max(1, Math.floor((nodes.length - 1) / 3)));
+  return { mayFail: bears === undefined ? nodes : faulty, mayLie: faulty };
 }

@@ -18,18 +18,18 @@ import { type CampaignInput, campaignSchema, sharedSettings } from './campaign-s
 import { type CellPattern, fits, refuseUselessPatterns } from './cell-pattern.ts';
 import { seedCount } from './seed-plan.ts';
 
-/** Largest number of tests in a campaign: far more than anybody reads the results of. */
+/** Maximum number of tests in a campaign. */
 const MAX_TESTS = 10_000;
 
-/** One combination of the matrix, and where in the file its parts stand. */
+/** One combination of the matrix. `place` maps the path of a setting to its path in the campaign file. */
 interface Combination {
   readonly input: SpecInput & { readonly system: string };
   readonly place: (path: DataPath) => DataPath;
 }
 
 /**
- * Reads a campaign file; `registryWith` gives everything that there is, with these systems. Throws a `UsageError` with a
- * line `file:line:column: what is wrong` for each mistake.
+ * Reads a campaign file. `registryWith` returns the registry, extended by the user files that the given tests name. Throws a
+ * `UsageError` with one `file:line:column: message` line per mistake.
  */
 export async function readCampaignFile(
   file: string,
@@ -45,7 +45,7 @@ export async function readCampaignFile(
   return expand(yaml, file, await registryWith([...tests, ...include]));
 }
 
-/** Names in a test of a campaign. */
+/** The names that one test of a campaign refers to. */
 type NamedTest = Pick<SpecInput, 'workload' | 'nemeses' | 'checkers'> & { readonly system: string };
 
 /** Reads a campaign from the text of a file. */
@@ -66,14 +66,14 @@ function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registr
     for (const pattern of patterns) used.add(pattern);
     return patterns.length === 0;
   };
-  // Before a test is resolved, so that what is impossible can be excluded, and after, when all about it is known.
+  // Filter twice: before resolving, so that invalid combinations can be excluded, and after, when the defaults are known.
   const combinations = [...matrix(data, registry, locate), ...included(data, locate)];
   const specs = resolveAll(
     combinations.filter(({ input }) => isKept(input)),
     registry,
     locate,
   );
-  const cells = withoutTwins(specs.filter(({ spec }) => isKept(spec)));
+  const cells = deduplicate(specs.filter(({ spec }) => isKept(spec)));
   refuseUselessPatterns(data.exclude, used, registry, locate);
   if (cells.length === 0) throw new UsageError(`${file}: no test is left; name systems, or exclude less`);
   if (data.explore && !cells.some(({ spec }) => canBeExplored(spec)))
@@ -96,14 +96,14 @@ function expand({ data, locate }: YamlFile<CampaignInput>, file: string, registr
   };
 }
 
-/** Whether a test is explored. Seeds that a file lists, and the pace of nemeses that it names, stay as they are unless it says so. */
+/** Whether a test is explored. By default only swarm tests with endless seeds are, so listed seeds and named nemeses run unchanged. */
 function isExplored(spec: TestSpec, { explore, seeds }: CampaignInput): boolean {
   return (
     canBeExplored(spec) && (explore ?? (seedCount(seeds) === Number.POSITIVE_INFINITY && isUnderSwarm(spec)))
   );
 }
 
-/** `nightly` for `tests/nightly.yaml`. */
+/** Derives a campaign's name from its file: `nightly` for `tests/nightly.yaml`. */
 function nameOf(file: string): string {
   return basename(file)
     .replace(/\.ya?ml$/, '')
@@ -114,7 +114,7 @@ function earlier(a: Nanos | undefined, b: Nanos | undefined): Nanos | undefined 
   return a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
 }
 
-/** Systems × workloads × nemesis sets × models, but for workloads that a system does not serve. */
+/** Expands systems × workloads × nemesis sets × models, skipping the workloads that a system does not serve. */
 function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Combination[] {
   const out: Combination[] = [];
   const mistakes = new Mistakes(locate);
@@ -140,7 +140,7 @@ function matrix(data: CampaignInput, registry: TestRegistry, locate: Locate): Co
   return mistakes.none ? out : mistakes.give();
 }
 
-/** Before all of them are in memory. */
+/** Called during the expansion, so that an oversized matrix is rejected before it fills the memory. */
 function refuseTooMany(tests: number, where: string): void {
   if (tests > MAX_TESTS)
     throw new UsageError(
@@ -176,7 +176,7 @@ function* combinations(
         };
 }
 
-/** The function tests of a file that the campaign names, or else all of them. Their code decides everything else. */
+/** Returns the file's function tests that the campaign lists as workloads, or all if it lists none. The other dimensions do not apply. */
 function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: number): Combination[] {
   const named = new Set(workloadsOf(data).map(({ workload }) => workload));
   const all = testsToRun(tests).map(({ name }) => name);
@@ -188,7 +188,7 @@ function functionTestsIn({ tests }: FunctionTests, data: CampaignInput, i: numbe
   }));
 }
 
-/** Where in the matrix a setting of a test stands. */
+/** Maps a setting's path to its path in the file. `i`, `j`, `k` and `l` index the systems, workloads, nemeses and models. */
 function placeOf(path: DataPath, at: { i: number; j: number; k: number; l: number }): DataPath {
   const [setting, ...rest] = path;
   if (setting === 'system' || setting === 'bugs') return ['systems', at.i, ...path];
@@ -199,7 +199,7 @@ function placeOf(path: DataPath, at: { i: number; j: number; k: number; l: numbe
   return path;
 }
 
-/** The tests that stand outside the matrix; they share what it says of all. */
+/** Returns the tests under `include`, which inherit the campaign-wide settings. */
 function included(data: CampaignInput, locate: Locate): Combination[] {
   refuseTooMany(data.include.length, locate(['include']));
   return data.include.map((entry, i) => ({
@@ -208,7 +208,7 @@ function included(data: CampaignInput, locate: Locate): Combination[] {
   }));
 }
 
-/** Finds what all combinations name; a mistake that many share is reported once. */
+/** Resolves every combination. A mistake that several combinations share is reported once. */
 function resolveAll(
   combinations: readonly Combination[],
   registry: TestRegistry,
@@ -228,8 +228,8 @@ function resolveAll(
   return specs;
 }
 
-/** A bug under no nemesis in particular may be the same test as one that names it; it is run once. */
-function withoutTwins(specs: readonly ResolvedSpec[]): ResolvedSpec[] {
+/** Removes duplicate specs. For example, a bug's default nemeses may also be named explicitly. */
+function deduplicate(specs: readonly ResolvedSpec[]): ResolvedSpec[] {
   return [...new Map(specs.map((resolved) => [JSON.stringify(resolved.spec), resolved])).values()];
 }
 
@@ -237,7 +237,7 @@ function workloadsOf({ workloads }: CampaignInput) {
   return Array.isArray(workloads) ? workloads : [];
 }
 
-/** A workload that none of the systems serves. */
+/** Reports a workload that none of the systems serves. */
 function refuseUnserved(
   workload: string,
   path: DataPath,
@@ -253,7 +253,7 @@ function refuseUnserved(
     mistakes.add(path, `none of the systems serves workload ${workload}`);
 }
 
-/** A dimension that the file leaves out has one place, where the system decides. */
+/** Pairs items with their indices. An omitted dimension has one undefined entry, so that the system's default applies. */
 function indexed<T>(items: readonly T[] | undefined): [number, T | undefined][] {
   return items === undefined ? [[0, undefined]] : items.map((item, i) => [i, item]);
 }

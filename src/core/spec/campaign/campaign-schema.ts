@@ -9,9 +9,9 @@ import { endless, readSeeds, type SeedPlan } from './seed-plan.ts';
 /** Content of a campaign file. */
 export type CampaignInput = z.output<typeof campaignSchema>;
 
-const MOST = Number.MAX_SAFE_INTEGER;
+const UNLIMITED = Number.MAX_SAFE_INTEGER;
 
-/** Reads a text by `read`, and leaves anything else as it is; a `UsageError` becomes a mistake with its place. */
+/** Extends a schema with a string form, which `read` parses. A `UsageError` from `read` becomes a schema issue. */
 function textOr<S extends z.ZodType>(read: (text: string) => unknown, schema: S) {
   return z.preprocess((given, context) => {
     if (typeof given !== 'string') return given;
@@ -29,13 +29,13 @@ const system = textOr(
   settings({
     system: z.string(),
     bugs: z.array(z.string()).readonly().optional(),
-    /** Each bug of the system alone, with the workload and nemeses that bring it out unless the file names others. */
+    /** Tests each bug of the system separately, by default with the workload and nemeses that expose it. */
     eachBug: z.boolean().optional(),
     parameters: parameters.optional(),
   }),
 );
 
-/** `register:keys=5`, or the same taken apart. */
+/** `register:keys=5`, or an object with the workload and its parameters. */
 const workload = textOr(
   (text) => {
     const { name, parameters: given } = parseNemesis(text);
@@ -44,7 +44,7 @@ const workload = textOr(
   settings({ workload: z.string(), parameters: parameters.optional() }),
 );
 
-/** `1..100`, `nightly`, a list of such, `forever`, `{ from: 1, until: 10m }`. */
+/** `1..100`, `nightly`, a list of these, `forever`, or `{ from: 1, until: 10m }`. */
 const seeds = z
   .preprocess(
     (given, context) => {
@@ -79,21 +79,21 @@ const seeds = z
     ],
   });
 
-/** When a campaign ends before its seeds do. */
+/** Conditions that end a campaign early. */
 const stop = z.preprocess(
   (given) => (given === 'first-failure' ? { failures: 1 } : given),
   settings({
-    failures: count('failing runs', MOST).optional(),
-    distinct: count('findings', MOST).optional(),
-    cellFailures: count('failing runs of a cell', MOST).optional(),
-    runs: count('runs', MOST).optional(),
+    failures: count('failing runs', UNLIMITED).optional(),
+    distinct: count('findings', UNLIMITED).optional(),
+    cellFailures: count('failing runs of a cell', UNLIMITED).optional(),
+    runs: count('runs', UNLIMITED).optional(),
     time: duration.optional(),
   }),
 );
 
 const model = specSchema.shape.model.unwrap();
 
-/** Which cells are left out: those with all that is named. */
+/** An `exclude` pattern. A cell is excluded if it matches every field that is given. */
 const pattern = settings({
   system: z.string().optional(),
   bug: z.string().optional(),
@@ -119,7 +119,7 @@ const forAllTests = Object.fromEntries(
   ]),
 ) as Pick<typeof specSchema.shape, CampaignWide>;
 
-/** Settings that a campaign file names for all of its tests. */
+/** Returns the settings that apply to all tests of a campaign file. */
 export function sharedSettings(given: CampaignInput): Pick<SpecInput, CampaignWide> {
   return Object.fromEntries(Object.keys(forAllTests).map((name) => [name, given[name as CampaignWide]]));
 }
@@ -138,7 +138,7 @@ export const campaignSchema = settings({
   models: z.array(model).readonly().optional(),
   seeds,
   ...forAllTests,
-  /** Whether a search steers the runs in virtual time; default: those under the swarm, where seeds have no end. */
+  /** Whether a guided search steers the runs in virtual time. Default: only for swarm tests with endless seeds. */
   explore: z.boolean().optional(),
   include: z.array(settings(oneCell)).readonly().default([]),
   exclude: z.array(pattern).readonly().default([]),

@@ -8,32 +8,32 @@ export interface Campaign {
   readonly name: string;
   readonly cells: readonly Cell[];
   readonly stop: StopRule;
-  /** `valid`: no run may fail; `bugs-found`: a run of each cell with a bug must, and no run of another may. */
+  /** `valid`: no run may fail. `bugs-found`: each cell with a bug must have a failing run, and no other cell may have one. */
   readonly expect: 'valid' | 'bugs-found';
 }
 
 /** One test of a campaign. */
 export interface Cell {
-  /** The test; its seed is replaced by those of the plan. */
+  /** The test. Its seed is replaced by each of `seeds` in turn. */
   readonly resolved: ResolvedSpec;
   readonly seeds: SeedPlan;
   /** Draws the test for one seed, in a general campaign; `resolved` then only names the cell. */
   readonly draw?: ((seed: Seed) => ResolvedSpec) | undefined;
-  /** Its share of the runs while the cells advance together. Default: 1. */
+  /** The cell's relative share of the runs while the cells are interleaved. Default: 1. */
   readonly weight?: number | undefined;
-  /** Whether runs that showed something new are repeated with changed faults; there are as many runs as seeds, some of which come again. */
+  /** Whether runs with new coverage are repeated with different faults. The number of runs still equals the number of seeds. */
   readonly explored?: boolean | undefined;
-  /** Ends after so many violations; absent: only with its seeds. */
+  /** Stops the cell after this many violations. Default: no limit. */
   readonly cellFailures?: number | undefined;
 }
 
-/** When a campaign ends before its seeds do: at whatever comes first. */
+/** Limits that end a campaign early. The first one reached applies. */
 export interface StopRule {
-  /** Violations and crashes. */
+  /** Number of violations and crashes. */
   readonly failures?: number | undefined;
-  /** Findings that are not known. */
+  /** Number of distinct findings that are not already known. */
   readonly distinct?: number | undefined;
   readonly runs?: number | undefined;
-  /** Of real time. */
+  /** Real time. */
   readonly time?: Nanos | undefined;
 }

@@ -11,7 +11,7 @@ export function plainCell({ resolved, explored }: Test): Readonly<Record<string,
   return explored ? { explored, ...spec } : spec;
 }
 
-/** A short name for a test without its seed: equal for equal tests, whichever process or machine asks. */
+/** Returns a short ID for a test, ignoring its seed. Equal tests get equal IDs in every process and on every machine. */
 export function cellId(test: Test): string {
   const cell = plainCell(test);
   // The cells of a campaign file keep their ids from release to release. Runs of another build are never resumed.

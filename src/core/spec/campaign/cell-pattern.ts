@@ -7,11 +7,15 @@ import type { CampaignInput } from './campaign-schema.ts';
 
 export type CellPattern = CampaignInput['exclude'][number];
 
-/** Settings that patterns look at; those that the test leaves to the system are not known yet. */
-type Sketch = Pick<SpecInput, 'bugs' | 'workload' | 'nemeses' | 'model'> & { readonly system: string };
+/** The settings that patterns match. Before a test is resolved, the system's defaults are still missing. */
+type PartialSpec = Pick<SpecInput, 'bugs' | 'workload' | 'nemeses' | 'model'> & { readonly system: string };
 
-/** Whether a test has all that a pattern names. */
-export function fits(test: Sketch, pattern: CellPattern, assumes: System['assumes'] | undefined): boolean {
+/** Whether a test matches every field of a pattern. */
+export function fits(
+  test: PartialSpec,
+  pattern: CellPattern,
+  assumes: System['assumes'] | undefined,
+): boolean {
   const { system, bug, workload, nemesis, model } = pattern;
   const of = { ...assumes, ...test.model };
   return (
@@ -25,7 +29,7 @@ export function fits(test: Sketch, pattern: CellPattern, assumes: System['assume
   );
 }
 
-/** Refuses patterns with unknown names, and those that exclude nothing, because they are mistakes. */
+/** Rejects patterns that have unknown names or exclude nothing. */
 export function refuseUselessPatterns(
   patterns: readonly CellPattern[],
   used: ReadonlySet<CellPattern>,

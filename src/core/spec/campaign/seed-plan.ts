@@ -2,35 +2,35 @@ import { UsageError } from '../../errors/usage-error.ts';
 import type { Nanos } from '../../world/nanos.ts';
 import type { Seed } from '../../world/random.ts';
 
-/** Seeds of a test, in their order. */
+/** The seeds of a test, in order. */
 export interface SeedPlan {
   readonly ranges: readonly SeedRange[];
-  /** Time after which ranges without an end stop; absent: only Ctrl-C stops them. */
+  /** Time limit for endless ranges. Without it, they run until Ctrl-C. */
   readonly until?: Nanos;
 }
 
-/** Largest number of ranges in a plan, since each is compared with every other. */
+/** Maximum number of ranges in a plan, since the overlap check is quadratic. */
 const MAX_RANGES = 10_000;
 
-/** Whole numbers, both ends included, or a single text. */
+/** An inclusive range of integers, or a single string seed. */
 export type SeedRange = { readonly from: number; readonly to: number } | { readonly text: string };
 
-/** Whole numbers from `from` on, without end. */
+/** Returns a plan of all integers starting at `from`. */
 export function endless(from: number, until?: Nanos): SeedPlan {
   return { ranges: [{ from, to: Number.POSITIVE_INFINITY }], ...(until === undefined ? {} : { until }) };
 }
 
-/** The numbers `from` to `to`. */
+/** Returns a plan of the integers `from` to `to`, inclusive. */
 export function seedRange(from: number, to: number): SeedPlan {
   return { ranges: [{ from, to }] };
 }
 
-/** How many seeds there are; may be infinite. */
+/** Returns the number of seeds, which may be infinite. */
 export function seedCount({ ranges }: SeedPlan): number {
   return ranges.reduce((sum, range) => sum + lengthOf(range), 0);
 }
 
-/** The seed at a position from 0 on; undefined behind the last. */
+/** Returns the seed at a zero-based position, or undefined past the end. */
 export function seedAt({ ranges }: SeedPlan, position: number): Seed | undefined {
   let left = position;
   for (const range of ranges) {
@@ -41,7 +41,7 @@ export function seedAt({ ranges }: SeedPlan, position: number): Seed | undefined
   return undefined;
 }
 
-/** Position of a seed in the plan; undefined for others. */
+/** Returns the position of a seed, or undefined if it is not in the plan. */
 export function positionOf({ ranges }: SeedPlan, seed: Seed): number | undefined {
   let before = 0;
   for (const range of ranges) {
@@ -56,8 +56,8 @@ export function positionOf({ ranges }: SeedPlan, seed: Seed): number | undefined
 }
 
 /**
- * Reads `7`, `1..100`, `nightly`, or a list of such. Throws a `UsageError` for a range that is none, and for seeds that
- * stand there twice: their runs would count once.
+ * Parses `7`, `1..100`, `nightly`, or a list of these. Throws a `UsageError` for an invalid range, and for duplicate seeds,
+ * whose runs would count only once.
  */
 export function readSeeds(given: unknown): SeedPlan {
   const list: readonly unknown[] = Array.isArray(given) ? given : [given];
@@ -69,7 +69,7 @@ export function readSeeds(given: unknown): SeedPlan {
   return { ranges };
 }
 
-/** Seeds one after another as a user writes them: `1..50, 77, nightly`. */
+/** Formats a plan as a user would write it: `1..50, 77, nightly`. */
 export function formatSeeds({ ranges, until }: SeedPlan): string {
   const texts = ranges.map((range) => {
     if ('text' in range) return range.text;
@@ -94,11 +94,11 @@ function readSeedRange(given: unknown): SeedRange {
 function refuseRepeated(ranges: readonly SeedRange[]): void {
   for (const [i, a] of ranges.entries())
     for (const b of ranges.slice(i + 1)) {
-      const twice =
+      const overlap =
         'text' in a || 'text' in b
           ? 'text' in a && 'text' in b && a.text === b.text
           : a.from <= b.to && b.from <= a.to;
-      if (twice) refuse(`${formatSeeds({ ranges: [a] })} and ${formatSeeds({ ranges: [b] })} share seeds`);
+      if (overlap) refuse(`${formatSeeds({ ranges: [a] })} and ${formatSeeds({ ranges: [b] })} share seeds`);
     }
 }
 
@@ -107,7 +107,7 @@ function lengthOf(range: SeedRange): number {
 }
 
 function singleNumber(seed: number): SeedRange {
-  // A range counts in whole steps; any other number is as good a seed as a text.
+  // Ranges hold only safe integers, so any other number becomes a string seed.
   return Number.isSafeInteger(seed) ? { from: seed, to: seed } : { text: String(seed) };
 }
 

@@ -10,7 +10,7 @@ import type { Script, ScriptedFault } from '../script.ts';
 import { plainValue } from '../settings/settings.ts';
 import { choicesOf, isFunctionTest, type TestSpec } from '../test-spec.ts';
 
-/** A spec as a user would write it, durations with their units. */
+/** Converts a spec to the form that a user would write, with units on durations. */
 export function plainSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
   const { script, branch, steering, crash } = spec;
   const moves = {
@@ -44,7 +44,7 @@ export function plainSpec(spec: TestSpec): Readonly<Record<string, unknown>> {
   };
 }
 
-/** Settings with their times as text; `group` is `model.` for those within the model. */
+/** Formats the durations in settings. `group` is the prefix of nested settings, such as `model.`. */
 function plainSettings(settings: object, group = ''): Record<string, unknown> {
   const given = Object.entries(settings).filter(([, value]) => value !== undefined);
   return Object.fromEntries(
@@ -59,26 +59,26 @@ function plainScript({ operations, faults, until, steady }: Script): unknown {
   return {
     ...(steady && { steady }),
     ...(operations && { operations: operations.map(timed) }),
-    ...(until !== undefined && { until: written(until) }),
+    ...(until !== undefined && { until: formatNanos(until) }),
     faults: faults.map(timedFault),
   };
 }
 
 function timed<T extends { readonly at: Nanos }>(move: T) {
-  return { ...move, at: written(move.at) };
+  return { ...move, at: formatNanos(move.at) };
 }
 
 function timedFault({ after, ...fault }: ScriptedFault) {
-  const plain = timed(withTimes(fault.kind, fault, (time) => written(time as Nanos)));
-  return after === undefined ? plain : { ...plain, after: { ...after, by: written(after.by) } };
+  const plain = timed(withTimes(fault.kind, fault, (time) => formatNanos(time as Nanos)));
+  return after === undefined ? plain : { ...plain, after: { ...after, by: formatNanos(after.by) } };
 }
 
-/** Below a microsecond a number of seconds would be written with an exponent, which no duration has. */
-function written(at: Nanos): string {
+/** Formats a time in seconds, or in ns below a microsecond, where seconds would need an exponent that the parser rejects. */
+function formatNanos(at: Nanos): string {
   return at !== 0 && Math.abs(at) < MICROSECOND ? `${at}ns` : `${at / SECOND}s`;
 }
 
-/** A spec as YAML that reads back as the same spec, with what is known of the run that failed. */
+/** Formats a spec as YAML that parses to the same spec, with the recorded details of its failed run. */
 export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }): string {
   const { anomalies, rate, faults } = past;
   const noted = anomalies.length === 0 ? {} : { anomalies };
@@ -92,24 +92,24 @@ export function formatSpec(spec: TestSpec, past: PastFailure = { anomalies: [] }
   return rate === undefined && faults === undefined ? text : text + recordedBlock({ rate, faults });
 }
 
-/** Where the block begins that says what was recorded; it is the last of its file. */
+/** The start of the block of recorded details, which is last in its file. */
 const RECORDED = 'recorded:\n';
 
-/** Begins the line that names the version of the format: a comment, so that releases which know no versions read the file as well. */
+/** Prefix of the format version line. It is a comment, so that releases without format versions can still read the file. */
 const VERSION_LINE = '# formatVersion: ';
 
-/** The version that the text of a spec names. */
+/** Returns the format version that the text of a spec declares. */
 export function specVersion(text: string): number | undefined {
   const [, version] = /^(?:# )?formatVersion: (\d+)/m.exec(text) ?? [];
   return version === undefined ? undefined : Number(version);
 }
 
-/** Whether two texts of specs say the same, whatever else was recorded of their runs and whichever release wrote them. */
+/** Whether two spec files describe the same spec, ignoring recorded details and differences between releases. */
 export function isSameSpec(one: string, other: string): boolean {
-  return bare(one) === bare(other);
+  return normalize(one) === normalize(other);
 }
 
-function bare(text: string): string {
+function normalize(text: string): string {
   const from = text.startsWith(VERSION_LINE) ? text.indexOf('\n') + 1 : 0;
   const to = text.indexOf(`\n${RECORDED}`);
   // Earlier releases recorded no version of the semantics, and called the `auto` world `sim`.

@@ -8,8 +8,8 @@ import { parameters } from '../settings/values.ts';
 export const SCHEMAS = { spec: specSchema, campaign: campaignSchema } as const;
 
 /**
- * The JSON Schema of a file as users write it, for editors: they complete settings, and the names of what there is, and
- * mark slips. Momus itself judges by the same schema and says more.
+ * Returns the JSON Schema of a spec or campaign file, with which editors complete settings and names and flag mistakes. Momus
+ * validates with the same schema, and then runs further checks.
  */
 export function jsonSchema(file: keyof typeof SCHEMAS, registry: Registry): Record<string, unknown> {
   const schema = z.toJSONSchema(SCHEMAS[file], {
@@ -23,7 +23,7 @@ export function jsonSchema(file: keyof typeof SCHEMAS, registry: Registry): Reco
       if (isPreprocessed && zodSchema !== parameters) alsoAsText(out);
     },
   });
-  // What a preprocessor reads counts as optional, because it could read nothing too.
+  // Zod marks preprocessed fields as optional, since a preprocessor may accept undefined.
   const required = file === 'campaign' ? { required: ['seeds'] } : {};
   return { ...schema, ...required, title: `Momus ${file} file` };
 }
@@ -38,7 +38,7 @@ function alsoAsText(out: z.core.JSONSchema.BaseSchema): void {
   });
 }
 
-/** Names that an editor may offer. */
+/** Adds the registered names as examples, for completion in editors. */
 function suggest(
   out: z.core.JSONSchema.BaseSchema,
   setting: string,

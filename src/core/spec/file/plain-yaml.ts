@@ -12,56 +12,56 @@ import {
 } from 'yaml';
 import { inQuotes } from '../../text/in-quotes.ts';
 
-/** Valid YAML that makes no sense in a file of settings, with its place. */
+/** A problem in a YAML settings file, with its offset. */
 export interface Oddity {
   readonly offset: number;
   readonly message: string;
 }
 
-/** Deepest nesting that is read: the parser calls itself for each level, and a full stack would end the whole process. */
-const DEEPEST = 500;
-/** Values that aliases may stand for: many for a file, few for a machine. */
+/** Maximum nesting depth. The parser is recursive, and a stack overflow would end the process. */
+const MAX_DEPTH = 500;
+/** Maximum number of values that aliases may expand to, as a guard against "billion laughs" documents. */
 const MAX_REPEATED = 100_000;
-/** Types that a setting can have; to name them does no harm. */
+/** The explicit tags that are allowed: the types that a setting can have. */
 const PLAIN_TAGS = new Set(
   ['str', 'int', 'float', 'bool', 'null', 'seq', 'map'].map((name) => `tag:yaml.org,2002:${name}`),
 );
 
-const SAID: Readonly<Partial<Record<YAMLError['code'], string>>> = {
+const MESSAGES: Readonly<Partial<Record<YAMLError['code'], string>>> = {
   MULTIPLE_DOCS: 'a second document begins here; a file holds one',
   TAB_AS_INDENT: 'a tab; indent with spaces',
   BLOCK_AS_IMPLICIT_KEY:
     'a second setting in one line; begin a new line, or put a text with a colon in quotes',
 };
 
-/** Errors of the parser, in words that don't take knowledge of its terms. */
+/** Converts the parser's errors, replacing its jargon with plain messages. */
 export function syntaxOddities(errors: readonly YAMLError[]): Oddity[] {
-  return errors.map(({ code, message, pos }) => ({ offset: pos[0], message: SAID[code] ?? message }));
+  return errors.map(({ code, message, pos }) => ({ offset: pos[0], message: MESSAGES[code] ?? message }));
 }
 
-/** Place at which text is nested more deeply than the parser can read; undefined where it is not. */
+/** Finds the place where the text is nested too deeply for the parser, if any. */
 export function tooDeep(text: string): Oddity | undefined {
-  const indented = new RegExp(`^(?:[ \\t]|[-?][ \\t]){${DEEPEST}}`, 'm').exec(text);
+  const indented = new RegExp(`^(?:[ \\t]|[-?][ \\t]){${MAX_DEPTH}}`, 'm').exec(text);
   const offset = indented?.index ?? (manyBrackets(text) ? deepBracket(text) : undefined);
-  return offset === undefined ? undefined : { offset, message: `nested more than ${DEEPEST} deep` };
+  return offset === undefined ? undefined : { offset, message: `nested more than ${MAX_DEPTH} deep` };
 }
 
 function manyBrackets(text: string): boolean {
   let open = 0;
-  for (let i = 0; i < text.length && open <= DEEPEST; i++) {
+  for (let i = 0; i < text.length && open <= MAX_DEPTH; i++) {
     const code = text.charCodeAt(i);
     if (code === 0x5b || code === 0x7b) open++;
   }
-  return open > DEEPEST;
+  return open > MAX_DEPTH;
 }
 
-/** Brackets count where they are not part of a text. */
+/** Returns the offset of the first bracket beyond the maximum depth. Brackets in scalars do not count. */
 function deepBracket(text: string): number | undefined {
   let depth = 0;
   let offset = 0;
   let isText = false;
   for (const token of new Lexer().lex(text)) {
-    if (!isText && (token === '[' || token === '{') && ++depth > DEEPEST) return offset;
+    if (!isText && (token === '[' || token === '{') && ++depth > MAX_DEPTH) return offset;
     if (!isText && (token === ']' || token === '}')) depth--;
     isText = token === SCALAR;
     if (!MARKS.has(token)) offset += token.length;
@@ -69,16 +69,16 @@ function deepBracket(text: string): number | undefined {
   return undefined;
 }
 
-/** Tokens that stand for nothing in the text: what follows is a scalar, a document, the end of a flow collection. */
+/** The lexer's control tokens, which take no space in the text: start of a scalar, start of a document, end of a flow collection. */
 const SCALAR = '\u001f';
 const MARKS = new Set([SCALAR, '\u0002', '\u0018']);
 
-/** Tags, aliases and keys with which a document says something else than it seems to, or more than a machine can hold. */
+/** Finds misleading or dangerous constructs: custom tags, recursive or huge aliases, duplicate or merge keys, and rounded integers. */
 export function oddities(document: Document): Oddity[] {
   const found: Oddity[] = [];
   const add = (node: unknown, message: string) =>
     found.push({ offset: (isNode(node) ? node.range?.[0] : undefined) ?? 0, message });
-  /** How many values each anchor stands for; `open` while it is not at its end. */
+  /** The number of values that each anchor expands to, or `open` while its node is being traversed. */
   const anchors = new Map<string, number | 'open'>();
   let repeated = 0;
 
@@ -136,7 +136,7 @@ export function oddities(document: Document): Oddity[] {
   return found;
 }
 
-/** Whether a whole number was written that differs from the one that was read. */
+/** Whether an integer lost precision when it was parsed. */
 function isRounded(value: unknown, source: string | undefined): boolean {
   if (typeof value !== 'number' || Number.isSafeInteger(value) || source === undefined) return false;
   return /^[-+]?\d+$/.test(source) && String(value) !== source.replace(/^\+/, '');

@@ -20,8 +20,8 @@ export function readSpecFile(file: string): YamlFile<SpecInput> {
 }
 
 /**
- * Reads the settings that came as flags, in the schema's shape but as the user typed them. Throws a `UsageError` with a
- * line for each mistake, which `nameOf` begins with the flag's name.
+ * Validates settings from command-line flags, given as typed but arranged in the schema's shape. Throws a `UsageError` with one
+ * line per mistake, prefixed with the flag's name from `nameOf`.
  */
 export function readSpecFlags(
   given: Readonly<Record<string, unknown>>,

@@ -4,20 +4,20 @@ import { UsageError } from '../../errors/usage-error.ts';
 import { own } from '../../world/own.ts';
 import { type Oddity, oddities, syntaxOddities, tooDeep } from './plain-yaml.ts';
 
-/** Where in a document something stands: keys and list indices from the top. */
+/** A path into a document: keys and list indices, starting at the root. */
 export type DataPath = readonly PropertyKey[];
 
-/** Content of a YAML file, with the place of each of its parts. */
+/** The content of a YAML file, and a function that locates its parts. */
 export interface YamlFile<T> {
   readonly data: T;
   readonly locate: Locate;
 }
 
-/** `file:line:column` of what stands at `path`, or of the nearest thing around it. */
+/** Returns `file:line:column` of the node at `path`, or of its nearest existing ancestor. */
 export type Locate = (path: DataPath, of?: 'key' | 'value') => string;
 
 /**
- * Reads YAML text by a schema. Throws a `UsageError` with a line `file:line:column: what is wrong` for each mistake.
+ * Parses YAML and validates it with a schema. Throws a `UsageError` with one `file:line:column: message` line per mistake.
  */
 export function readYaml<S extends z.ZodType>(schema: S, text: string, file: string): YamlFile<z.output<S>> {
   const lines = new LineCounter();
@@ -31,7 +31,7 @@ export function readYaml<S extends z.ZodType>(schema: S, text: string, file: str
   };
   const deep = tooDeep(text);
   if (deep !== undefined) throw new UsageError(`${file}:${lineOf(text, deep.offset)}: ${deep.message}`);
-  // Duplicate keys are reported with the other oddities: the parser's own search takes the square of their number.
+  // `oddities` reports duplicate keys, because the parser's own check takes quadratic time.
   const options = { lineCounter: lines, prettyErrors: false, uniqueKeys: false, schema: 'core' } as const;
   const document = parseDocument(text, options);
   refuse(syntaxOddities(document.errors));
@@ -57,7 +57,7 @@ function explain(issue: z.core.$ZodIssue, locate: Locate): string[] {
   return [`${locate(issue.path)}: ${setting}${saidOf(issue)}`];
 }
 
-/** Types of values, in the words of people who write such files. */
+/** User-facing names of Zod's types. */
 const TYPES: Readonly<Record<string, string>> = {
   object: 'settings (name: value)',
   record: 'settings (name: value)',
@@ -70,7 +70,7 @@ const TYPES: Readonly<Record<string, string>> = {
   undefined: 'nothing',
 };
 
-/** A schema's message about a setting, for people who have never seen a schema. */
+/** Rewords a Zod message for users. */
 export function saidOf({ message }: { readonly message: string }): string {
   return message
     .replace(/^Invalid \w+: /, '')
@@ -79,7 +79,7 @@ export function saidOf({ message }: { readonly message: string }): string {
     });
 }
 
-/** The offset of the value at `path`, or of its key; where the path leads nowhere, of the last thing on the way. */
+/** Returns the offset of the value or key at `path`. If the path does not exist, uses its longest existing prefix. */
 function offsetOf(document: Document, path: DataPath, of: 'key' | 'value'): number {
   let node: unknown = document.contents;
   let offset = startOf(node) ?? 0;
