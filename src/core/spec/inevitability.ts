@@ -2,38 +2,39 @@ import type { Happening } from '../world/happening.ts';
 import type { Nanos } from '../world/nanos.ts';
 import type { FailureRate } from './past-failure.ts';
 
-/** Branches that start a run at one moment, and how many of them showed its violation. */
+/** The number of branches that start at time `at`, and how many of them showed the violation. */
 export interface Share extends FailureRate {
   readonly at: Nanos;
 }
 
 /**
- * When the violation of a run became inevitable, found by branches of that run: they repeat it up to a moment and have other randomness from there on.
- * Plain data; times in ns since the run began.
+ * The point at which a run's violation became inevitable. It is found with branches, which replay the run up to a moment and
+ * use different random numbers from there on. Plain data; times are in ns since the run began.
  */
 export interface Inevitability {
   /**
-   * `moment`: from there on nearly all branches fail, and few before; `always`: they fail whatever chance does, so the cause is in the code;
-   * `unclear`: no single moment makes the difference.
+   * - `moment`: nearly all branches after one moment fail, and few before it.
+   * - `always`: branches fail under every seed tried, so the cause is in the code.
+   * - `unclear`: no single moment makes the difference.
    */
   readonly answer: 'moment' | 'always' | 'unclear';
   readonly violation: {
     readonly checker: string;
     readonly kind: string;
-    /** When its proof was complete, final reads left aside. */
+    /** The time at which the counterexample was complete, not counting final reads. */
     readonly complete: Nanos;
-    /** The time of the violation, as reports give it. Absent in answers of earlier releases. */
+    /** The time of the violation, as reports give it. Absent in results of earlier releases. */
     readonly time?: Nanos | undefined;
   };
-  /** Of a moment: the event that chance decided then. */
+  /** For `moment`: the random event that made the violation inevitable. */
   readonly event?: Turn | undefined;
-  /** Branches that start just before that event, and those that start after it. */
+  /** Failure rates of the branches that start just before that event, and of the branches that start after it. */
   readonly before: FailureRate;
   readonly after: FailureRate;
-  /** How sure it is that this event is the one, 0 to 1, and the first and last moment that come into question. */
+  /** The confidence, from 0 to 1, that this is the decisive event. `between` holds the earliest and latest candidate times. */
   readonly certainty: number;
   readonly between: readonly [Nanos, Nanos];
-  /** All branches by their moments, in the order of time. */
+  /** All branches, grouped by start time, in chronological order. */
   readonly shares: readonly Share[];
   /** Present if removing the fault of `event` confirmed it as the cause. */
   readonly removal?: Removal | undefined;
@@ -43,7 +44,7 @@ export interface Inevitability {
   readonly ownFault?: Turn | undefined;
   /** Whether the search was interrupted or ran out of time. */
   readonly isPartial?: true | undefined;
-  /** Runs that the search took. */
+  /** Number of runs that the search performed. */
   readonly runs: number;
 }
 
@@ -60,6 +61,6 @@ export interface Turn {
   readonly what: Happening['what'];
   /** The kind of the fault, if it is one. */
   readonly kind?: string | undefined;
-  /** A sentence about it, without its time: `the network cut n5, the leader, off`. */
+  /** A description without the time: `the network cut n5, the leader, off`. */
   readonly text: string;
 }

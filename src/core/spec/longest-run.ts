@@ -2,18 +2,18 @@ import { formatDuration, HOUR } from '../world/nanos.ts';
 import type { Mistakes } from './mistakes.ts';
 import type { RunSettings } from './test-spec.ts';
 
-/** Times of events are exact for 104 days; that leaves room for what comes after the last setting. */
-const LONGEST = 2_400 * HOUR;
+/** 100 days. Times in ns are exact as doubles for 104 days, which leaves room for the final reads. */
+const MAX_DURATION = 2_400 * HOUR;
 
-/** Refuses a run at whose end times would no longer be exact. */
+/** Rejects a run so long that its event times would no longer be exact. */
 export function refuseTooLong(
   { timeLimit, recovery, settle, timeout }: RunSettings,
   mistakes: Mistakes,
 ): void {
-  const all = timeLimit + recovery + settle + timeout;
-  if (all > LONGEST)
+  const total = timeLimit + recovery + settle + timeout;
+  if (total > MAX_DURATION)
     mistakes.add(
       ['timeLimit'],
-      `a run of ${formatDuration(all)} (time limit, recovery, settle and timeout) is too long; at most ${formatDuration(LONGEST)}`,
+      `a run of ${formatDuration(total)} (time limit, recovery, settle and timeout) is too long; at most ${formatDuration(MAX_DURATION)}`,
     );
 }

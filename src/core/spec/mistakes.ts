@@ -11,7 +11,7 @@ export class Mistakes {
   private cause: UsageError | undefined;
   private readonly locate: (path: DataPath) => string | undefined;
 
-  /** `locate` gives the place of a setting; undefined for one that stands in no file. */
+  /** `locate` returns the file location of a setting, or undefined if it did not come from a file. */
   constructor(locate: (path: DataPath) => string | undefined) {
     this.locate = locate;
   }
@@ -20,23 +20,23 @@ export class Mistakes {
     return this.lines.length === 0;
   }
 
-  /** Notes a mistake in what stands at `path`. */
+  /** Records a mistake in the setting at `path`. */
   add(path: DataPath, message: string): void {
     const where = this.locate(path);
     this.lines.push(where === undefined ? message : `${where}: ${message}`);
   }
 
-  /** Looks up a name; notes a mistake where it is unknown. */
+  /** Looks up a name, and records a mistake if it is unknown. */
   named<T>(what: string, name: string, known: Readonly<Record<string, T>>, path: DataPath): T | undefined {
     const found = own(known, name);
     if (found !== undefined) return found;
     const names = Object.keys(known);
-    const has = names.length === 0 ? 'there is none' : `choose from ${names.join(', ')}`;
-    this.add(path, `no ${what} ${inQuotes(name)}${didYouMean(name, names)}; ${has}`);
+    const choices = names.length === 0 ? 'there is none' : `choose from ${names.join(', ')}`;
+    this.add(path, `no ${what} ${inQuotes(name)}${didYouMean(name, names)}; ${choices}`);
     return undefined;
   }
 
-  /** Calls `make` and returns its result; notes the `UsageError` that it throws. */
+  /** Returns the result of `make`. If it throws a `UsageError`, records that as a mistake and returns undefined. */
   attempt<T>(path: DataPath, make: () => T): T | undefined {
     try {
       return make();

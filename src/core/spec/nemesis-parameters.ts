@@ -7,8 +7,10 @@ import { formatPlain } from './nemesis-text.ts';
 import { type PlainParameters, readPlainParameters } from './plain-parameters.ts';
 
 /**
- * Reads the parameters of a nemesis: those that it declares, and the place of its faults, which every nemesis takes: `hosts`, or
- * `between` for the links of two hosts, which are `links` among the values. Every nemesis also takes `on`, which is `aimedAt` there.
+ * Parses the parameters of a nemesis. In addition to its declared parameters, every nemesis accepts:
+ * - `hosts`: the target hosts.
+ * - `between`: the target links between two hosts, returned as `links`.
+ * - `on`: the events that trigger its faults, returned as `aimedAt`.
  */
 export function readNemesisParameters(nemesis: Nemesis, given: PlainParameters): AnyParameterValues {
   const { on, ...others } = given;
@@ -22,7 +24,7 @@ export function readNemesisParameters(nemesis: Nemesis, given: PlainParameters):
 function readWithPlaces(nemesis: Nemesis, given: PlainParameters): AnyParameterValues {
   const where = `nemesis ${nemesis.name}`;
   const { hosts, between, ...others } = given;
-  // What it declares itself means what it says there, unless two hosts are named.
+  // If the nemesis declares its own `between`, that meaning applies, unless the value names a link such as `a/b`.
   const isOwn = own(nemesis.parameters, 'between') !== undefined;
   const links =
     between === undefined || (isOwn && !formatPlain(between).includes('/'))
@@ -43,7 +45,7 @@ function readWithPlaces(nemesis: Nemesis, given: PlainParameters): AnyParameterV
   return { ...values, ...(isOwn && { between: ['nodes'] }), links };
 }
 
-/** The parameters as a spec has them, where `links` are called `between`, and `aimedAt` is called `on`. */
+/** Converts parameters back to their names in a spec: `links` to `between`, and `aimedAt` to `on`. */
 export function withPlaces({ links, aimedAt, ...parameters }: PlainParameters): PlainParameters {
   return {
     ...parameters,

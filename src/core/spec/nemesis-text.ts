@@ -9,28 +9,28 @@ export interface NemesisSpec {
 }
 
 /**
- * Reads nemeses as they stand on a command line: `partition:kinds=halves+ring,interval=5s,kill` are two, because a
- * comma before `parameter=value` goes on with the nemesis before it. `none` is no nemesis.
+ * Parses nemeses in command-line syntax. `partition:kinds=halves+ring,interval=5s,kill` has two, because a `parameter=value`
+ * after a comma belongs to the preceding nemesis. `none` is ignored.
  */
 export function parseNemeses(text: string): NemesisSpec[] {
   const nemeses: { name: string; parameters: Record<string, string> }[] = [];
   for (const piece of text.split(',').map((part) => part.trim())) {
     const colon = piece.indexOf(':');
-    const goesOn = piece.includes('=') && (colon < 0 || colon > piece.indexOf('='));
-    if (!goesOn) nemeses.push({ name: colon < 0 ? piece : piece.slice(0, colon), parameters: {} });
-    const parameter = goesOn ? piece : colon < 0 ? '' : piece.slice(colon + 1);
+    const continuesPrevious = piece.includes('=') && (colon < 0 || colon > piece.indexOf('='));
+    if (!continuesPrevious) nemeses.push({ name: colon < 0 ? piece : piece.slice(0, colon), parameters: {} });
+    const parameter = continuesPrevious ? piece : colon < 0 ? '' : piece.slice(colon + 1);
     if (parameter === '') continue;
     const { name, value } = parseAssignment(parameter, `nemesis ${inQuotes(text)}`);
     const nemesis = nemeses.at(-1);
     if (nemesis === undefined)
       throw new UsageError(`nemesis ${inQuotes(text)}: begins with a parameter; write name:${parameter}`);
-    // Not by assignment, which would lose one called __proto__.
+    // An assignment would lose a parameter named `__proto__`.
     nemesis.parameters = Object.fromEntries([...Object.entries(nemesis.parameters), [name, value]]);
   }
   return nemeses.filter(({ name }) => name !== 'none');
 }
 
-/** Reads a single nemesis; throws a `UsageError` for none and for several. */
+/** Parses exactly one nemesis. Throws a `UsageError` if there is none or more than one. */
 export function parseNemesis(text: string): NemesisSpec {
   const nemeses = parseNemeses(text);
   if (nemeses.length !== 1)
@@ -38,14 +38,14 @@ export function parseNemesis(text: string): NemesisSpec {
   return nemeses[0]!;
 }
 
-/** Reads `name=value`; throws a `UsageError` that begins with `where` for anything else. */
+/** Parses `name=value`. Otherwise throws a `UsageError` whose message begins with `where`. */
 export function parseAssignment(text: string, where: string): { name: string; value: string } {
   const equals = text.indexOf('=');
   if (equals < 1) throw new UsageError(`${where}: ${inQuotes(text)} is no parameter; write name=value`);
   return { name: text.slice(0, equals), value: text.slice(equals + 1) };
 }
 
-/** A nemesis as `parseNemeses` reads it. */
+/** Formats a nemesis in the syntax of `parseNemeses`. */
 export function formatNemesis({ name, parameters }: NemesisSpec): string {
   const given = Object.entries(parameters).map(([key, value]) => `${key}=${formatPlain(value)}`);
   return given.length === 0 ? name : `${name}:${given.join(',')}`;

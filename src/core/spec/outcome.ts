@@ -10,7 +10,7 @@ export function anomalyKinds({ verdicts }: { readonly verdicts: readonly Verdict
   return [...new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind)))];
 }
 
-/** Output of the programs of a run, in its order: the first lines, and the number of the others. */
+/** The output of a run's programs, in chronological order: the first lines, and the number of lines omitted. */
 export interface Printed {
   readonly lines: readonly { readonly host: string; readonly at: Nanos; readonly text: string }[];
   readonly more: number;
@@ -19,7 +19,7 @@ export interface Printed {
 /** The last lines that each host has printed. */
 export type LastOutput = Readonly<Record<string, readonly string[]>>;
 
-/** Programs that ran where a test named a server, by host: `PostgreSQL 15.18`. */
+/** The program that ran for each server that a test named, by host: `PostgreSQL 15.18`. */
 export type Servers = Readonly<Record<string, string>>;
 
 /** Result of a run, without its history. Plain data. */

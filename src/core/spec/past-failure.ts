@@ -2,27 +2,27 @@ import { tracesPrograms } from './auto-world.ts';
 import type { ScriptedFault } from './script.ts';
 import type { TestSpec } from './test-spec.ts';
 
-/** How often a test failed, each time with another seed. */
+/** How many of a test's runs failed, each with a different seed. */
 export interface FailureRate {
   readonly failed: number;
   readonly runs: number;
 }
 
-/** Seeds that confirm a fix, for fast and for slow runs. */
-const MANY = 100;
-const FEW = 5;
+/** The number of seeds that confirm a fix, for fast runs and for slow runs. */
+const FAST_RUN_SEEDS = 100;
+const SLOW_RUN_SEEDS = 5;
 
 /** Number of runs under other seeds that confirm a fix. */
 export function runsToConfirm(spec: TestSpec): number {
-  return spec.world === 'sim' && !tracesPrograms(spec) ? MANY : FEW;
+  return spec.world === 'sim' && !tracesPrograms(spec) ? FAST_RUN_SEEDS : SLOW_RUN_SEEDS;
 }
 
-/** Facts about a failed run, with which a changed program is compared. */
+/** Facts about a failed run, as a baseline for comparing a changed program. */
 export interface PastFailure {
-  /** The kinds of anomaly that it showed, each once; empty where it showed none. */
+  /** The distinct kinds of anomaly that the run showed. */
   readonly anomalies: readonly string[];
-  /** Failure rate of the program at that time; undefined where it was not measured. */
+  /** The program's failure rate at that time, if it was measured. */
   readonly rate?: FailureRate | undefined;
-  /** The faults that were injected; undefined where they were not recorded. */
+  /** The injected faults, if they were recorded. */
   readonly faults?: readonly ScriptedFault[] | undefined;
 }

@@ -12,7 +12,7 @@ import {
 export type PlainParameter = string | number | boolean | readonly string[];
 export type PlainParameters = Readonly<Record<string, PlainParameter>>;
 
-/** Reads parameters as a spec holds them. Unlike code, a user who writes 5 for a time can't mean nanoseconds. */
+/** Parses a spec's parameters. A duration needs a unit, since a user who writes 5 does not mean nanoseconds. */
 export function readPlainParameters<P extends Parameters>(
   declared: P,
   given: PlainParameters,

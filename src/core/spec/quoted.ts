@@ -1,16 +1,16 @@
 import { inShellQuotes, printable } from '../text/in-quotes.ts';
 
-/** An argument as a shell takes it for one word. */
+/** Quotes an argument so that a shell reads it as one word. */
 export function quoted(argument: string): string {
   if (process.platform === 'win32') return quotedForWindows(argument);
-  // zsh takes =name for the path of a program.
+  // zsh expands a leading `=name` to the path of a program.
   if (/^(?!=)[\w.:=+,/-]+$/.test(argument)) return argument;
-  // What can't be shown is written as bash and zsh read it: $'\n'.
+  // Unprintable characters use the ANSI-C quoting of bash and zsh: $'\n'.
   if (printable(argument) !== argument) return `$'${printable(argument.replace(/[\\']/g, '\\$&'))}'`;
   return inShellQuotes(argument);
 }
 
-/** cmd.exe knows no single quotes, and PowerShell reads a comma as a list. */
+/** Quotes for Windows, where cmd.exe has no single quotes and PowerShell reads a comma as a list separator. */
 export function quotedForWindows(argument: string): string {
   return /^[\w.:=+/\\-]+$/.test(argument) ? argument : `"${printable(argument).replaceAll('"', '""')}"`;
 }

@@ -13,7 +13,7 @@ export function refuseSemantics({ semantics }: SpecInput, mistakes: Mistakes): v
   if (problem !== undefined) mistakes.add(['semantics'], `semantics: ${problem}`);
 }
 
-/** Rejects settings for which a world must control time and threads. `mayTrace`: whether the run can have traced programs. */
+/** Rejects settings that need virtual time or traced programs if the run lacks them. `mayTrace` is true if it can trace programs. */
 export function refuseRealTime(
   { branch, steering, switches, schedule = 'uniform', cores = 1 }: SpecInput,
   world: WorldKind,
@@ -30,7 +30,7 @@ export function refuseRealTime(
     mistakes.add(['steering'], 'steering: only runs in virtual time can be steered');
 }
 
-/** Refuses a wrong number of hosts, and hosts where no servers are started. */
+/** Rejects `hosts` outside the `running` world, and in that world a number of hosts that differs from the number of nodes. */
 export function refuseHosts({ hosts }: SpecInput, world: WorldKind, nodes: number, mistakes: Mistakes): void {
   if (world !== 'running') {
     if (hosts !== undefined) mistakes.add(['hosts'], 'hosts: only in the running world');
@@ -42,14 +42,14 @@ export function refuseHosts({ hosts }: SpecInput, world: WorldKind, nodes: numbe
     mistakes.add(['hosts'], `${nodes} nodes need as many hosts, and there are ${hosts.length}`);
 }
 
-/** Refuses settings that only the linux world has; servers in the simulator have the network of clients too. */
+/** Rejects settings that only the `linux` world supports. `clientNetwork` also applies to servers in virtual time. */
 export function refuseLinuxSettings(
   { linux = {} }: SpecInput,
   deployed: Deployed | undefined,
   mistakes: Mistakes,
 ): void {
   const areServers = deployed !== undefined && deployed.kind !== 'programs';
-  // A spec that was resolved already has the defaults written out.
+  // Allow default values, since an already resolved spec includes them.
   const asked = Object.entries(linux).filter(
     ([name, value]) =>
       value !== undefined &&
@@ -60,7 +60,7 @@ export function refuseLinuxSettings(
     mistakes.add(['linux'], `${asked.map(([name]) => name).join(', ')}: only in the linux world`);
 }
 
-/** Refuses what node programs can't have on a real machine, and settings that servers have no use for. */
+/** Rejects assumptions of actors that a real machine cannot meet, and settings that do not apply to servers. */
 export function refuseMachine(
   { linux }: SpecInput,
   { name }: System,
@@ -75,7 +75,7 @@ export function refuseMachine(
       ['world'],
       `${name} assumes that nothing is ever late (timing synchronous), which no real machine guarantees; test it in the sim world`,
     );
-  // A spec that was resolved already has the default written out.
+  // Allow the default value, since an already resolved spec includes it.
   if (!isPrograms && (linux?.transport ?? LINUX_DEFAULTS.transport) !== LINUX_DEFAULTS.transport)
     mistakes.add(
       ['linux', 'transport'],

@@ -38,10 +38,10 @@ const AIM = {
   within: time.min(0).optional(),
 };
 
-/** Schemas of faults, without kind and time: a fault that lacks a field would do nothing, without a word. */
+/** The schema of each fault kind, without `kind` and `at`. Without validation, a fault with a missing field would silently do nothing. */
 const SCHEMAS = new Map(FAULT_KINDS.map((kind) => [kind, schemaOf(kind)]));
 
-/** Faults and repairs that may name all clients together: their connections can be cut and broken, and no more. */
+/** The fault kinds that may target `CLIENTS`, whose connections can only be cut, healed and reset. */
 const FOR_CLIENTS: readonly FaultKind[] = ['network/cut', 'network/heal', 'network/reset'];
 
 function schemaOf(kind: FaultKind): z.ZodType {
@@ -55,8 +55,8 @@ function schemaOf(kind: FaultKind): z.ZodType {
 }
 
 /**
- * Refuses a script that names threads and nodes that there aren't, and faults that don't say what they do. `names`: null where nobody
- * knows yet which nodes there will be.
+ * Rejects a script with unknown threads or nodes, or with invalid faults. `names` is null for a function test, whose nodes
+ * are not known before it runs.
  */
 export function refuseScript(
   { operations = [], faults, until }: Script,

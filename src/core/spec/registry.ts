@@ -13,7 +13,7 @@ export interface Registry {
   readonly checkers?: Readonly<Record<string, () => Checker>>;
 }
 
-/** A registry with files of function tests, by their paths: a spec names one in the place of a system. */
+/** A registry that also has function test files, by path. A spec can name such a file instead of a system. */
 export interface TestRegistry extends Registry {
   readonly functionTests: Readonly<Record<string, FunctionTests>>;
 }

@@ -8,7 +8,7 @@ import type { System } from '../world/system.ts';
 export interface Requirements {
   readonly binaries: readonly ServerBinary[];
   readonly npm: readonly NpmPackage[];
-  /** The Unix user of the servers; absent: root. */
+  /** The Unix user that runs the servers. Default: root. */
   readonly user?: string | undefined;
 }
 
@@ -36,7 +36,7 @@ function deployedWith(
     const { kind, deployment } = deploy(system, { workload, bugs: new Set(), parameters });
     return kind === 'programs' ? [] : [deployment];
   } catch (error) {
-    // A choice that needs another parameter beside it.
+    // This choice is valid only in combination with another parameter.
     if (error instanceof UsageError) return [];
     throw error;
   }

@@ -34,11 +34,11 @@ export interface FunctionTest {
   readonly file: FunctionTests;
 }
 
-/** Sizes in the spec of a function test, whose code decides on hosts and operations. It only can't go on for ever. */
+/** Zeros for all size settings, since a function test's code determines its hosts and operations. Only the time limit applies. */
 const NO_SIZES = Object.fromEntries(Object.keys(SPEC_DEFAULTS).map((name) => [name, 0])) as RunSettings;
 
-/** Calls with which such a test decides what others have settings for. */
-const CALLS = new Map(
+/** For each setting that a function test does not accept, the call to use instead. */
+const REPLACEMENT_CALLS = new Map(
   ALL_SETTINGS.flatMap(([path, { inFunctions }]) =>
     typeof inFunctions === 'string' ? [[path.split('.')[0] as keyof SpecInput, inFunctions] as const] : [],
   ),
@@ -54,7 +54,7 @@ export function resolveFunctionTest(
   const byName = Object.fromEntries(tests.map((test) => [test.name, test]));
   const name = input.workload ?? (testsToRun(tests)[0] ?? tests[0])?.name ?? '';
   const test = mistakes.named('test', name, byName, ['workload']);
-  for (const [setting, instead] of CALLS)
+  for (const [setting, instead] of REPLACEMENT_CALLS)
     if (isGiven(setting === 'model' ? otherModel(input.model) : input[setting]))
       mistakes.add([setting], `${setting}: a function test sets this in its code: ${instead}`);
   // A stored spec lists the programs that were traced, and replays that way even if the test now declares another world.
@@ -111,12 +111,12 @@ export function resolveFunctionTest(
   return { kind: 'function', spec, declared: test, file };
 }
 
-/** The programs that are traced unless a spec says it: where nobody has chosen a world, as many as it takes. `world`: as it was chosen. */
+/** The default of `traced`: `as needed` if no world was chosen explicitly. */
 export function usualTracing(world: WorldKind | undefined): TestSpec['traced'] {
   return world === undefined ? 'as needed' : undefined;
 }
 
-/** Reads the parameters of one test; those that only others of its file declare are ignored. */
+/** Parses the parameters of one test. Parameters that only other tests in its file declare are ignored. */
 function parametersOf(
   test: DeclaredTest | undefined,
   tests: readonly DeclaredTest[],
@@ -125,31 +125,31 @@ function parametersOf(
   const all = Object.assign({}, ...tests.map(({ parameters }) => countParameters(parameters)));
   const values = readPlainParameters(all, given, 'parameters of the test');
   return Object.fromEntries(
-    Object.entries(test?.parameters ?? {}).map(([name, usual]) => [
+    Object.entries(test?.parameters ?? {}).map(([name, defaultValue]) => [
       name,
-      Object.hasOwn(given, name) ? (values[name] as number) : usual,
+      Object.hasOwn(given, name) ? (values[name] as number) : defaultValue,
     ]),
   );
 }
 
-/** Declarations of a test's parameters, in the form that systems have. */
+/** Converts a function test's parameters to the declarations that systems use. */
 export function countParameters(counts: Counts = {}): Parameters {
   return Object.fromEntries(
-    Object.entries(counts).map(([name, usual]) => [
+    Object.entries(counts).map(([name, defaultValue]) => [
       name,
-      { type: 'integer', default: usual, min: 1, about: '' },
+      { type: 'integer', default: defaultValue, min: 1, about: '' },
     ]),
   );
 }
 
-/** The system model of function tests: anything may happen that happens to machines and networks. */
+/** The system model of function tests: lossy networks, crashes with recovery, and no timing guarantees. */
 const MODEL: SystemModel = {
   network: 'fair-loss',
   nodes: 'crash-recovery',
   timing: 'asynchronous',
 };
 
-/** The spec of a function test, from the few settings that mean anything to it. */
+/** Builds the spec of a function test from the few settings that apply to it. */
 export function functionTestSpec({
   system,
   systemParameters = {},
@@ -207,21 +207,21 @@ export function functionTestSpec({
   };
 }
 
-/** The choices that mean anything to such a test. */
+/** Keeps only the choices that apply to function tests. */
 function choicesInFunctions(given: Partial<Choices>): Choices {
   return Object.fromEntries(
     Object.entries(choicesOf(given)).filter(([name]) => SETTINGS[name as keyof Choices].inFunctions === true),
   );
 }
 
-/** The parts of a system model that differ from that of such tests, which a spec that was resolved before has. */
+/** Returns the parts of a system model that differ from `MODEL`, which an already resolved spec contains. */
 function otherModel(model: SpecInput['model'] = {}): object {
   const isOther = ([part, value]: [string, unknown]) =>
     value !== undefined && value !== MODEL[part as keyof SystemModel];
   return Object.fromEntries(Object.entries(model).filter(isOther));
 }
 
-/** Whether a setting says anything: a spec that was resolved before has them all. */
+/** Whether a setting has a non-empty value. An already resolved spec contains every setting, with empty values. */
 function isGiven(value: unknown): boolean {
   if (typeof value === 'object' && value !== null) return Object.keys(value).length > 0;
   return Boolean(value);

@@ -10,13 +10,13 @@ import { readNemesisParameters } from './nemesis-parameters.ts';
 import type { NemesisSpec } from './nemesis-text.ts';
 import type { Registry } from './registry.ts';
 
-/** A nemesis with its parameters read. */
+/** A nemesis with its parsed parameters. */
 export interface ResolvedNemesis {
   readonly nemesis: Nemesis;
   readonly parameters: AnyParameterValues;
 }
 
-/** Part of an error, `2 Byzantine nodes among 4`, where a nemesis makes more nodes lie than the system tolerates; else empty. */
+/** If a nemesis makes more nodes lie than the system tolerates, returns a phrase such as `2 Byzantine nodes among 4`. */
 export function tooManyLiars(
   nemesis: Nemesis,
   parameters: AnyParameterValues,
@@ -48,7 +48,7 @@ export function resolveNemeses(
     if (nemesis === undefined) return [];
     const resolved = mistakes.attempt(['nemeses', i, 'parameters'], () => {
       const parameters = readNemesisParameters(nemesis, entry.parameters);
-      // What a nemesis refuses, it refuses here: more targets than nodes, a pace of nothing.
+      // Create a generator only to surface the nemesis's own errors now, such as more targets than nodes or a zero interval.
       const { nodes, model } = bounds;
       const random = randomOf('');
       const faulty = faultyNodes(nodes, bounds, random);
@@ -67,15 +67,15 @@ export function resolveNemeses(
     if (resolved === undefined) return [];
     const excess = beyond(bounds.model, nemesis.permits(resolved.parameters));
     if (excess.length > 0 && !bounds.beyondModel)
-      mistakes.add(['nemeses', i, 'name'], outsideModel(nemesis.name, excess, bounds.model));
+      mistakes.add(['nemeses', i, 'name'], outsideModelMessage(nemesis.name, excess, bounds.model));
     const [liars] = tooManyLiars(nemesis, resolved.parameters, bounds.bears, bounds.nodes.length);
     if (liars !== undefined && !bounds.beyondModel)
-      mistakes.add(['nemeses', i, 'parameters'], moreThanBorne(nemesis.name, liars, bounds));
+      mistakes.add(['nemeses', i, 'parameters'], tooManyLiarsMessage(nemesis.name, liars, bounds));
     return [resolved];
   });
 }
 
-function outsideModel(nemesis: string, excess: readonly string[], model: SystemModel): string {
+function outsideModelMessage(nemesis: string, excess: readonly string[], model: SystemModel): string {
   const flags = excess.map((part) => `--${part.replace('nodes ', 'node-faults ')}`).join(' ');
   return (
     `nemesis ${nemesis} goes beyond the model of this test (${formatModel(model)}): it needs ${excess.join(', ')}; ` +
@@ -83,7 +83,7 @@ function outsideModel(nemesis: string, excess: readonly string[], model: SystemM
   );
 }
 
-function moreThanBorne(nemesis: string, liars: string, { system, bears = 0 }: FaultBounds): string {
+function tooManyLiarsMessage(nemesis: string, liars: string, { system, bears = 0 }: FaultBounds): string {
   return (
     `nemesis ${nemesis}: ${liars}, and ${system.name} tolerates ${bears === 0 ? 'none' : bears}; ` +
     'run it anyway with --beyond-model'

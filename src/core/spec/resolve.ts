@@ -49,7 +49,7 @@ export type { ResolvedNemesis };
 /** A system test or function test with all defaults filled in and all names resolved. */
 export type ResolvedSpec = SystemTest | FunctionTest;
 
-/** The test of a system, with the things that its spec names. */
+/** A system test, with the system, workload, nemeses and checkers that its spec names. */
 export interface SystemTest {
   readonly kind: 'system';
   readonly spec: TestSpec;
@@ -64,15 +64,15 @@ export interface SystemTest {
   readonly checkers: readonly Checker[];
   /** System model that the system assumes, with these parameters. */
   readonly assumes: SystemModel;
-  /** Whether its nodes are real servers, and not programs that were written for the simulator. */
+  /** Whether the nodes are real servers rather than actors. */
   readonly servers: boolean;
   /** The names of the servers' maintenance operations. */
   readonly operations?: readonly string[] | undefined;
-  /** Number of faulty nodes that the system tolerates, where its model has Byzantine nodes. */
+  /** Number of faulty nodes that the system tolerates, if its model has Byzantine nodes. */
   readonly bears: number | undefined;
 }
 
-/** The names of a run's nodes: `n1`, `n2` ..., or from another number on. */
+/** Returns the node names `n1`, `n2` ..., numbered from `first`. */
 export function nodeNames(nodes: number, first = 1): NodeId[] {
   return Array.from({ length: nodes }, (_, i) => `n${i + first}`);
 }
@@ -135,7 +135,7 @@ export function resolveSpec(
   else refuseLinuxSettings(input, deployed, mistakes);
   refuseRealTime(input, world, world === 'virtual', mistakes);
   const model = { ...assumes, ...defined(input.model ?? {}) };
-  const bears = bearable(deployed, settings.nodes);
+  const bears = toleratedFaults(deployed, settings.nodes);
   const promises = deployed && system.promises?.(deployed.parameters, workloadName(system, bugs, input));
   const workload = resolveWorkload({ system, bugs, promises, inTime, settings }, input, registry, mistakes);
   const operations = deployed?.kind === 'servers' ? Object.keys(deployed.deployment.maintenance ?? {}) : [];
@@ -191,14 +191,24 @@ export function resolveSpec(
   });
   const servers = deployed.kind !== 'programs';
   return {
-    ...{ kind: 'system', spec, system, systemParameters, defaults, ...workload, nemeses },
-    ...{ checkers, assumes, servers, bears, operations },
+    kind: 'system',
+    spec,
+    system,
+    systemParameters,
+    defaults,
+    ...workload,
+    nemeses,
+    checkers,
+    assumes,
+    servers,
+    bears,
+    operations,
   };
 }
 
 /**
- * Which parts of what these nemeses may do go beyond what the system assumes; empty when none. A nemesis that needs
- * nothing in particular adapts to the model that it is given, so it may do whatever that permits.
+ * Returns the system's assumptions that the nemeses may break. A nemesis with no requirements of its own adapts to the spec's
+ * model, so it may do anything that this model permits.
  */
 export function beyondAssumptions({ assumes, nemeses, spec, bears }: SystemTest): string[] {
   const mayDo = nemeses.map(({ nemesis, parameters }) => {
@@ -224,7 +234,7 @@ function resolveWorld(system: System, input: SpecInput, mistakes: Mistakes): Wor
   return world;
 }
 
-/** The workload that was asked for, or that the bug shows in, or else the first that the system serves. */
+/** Returns the requested workload, or else the workload that exposes the first bug, or else the system's first workload. */
 function workloadName(system: System, bugs: readonly string[], { workload }: SpecInput): string {
   return workload ?? own(system.bugs, bugs[0] ?? '')?.workload ?? Object.keys(system.serves)[0] ?? '';
 }
@@ -237,7 +247,7 @@ function resolveSystem(
 ): (Deployed & { readonly parameters: AnyParameterValues }) | undefined {
   return mistakes.attempt(['systemParameters'], () => {
     const parameters = readPlainParameters(system.parameters, input.systemParameters ?? {}, system.name);
-    // What a system refuses, it refuses here.
+    // Deploying now surfaces the system's own errors.
     const deployed = deploy(system, {
       workload: workloadName(system, bugs, input),
       bugs: new Set(bugs),
@@ -256,8 +266,8 @@ function defaultsOf(inTime: readonly Promised[], deployed: Deployed | undefined)
 }
 
 /**
- * The promises as this world can check them. Their bounds are of virtual time; in real time delays depend on the machine as well. So there
- * the final reads are judged however long they took, and progress is only measured.
+ * Adapts liveness guarantees to a world. Their bounds assume virtual time, whereas real delays also depend on the machine.
+ * In real time, the final reads are therefore checked without a deadline, and progress is only measured.
  */
 function boundsIn(world: WorldKind, promised: readonly Promised[]): Promised[] {
   if (isSimulated(world)) return [...promised];
@@ -266,7 +276,7 @@ function boundsIn(world: WorldKind, promised: readonly Promised[]): Promised[] {
     .map((promise) => ({ ...promise, within: 0 }));
 }
 
-/** Times of a run that let every promise fall due: operations go on after the bound of progress, and final reads come after all others. */
+/** Chooses `recovery` and `settle` so that every liveness bound expires: operations outlast the progress bound, and final reads follow all bounds. */
 function timesFor(inTime: readonly Promised[]): Partial<RunSettings> {
   if (inTime.every(({ within }) => within === 0)) return {};
   const progress = inTime.find(({ property }) => property === 'progress');
@@ -335,12 +345,12 @@ interface Tested {
   readonly settings: RunSettings;
 }
 
-/** Number of faulty nodes that a system tolerates; undefined where it declares none. */
-function bearable(deployed: Deployed | undefined, nodes: number): number | undefined {
+/** Returns the number of faulty nodes that a system tolerates, if it declares one. */
+function toleratedFaults(deployed: Deployed | undefined, nodes: number): number | undefined {
   return deployed?.kind === 'programs' ? deployed.deployment.bears?.(nodes) : undefined;
 }
 
-/** The properties that have a value. */
+/** Returns a copy without the undefined properties. */
 function defined<T extends object>(object: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as {
     [K in keyof T]?: Exclude<T[K], undefined>;

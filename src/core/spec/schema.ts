@@ -5,7 +5,7 @@ import { type SchemaOf, SETTINGS, type Settings } from './settings/settings.ts';
 import * as values from './settings/values.ts';
 
 const PARTS: SchemaParts = {
-  // Not all of zod, so that commands load only what they use of it.
+  // Only these functions, so that commands load no more of zod than they use.
   z: {
     array: z.array,
     boolean: z.boolean,
@@ -23,7 +23,7 @@ const PARTS: SchemaParts = {
 /** The settings that a user specifies. Omitted settings get defaults. */
 export type SpecInput = z.output<typeof specSchema>;
 
-/** Settings of a group, `model.` or `linux.`, by their names in it; with '' those that stand in none. */
+/** The settings of a group such as `model.` or `linux.`, by their names within it. The group '' has the top-level settings. */
 type FieldsOf<Group extends string> = {
   [Path in keyof Settings as Path extends `${Group}${infer Name}`
     ? Name extends `${string}.${string}`

@@ -4,23 +4,23 @@ import type { LinkPolicy } from '../faults/link.ts';
 import type { Nanos } from '../world/nanos.ts';
 
 /**
- * Operations and faults, each with its time, in place of those that the workload and the nemeses would draw, so that a schedule
- * can be cut down, changed and kept. After all faults have ended, the final reads still come from the workload.
+ * A fixed schedule of operations and faults that replaces the random ones, so that it can be shrunk, edited and stored. The
+ * final reads still come from the workload.
  */
 export interface Script {
-  /** In the order of their times; absent: the workload draws them. */
+  /** In chronological order. If absent, the workload generates the operations. */
   readonly operations?: readonly ScriptedOperation[] | undefined;
   readonly faults: readonly ScriptedFault[];
-  /** When a test that is a function has waited long enough for faults: `faults(...)` ends then, and later ones at once. */
+  /** For function tests: the time at which `faults(...)` ends early. Later calls end at once. */
   readonly until?: Nanos | undefined;
   /**
-   * Whether the chance of a message follows from its link and the moment alone, so that what is left out of the script
-   * changes nothing but what follows from it; absent: it does not.
+   * Whether a message's random numbers depend only on its link and its time, so that removing a step from the script affects
+   * only that step's consequences. Default: false.
    */
   readonly steady?: boolean | undefined;
 }
 
-/** The faults as moves of the nemesis. */
+/** Converts scripted faults to timed nemesis operations. */
 export function nemesisMoves(faults: readonly ScriptedFault[]) {
   return faults.map(({ at, after: _, kind, ...value }) => ({
     at,
@@ -35,7 +35,7 @@ export function kindsIn(script: Script | undefined): ReadonlySet<FaultKind> {
   return new Set(script?.faults.map(({ kind }) => kind));
 }
 
-/** Everything that a script does to packets on links. */
+/** Returns the union of the link policies that a script applies. */
 export function policyIn(script: Script | undefined): Partial<LinkPolicy> {
   const policies = (script?.faults ?? []).map((fault) =>
     fault.kind === 'network/shape' ? fault.policy : {},
@@ -43,7 +43,7 @@ export function policyIn(script: Script | undefined): Partial<LinkPolicy> {
   return Object.assign({}, ...policies);
 }
 
-/** A script that leaves nothing to be drawn. */
+/** A script that fixes the operations as well as the faults. */
 export interface WholeScript extends Script {
   readonly operations: readonly ScriptedOperation[];
 }
@@ -62,17 +62,17 @@ export interface ScriptedOperation {
 export type ScriptedFault = Fault & Aim & { readonly at: Nanos; readonly after?: Moment | undefined };
 
 /**
- * A moment of a test that is a function, by what its operations have done. Where time is real they go on at another pace than in the run that is
- * staged, and a fault strikes the same operation only so.
+ * A moment in a function test, defined by the progress of its operations. In real time, operations run at a different pace
+ * than in the recorded run, so only a relative moment makes a fault hit the same operation.
  */
 export interface Moment {
-  /** The call of `faults(...)` that injects it, from 1 on. */
+  /** The number of the `faults(...)` call that injects the fault, counting from 1. */
   readonly call: number;
-  /** The host of the operation; absent: time counts from the call. */
+  /** The host of the operation. If absent, the delay counts from the start of the call. */
   readonly host?: string | undefined;
-  /** How many operations of this host have begun by then, or have ended. */
+  /** The number of this host's operations that must have begun, or ended. */
   readonly begun?: number | undefined;
   readonly ended?: number | undefined;
-  /** Time since then. */
+  /** The delay after that point. */
   readonly by: Nanos;
 }

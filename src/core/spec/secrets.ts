@@ -1,4 +1,4 @@
-/** The value that a stored spec has for a variable that was set, but is a secret. */
+/** The placeholder that a stored spec has for the value of a secret variable. */
 export const NOT_STORED = '<secret, not stored>';
 
 const SECRET_NAME = /pass|pwd|secret|token|key|credential|auth|private|cookie|session|dsn|_ur[li]$/i;

@@ -7,7 +7,7 @@ import { duration, noted, oneOf, seed, settings } from './values.ts';
 
 const count = z.int().min(1);
 
-/** A moment by what operations have done. */
+/** Schema of a `Moment`. */
 const moment = settings({
   call: count,
   host: z.string().optional(),
@@ -16,7 +16,7 @@ const moment = settings({
   by: duration,
 });
 
-/** Faults whose times are written as all others, `fsync: 500ms`. Plain numbers are nanoseconds: older files have them. */
+/** Schema of scripted faults. Times have units, as in `fsync: 500ms`. Plain numbers, which older files have, are nanoseconds. */
 export const faults = z
   .array(
     z
@@ -36,7 +36,7 @@ export const faults = z
   )
   .readonly();
 
-/** Moves of a script; that they name threads and nodes that there are is checked once those are known. */
+/** Schema of a script. `refuseScript` checks its threads and nodes later, once they are known. */
 export const script = settings({
   operations: z
     .array(
@@ -56,10 +56,10 @@ export const script = settings({
   steady: z.boolean().optional(),
 });
 
-/** A moment from which on a run has other chance. */
+/** Schema of a branch point: the moment from which a run uses another seed. */
 export const branch = settings({ at: duration, seed });
 
-/** The part of a run in a search of crash points. */
+/** Schema of a run's role in a crash-point search. */
 export const crash = settings({
   survey: z.boolean().optional(),
   powerLoss: count.optional(),
@@ -71,7 +71,7 @@ export const crash = settings({
 
 const factor = z.number().min(1).max(1_000);
 
-/** How a search has steered a run. */
+/** Schema of the settings with which a guided search steered a run. */
 export const steering = settings({
   haste: factor.default(NO_STEERING.haste),
   stretch: factor.default(NO_STEERING.stretch),

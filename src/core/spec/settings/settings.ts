@@ -7,12 +7,13 @@ import { parseNemeses, parseNemesis } from '../nemesis-text.ts';
 import type { SchemaParts, Setting } from './setting.ts';
 import { numberIn, parametersIn, reasonsIn, seedIn } from './typed-text.ts';
 
-/** Schema of a time; `plainValue` knows by it which settings are times. */
+/** Schema of a duration. `plainValue` recognizes duration settings by this function's identity. */
 const duration = (parts: SchemaParts) => parts.duration;
 
 /**
- * All settings, in the order in which specs are stored: names of cells are hashes over them. `model.timing` stands within `model`. Specs
- * leave out a setting that has its default, so older releases read them; `beyondModel` and `failFast` are older than this rule.
+ * All settings, in the order in which specs store them. The order matters, since cell IDs are hashes of specs. A dotted name
+ * such as `model.timing` is nested. Specs omit a setting that has its default value, so that older releases can read them;
+ * `beyondModel` and `failFast` predate this rule.
  */
 export const SETTINGS = {
   system: { type: ({ z }) => z.string(), inFunctions: true },
@@ -218,17 +219,17 @@ export const SETTINGS = {
     repeated: true,
     listedAfter: 'nemeses',
   },
-  /** Operations and faults with their times, in place of those that workload and nemeses would draw. */
+  /** Timed operations and faults that replace the random ones. */
   script: { type: ({ script }) => script, inFunctions: true },
-  /** The moment from which on the run has other chance than its seed gives it, and the seed of that chance. */
+  /** The moment from which the run uses different random numbers, and their seed. */
   branch: { type: ({ branch }) => branch, inFunctions: true },
-  /** How a search has timed the faults of the run, and the moments at which it has given it other chance. */
+  /** How a guided search timed the run's faults, and the moments at which it reseeded the run. */
   steering: { type: ({ steering }) => steering, inFunctions: true },
-  /** The crash state of a run that a search of crash points has made. */
+  /** The crash state of a run from a crash-point search. */
   crash: { type: ({ crash }) => crash, inFunctions: true },
   /** Kinds of anomalies that the run showed when it was saved. */
   anomalies: { type: ({ z }) => z.array(z.string()).readonly(), inFunctions: true },
-  /** Faults of that run, and how many of so many other runs failed then. */
+  /** The faults of the saved run, and the failure rate of other seeds at that time. */
   recorded: {
     type: ({ z, settings, faults }) =>
       settings({
@@ -276,7 +277,7 @@ export const SETTINGS = {
     help: 'the file system that disk faults model: ext4, xfs, btrfs or posix',
     usually: 'ext4 or xfs, by seed',
   },
-  /** Where threads of traced programs are switched away: at their system calls alone, or between two instructions, too. */
+  /** Where threads of traced programs can be preempted: only at system calls, or also between instructions. */
   switches: {
     type: ({ oneOf }) => oneOf(['calls', 'instructions']),
     default: 'calls',
@@ -285,7 +286,7 @@ export const SETTINGS = {
     help: 'traced programs: switch threads at their system calls, or between instructions, too',
     usually: 'calls',
   },
-  /** Which thread of a traced program goes on: any that can run, or that of the highest priority. */
+  /** How the next thread of a traced program is chosen: uniformly, by priority, or with stalls. */
   schedule: {
     type: ({ oneOf }) => oneOf(['uniform', 'priorities', 'stalls']),
     default: 'uniform',
@@ -306,8 +307,8 @@ export const SETTINGS = {
   /** Distinguishes the releases within version 1 of the semantics. Only `semantics.ts` reads it. */
   looks: { type: ({ oneOf }) => oneOf(['free', 'timed']), default: 'free', inFunctions: true },
   /**
-   * Programs of a test that is a function which run traced, beside those that the simulator runs: none, these, or as many as it takes to run each as
-   * it is. A stored spec has their names, so that its run stays the same on other machines.
+   * The programs of a function test that are traced instead of simulated: none, a list, or every program that the simulator
+   * cannot run faithfully. A stored spec lists their names, so that its run is the same on other machines.
    */
   traced: {
     type: ({ z }) => z.union([z.enum(['none', 'as needed']), z.array(z.string()).readonly()]),
@@ -315,13 +316,13 @@ export const SETTINGS = {
     inFunctions: true,
   },
   /**
-   * Images of the services of compose files, by their names there, and which image each was: `postgres@sha256:...`, or `sha256:...`, its id, where no
-   * registry has it. A stored spec has them, so that its run uses the same ones though a name has moved on.
+   * Maps each image name in the Compose files to a digest (`postgres@sha256:...`), or to an ID (`sha256:...`) if no registry has
+   * the image. A stored spec records them, so that its run uses the same images even after a tag has moved.
    */
   images: { type: ({ z }) => z.record(z.string(), z.string()).readonly(), inFunctions: true },
-  /** Variables that a function test and its compose files read from the shell, secrets apart. A stored spec has them, so that its run reads the same in any other shell. */
+  /** The shell variables that a function test and its Compose files read, except secrets. A stored spec records them, so that it replays in any shell. */
   variables: { type: ({ z }) => z.record(z.string(), z.string().nullable()).readonly(), inFunctions: true },
-  /** Whether network faults between nodes hit the links of clients too; `healthy`, as with Jepsen's control node: never. */
+  /** Whether network faults also hit the clients' links. With `healthy` they never do, as with Jepsen's control node. */
   'linux.clientNetwork': {
     type: ({ oneOf }) => oneOf(['healthy', 'faulty']),
     default: 'healthy',
@@ -329,7 +330,7 @@ export const SETTINGS = {
     flag: '--client-network <kind>',
     help: 'real servers: healthy, or faulty to apply network faults to clients too',
   },
-  /** Whether data lie on a disk that takes faults, or on the machine's own. */
+  /** Whether data is stored on a fault-injecting disk, or on the machine's own disk. */
   'linux.disk': {
     type: ({ oneOf }) => oneOf(['faulty', 'plain']),
     default: 'faulty',
@@ -345,7 +346,7 @@ export const SETTINGS = {
     help: 'linux world: capture packets in packets.pcap',
     listedAfter: 'linux.transport',
   },
-  /** Carrier of messages between node programs: connections or datagrams. Servers have ways of their own. */
+  /** The transport of messages between actors. It does not apply to servers. */
   'linux.transport': {
     type: ({ oneOf }) => oneOf(['tcp', 'udp']),
     default: 'tcp',
@@ -364,7 +365,7 @@ export type SchemaOf<Name extends SettingName> = ReturnType<Settings[Name]['type
 /** All settings with their names. */
 export const ALL_SETTINGS = Object.entries(SETTINGS) as readonly (readonly [SettingName, Setting])[];
 
-/** A value as a command line and a spec file have it: times with their unit. */
+/** Converts a value to its form on the command line and in spec files, where durations have units. */
 export function plainValue(name: string, value: unknown): unknown {
   return own<Setting>(SETTINGS, name)?.type === duration ? formatDuration(value as number) : value;
 }

@@ -1,18 +1,18 @@
 import type { Seed } from '../../world/random.ts';
 import { parseAssignment } from '../nemesis-text.ts';
 
-/** A number as typed; not one for an empty text. */
+/** Parses a number. An empty string gives NaN rather than 0. */
 export function numberIn(text: string): number {
   return text.trim() === '' ? Number.NaN : Number(text);
 }
 
-/** A seed as typed: a whole number where it is one, so that its neighbours can follow it. */
+/** Parses a seed. An integer becomes a number, so that further runs can use the following integers. */
 export function seedIn(text: string): Seed {
   const n = Number(text);
   return Number.isSafeInteger(n) && String(n) === text ? n : text;
 }
 
-/** Parameters by name, each typed as `name=value`. */
+/** Parses `name=value` arguments into parameters. */
 export function parametersIn(texts: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     texts.map((text) => {
@@ -22,7 +22,7 @@ export function parametersIn(texts: readonly string[]): Record<string, string> {
   );
 }
 
-/** Reasons by the names of blind spots, each typed as `name=reason`. The schema rejects a name without a reason. */
+/** Parses `name=reason` arguments into accepted blind spots. The schema rejects a name without a reason. */
 export function reasonsIn(texts: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     texts.map((text) => {
