@@ -12,29 +12,29 @@ import type { FunctionTest } from './resolve-function-test.ts';
 import { ALL_SETTINGS, flagName, plainValue, type SettingName } from './settings/settings.ts';
 import { type RunSettings, sizesOf, type TestSpec } from './test-spec.ts';
 
-/** The nemesis as on a command line, without the parameters that have their default: `kill:interval=5s`. */
+/** Formats a nemesis for the command line, omitting default parameters: `kill:interval=5s`. */
 export function shortNemesis({ nemesis, parameters }: ResolvedNemesis): string {
   return formatNemesis({
     name: nemesis.name,
-    parameters: withPlaces(chosen(nemesis.parameters, parameters)),
+    parameters: withPlaces(nonDefault(nemesis.parameters, parameters)),
   });
 }
 
-/** All nemeses of a test, or `none`. */
+/** Formats all nemeses of a test, or returns `none`. */
 export function shortNemeses(test: ResolvedSpec): string {
   if (test.kind === 'function' || test.nemeses.length === 0) return 'none';
   return test.nemeses.map(shortNemesis).join(',');
 }
 
-/** The workload in the same form; the name of a function test. */
+/** Formats a test's workload like `shortNemesis`. For a function test, returns the test's name. */
 export function shortWorkload(test: ResolvedSpec): string {
   if (test.kind === 'function') return formatNemesis({ name: test.spec.workload, parameters: {} });
   const { workload, workloadOptions } = test;
-  const parameters = chosen(workload.parameters, workloadOptions.parameters);
+  const parameters = nonDefault(workload.parameters, workloadOptions.parameters);
   return formatNemesis({ name: workload.name, parameters });
 }
 
-/** The arguments of `momus` that run this very test, as short as they can be, and as a shell takes them. */
+/** Returns the shortest `momus` arguments that run exactly this test, quoted for a shell. */
 export function testArguments(resolved: ResolvedSpec): string[] {
   const { system, seed } = resolved.spec;
   const rest = resolved.kind === 'function' ? functionArguments(resolved) : systemArguments(resolved);
@@ -42,15 +42,16 @@ export function testArguments(resolved: ResolvedSpec): string[] {
 }
 
 function functionArguments({ spec, declared }: FunctionTest): string[] {
-  const others = Object.entries(spec.systemParameters).filter(
+  const overrides = Object.entries(spec.systemParameters).filter(
     ([name, value]) => value !== declared.parameters?.[name],
   );
   const { timeLimit = usualTimeLimit(spec.world) } = declared;
-  // Where no world is named, servers of this machine take the place of their stand-ins.
+  // Only an explicit `--world` turns tracing off. Without it, installed servers would replace their emulators.
   const usualWorld = spec.traced === undefined ? declared.world : worldOfTest(declared);
   return [
-    ...['-t', spec.workload],
-    ...others.flatMap(([name, value]) => ['--param', `${name}=${value}`]),
+    '-t',
+    spec.workload,
+    ...overrides.flatMap(([name, value]) => ['--param', `${name}=${value}`]),
     ...flagsFor(spec, {
       ...(sizesOf(spec) as RunSettings),
       ...(declared.accept && { accept: declared.accept }),
@@ -64,10 +65,13 @@ function functionArguments({ spec, declared }: FunctionTest): string[] {
 
 function systemArguments(test: SystemTest): string[] {
   const { spec, system, systemParameters, defaults, assumes } = test;
-  const parameters = Object.entries(chosen(system.parameters, systemParameters));
+  const parameters = Object.entries(nonDefault(system.parameters, systemParameters));
   return [
     ...spec.bugs.flatMap((bug) => ['--bug', bug]),
-    ...['--workload', shortWorkload(test), '--nemesis', shortNemeses(test)],
+    '--workload',
+    shortWorkload(test),
+    '--nemesis',
+    shortNemeses(test),
     ...parameters.flatMap(([name, value]) => ['--param', `${name}=${formatPlain(value)}`]),
     ...flagsFor(spec, {
       ...defaults,
@@ -78,8 +82,8 @@ function systemArguments(test: SystemTest): string[] {
   ];
 }
 
-/** Settings whose flags have a form of their own. */
-const WITH_OWN_FORM: ReadonlySet<SettingName> = new Set([
+/** Settings whose flags the callers of `flagsFor` format themselves. */
+const FORMATTED_SEPARATELY: ReadonlySet<SettingName> = new Set([
   'bugs',
   'systemParameters',
   'workload',
@@ -88,11 +92,11 @@ const WITH_OWN_FORM: ReadonlySet<SettingName> = new Set([
   'seed',
 ]);
 
-/** Flags for the settings that differ from what is usual for this system, or else from their defaults. */
+/** Returns flags for the settings that differ from `usual`, or from their global default if `usual` lacks them. */
 function flagsFor(spec: TestSpec, usual: Partial<TestSpec>): string[] {
   return ALL_SETTINGS.flatMap(([path, { flag, default: byDefault = false }]) => {
     const value = valueAt(spec, path);
-    if (flag === undefined || value === undefined || WITH_OWN_FORM.has(path)) return [];
+    if (flag === undefined || value === undefined || FORMATTED_SEPARATELY.has(path)) return [];
     if (value === (valueAt(usual, path) ?? byDefault)) return [];
     const name = flagName(flag);
     if (path === 'accept')
@@ -111,8 +115,8 @@ function valueAt(spec: object, path: string): unknown {
     .reduce<unknown>((within, name) => (within as Record<string, unknown> | undefined)?.[name], spec);
 }
 
-/** The parameters that don't have their default. */
-function chosen(declared: Parameters, values: AnyParameterValues): PlainParameters {
+/** Returns the parameters whose values differ from their defaults. */
+function nonDefault(declared: Parameters, values: AnyParameterValues): PlainParameters {
   const different = Object.entries(values).filter(
     ([name, value]) => String(value) !== String(own(declared, name)?.default),
   );

@@ -37,38 +37,38 @@ export interface TestSpec extends RunSettings, Choices {
   readonly branch?: Branch;
   /** The decisions of a guided search for this run. Only in virtual time. */
   readonly steering?: Steering;
-  /** The run's part in a search of crash points. Only in virtual time. */
+  /** The run's role in a crash-point search. Only in virtual time. */
   readonly crash?: Crash;
   /**
-   * Whether the workload is a function test; ask `isFunctionTest`. Its code decides what happens, so that only the settings with
-   * `inFunctions: true` mean anything.
+   * Whether the workload is a function test; use `isFunctionTest` to check. Its code determines what happens, so only the
+   * settings with `inFunctions: true` apply.
    */
   readonly written?: true;
   readonly world: WorldKind;
-  /** Version of the simulation's semantics; absent: the newest. `resolveSpec` always sets it. */
+  /** Version of the simulation's semantics. Default: the newest. `resolveSpec` always sets it. */
   readonly semantics?: number;
   /** Addresses of the hosts on which servers are started; only in the running world. */
   readonly hosts?: readonly string[];
   /** The container images to use. Default: the images that their names currently refer to. */
   readonly images?: UsedImages;
-  /** Variables that a function test and its compose files read from the shell; absent: those that are set now. */
+  /** Shell variables that a function test and its Compose files read. Default: their current values. */
   readonly variables?: UsedVariables;
   /** Only in the linux world. */
   readonly linux?: LinuxSettings;
 }
 
-/** Container images by their names in compose files, each as Docker refers to it: `postgres@sha256:...`, or `sha256:...` for one that no registry has. */
+/** Maps image names in Compose files to Docker references: `postgres@sha256:...`, or `sha256:...` for an image that is in no registry. */
 export type UsedImages = Readonly<Record<string, string>>;
 
-/** Variables by their names, each with its value; null: it was not set. */
+/** Values of environment variables by name. Null means that a variable was not set. */
 export type UsedVariables = Readonly<Record<string, string | null>>;
 
-/** Whether a spec is one of a function test. Stored specs say it by a field from the first releases. */
+/** Whether a spec describes a function test. The field is named `written` for compatibility with stored specs. */
 export function isFunctionTest({ written }: Pick<TestSpec, 'written'>): boolean {
   return written === true;
 }
 
-/** Whether a spec has more than flags can say, so that its seed doesn't repeat its run. */
+/** Whether a spec has settings that flags cannot express, so that its seed alone does not reproduce its run. */
 export function isChanged({
   script,
   steering,
@@ -77,12 +77,12 @@ export function isChanged({
   return script !== undefined || steering !== undefined || crash !== undefined;
 }
 
-/** Whether a search may steer the runs of a test: they repeat, and nothing but their seeds decides them. */
+/** Whether a guided search may steer a test: its runs must be deterministic and depend only on their seeds. */
 export function canBeExplored(spec: TestSpec): boolean {
   return isSimulated(spec.world) && !isChanged(spec) && spec.branch === undefined;
 }
 
-/** Whether the only nemesis is the swarm, so that any pace of faults is within what the test asks for. */
+/** Whether the only nemesis is `swarm`, in which case the test does not prescribe a fault rate. */
 export function isUnderSwarm({ nemeses }: TestSpec): boolean {
   return nemeses.length === 1 && nemeses[0]!.name === 'swarm';
 }
@@ -95,10 +95,10 @@ type Where<Declared> = {
 type SizeName = Where<{ readonly bySystem: true }>;
 type ChoiceName = Exclude<Where<{ readonly default: unknown }>, SizeName | `${string}.${string}`>;
 
-/** Size and times of a run, for which a system may have defaults of its own. */
+/** The size and durations of a run. A system may have its own defaults for them. */
 export type RunSettings = { readonly [Name in SizeName]: number };
 
-/** Settings that a spec leaves out where they have their default. */
+/** Settings that a spec omits if they have their default value. */
 export type Choices = {
   readonly [Name in ChoiceName]?: Other<z.output<SchemaOf<Name>>, Settings[Name]['default']>;
 };
@@ -118,7 +118,7 @@ const CHOICES = ALL_SETTINGS.filter(
   ([name, { default: usual, bySystem }]) => usual !== undefined && !bySystem && !name.includes('.'),
 );
 
-/** Defaults unless a spec or its system names others; workload, nemeses and model follow from the system and its bugs. */
+/** The global defaults of `RunSettings`. The defaults of workload, nemeses and model come from the system and its bugs. */
 export const SPEC_DEFAULTS = Object.fromEntries(
   SIZES.map(([name, { default: usual }]) => [name, usual]),
 ) as RunSettings;
@@ -130,7 +130,7 @@ export const LINUX_DEFAULTS = Object.fromEntries(
   ]),
 ) as LinuxSettings;
 
-/** The size and times that are given; undefined for the others. */
+/** Picks the `RunSettings` fields. Missing ones are undefined. */
 export function sizesOf(given: { readonly [Name in SizeName]?: number | undefined }) {
   return Object.fromEntries(SIZES.map(([name]) => [name, given[name as SizeName]])) as typeof given;
 }
@@ -144,7 +144,7 @@ export function choicesOf(given: { readonly [Name in ChoiceName]?: unknown }): C
   );
 }
 
-/** A spec with its settings in their order: names of cells are hashes over the text. */
+/** Sorts a spec's settings into declaration order, since cell IDs are hashes of the spec's text. */
 export function inStoredOrder(spec: TestSpec): TestSpec {
   const names = new Set(ALL_SETTINGS.map(([path]) => path.split('.')[0]!));
   return Object.fromEntries(

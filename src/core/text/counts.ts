@@ -1,9 +1,9 @@
-/** `1 run`, `12,345 runs`. */
+/** Formats a count with its noun: `1 run`, `12,345 runs`. */
 export function counted(n: number, noun: string): string {
-  return `${grouped(n)} ${noun}${n === 1 ? '' : nouns(noun)}`;
+  return `${grouped(n)} ${noun}${n === 1 ? '' : pluralSuffix(noun)}`;
 }
 
-/** How many of all came to their end before the user stopped the others: `stopped after 3 of 50 seeds`. */
+/** Describes the progress of interrupted work: `stopped after 3 of 50 seeds`. */
 export function stoppedAfter(ended: number, asked: number, noun: string): string {
   if (ended > 0) return `stopped after ${grouped(ended)} of ${counted(asked, noun)}`;
   return asked === 1
@@ -11,11 +11,11 @@ export function stoppedAfter(ended: number, asked: number, noun: string): string
     : `stopped before the first of ${counted(asked, noun)} had ended`;
 }
 
-/** A number with its thousands grouped. */
+/** Formats a number with thousands separators. */
 export function grouped(n: number): string {
   return String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-function nouns(noun: string): string {
+function pluralSuffix(noun: string): string {
   return /(s|x|ch)$/.test(noun) ? 'es' : 's';
 }

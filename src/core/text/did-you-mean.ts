@@ -1,9 +1,9 @@
-/** Nobody mistypes a name into a text that is longer, and to compare it would take long. */
-const LONGEST = 100;
+/** Longer input is not a typo, and would be slow to compare. */
+const MAX_LENGTH = 100;
 
-/** The known name nearest to a mistyped one as ` (did you mean "x"?)`, or nothing when none is near. */
+/** Returns ` (did you mean "x"?)` for the known name closest to `typed`, or an empty string if none is close. */
 export function didYouMean(typed: string, known: Iterable<string>): string {
-  if (typed.length > LONGEST) return '';
+  if (typed.length > MAX_LENGTH) return '';
   let best = '';
   let bestDistance = Math.max(2, Math.floor(typed.length / 3)) + 1;
   for (const name of known) {
@@ -16,7 +16,7 @@ export function didYouMean(typed: string, known: Iterable<string>): string {
   return best === '' ? '' : ` (did you mean "${best}"?)`;
 }
 
-/** Insertions, deletions, substitutions and swaps of neighbours that lead from `a` to `b`. */
+/** Edit distance with insertions, deletions, substitutions and transpositions (optimal string alignment). */
 function editDistance(a: string, b: string): number {
   const rows = Array.from({ length: a.length + 1 }, (_, i) => [i, ...new Array<number>(b.length).fill(0)]);
   for (let j = 0; j <= b.length; j++) rows[0]![j] = j;

@@ -2,15 +2,15 @@ import { printable } from '../../../histories/text/printable.ts';
 
 export { printable };
 
-const LONGEST = 80;
+const MAX_LENGTH = 80;
 
-/** Formats a user's text for an error message: in quotes, on one line, and cut where it is long. */
+/** Formats a user's text for an error message: in quotes, on one line, and truncated if it is long. */
 export function inQuotes(written: unknown): string {
   const text = String(written);
-  return `"${printable(text.length <= LONGEST ? text : `${text.slice(0, LONGEST - 3)}...`)}"`;
+  return `"${printable(text.length <= MAX_LENGTH ? text : `${text.slice(0, MAX_LENGTH - 3)}...`)}"`;
 }
 
-/** A text in quotes in which no shell finds anything but the text. */
+/** Single-quotes a text, so that a POSIX shell reads it literally. */
 export function inShellQuotes(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`;
 }

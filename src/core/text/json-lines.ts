@@ -1,14 +1,14 @@
 /**
- * Lines with a JSON object each that arrive in pieces. Who writes them may be killed amid a line, which then counts as never written, or forget to end
- * one, which then counts all the same.
+ * Splits a stream of chunks into JSON lines. A partial object at the end, from a writer that was killed, is dropped. A
+ * complete object counts even if its newline is missing.
  */
 export class JsonLines {
-  /** The beginning of the next line. As bytes, since a piece may end within a character. */
+  /** The incomplete last line, as Latin-1 bytes, since a chunk may end inside a UTF-8 character. */
   private rest = '';
 
-  /** Takes the next piece, and returns the lines that it completes. */
-  add(piece: Uint8Array): string[] {
-    const lines = `${this.rest}${Buffer.from(piece).toString('latin1')}`.split('\n');
+  /** Adds a chunk, and returns the lines that it completes. */
+  add(chunk: Uint8Array): string[] {
+    const lines = `${this.rest}${Buffer.from(chunk).toString('latin1')}`.split('\n');
     const last = objectsIn(textOf(lines.at(-1)!));
     this.rest = last === null ? lines.pop()! : '';
     return lines
@@ -16,7 +16,7 @@ export class JsonLines {
       .filter((line) => line.trim() !== '');
   }
 
-  /** Takes the line that nobody will complete any more, unless it is half an object. */
+  /** Ends the stream. Returns the unterminated last line, unless it is a partial object. */
   end(): string[] {
     const line = textOf(this.rest).trim();
     this.rest = '';
@@ -24,7 +24,7 @@ export class JsonLines {
   }
 }
 
-/** The objects of which a line consists, one after the other; null: it is something else, or not complete. */
+/** Splits a line into consecutive JSON objects. Returns null if it contains anything else, or is incomplete. */
 export function objectsIn(line: string): string[] | null {
   if (!line.trimEnd().endsWith('}')) return null;
   if (isJson(line)) return [line];

@@ -1,8 +1,8 @@
 import type { NodeId } from '../faults/fault.ts';
 
 /**
- * A statement that its signer can't deny and nobody can falsify unnoticed. Stands for a digital signature, without the
- * cost of one: nodes can sign only in their own name, and the simulator holds Byzantine nodes to that.
+ * A statement with a simulated digital signature, which the signer cannot deny and nobody can forge. It uses no cryptography:
+ * nodes sign only in their own name, and the simulator enforces this for Byzantine nodes.
  */
 export interface Signed<T> {
   readonly signed: T;
@@ -10,30 +10,30 @@ export interface Signed<T> {
   readonly signature: string;
 }
 
-/** Signs a statement (JSON data) in the name of the node that calls. */
+/** Signs a statement (JSON data) as node `by`, which must be the calling node. */
 export function sign<T>(by: NodeId, statement: T): Signed<T> {
   return { signed: statement, by, signature: signatureOf(by, statement) };
 }
 
-/** Whether the one who is said to have signed this has signed this very statement; false for what is none. */
+/** Whether a message is a `Signed` statement with a valid signature. */
 export function isAuthentic(message: unknown): message is Signed<unknown> {
   return isSigned(message) && message.signature === signatureOf(message.by, message.signed);
 }
 
-/** A message that `by` has falsified, with its own signatures made good again; those of others are what they are. */
+/** Re-signs the parts of a forged message that `by` had signed. The signatures of other nodes are left unchanged. */
 export function signedAnew(by: NodeId, message: unknown): unknown {
   if (typeof message !== 'object' || message === null || ArrayBuffer.isView(message)) return message;
   if (Array.isArray(message)) return message.map((part) => signedAnew(by, part));
   const parts = Object.entries(message).map(([name, part]) => [name, signedAnew(by, part)] as const);
-  const anew: unknown = Object.fromEntries(parts);
-  return isSigned(anew) && anew.by === by ? sign(by, anew.signed) : anew;
+  const copy: unknown = Object.fromEntries(parts);
+  return isSigned(copy) && copy.by === by ? sign(by, copy.signed) : copy;
 }
 
 function isSigned(message: unknown): message is Signed<unknown> {
   return typeof message === 'object' && message !== null && 'signed' in message && 'signature' in message;
 }
 
-/** 64 bits over signer and statement, by two rounds of FNV-1a. */
+/** A 64-bit hash of the signer and the statement, from two runs of FNV-1a. */
 function signatureOf(by: unknown, statement: unknown): string {
   const text = `${by}\n${JSON.stringify(statement)}`;
   return hash(text, 0x811c9dc5) + hash(text, 0x1b873593);

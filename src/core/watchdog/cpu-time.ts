@@ -2,7 +2,7 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isAtWork, type ProcessStat, processStat } from '../runtime/process-stat.ts';
 
-/** The number by which the operating system knows this thread; 0 where there is no /proc. */
+/** Returns this thread's TID, or 0 if there is no /proc. */
 export function threadNumber(): number {
   try {
     return Number(basename(readlinkSync('/proc/thread-self')));
@@ -11,7 +11,7 @@ export function threadNumber(): number {
   }
 }
 
-/** Processor time that a thread of this process has used, ms; that of the whole process where there is no /proc. */
+/** Returns the CPU time (ms) of a thread of this process. Without /proc, returns the CPU time of the whole process. */
 export function usedByThread(thread: number): number {
   const task = processStat(`self/task/${thread}`);
   if (task !== null) return task.cpu;
@@ -19,7 +19,7 @@ export function usedByThread(thread: number): number {
   return (user + system) / 1_000;
 }
 
-/** Whether a thread of this process is at work, or any process that descends from this one. Where there is no /proc nobody can say. */
+/** Whether the thread or any descendant of this process is running or waiting for a disk. Without /proc, assumes so. */
 export function isAnyAtWork(thread: number): boolean {
   const own = processStat(`self/task/${thread}`);
   if (own === null || isAtWork(own)) return true;
@@ -28,10 +28,10 @@ export function isAnyAtWork(thread: number): boolean {
     const task = /^\d+$/.test(name) ? processStat(name) : null;
     if (task !== null) tasks.set(Number(name), task);
   }
-  return [...tasks].some(([id, task]) => isAtWork(task) && id !== process.pid && descends(id, tasks));
+  return [...tasks].some(([id, task]) => isAtWork(task) && id !== process.pid && isDescendant(id, tasks));
 }
 
-function descends(id: number, tasks: ReadonlyMap<number, ProcessStat>): boolean {
+function isDescendant(id: number, tasks: ReadonlyMap<number, ProcessStat>): boolean {
   for (let at: number | undefined = id; at !== undefined && at > 1; at = tasks.get(at)?.parent)
     if (at === process.pid) return true;
   return false;

@@ -1,29 +1,29 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 
-/** How many processes want to run for each processor of this machine now; at least 1. */
-function crowd(): number {
-  return Math.max(1, running() / availableParallelism());
+/** The current number of runnable processes per CPU, but at least 1. */
+function loadFactor(): number {
+  return Math.max(1, runnableCount() / availableParallelism());
 }
 
-function running(): number {
+function runnableCount(): number {
   try {
-    // Its fourth field is as in 3/421: three of 421 run or wait for a processor.
+    // The fourth field is `runnable/total`, such as 3/421.
     return Number(readFileSync('/proc/loadavg', 'latin1').split(' ')[3]!.split('/')[0]);
   } catch {
     return loadavg()[0]!;
   }
 }
 
-/** Lengthens a time limit, ms, by how busy this machine is now; `time` is enough on a free one. */
+/** Scales a timeout (ms) that suffices on an idle machine by the current load. */
 export function stretched(time: number): number {
-  return Math.ceil(time * crowd());
+  return Math.ceil(time * loadFactor());
 }
 
-/** The most that passes between two looks, ms: this process may have been stopped, or the machine asleep. */
-const LONGEST_STEP = 10_000;
+/** Maximum time (ms) counted between two polls, since this process may have been stopped or the machine suspended. */
+const MAX_STEP = 10_000;
 
-/** A time limit for what others do in real time. While n processes share a processor it passes n times as slowly. */
+/** A real-time deadline that adapts to load: while n processes share each CPU, it elapses n times more slowly. */
 export class Deadline {
   private left: number;
   private last = performance.now();
@@ -32,10 +32,10 @@ export class Deadline {
     this.left = time;
   }
 
-  /** To be asked again and again while one waits. */
+  /** Whether the deadline has passed. Poll it regularly while waiting. */
   get isOver(): boolean {
     const now = performance.now();
-    this.left -= Math.min(now - this.last, LONGEST_STEP) / crowd();
+    this.left -= Math.min(now - this.last, MAX_STEP) / loadFactor();
     this.last = now;
     return this.left < 0;
   }

@@ -3,25 +3,25 @@ import { thrownBy } from '../errors/thrown.ts';
 import { BUSY_AFTER, type Standstill } from './standstill.ts';
 import type { Whereabouts } from './where.ts';
 
-/** Reason for which a run was aborted that would never have ended. Plain data. */
+/** The reason why a hanging run was aborted. Plain data. */
 export interface Hang {
   readonly error: string;
-  /** Owner of the code that hangs: a program of the user, or Momus. */
+  /** Whose code hangs: the user's program, or Momus. */
   readonly blame: 'servers' | 'momus';
 }
 
-const WHAT: Readonly<Record<Standstill, string>> = {
+const DESCRIPTIONS: Readonly<Record<Standstill, string>> = {
   computes: 'computes without end: is there an endless loop?',
   waits: 'waits for ever: neither it nor any program that it started does anything',
 };
 
-/** Describes a hang: its host and line, as far as they are known. `tester`: the host whose code is the test's own. */
+/** Describes a hang, with its host and stack if they are known. `tester` is the host that runs the test's own code. */
 export function describeHang(how: Standstill, where: Whereabouts | null, tester?: string): Hang {
   const { stack = '', host = null } = where ?? {};
   const frames = framesOf(stack, '');
   const calls = thrownBy({ stack, message: '' }).stack.map((call) => `\n    at ${call}`);
   return {
-    error: `${programOn(host, tester)} ${WHAT[how]}${calls.join('')}`,
+    error: `${programOn(host, tester)} ${DESCRIPTIONS[how]}${calls.join('')}`,
     blame: frames.length > 0 && frames.every(({ of }) => of === 'momus') ? 'momus' : 'servers',
   };
 }

@@ -1,70 +1,70 @@
 import { isAnyAtWork, usedByThread } from './cpu-time.ts';
 
 /**
- * How a thread stands still: it computes, and nothing comes of it; or it waits, and no process that it has started does anything either. Real
- * time says nothing about that: on a busy machine, or one that was asleep, healthy work may take any.
+ * The kinds of hang. `computes`: the thread uses CPU time without progress. `waits`: the thread and all child processes are idle.
+ * Elapsed real time is not a criterion, since healthy work can take arbitrarily long on a busy or suspended machine.
  */
 export type Standstill = 'computes' | 'waits';
 
-/** Processor time that a thread may use between two signs of progress, ms. To load a large program takes a part of it. */
-const COMPUTES_FOR = 60_000;
-/** Processor time (ms) that a checker may use: far more than any takes within its budget. */
+/** CPU time (ms) that a thread may use without progress. Loading a large program takes part of it. */
+const MAX_CPU_TIME = 60_000;
+/** CPU time (ms) that a checker may use, far more than any checker needs within its budget. */
 export const CHECKS_FOR = 1_200_000;
 
 /** CPU time without progress after which a notice names the busy program, ms. */
 export const BUSY_AFTER = 10_000;
 
-/** How often a thread is looked at, ms, and how many looks in a row must find nobody at work. */
-const LOOK_EVERY = 1_000;
-const IDLE_LOOKS = 600;
+/** The polling interval (ms), and the number of consecutive idle polls that count as a hang. */
+const POLL_INTERVAL = 1_000;
+const MAX_IDLE_POLLS = 600;
 
 export interface WatchedThread {
-  /** Its number for the operating system (`threadNumber`). */
+  /** The thread's TID (`threadNumber`). */
   number(): number;
   /** A number that changes whenever the thread makes progress; null while it has nothing to do. */
   progress(): number | null;
-  /** Whether it is at a checker's work, which takes long. */
+  /** Whether the thread is running a checker, which may take long. */
   isChecking?(): boolean;
-  /** Called once if it computes for `BUSY_AFTER` without progress, outside checkers. */
+  /** Called once if the thread computes for `BUSY_AFTER` without progress, outside checkers. */
   onBusy?(): void;
-  /** Processor time without progress after which it stands still, ms, unless it is checking; default: a minute. */
+  /** CPU time (ms) without progress that counts as a hang, outside checkers. Default: one minute. */
   readonly patience?: number | undefined;
 }
 
-/** Looks at a thread of this process again and again, and calls back when it stands still. Returns what ends that. */
+/** Polls a thread of this process, and calls `onStandstill` if it hangs. Returns a function that stops the polling. */
 export function watchThread(
-  { number, progress, isChecking, onBusy, patience = COMPUTES_FOR }: WatchedThread,
+  { number, progress, isChecking, onBusy, patience = MAX_CPU_TIME }: WatchedThread,
   onStandstill: (how: Standstill) => void,
 ): () => void {
-  let seen: number | null = null;
-  let usedThen = 0;
+  let lastProgress: number | null = null;
+  let usedAtProgress = 0;
   let idle = 0;
   let wasBusy = false;
-  const look = (): Standstill | null => {
+  const poll = (): Standstill | null => {
     const now = progress();
     const used = usedByThread(number());
-    if (now === null || now !== seen) {
-      seen = now;
-      usedThen = used;
+    if (now === null || now !== lastProgress) {
+      lastProgress = now;
+      usedAtProgress = used;
       idle = 0;
       return null;
     }
-    if (used - usedThen >= (isChecking?.() ? CHECKS_FOR : patience)) return 'computes';
-    if (!wasBusy && used - usedThen >= BUSY_AFTER && !isChecking?.()) {
+    if (used - usedAtProgress >= (isChecking?.() ? CHECKS_FOR : patience)) return 'computes';
+    if (!wasBusy && used - usedAtProgress >= BUSY_AFTER && !isChecking?.()) {
       wasBusy = true;
       onBusy?.();
     }
     idle = isAnyAtWork(number()) ? 0 : idle + 1;
-    return idle >= IDLE_LOOKS ? 'waits' : null;
+    return idle >= MAX_IDLE_POLLS ? 'waits' : null;
   };
   const timer = setInterval(
     () => {
-      const how = look();
+      const how = poll();
       if (how === null) return;
       clearInterval(timer);
       onStandstill(how);
     },
-    Math.min(LOOK_EVERY, patience),
+    Math.min(POLL_INTERVAL, patience),
   );
   return () => clearInterval(timer);
 }

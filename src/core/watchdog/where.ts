@@ -1,7 +1,7 @@
 import type { Session } from 'node:inspector';
 import { isMainThread } from 'node:worker_threads';
 
-/** Position of a thread that no longer responds. */
+/** The location of an unresponsive thread. */
 export interface Whereabouts {
   /** Its call stack, in the format of an error's `stack`. */
   readonly stack: string;
@@ -9,24 +9,24 @@ export interface Whereabouts {
   readonly host: string | null;
 }
 
-/** How long a thread may take to stop where it is, ms: one that is within native code never does. */
-const STOPS_WITHIN = 10_000;
+/** How long to wait (ms) for a thread to pause. A thread in native code never does. */
+const PAUSE_TIMEOUT = 10_000;
 
-/** Expression that gives, in that thread, the host whose code runs. */
+/** Evaluated in the paused thread, to get the host whose code is running. */
 const HOST_EXPRESSION = `globalThis[Symbol.for('momus.simulation')]?.host?.() ?? null`;
 
 /** Connection to a thread's debugger (Chrome DevTools Protocol). */
 interface Debugger {
   send(method: string, parameters?: object): void;
-  /** Calls `listener` for each event and each answer. */
+  /** Calls `listener` for each event and each response. */
   onMessage(listener: (message: Message) => void): void;
   close(): void;
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: each message has other fields
+// biome-ignore lint/suspicious/noExplicitAny: each message has different fields
 type Message = { readonly method?: string; readonly params?: any; readonly result?: any };
 
-/** Position of the main thread of this process, for another thread; null where it can't be paused. */
+/** Locates the main thread, from another thread. Returns null if it cannot be paused. */
 export async function whereIsMain(): Promise<Whereabouts | null> {
   const session = await newSession();
   if (session === null) return null;
@@ -41,7 +41,7 @@ export async function whereIsMain(): Promise<Whereabouts | null> {
   });
 }
 
-/** Position of a worker thread, by its `threadId`; only for the main thread. */
+/** Locates a worker thread by its `threadId`. Works only from the main thread. */
 export async function whereIsWorker(threadId: number): Promise<Whereabouts | null> {
   const session = isMainThread ? await newSession() : null;
   if (session === null) return null;
@@ -52,12 +52,12 @@ export async function whereIsWorker(threadId: number): Promise<Whereabouts | nul
     });
     session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
   });
-  let asked = 0;
+  let requestId = 0;
   return whereIs({
     send: (method, params = {}) =>
       session.post('NodeWorker.sendMessageToWorker', {
         sessionId: id,
-        message: JSON.stringify({ id: ++asked, method, params }),
+        message: JSON.stringify({ id: ++requestId, method, params }),
       }),
     onMessage: (listener) =>
       session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => {
@@ -67,7 +67,7 @@ export async function whereIsWorker(threadId: number): Promise<Whereabouts | nul
   });
 }
 
-/** Opens a session of the inspector; null where Node was built without it. */
+/** Opens an inspector session. Returns null if Node was built without the inspector. */
 async function newSession(): Promise<Session | null> {
   try {
     const { Session } = await import('node:inspector');
@@ -82,13 +82,13 @@ function whereIs(thread: Debugger): Promise<Whereabouts | null> {
   let stack: string | undefined;
   return new Promise((resolve) => {
     const answer = (host: string | null) => {
-      clearTimeout(late);
-      // A paused thread could not be ended.
+      clearTimeout(timeout);
+      // Resume the thread, since a paused thread cannot be terminated.
       thread.send('Debugger.disable');
       thread.close();
       resolve(stack === undefined ? null : { stack, host });
     };
-    const late = setTimeout(() => answer(null), STOPS_WITHIN);
+    const timeout = setTimeout(() => answer(null), PAUSE_TIMEOUT);
     thread.onMessage(({ method, params, result }) => {
       if (method === 'Debugger.scriptParsed') urls.set(params.scriptId, params.url);
       if (method === 'Debugger.paused') {

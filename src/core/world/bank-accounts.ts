@@ -1,5 +1,5 @@
-/** Account that has all the money when the workload `bank` begins; the others are empty. */
+/** The account that holds all the money when the `bank` workload begins. */
 export const FIRST_ACCOUNT = 0;
 
-/** The money that is in `FIRST_ACCOUNT` at first. */
+/** The initial balance of `FIRST_ACCOUNT`. */
 export const ALL_MONEY = 100;

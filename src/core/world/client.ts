@@ -38,10 +38,10 @@ export interface Client {
   close(): Promise<void>;
 }
 
-/** Error of a connection whose process at the other end is dead. */
+/** A connection error caused by a dead process at the other end. */
 export class ConnectionError extends Error {
   override readonly name = 'ConnectionError';
-  /** `refused`: the request surely never arrived; `reset`: it may have been acted upon. */
+  /** `refused`: the request certainly never arrived. `reset`: it may have taken effect. */
   readonly code: 'refused' | 'reset';
 
   constructor(code: 'refused' | 'reset', node: NodeId) {

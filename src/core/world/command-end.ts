@@ -1,14 +1,14 @@
-/** The end of a command that a test has run on a host. */
+/** The result of a command that a test ran on a host. */
 export interface CommandEnd {
-  /** Why it failed; null: it has ended with exit code 0. */
+  /** Why the command failed, or null if it exited with code 0. */
   readonly error: string | null;
-  /** Null: a fault has ended it, or it has never begun. */
+  /** Null if a fault killed the command, or if it never started. */
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Makes that of a command that can't be run. */
+/** Returns the result of a command that could not be started. */
 export function neverBegun(error: string): CommandEnd {
   return { error, exitCode: null, stdout: '', stderr: '' };
 }

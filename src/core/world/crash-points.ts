@@ -1,13 +1,13 @@
 import type { NodeId } from '../faults/fault.ts';
 import type { Nanos } from './nanos.ts';
 
-/** The part that one run plays in a search of crash points. A crash within `faults(...)` or in a spec test is a fault of the spec's script instead. */
+/** The role of one run in a crash-point search. A crash during `faults(...)` or in a spec test is a scripted fault instead. */
 export interface Crash {
   /** Whether the run lists its crash points. */
   readonly survey?: boolean | undefined;
-  /** The call of `losePower()` that leaves `state`, from 1 on. */
+  /** The number of the `losePower()` call that leaves `state`, counting from 1. */
   readonly powerLoss?: number | undefined;
-  /** The host that crashes early, and the number of its step after which it does, from 1 on. It stays down until the test calls `losePower()`. */
+  /** The host that crashes early, after its step number `step` (counting from 1). It stays down until the test calls `losePower()`. */
   readonly host?: NodeId | undefined;
   readonly step?: number | undefined;
   /** Whether `run` and `start` on that host return nothing while it is down. Otherwise they throw. */
@@ -20,10 +20,10 @@ export interface Crash {
 export interface Step {
   readonly host: NodeId;
   readonly time: Nanos;
-  /** In words: `the write of bytes 0-511 of log`. */
+  /** A description, such as `the write of bytes 0-511 of log`. */
   readonly what: string;
   readonly usesDisk: boolean;
-  /** The `nth` by which a fault with `on: any` finds it among the events of its host at that time; undefined for a step from `note`. */
+  /** The `nth` with which an `on: any` fault selects this step among its host's events at that time. Undefined for a step from `note`. */
   readonly nth: number | undefined;
   /** The number of responses that all hosts have sent so far. */
   readonly responses: number;
@@ -32,29 +32,29 @@ export interface Step {
 /** The disk states that a power loss may leave, as digests. */
 export interface DiskStates {
   readonly digests: readonly string[];
-  /** Whether there are more than these. */
+  /** Whether the list was cut off, because there are more states. */
   readonly isBounded: boolean;
 }
 
-/** The hosts of a simulated world, as a search of crash points uses them. */
+/** The interface through which a crash-point search controls the hosts of a simulated world. */
 export interface CrashSites {
   /** Adds a step that only the test sees. */
   note(host: NodeId, what: string): void;
   statesOf(host: NodeId): DiskStates;
-  /** Ends the programs of a host, resets its connections and leaves a disk state. Nothing starts there until `restore`. Returns the outcome. */
+  /** Kills a host's programs, resets its connections and applies a disk state. Nothing starts on it until `restore`. Returns the outcome. */
   crash(host: NodeId, state: number): unknown;
   restore(host: NodeId): void;
 }
 
 /** A moment at which a host may crash. Plain data. */
 export interface CrashPoint extends DiskStates, Pick<Step, 'host' | 'time' | 'usesDisk'> {
-  /** In words: `after the sync of log`. */
+  /** A description, such as `after the sync of log`. */
   readonly when: string;
-  /** How a run finds it again: by fields of `Crash`, or of a scripted fault. */
+  /** Identifies the point for another run: fields of `Crash`, or of a scripted fault. */
   readonly address:
     | Pick<Crash, 'powerLoss' | 'host' | 'step'>
     | { readonly at: Nanos; readonly nth?: number | undefined };
-  /** The call of `losePower()` that it precedes, from 1 on; 0 for a scripted fault. */
+  /** The number of the `losePower()` call that the point precedes, counting from 1. It is 0 for a scripted fault. */
   readonly round: number;
   /** `first`: the host has done nothing yet. `complete`: the test's checks must hold there, since the crash prevents no work that they may expect. */
   readonly stage: 'first' | 'partial' | 'complete';
@@ -64,7 +64,7 @@ export interface CrashPoint extends DiskStates, Pick<Step, 'host' | 'time' | 'us
   readonly calls: number;
 }
 
-/** The result of a run for a search of crash points. Plain data. */
+/** The result of one run in a crash-point search. Plain data. */
 export interface CrashReport {
   /** The crash points, if the run was a survey. */
   readonly points: readonly CrashPoint[];

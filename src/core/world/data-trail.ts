@@ -38,7 +38,7 @@ export interface FileCopy {
     | undefined;
 }
 
-/** The trail of a lost value, for people. Plain data. */
+/** A readable account of how a value was lost. Plain data. */
 export interface DataTrail {
   readonly value: string;
   readonly steps: readonly TrailStep[];

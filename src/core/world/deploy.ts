@@ -5,11 +5,11 @@ import type { DeployOptions, SimDeployment, System } from './system.ts';
 
 /** Deployments by their kinds. */
 interface Deployments {
-  /** Node programs that were written for the simulator. */
+  /** Actors, which are written for the simulator. */
   readonly programs: SimDeployment;
   /** Real servers. */
   readonly servers: ProcessDeployment;
-  /** Programs that talk over stdin and stdout. */
+  /** Programs that exchange messages over stdin and stdout. */
   readonly messages: MessageDeployment;
 }
 
@@ -20,7 +20,7 @@ export type Deployed<K extends DeploymentKind = DeploymentKind> = {
   readonly [Kind in K]: { readonly kind: Kind; readonly deployment: Deployments[Kind] };
 }[K];
 
-/** Deploys a system. Authors write no kind, since their functions show it: here it is decided, for all who need it. */
+/** Deploys a system, and infers the kind of the deployment from its functions, so that authors need not declare it. */
 export function deploy(system: System, options: DeployOptions): Deployed {
   const deployment = system.deploy(options);
   if ('program' in deployment) return { kind: 'programs', deployment };

@@ -1,39 +1,39 @@
 import { HOUR, MINUTE, type Nanos } from './nanos.ts';
 import { isSimulated, type WorldKind } from './world.ts';
 
-/** Parameters of a function test: whole numbers from 1 on, by their names. */
+/** The parameters of a function test: positive integers, by name. */
 export type Counts = Readonly<Record<string, number>>;
 
 /** Worlds in which function tests can run; the first is the default. */
 export const TEST_WORLDS = ['sim', 'virtual', 'linux', 'running'] as const satisfies readonly WorldKind[];
 export type TestWorld = (typeof TEST_WORLDS)[number];
 
-/** A mark of a test: it is skipped, still to be written, or one of the only tests to run. */
+/** The modifier of a test, as in `test.skip`, `test.todo` and `test.only`. */
 export type Mark = 'skip' | 'todo' | 'only';
 
-/** File systems that lose different data with the power; `posix` keeps only what POSIX guarantees. */
+/** The file system models, which differ in what a power loss loses. `posix` keeps only what POSIX guarantees. */
 export type FileSystemName = 'ext4' | 'xfs' | 'btrfs' | 'posix';
 
 /** A function test as its file declares it. Plain data. */
 export interface DeclaredTest {
   readonly name: string;
-  /** Seeds of its runs unless the user names others. */
+  /** The default seeds of its runs. */
   readonly seeds: readonly (string | number)[];
-  /** The world of its runs unless the user names another; default: the simulator. */
+  /** The world of its runs, unless the user overrides it. Default: the simulator. */
   readonly world?: TestWorld | undefined;
   /** Default: UTC. */
   readonly timeZone?: string | undefined;
-  /** Of all machines; default: a seed draws ext4 or XFS for each. */
+  /** The file system of all hosts. Default: the seed chooses ext4 or XFS for each host. */
   readonly fileSystem?: FileSystemName | undefined;
-  /** The date at its beginning, ms since 1970. */
+  /** The start date, in ms since 1970. */
   readonly date?: number | undefined;
-  /** Virtual time after which it has failed. */
+  /** Virtual time after which the test fails. */
   readonly timeLimit?: Nanos | undefined;
-  /** Numbers that the test takes, such as how many deposits it makes, by their names. */
+  /** The test's sizes by name, such as the number of deposits that it makes. */
   readonly parameters?: Counts | undefined;
   /** Whether a pass with a blind spot is `unknown`. */
   readonly strict?: boolean | undefined;
-  /** The blind spots that it accepts: the reason for each, by its name. */
+  /** The blind spots that the test accepts, as a map from name to reason. */
   readonly accept?: Readonly<Record<string, string>> | undefined;
   /** Whether a run passes although no operation succeeded. */
   readonly fewSuccesses?: boolean | undefined;
@@ -42,9 +42,9 @@ export interface DeclaredTest {
   readonly mark?: Mark | undefined;
 }
 
-/** The function tests of one file. They start what they need by themselves. */
+/** The function tests of one file. */
 export interface FunctionTests {
-  /** Its absolute path. */
+  /** Absolute path. */
   readonly file: string;
   readonly tests: readonly DeclaredTest[];
 }
@@ -54,7 +54,7 @@ export function worldOfTest(test: DeclaredTest | undefined): TestWorld {
   return test?.world ?? TEST_WORLDS[0];
 }
 
-/** The time limit of tests that declare none. Nobody waits for an hour of real time. */
+/** The default time limit: an hour of virtual time, or ten minutes of real time. */
 export function usualTimeLimit(world: WorldKind): Nanos {
   return isSimulated(world) ? HOUR : 10 * MINUTE;
 }

@@ -1,4 +1,4 @@
-/** Safety properties that a system may promise, each with its meaning in a clause. Workloads choose their checkers by them. */
+/** The safety properties that a system may guarantee, each with a short definition. Workloads choose their checkers by them. */
 export const GUARANTEES = {
   linearizable: 'every operation takes effect at one instant between its invocation and its completion',
   'strict-serializable':

@@ -1,15 +1,15 @@
 import type { Nanos } from './nanos.ts';
 
 /**
- * A moment up to which a run is repeated exactly, and what is done there: `momus at` runs a command, a debugger stops. `performTest` takes it as the listener `halt`. Plain data, since
- * the run may take place in another process.
+ * A moment up to which a run is replayed, and the action to take there, such as running the command of `momus at` or stopping in
+ * a debugger. `performTest` takes it as the listener `halt`. Plain data, since the run may be in another process.
  */
 export interface Halt {
   readonly at: Nanos;
-  /** URL of the module that does it, which exports an `AtHalt` named `atHalt`. */
+  /** URL of the module that performs the action. It exports an `AtHalt` named `atHalt`. */
   readonly module: string;
   /** Plain data for that module. */
   readonly task?: unknown;
-  /** Whether it looks into the modules of simulated Node programs (`HostsOfRun.evaluate`). */
+  /** Whether the action inspects the modules of simulated Node.js programs (`HostsOfRun.evaluate`). */
   readonly evaluates?: boolean | undefined;
 }

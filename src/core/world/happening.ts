@@ -2,12 +2,12 @@ import type { Fault, NodeId } from '../faults/fault.ts';
 import type { CarryingMessage, FileCopy } from './data-trail.ts';
 import type { Nanos } from './nanos.ts';
 
-/** One end of a message's journey: a node, or a client by its process. */
+/** The sender or receiver of a message: a node, or a client's process number. */
 export type Endpoint = NodeId | number;
 
 /**
- * An event of a simulated world, as listeners receive it at that moment: plain data, with far more than the history has.
- * `time` is true time since the run began. Messages are numbered from 1 on; `sent` and `received` of one share its number.
+ * An event in a simulated world, as plain data. Listeners receive it as it happens, and get far more detail than the history has.
+ * `time` is true time since the run began. Messages are numbered from 1, and a message's `sent` and `received` share its number.
  */
 export type Happening = { readonly time: Nanos } & (
   | Sending
@@ -19,25 +19,25 @@ export type Happening = { readonly time: Nanos } & (
       readonly content: unknown;
     }
   | { readonly what: 'timer'; readonly node: NodeId; readonly name: string }
-  /** A call of the node's disk; `error` where it failed. */
+  /** A disk call. `error` is set if it failed. */
   | {
       readonly what: 'disk';
       readonly node: NodeId;
       readonly call: 'append' | 'write' | 'rename' | 'remove' | 'sync';
-      /** The file; of a sync its tag. */
+      /** The file name, or the tag of a sync. */
       readonly file: string;
       /** The bytes written, or the new name. */
       readonly data?: string | undefined;
       readonly error?: string | undefined;
     }
-  /** A sync is done, or has failed. */
+  /** A sync completed or failed. */
   | {
       readonly what: 'synced';
       readonly node: NodeId;
       readonly tag: string;
       readonly error?: string | undefined;
     }
-  /** Remains of a file of an unmodified program after a power loss: `has 0 of 120 bytes`. */
+  /** A power loss damaged a file of an unmodified program. `left` describes the remainder: `has 0 of 120 bytes`. */
   | { readonly what: 'lost'; readonly node: NodeId; readonly file: string; readonly left: string }
   /** A message to the node, or one of its files, holds the value that a replay follows. */
   | { readonly what: 'data'; readonly node: NodeId; readonly data: CarryingMessage | FileCopy }
@@ -45,46 +45,46 @@ export type Happening = { readonly time: Nanos } & (
   | { readonly what: 'fault'; readonly fault: Fault; readonly answer: unknown }
   | { readonly what: 'healed' }
   | { readonly what: 'started'; readonly node: NodeId }
-  /** A fault ended the process, or its machine. */
+  /** A fault killed the process or its machine. */
   | { readonly what: 'killed'; readonly node: NodeId }
-  /** An exception ended it; `at` and `stack` are in the program's own lines. */
+  /** An exception ended the process. `at` and `stack` refer to the program's own source. */
   | {
       readonly what: 'crashed';
-      /** Absent where the exception could not be caught, so that its node is unknown. */
+      /** Absent if the exception could not be attributed to a node. */
       readonly node: NodeId | undefined;
       readonly error: string;
       readonly at: string | null;
       readonly stack: readonly string[];
     }
   | { readonly what: 'stopped'; readonly node: NodeId | undefined; readonly reason: string }
-  /** `context.trace`. */
+  /** A call of `context.trace`. */
   | { readonly what: 'trace'; readonly node: NodeId; readonly event: unknown }
-  /** `console.log` and the like; no node where a client printed it. */
+  /** A call of `console.log` or a similar method. `node` is undefined for a client. */
   | {
       readonly what: 'console';
       readonly node: NodeId | undefined;
       readonly level: ConsoleLevel;
       readonly text: string;
     }
-  /** Changes of a node's memory since the last such event, by name. Only if asked for. */
+  /** The fields of a node's state that changed since the last such event. Emitted only on request. */
   | {
       readonly what: 'state';
       readonly node: NodeId;
       readonly changed: Readonly<Record<string, unknown>>;
-      /** How many entries the collections among these have. */
+      /** The number of entries in each changed field that is a collection. */
       readonly sizes?: Readonly<Record<string, number>>;
     }
 );
 
-/** A message on its way. */
+/** The sending of a message. */
 export interface Sending {
   readonly what: 'sent';
   readonly message: number;
   readonly from: Endpoint;
   readonly to: Endpoint;
-  /** Time of arrival at the other end, which may be dead by then; null when it is lost on the way. */
+  /** Arrival time, or null if the message is lost. The receiver may have crashed by then. */
   readonly arrives: Nanos | null;
-  /** The request, the answer, or the message between nodes. */
+  /** The request, the response, or the message between nodes. */
   readonly content: unknown;
 }
 
@@ -95,18 +95,18 @@ export type ConsoleLevel = (typeof CONSOLE_LEVELS)[number];
 
 export type HappeningListener = (happening: Happening) => void;
 
-/** A listener that keeps the messages that are sent, and nothing else. */
+/** Returns a listener that appends every sent message to `messages`. */
 export function keepSent(messages: Sent[]): HappeningListener {
   return (happening) => {
     if (happening.what === 'sent') messages.push(happening);
   };
 }
 
-/** One listener that calls all of these; undefined where there is none, so that no events are made. */
+/** Combines listeners into one. Returns undefined if there are none, so that no events need to be created. */
 export function allOf(listeners: readonly (HappeningListener | undefined)[]): HappeningListener | undefined {
-  const there = listeners.filter((listener) => listener !== undefined);
-  if (there.length < 2) return there[0];
+  const defined = listeners.filter((listener) => listener !== undefined);
+  if (defined.length < 2) return defined[0];
   return (happening) => {
-    for (const listener of there) listener(happening);
+    for (const listener of defined) listener(happening);
   };
 }

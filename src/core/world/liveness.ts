@@ -1,20 +1,17 @@
 import { type Nanos, SECOND } from './nanos.ts';
 
-/** A liveness property with its usual bound. */
+/** A liveness property with its default bound. */
 interface LivenessTerm {
-  /** Its meaning, in a clause. */
+  /** A short definition. */
   readonly about: string;
-  /**
-   * The usual bound: ns of virtual time since the last fault, and the last change of what the property is about, were
-   * over.
-   */
+  /** The default bound, in ns of virtual time after the last fault and the last relevant update have ended. */
   readonly within: Nanos;
 }
 
 /**
- * Liveness properties that a system may promise. In an asynchronous network no algorithm can promise that consensus is reached while faults
- * go on (Fischer, Lynch and Paterson 1985); so each bound counts from the moment on at which all faults are over, as after
- * the global stabilization time of Dwork, Lynch and Stockmeyer (1988).
+ * The liveness properties that a system may guarantee. In an asynchronous network, no algorithm can guarantee consensus while
+ * faults continue (Fischer, Lynch and Paterson 1985). Each bound therefore counts from the end of all faults, like the global
+ * stabilization time of Dwork, Lynch and Stockmeyer (1988).
  */
 export const LIVENESS = {
   progress: {
@@ -49,25 +46,25 @@ export const LIVENESS = {
 
 export type LivenessProperty = keyof typeof LIVENESS;
 
-/** One promise of a system. */
+/** One liveness guarantee of a system. */
 export interface LivenessGuarantee {
   readonly property: LivenessProperty;
-  /** Under what condition, in a clause that goes on after `while` or `once`. */
+  /** The condition under which it holds, as a clause to follow `while` or `once`. */
   readonly given: string;
-  /** Where it is not the bound that `LIVENESS` gives. */
+  /** Overrides the default bound in `LIVENESS`. */
   readonly within?: Nanos;
-  /** It falls away once more nodes than these have crashed for good; default: it is given to the nodes that live, whatever their number. */
+  /** The guarantee lapses if more than this many nodes crash permanently. Default: it holds for any number of surviving nodes. */
   readonly tolerates?: number;
 }
 
-/** A promise with its bound. */
+/** A liveness guarantee with its bound filled in. */
 export interface Promised extends LivenessGuarantee {
   readonly within: Nanos;
 }
 
-/** The promises that can be judged, with their bounds; what is only a sentence is left out. */
+/** Returns the guarantees that can be checked, with their bounds. Omits those given only as free text. */
 export function promisesInTime(liveness: readonly (LivenessGuarantee | string)[]): Promised[] {
-  return liveness.flatMap((promise) =>
-    typeof promise === 'string' ? [] : [{ within: LIVENESS[promise.property].within, ...promise }],
+  return liveness.flatMap((guarantee) =>
+    typeof guarantee === 'string' ? [] : [{ within: LIVENESS[guarantee.property].within, ...guarantee }],
   );
 }

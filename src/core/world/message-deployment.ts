@@ -11,43 +11,43 @@ export interface MessageBody {
 }
 
 /**
- * Programs in any language that read messages from stdin and write them to stdout, each a line of JSON (Maelstrom's protocol):
- * the world carries what they send each other. Every function may be called again after a crash.
+ * A deployment of programs in any language that exchange JSON lines over stdin and stdout (Maelstrom's protocol). The world
+ * routes their messages. Every function may be called again after a crash.
  */
 export interface MessageDeployment
   extends Pick<ProcessDeployment, 'requires' | 'npm' | 'nodes' | 'defaults' | 'startsWithin' | 'processes'> {
-  /** Requests that a node gets at each start, one after another: it serves clients once all are answered. */
+  /** The requests that a node receives in sequence at each start. It serves clients once it has responded to all of them. */
   greetings(node: NodeSite, nodes: readonly NodeSite[]): readonly MessageBody[];
-  /** How long a message between nodes is under way while nothing is wrong. */
+  /** The latency of messages between nodes in the absence of faults. */
   readonly delay: MessageDelay;
-  /** Whether all messages are kept, as `messages.jsonl` in the folder of the run. */
+  /** Whether all messages are saved to `messages.jsonl` in the run's directory. */
   readonly journal: boolean;
-  /** Services in the network that nodes can ask, by name. */
+  /** The network services that nodes can call, by name. */
   services(random: RandomStream): Readonly<Record<string, MessageService>>;
   newClient(context: MessageClientContext): Client;
 }
 
-/** `uniform`: from 0 to twice the mean. Where it is not always the same, messages overtake each other. */
+/** A latency distribution. `uniform` ranges from 0 to twice the mean. Unless it is `constant`, messages can overtake each other. */
 export interface MessageDelay {
   readonly mean: Nanos;
   readonly distribution: 'constant' | 'uniform' | 'exponential';
 }
 
-/** Answers a request at once. */
+/** A service that responds to a request immediately. */
 export type MessageService = (from: NodeId, request: MessageBody) => MessageBody;
 
-/** Everything that a client can see or do. */
+/** A client's interface to the world. */
 export interface MessageClientContext {
   /**
-   * Sends a request and waits for its answer, which may never come; the time-out is the controller's affair. Rejects with a
-   * `ConnectionError` when the node's process is dead or dies meanwhile.
+   * Sends a request and waits for the response, which may never come; the controller handles timeouts. Rejects with a
+   * `ConnectionError` if the node's process is dead or dies meanwhile.
    */
   request(node: NodeId, body: MessageBody): Promise<MessageBody>;
-  /** Ends the run because the answer of a node breaks a rule of the protocol, so that its meaning is unknown. */
+  /** Ends the run because a node's response violates the protocol and cannot be interpreted. */
   refuse(node: NodeId, request: MessageBody, answer: MessageBody, rule: string): never;
 }
 
-/** Error of a program that printed no valid message: the text has the node, the message and the rule that it breaks. */
+/** Thrown when a program prints an invalid message. The text names the node, the message and the violated rule. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
 }

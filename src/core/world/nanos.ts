@@ -19,19 +19,19 @@ const UNITS: Readonly<Record<string, Nanos>> = {
   h: HOUR,
 };
 
-/** Nanoseconds are exact for so long, 104 days. */
-const LONGEST_HOURS = Math.floor(Number.MAX_SAFE_INTEGER / HOUR);
+/** Times in ns are exact as doubles up to this many hours (104 days). */
+const MAX_HOURS = Math.floor(Number.MAX_SAFE_INTEGER / HOUR);
 
-/** Simulated wall clocks count from here: far enough from zero that one may be set back by days. */
+/** The initial value of simulated wall clocks. It is far enough from zero that a clock can be set back by days. */
 export const EPOCH: Nanos = 1_000_000 * SECOND;
 
-/** Reads `500ms`, `1.5s`, `2m`, `0`; throws a `UsageError` that names `where` for anything else. */
+/** Parses `500ms`, `1.5s`, `2m` or `0`. Otherwise throws a `UsageError` whose message begins with `where`. */
 export function parseDuration(text: string, where: string): Nanos {
   const match = /^(\d+(?:\.\d+)?)(ns|us|ms|s|m|h)$/.exec(text.trim());
   if (match !== null) {
     const time = Math.round(Number(match[1]) * UNITS[match[2]!]!);
     if (Number.isSafeInteger(time)) return time;
-    throw new UsageError(`${where}: ${inQuotes(text)} is too long; at most ${LONGEST_HOURS}h`);
+    throw new UsageError(`${where}: ${inQuotes(text)} is too long; at most ${MAX_HOURS}h`);
   }
   if (text.trim() === '0') return 0;
   throw new UsageError(
@@ -39,12 +39,12 @@ export function parseDuration(text: string, where: string): Nanos {
   );
 }
 
-/** A moment of a run as reports show it: `21.300 s`. */
+/** Formats a time as reports show it: `21.300 s`. */
 export function inSeconds(t: Nanos): string {
   return `${(t / SECOND).toFixed(3)} s`;
 }
 
-/** The shortest way to write a duration that `parseDuration` reads back: `1.5s`. */
+/** Formats a duration in the shortest form that `parseDuration` reads back exactly: `1.5s`. */
 export function formatDuration(t: Nanos): string {
   if (t === 0) return '0';
   for (const unit of ['h', 'm', 's', 'ms', 'us']) {

@@ -8,7 +8,7 @@ export interface RequestId {
   readonly id: number;
 }
 
-/** Result of a handler, which is synchronous (fast) or async (comfortable); a rejection crashes the node like a throw. */
+/** The result of a handler, which may be async, although synchronous handlers are faster. A rejection crashes the node like a throw. */
 export type Effect = void | Promise<void>;
 
 /**
@@ -74,14 +74,14 @@ export interface NodeContext<M> {
   stop(reason: string): never;
 }
 
-/** Leaves the handler of a program whose process has stopped on purpose. */
+/** Thrown by `NodeContext.stop` to leave the handler. */
 export class StoppedError extends Error {
   override readonly name = 'StoppedError';
 }
 
 export type DiskErrorCode = 'EIO' | 'ENOSPC' | 'ENOENT';
 
-/** Error of a file system. */
+/** An error of an actor's disk. */
 export class DiskError extends Error {
   override readonly name = 'DiskError';
   readonly code: DiskErrorCode;

@@ -2,16 +2,16 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
 import type { ProcessDeployment } from './process-deployment.ts';
 
-/** Program that a command has Node run. */
+/** The script that a `node` command line runs. */
 export interface NodeScript {
-  /** As it was written: absolute, or from the folder in which the command runs. */
+  /** The path as given: absolute, or relative to the command's working directory. */
   readonly file: string;
-  /** The program itself, where the command holds it (`-e`). */
+  /** The source code, if it is given inline with `-e`. */
   readonly text?: string;
   readonly args: readonly string[];
 }
 
-/** Whether everything that a deployment starts is run by Node, as far as its first start shows. */
+/** Whether all processes of a deployment are Node.js programs, judging by the commands of its first start. */
 export function runsOnNode(deployment: ProcessDeployment): boolean {
   return firstCommands(deployment).every((command) => nodeScript(command) !== null);
 }
@@ -22,36 +22,36 @@ export function firstCommands({ processes }: Pick<ProcessDeployment, 'processes'
   return processes(site, [site], { bootstrap: true }).map(({ command }) => command);
 }
 
-/** Programs that run the file that is named next. */
+/** Executables that take the script's path as their first positional argument. */
 const RUNNERS = ['node', 'nodejs', 'tsx'];
 
-/** Options whose value comes as a word of its own. */
+/** Options whose value is a separate argument. */
 const WITH_VALUE = ['-r', '--require', '--import', '--loader', '--experimental-loader', '-C', '--conditions'];
 
-/** Options that say what is run in the place of a file, other than a text. */
+/** Options, other than `-e`, with which Node runs something other than a script file. */
 const NO_FILE = /^(-|-p|-pe|--print|--test|--run)(=|$)/;
 
-/** Node's name for a program that is given as a text. */
-const TEXT = '[eval]';
+/** Node's file name for inline code. */
+const EVAL_FILE = '[eval]';
 
-/** The file that a command has Node run, by itself or by its first line; null if it is no program for Node. */
+/** Returns the script that a command runs with Node, directly or through a shebang, or null if it is not a Node.js program. */
 export function nodeScript([program, ...words]: readonly string[]): NodeScript | null {
   if (program === undefined) return null;
   if (!RUNNERS.includes(basename(program)))
-    return beginsWithNode(program) ? { file: program, args: words } : null;
+    return hasNodeShebang(program) ? { file: program, args: words } : null;
   let at = 0;
   while (words[at]?.startsWith('-')) {
     if (NO_FILE.test(words[at]!)) return null;
     if (words[at] === '-e' || words[at] === '--eval')
-      return { file: TEXT, text: words[at + 1] ?? '', args: words.slice(at + 2) };
+      return { file: EVAL_FILE, text: words[at + 1] ?? '', args: words.slice(at + 2) };
     at += WITH_VALUE.includes(words[at]!) ? 2 : 1;
   }
   const file = words[at];
   return file === undefined ? null : { file, args: words.slice(at + 1) };
 }
 
-/** Whether a file says in its first line that Node is to run it: `#!/usr/bin/env node`. */
-function beginsWithNode(path: string): boolean {
+/** Whether a file has a Node shebang, such as `#!/usr/bin/env node`. */
+function hasNodeShebang(path: string): boolean {
   if (!isAbsolute(path)) return false;
   let file: number;
   try {

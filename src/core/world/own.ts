@@ -1,4 +1,4 @@
-/** Entry of a table under a name that a user typed; undefined for `constructor` and the like, which every object inherits. */
+/** Looks up a user-supplied name in a table, ignoring inherited properties such as `constructor`. */
 export function own<T>(table: Readonly<Record<string, T>>, name: string): T | undefined {
   return Object.hasOwn(table, name) ? table[name] : undefined;
 }

@@ -8,7 +8,7 @@ import { parseNemeses, parseNemesis } from '../nemesis-text.ts';
 
 const MAX_NEMESES = 100;
 
-/** An object that may have these settings and no other; a wrong name gets the right one that is nearest. */
+/** Schema of an object with only these settings. An unknown key gets a "did you mean" suggestion. */
 export function settings<S extends z.core.$ZodShape>(shape: S) {
   return z.strictObject(shape, {
     error: (issue) => {
@@ -19,13 +19,13 @@ export function settings<S extends z.core.$ZodShape>(shape: S) {
   });
 }
 
-/** A whole number from 1 to `most`, with a plain message about anything else. */
+/** Schema of an integer from 1 to `most`. `what` names the counted things in the error message. */
 export function count(what: string, most: number) {
   const message = `expected a whole number of ${what} from 1 to ${most}`;
   return z.int(message).min(1, message).max(most, message);
 }
 
-/** One of these names; a wrong one gets the right one that is nearest. */
+/** Schema of one of these names. An unknown name gets a "did you mean" suggestion. */
 export function oneOf<const T extends readonly string[]>(names: T) {
   return z.enum(names, {
     error: ({ input }) =>
@@ -33,10 +33,10 @@ export function oneOf<const T extends readonly string[]>(names: T) {
   });
 }
 
-/** Message about a value that is no time. */
+/** The error message for a value that is not a duration. */
 export const A_TIME = 'expected a time with its unit: 500ms, 30s, 2m, 1h';
 
-/** `500ms`, `30s`, `0`. A bare number is refused, because its unit would be a guess. */
+/** Schema of a duration: `500ms`, `30s`, `0`. Other bare numbers are rejected, because their unit is ambiguous. */
 export const duration = z.union([z.string(), z.literal(0)], A_TIME).transform((given, context): Nanos => {
   try {
     return parseDuration(String(given), '');
@@ -54,7 +54,7 @@ const parameter = z.union(
   'expected a text, a number, true, false or a list of texts',
 );
 
-/** Parameters by name. A record leaves out one called `__proto__` without a word, so that is refused before. */
+/** Schema of parameters by name. `__proto__` is rejected first, since `z.record` would silently drop it. */
 export const parameters = z.preprocess(
   (given, context) => {
     if (typeof given === 'object' && given !== null && Object.hasOwn(given, '__proto__'))
@@ -64,7 +64,7 @@ export const parameters = z.preprocess(
   z.record(z.string(), parameter),
 );
 
-/** Reasons by the names of blind spots. */
+/** Schema of accepted blind spots: a map from name to reason. */
 export const accept = z.preprocess((given, context) => {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) return given;
   for (const [name, reason] of Object.entries(given)) {
@@ -74,7 +74,7 @@ export const accept = z.preprocess((given, context) => {
   return given;
 }, z.record(z.string(), z.string(), ACCEPT_FORM).readonly());
 
-/** `{ name, parameters }`, or as on the command line: `kill:targets=one`. */
+/** Schema of a nemesis: `{ name, parameters }`, or the command-line form `kill:targets=one`. */
 export const nemesis = z.preprocess(
   (given, context) => {
     if (typeof given !== 'string') return given;
@@ -87,7 +87,7 @@ export const nemesis = z.preprocess(
   settings({ name: z.string(), parameters: parameters.default({}) }),
 );
 
-/** Nemeses that are at work together: a list, or `partition,kill:interval=5s`. `none` is no nemesis, wherever it stands. */
+/** Schema of the nemeses of a test: a list, or `partition,kill:interval=5s`. `none` is ignored in any position. */
 export const nemeses = z.preprocess((given, context) => {
   if (Array.isArray(given)) return given.filter((one) => one !== 'none' && one?.name !== 'none');
   if (typeof given !== 'string') return given;
@@ -98,20 +98,20 @@ export const nemeses = z.preprocess((given, context) => {
   }
 }, z.array(nemesis).max(MAX_NEMESES, `expected at most ${MAX_NEMESES} nemeses`).readonly());
 
-/** Turns the mistake that a parser found into one that the schema reports, with its place. */
+/** Converts a parser's `UsageError` to a schema issue at `path`. Rethrows other errors. */
 export function noted(error: unknown, context: z.core.$RefinementCtx, path: readonly string[] = []): never {
   if (!(error instanceof UsageError)) throw error;
   context.addIssue({ code: 'custom', message: error.message.replace(/^: /, ''), path: [...path] });
   return z.NEVER;
 }
 
-const MAX_A_SECOND = 1_000_000;
-/** Least rate, one operation in some twelve days: below that even the longest run would hardly have any. */
-const LEAST_A_SECOND = 1e-6;
-const RATE = `expected operations a second, from ${LEAST_A_SECOND} to ${MAX_A_SECOND}`;
+const MAX_RATE = 1_000_000;
+/** One operation in about twelve days. At a lower rate, even the longest run would have almost no operations. */
+const MIN_RATE = 1e-6;
+const RATE_MESSAGE = `expected operations a second, from ${MIN_RATE} to ${MAX_RATE}`;
 
 export const rate = z
-  .number(RATE)
+  .number(RATE_MESSAGE)
   .positive({ error: 'expected more than 0 operations a second', abort: true })
-  .min(LEAST_A_SECOND, RATE)
-  .max(MAX_A_SECOND, RATE);
+  .min(MIN_RATE, RATE_MESSAGE)
+  .max(MAX_RATE, RATE_MESSAGE);
