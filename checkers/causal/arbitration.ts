@@ -8,16 +8,17 @@ export interface OrderStep {
   readonly to: number;
   /** `session`: in one session; `read`: `to` read the value of `from`; `conflict`: because of what `witness` returned. */
   readonly why: 'session' | 'read' | 'conflict';
-  /** Of a conflict: the read that knew of `from` and yet returned the value of `to`. */
+  /** For a conflict, the read that had `from` in its causal past but returned the value of `to`. */
   readonly witness: number;
 }
 
-/** The most cycles that are looked for: one for each independent knot. */
+/** Maximum number of cycles reported. Each strongly connected component contributes one. */
 const MAX_CYCLES = 16;
 
 /**
- * Whether all sessions can agree on one order of all writes: causality with the conflicts must have no cycle (bad pattern
- * CyclicCF of Bouajjani et al. 2017). Returns a short cycle for each knot, none if there is such an order.
+ * Checks that all sessions can agree on one order of the writes: the union of the causal order and the
+ * conflict relation must be acyclic (bad pattern CyclicCF of Bouajjani et al. 2017). Returns a short cycle
+ * for each cyclic component.
  */
 export function arbitrationCycles(sessions: Sessions, conflicts: Conflicts): OrderStep[][] {
   const { size, session, writer } = sessions;
@@ -50,21 +51,21 @@ function cycleIn(
     const label = graph.label[e]!;
     const from = edges.from[label]!;
     const to = edges.to[label]!;
-    const before = steps[steps.length - 1];
+    const previous = steps[steps.length - 1];
     if (!isSession(label)) {
       const why = isConflict(label) ? 'conflict' : 'read';
       steps.push({ from, to, why, witness: conflicts.read[label] ?? -1 });
-    } else if (before?.why === 'session') {
-      steps[steps.length - 1] = { ...before, to };
+    } else if (previous?.why === 'session') {
+      steps[steps.length - 1] = { ...previous, to };
     } else {
       steps.push({ from, to, why: 'session', witness: -1 });
     }
   }
-  return joinedAround(steps);
+  return mergeEnds(steps);
 }
 
-/** Makes one step of the session steps at the seam of a cycle. */
-function joinedAround(steps: OrderStep[]): OrderStep[] {
+/** Merges the last and the first step of a cycle if both are session steps. */
+function mergeEnds(steps: OrderStep[]): OrderStep[] {
   const first = steps[0];
   const last = steps[steps.length - 1];
   if (first?.why !== 'session' || last?.why !== 'session' || steps.length < 2) return steps;

@@ -2,18 +2,19 @@ import type { Budget } from '../checker.ts';
 import { INITIAL, type Sessions } from './sessions.ts';
 
 /**
- * Causality: the least order that holds each session's order and puts each write before the reads of its value. Kept as
- * vector clocks over the sessions (Fidge 1988, Mattern 1989): `known(op, s)` operations of session `s` happened before
- * `op` or are `op` itself. Operations between two reads that added to the clock share one row of the clock table.
+ * The causal order: the transitive closure of session order and reads-from, stored as vector clocks over the
+ * sessions (Fidge 1988, Mattern 1989). `known(op, s)` is the number of operations of session `s` that
+ * happened before `op` or are `op`. Consecutive operations of a session share a row of the clock table until
+ * a read advances the clock.
  */
 export class CausalOrder {
   readonly sessions: Sessions;
   /** Number of sessions, the width of a row. */
   readonly width: number;
-  /** Where the row of each operation begins; its own session's entry is not kept up. */
+  /** Offset of each operation's row in `rows`. The entry for the operation's own session is not maintained. */
   readonly rowAt: Int32Array;
   readonly rows: Int32Array;
-  /** All operations, each after whatever happened before it. */
+  /** All operations in a topological order. */
   readonly sequence: Int32Array;
 
   constructor(sessions: Sessions, rowAt: Int32Array, rows: Int32Array, sequence: Int32Array) {
@@ -56,7 +57,7 @@ export class CausalOrder {
   }
 }
 
-/** Causality has a cycle: operations each of which must come before the next, the last before the first. */
+/** A cycle in the causal order: each operation precedes the next, and the last precedes the first. */
 export interface CausalCycle {
   readonly cycle: readonly number[];
 }
@@ -67,24 +68,24 @@ export interface TooLarge {
 }
 
 /**
- * Computes the causal order in one pass, about in the order of invocation: a session whose next read is of a write that
- * has not been passed yet waits for it. O(operations + reads that add to the clock × sessions).
+ * Computes the causal order in one pass, roughly in invocation order. A session blocks at a read until the
+ * write that it read has been processed. O(operations + clock-advancing reads × sessions).
  */
 export function causalOrderOf(sessions: Sessions, budget: Budget): CausalOrder | CausalCycle | TooLarge {
   const { count, size, start, session, writer, byTime } = sessions;
   const table = new ClockTable(sessions, budget.bytes);
-  /** The next operation of each session, and the end of what the order of invocation has reached. */
+  /** For each session, the next operation to process and the end of the operations invoked so far. */
   const next = start.slice(0, count);
   const released = start.slice(0, count);
-  /** Sessions that wait for a write, as lists. */
+  /** Linked lists of blocked sessions: `waiting[write]` is the head, `waitingNext[session]` the link. */
   const waiting = new Int32Array(size).fill(-1);
   const waitingNext = new Int32Array(count).fill(-1);
   const ready: number[] = [];
   for (let t = 0; t < size; t++) {
-    const released0 = byTime[t]!;
-    const s0 = session[released0]!;
-    released[s0] = released0 + 1;
-    if (next[s0] === released0) ready.push(s0);
+    const invoked = byTime[t]!;
+    const invoker = session[invoked]!;
+    released[invoker] = invoked + 1;
+    if (next[invoker] === invoked) ready.push(invoker);
     for (let s = ready.pop(); s !== undefined; s = ready.pop()) {
       while (next[s]! < released[s]!) {
         const op: number = next[s]!;
@@ -105,7 +106,7 @@ export function causalOrderOf(sessions: Sessions, budget: Budget): CausalOrder |
       }
     }
   }
-  for (let s = 0; s < count; s++) if (next[s]! < start[s + 1]!) return cycleAmong(sessions, next, s);
+  for (let s = 0; s < count; s++) if (next[s]! < start[s + 1]!) return waitCycle(sessions, next, s);
   return table.order();
 }
 
@@ -118,7 +119,7 @@ function tooLarge(done: number, { size, count }: Sessions, budget: Budget): stri
 
 /** The clock table while it is built. */
 class ClockTable {
-  /** More memory would be needed than allowed. */
+  /** Set when the table would exceed the memory budget. */
   full = false;
   private readonly sessions: Sessions;
   private readonly maxEntries: number;
@@ -140,13 +141,13 @@ class ClockTable {
     this.rows = new Int32Array(Math.max(1024, 16 * sessions.count));
   }
 
-  /** Session `s` reads the value of a write of another session. */
+  /** Advances the clock of session `s`, which has read another session's `write`. */
   learn(s: number, write: number): void {
     const { session, start, count } = this.sessions;
     const other = session[write]!;
     const position = write - start[other]! + 1;
     const from = this.current[s]!;
-    // A clock that knows a write knows whatever happened before it.
+    // A clock that covers a write already covers the write's causal past.
     if (this.rows[from + other]! >= position) return;
     const to = this.used;
     this.used += count;
@@ -185,8 +186,8 @@ class ClockTable {
   }
 }
 
-/** From a session that waits, to the session of the write it waits for, which waits too, until one comes again. */
-function cycleAmong({ session, writer }: Sessions, next: Int32Array, from: number): CausalCycle {
+/** Finds a cycle of blocked sessions by following, from session `from`, the write that each one waits for. */
+function waitCycle({ session, writer }: Sessions, next: Int32Array, from: number): CausalCycle {
   const seen: number[] = [];
   let s = from;
   while (!seen.includes(s)) {
@@ -194,7 +195,7 @@ function cycleAmong({ session, writer }: Sessions, next: Int32Array, from: numbe
     s = session[writer[next[s]!]!]!;
   }
   const around = seen.slice(seen.indexOf(s));
-  // The read that session s waits with comes, in the order of s, before the write for which another session waits.
+  // In each session, the blocked read precedes the write that another session waits for.
   const cycle = around.reverse().flatMap((waits) => {
     const awaited = around.find((other) => session[writer[next[other]!]!] === waits)!;
     return [next[waits]!, writer[next[awaited]!]!];

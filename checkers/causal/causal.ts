@@ -19,9 +19,10 @@ import { causalViews, sessionViews } from './view-orders.ts';
 import { type WritesByKey, writesByKey } from './writes-by-key.ts';
 
 /**
- * Three meanings of causal consistency. All demand that a client that sees a write also sees every write that causally precedes it.
- * `causal`: that alone (CC). `causal-convergence`: all sessions also agree on one order of the writes (CCv). `causal-memory`:
- * instead, each session sees the writes in one order, perhaps its own (CM).
+ * Three variants of causal consistency. `causal` (CC): a client that sees a write also sees every write that
+ * causally precedes it. `causal-convergence` (CCv): in addition, all sessions agree on one order of the
+ * writes. `causal-memory` (CM): in addition to CC, each session sees the writes in one order, which may
+ * differ between sessions.
  */
 export type CausalLevel = 'causal' | 'causal-convergence' | 'causal-memory';
 
@@ -74,7 +75,7 @@ export function pram(): Checker {
   };
 }
 
-/** Runs `check` over the sessions of a history; what it returns is the reason why it could not finish. */
+/** Runs `check` on the sessions of a history. `check` returns a reason if it could not finish. */
 export function judge(
   checker: string,
   history: History,
@@ -136,7 +137,7 @@ function checkCausal(
   const recent = new RecentWrites(order, writes);
   const { stale, conflicts } = compareReads(order, writes, recent, level === 'causal-convergence');
   for (const read of stale) reportStaleRead(findings, order, read);
-  // The patterns of the stronger levels presuppose the weaker one.
+  // The bad patterns of the stronger levels assume that CC holds.
   if (stale.length > 0) return undefined;
   if (conflicts !== undefined) {
     for (const cycle of arbitrationCycles(sessions, conflicts))

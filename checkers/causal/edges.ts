@@ -3,7 +3,7 @@ import { joined, type Phrase, phrase, type Words } from '../history/phrase.ts';
 import { describe } from './explain.ts';
 import type { Sessions } from './sessions.ts';
 
-/** That one operation comes before another; `why` goes on after `... comes before ...`. */
+/** An ordering step between two operations. `why` completes the sentence "`from` comes before `to`". */
 export interface Step {
   readonly from: number;
   readonly to: number;
@@ -11,7 +11,7 @@ export interface Step {
   readonly why: Words;
 }
 
-/** Steps as edges between events. The two halves of a cas are one event, so that there is no edge between them. */
+/** Converts steps to edges between events. Skips a step between the two halves of a cas, which share an event. */
 export function edgesOf(sessions: Sessions, steps: readonly Step[]): Edge<Words>[] {
   const { event } = sessions;
   return steps.flatMap((step) => {
@@ -21,7 +21,7 @@ export function edgesOf(sessions: Sessions, steps: readonly Step[]): Edge<Words>
   });
 }
 
-/** A cycle in words, from which the last step leads back to the first. */
+/** Describes a cycle, whose last step leads back to the first. */
 export function cycleText(sessions: Sessions, cycle: readonly Step[]): Phrase {
   return phrase`${joined(
     cycle.map((step) => stepText(sessions, step)),
@@ -33,7 +33,7 @@ function stepText(sessions: Sessions, { from, to, why }: Step): Phrase {
   return phrase`${describe(sessions, from)} comes before ${describe(sessions, to)}${why}`;
 }
 
-/** Operations of which each led to the next, as steps. */
+/** Converts a causal path to one step for each pair of consecutive operations. */
 export function pathSteps({ session, writer }: Sessions, path: readonly number[]): Step[] {
   return path.slice(1).map((to, i) => {
     const from = path[i]!;

@@ -5,8 +5,9 @@ import type { CausalOrder } from './causal-order.ts';
 import type { Sessions } from './sessions.ts';
 
 /**
- * Operations that show why `a` happened before `b`, both included: each comes before the next in one session, or its
- * value is read by the next. Goes back from `b` to the first read of its session that had `a` in its past.
+ * Returns a causal path from `a` to `b`, inclusive. Each operation precedes the next in its session, or is
+ * read by the next. Walks back from `b`, each time to the session's first read that has `a` in its causal
+ * past.
  */
 export function causalPath(order: CausalOrder, a: number, b: number): number[] {
   const { session, start, writer } = order.sessions;
@@ -31,11 +32,11 @@ export function causalPath(order: CausalOrder, a: number, b: number): number[] {
 /** The path as a clause: `process 0's write(...), then in the same process write(...), whose value ... read`. */
 export function describePath(sessions: Sessions, path: readonly number[]): Phrase {
   const clauses = path.map((op, i) => {
-    const one = describe(sessions, op);
-    if (i === 0) return one;
+    const text = describe(sessions, op);
+    if (i === 0) return text;
     const before = path[i - 1]!;
     const followed = sessions.session[before] === sessions.session[op] && sessions.writer[op] !== before;
-    return followed ? phrase`after which ${one} followed` : phrase`whose value ${one} returned`;
+    return followed ? phrase`after which ${text} followed` : phrase`whose value ${text} returned`;
   });
   return joined(clauses, ', ');
 }
@@ -45,8 +46,8 @@ export function describe(sessions: Sessions, op: number): Phrase {
 }
 
 /**
- * The events that show these operations. A cas of unknown outcome is proved by an operation that read its new value, so the event of that one is
- * among them.
+ * Maps operations to their history events. For a cas of unknown outcome, also includes an operation that read
+ * its new value, which proves that the cas took effect.
  */
 export function eventsOf(sessions: Sessions, ops: readonly number[]): number[] {
   const { event, writer, history } = sessions;

@@ -3,16 +3,16 @@ import { INITIAL, type Sessions } from './sessions.ts';
 import type { WritesByKey } from './writes-by-key.ts';
 
 /**
- * Where a session read a key and then wrote to it: pairs of the write that was read, and the session's next write to the
- * key. Writes go by their places in `WritesByKey.writes`.
+ * Read-then-write pairs: a session read the write `from[i]`, and its next write to the same key was `to[i]`.
+ * Writes are identified by their index in `WritesByKey.writes`.
  */
 export interface Overwriting {
   readonly from: Int32Array;
-  /** The pairs of one write stand together. */
+  /** Pairs with the same `to` are contiguous. */
   readonly to: Int32Array;
-  /** Of each write the first pair that leads to it, or -1. */
+  /** For each write, the index of the first pair that has it as `to`, or -1. */
   readonly firstPair: Int32Array;
-  /** Of each write whether its session had read a value of its key before it. */
+  /** For each write, 1 if its session had read a written value of the key before. */
   readonly overwrites: Uint8Array;
 }
 
@@ -25,7 +25,7 @@ export function overwritingOf(
   const overwrites = new Uint8Array(writes.length);
   const firstPair = new Int32Array(writes.length).fill(-1);
   for (let s = 0; s < count; s++) {
-    /** By key: the writes read since the session's last write to it; empty once it has written. */
+    /** For each key, the writes read since the session last wrote the key. */
     const read = new Map<number, Set<number>>();
     for (let op = start[s]!; op < start[s + 1]!; op++) {
       const x = key[op]!;
@@ -46,7 +46,7 @@ export function overwritingOf(
   return { from: Int32Array.from(from), to: Int32Array.from(to), overwrites, firstPair };
 }
 
-/** Writes to one key in a circle: each was read by the session that then wrote the next, or follows in one session. */
+/** Finds a cycle of writes to one key, in which the writer of each had read or written the previous one. */
 export function overwritingCycle(
   { slotOf, writes }: WritesByKey,
   { from, to }: Overwriting,

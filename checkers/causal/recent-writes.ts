@@ -2,7 +2,10 @@ import { Settled } from '../history/settled.ts';
 import type { CausalOrder } from './causal-order.ts';
 import type { WritesByKey } from './writes-by-key.ts';
 
-/** Operations that one operation knows, as a vector clock: the first `clock[offset + s]` of each session `s`, and all of session `own`. */
+/**
+ * A causal past as a vector clock: the first `clock[offset + s]` operations of each session `s`, and all of
+ * session `own`.
+ */
 export interface Sight {
   clock: Int32Array;
   offset: number;
@@ -10,26 +13,33 @@ export interface Sight {
 }
 
 /**
- * Index that answers quickly which writes to a key one operation knows and another does not. All writes to a key stand in one sequence that keeps causality.
- * While sessions keep reading what the others write, every operation knows all but the last few of them, so only these are looked at, and not the
- * writes of every session.
+ * Index for finding the writes to a key that are in one operation's causal past but not in another's. It
+ * lists each key's writes in a topological order. As long as sessions read each other's writes, an
+ * operation's past contains all but the last few of these, so a query scans that suffix instead of every
+ * session.
  */
 export class RecentWrites {
-  /** By operation, its place in the one order. */
+  /** Each operation's place (index) in the topological order. */
   readonly placeOf: Int32Array;
-  /** The writes to key `x`, by place: `first[x] <= i < first[x + 1]`; of each the session, the position in it, the place. */
+  /**
+   * Entries `first[x] <= i < first[x + 1]` of the next three arrays describe the writes to key `x`, sorted by
+   * place: the session, the position in the session, and the place.
+   */
   readonly first: Int32Array;
   readonly sessions: Int32Array;
   readonly positions: Int32Array;
   readonly places: Int32Array;
-  /** Of a write the index here of the first write to its key that it may not know; of a read the end of those before it. */
+  /**
+   * For a write, the first entry of its key that may be outside its causal past. For a read, the end of its
+   * key's entries that precede it in the topological order.
+   */
   readonly bound: Int32Array;
-  /** Of a write its own index here. */
+  /** For a write, the index of its own entry. */
   readonly indexOf: Int32Array;
   private readonly order: CausalOrder;
-  /** By key, the most writes that are worth looking at: as many as there are sessions that write it, twice. */
+  /** For each key, the longest range worth scanning: twice the number of sessions that write the key. */
   private readonly most: Int32Array;
-  /** By session, the query that has had its answer about it. */
+  /** For each session, the last query that found its latest visible write. */
   private readonly asked: Int32Array;
   private query = 0;
 
@@ -76,12 +86,15 @@ export class RecentWrites {
     }
   }
 
-  /** Whether so few writes to key `x` stand from `begin` to `end` that to look at each is better than to go by sessions. */
+  /** Whether scanning entries `begin` to `end` of key `x` is cheaper than iterating over the sessions. */
   areFew(x: number, begin: number, end: number): boolean {
     return end - begin <= this.most[x]!;
   }
 
-  /** Puts into `found`, by session, the last write of each from `begin` to `end` that is in sight, if `write` does not know it. */
+  /**
+   * Adds to `found` each session's last write among entries `begin` to `end` that the clock covers, unless it
+   * is in the causal past of `write`.
+   */
   unknownTo(write: number, begin: number, end: number, { clock, offset, own }: Sight, found: number[]): void {
     const { order, sessions, positions, asked } = this;
     const { start } = order.sessions;
@@ -108,7 +121,7 @@ export class RecentWrites {
   }
 }
 
-/** Adds to a list, sorted and most often short. */
+/** Inserts into a sorted list, which is usually short. */
 function insert(sorted: number[], op: number): void {
   let i = sorted.length;
   for (; i > 0 && sorted[i - 1]! > op; i--) sorted[i] = sorted[i - 1]!;

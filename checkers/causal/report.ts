@@ -14,25 +14,25 @@ import type { Applied, ViewStep } from './view-proof.ts';
 const key = (sessions: Sessions, op: number) => sessions.history.key(sessions.event[op]!);
 
 export function reportThinAir(findings: Findings, { history }: Sessions, read: ThinAirRead): void {
-  const say = () => {
-    const shown =
+  const explain = () => {
+    const evidenceText =
       read.shownBy < 0 ? '' : phrase`, which took effect as ${describeOp(history, read.shownBy)} shows,`;
     const verb = history.fName(read.event) === 'cas' ? 'found' : 'returned';
-    const sight = phrase`${describeOp(history, read.event)}${shown} ${verb} a value`;
+    const observation = phrase`${describeOp(history, read.event)}${evidenceText} ${verb} a value`;
     return read.failedWrite < 0
-      ? phrase`${sight} that nobody wrote.`
-      : phrase`${sight} whose only write, ${describeOp(history, read.failedWrite)}, surely had no effect.`;
+      ? phrase`${observation} that nobody wrote.`
+      : phrase`${observation} whose only write, ${describeOp(history, read.failedWrite)}, surely had no effect.`;
   };
   const ops = [read.failedWrite, read.event, read.shownBy].filter((event) => event >= 0);
-  findings.add('ThinAirRead', ops, say, read.key);
+  findings.add('ThinAirRead', ops, explain, read.key);
 }
 
 export function reportCausalCycle(findings: Findings, sessions: Sessions, cycle: readonly number[]): void {
   const around = [...cycle, cycle[0]!];
-  const say = () =>
+  const explain = () =>
     phrase`Each of these led to the next, and the last to the first: ${describePath(sessions, around)}.`;
   const evidence = () => ({ edges: edgesOf(sessions, pathSteps(sessions, around)) });
-  findings.add('CyclicCO', eventsOf(sessions, cycle), say, undefined, evidence);
+  findings.add('CyclicCO', eventsOf(sessions, cycle), explain, undefined, evidence);
 }
 
 export function reportStaleRead(
@@ -46,16 +46,16 @@ export function reportStaleRead(
   const back = { from: read, to: newer, kind: 'rw', why } as const;
   const evidence = () => ({ edges: edgesOf(sessions, [...pathSteps(sessions, toRead), back]) });
   if (write === INITIAL) {
-    const say = () =>
+    const explain = () =>
       phrase`${describe(sessions, read)} saw no value, though a write had happened before it: ${describePath(sessions, toRead)}.`;
-    findings.add('WriteCOInitRead', eventsOf(sessions, toRead), say, key(sessions, read), evidence);
+    findings.add('WriteCOInitRead', eventsOf(sessions, toRead), explain, key(sessions, read), evidence);
     return;
   }
   const path = [...causalPath(order, write, newer), ...toRead.slice(1)];
-  const say = () =>
+  const explain = () =>
     phrase`${describe(sessions, read)} returned a value that had been replaced before it, as it should have known:
       ${describePath(sessions, path)}.`;
-  findings.add('WriteCORead', eventsOf(sessions, path), say, key(sessions, read), evidence);
+  findings.add('WriteCORead', eventsOf(sessions, path), explain, key(sessions, read), evidence);
 }
 
 export function reportArbitrationCycle(
@@ -64,10 +64,10 @@ export function reportArbitrationCycle(
   cycle: readonly OrderStep[],
 ): void {
   const steps = () => cycle.map((step) => ({ ...step, ...whyBefore(sessions, step) }));
-  const say = () => phrase`No order of the writes can please everybody: ${cycleText(sessions, steps())}.`;
+  const explain = () => phrase`No order of the writes can please everybody: ${cycleText(sessions, steps())}.`;
   const ops = cycle.flatMap(({ from, to, witness }) => (witness < 0 ? [from, to] : [from, to, witness]));
   const evidence = () => ({ edges: edgesOf(sessions, steps()) });
-  findings.add('CyclicCF', eventsOf(sessions, ops), say, undefined, evidence);
+  findings.add('CyclicCF', eventsOf(sessions, ops), explain, undefined, evidence);
 }
 
 function whyBefore(sessions: Sessions, { why, witness }: OrderStep): Pick<Step, 'kind' | 'why'> {
@@ -79,7 +79,7 @@ function whyBefore(sessions: Sessions, { why, witness }: OrderStep): Pick<Step, 
   };
 }
 
-/** `cycleKind` names a cycle among the writes that a session has to order. */
+/** Reports a session that has no valid view, as an anomaly of type `kind`. */
 export function reportViewless(
   findings: Findings,
   sessions: Sessions,
@@ -89,34 +89,43 @@ export function reportViewless(
   const who = `process ${sessions.history.process[sessions.event[sessions.start[session]!]!]}`;
   if (violation.kind === 'cycle') {
     const { steps } = violation;
-    const say = () =>
+    const explain = () =>
       phrase`No one order of the writes explains what ${who} read: ${stepsText(sessions, steps)}; and each of these writes leads to the next, around.`;
     const evidence = () => ({ edges: edgesOf(sessions, viewCycle(sessions, steps)) });
-    findings.add(kind, eventsOf(sessions, opsOfSteps(steps)), say, key(sessions, steps[0]!.read), evidence);
+    findings.add(
+      kind,
+      eventsOf(sessions, opsOfSteps(steps)),
+      explain,
+      key(sessions, steps[0]!.read),
+      evidence,
+    );
     return;
   }
   const { read, write } = violation;
   if (violation.kind === 'future') {
-    const say = () =>
+    const explain = () =>
       phrase`${describe(sessions, read)} returned a value that its own process wrote only later: ${describe(sessions, write)}.`;
-    findings.add(kind, eventsOf(sessions, [write, read]), say, key(sessions, read));
+    findings.add(kind, eventsOf(sessions, [write, read]), explain, key(sessions, read));
     return;
   }
   const { applied } = violation;
-  const say = () => {
+  const explain = () => {
     const why = applied.because.length === 0 ? '' : phrase` For ${stepsText(sessions, applied.because)}.`;
     return phrase`${describe(sessions, read)} saw no value, though by then ${who} had to have applied
-        ${describe(sessions, write)}${shown(sessions, applied)}.${why}`;
+        ${describe(sessions, write)}${evidenceText(sessions, applied)}.${why}`;
   };
   const others = [...shownOps(applied), ...opsOfSteps(applied.because)];
   const evidence = () => {
     const witnesses = others.filter((op) => op !== write && op !== read);
     return { witnesses: eventsOf(sessions, witnesses) };
   };
-  findings.add(kind, eventsOf(sessions, [write, read, ...others]), say, key(sessions, read), evidence);
+  findings.add(kind, eventsOf(sessions, [write, read, ...others]), explain, key(sessions, read), evidence);
 }
 
-/** Each write of the cycle comes before what was read instead of it, and that is, or leads to, the next of them. */
+/**
+ * Expands the steps to a cycle: each write precedes the write that was read instead, which is or causally
+ * precedes the next step's write.
+ */
 function viewCycle(sessions: Sessions, steps: readonly ViewStep[]): Step[] {
   return steps.flatMap(({ from, to, read }, i) => {
     const next = steps[(i + 1) % steps.length]!;
@@ -130,12 +139,12 @@ function stepsText(sessions: Sessions, steps: readonly ViewStep[]): Phrase {
   const stepText = (step: ViewStep): Phrase => {
     const why = step.because.length === 0 ? '' : phrase` (for ${stepsText(sessions, step.because)})`;
     return phrase`when ${describe(sessions, step.read)} returned the value of ${describe(sessions, step.to)},
-        ${describe(sessions, step.from)} had been applied${shown(sessions, step)}${why}, so that came before it`;
+        ${describe(sessions, step.from)} had been applied${evidenceText(sessions, step)}${why}, so that came before it`;
   };
   return joined(steps.map(stepText), '; ');
 }
 
-function shown(sessions: Sessions, { shownBy }: Applied): Words {
+function evidenceText(sessions: Sessions, { shownBy }: Applied): Words {
   return shownBy === undefined ? '' : phrase`, as ${describe(sessions, shownBy)} shows`;
 }
 

@@ -66,13 +66,13 @@ export function sessionGuarantees(guarantees: readonly SessionGuarantee[] = SESS
   };
 }
 
-function reportCircle(
+function reportCycle(
   findings: Findings,
   sessions: Sessions,
   guarantee: SessionGuarantee,
   circle: readonly number[],
 ): void {
-  const say = () => {
+  const explain = () => {
     const steps = circle.map((write, i) => {
       const next = circle[(i + 1) % circle.length]!;
       return phrase`${describe(sessions, write)} came before ${describe(sessions, next)}`;
@@ -84,7 +84,9 @@ function reportCircle(
     return { from, to: circle[(i + 1) % circle.length]!, kind: 'causal', why };
   });
   const key = sessions.history.key(sessions.event[circle[0]!]!);
-  findings.add(guarantee, eventsOf(sessions, circle), say, key, () => ({ edges: edgesOf(sessions, steps) }));
+  findings.add(guarantee, eventsOf(sessions, circle), explain, key, () => ({
+    edges: edgesOf(sessions, steps),
+  }));
 }
 
 function report(
@@ -95,21 +97,21 @@ function report(
 ): void {
   const { history, event, writer } = sessions;
   if ('circle' in violation) {
-    reportCircle(findings, sessions, guarantee, violation.circle);
+    reportCycle(findings, sessions, guarantee, violation.circle);
     return;
   }
   if ('future' in violation) {
     const { future } = violation;
     const write = writer[future]!;
-    const say = () =>
+    const explain = () =>
       phrase`${describe(sessions, future)} returned what its process wrote only later: ${describe(sessions, write)}.`;
-    findings.add(guarantee, eventsOf(sessions, [future, write]), say, history.key(event[future]!));
+    findings.add(guarantee, eventsOf(sessions, [future, write]), explain, history.key(event[future]!));
     return;
   }
   const { read, missed, reason, earlier } = violation.contradiction;
   const write = writer[read]!;
   const why = (of: number, because: Reason): Words => whyVisible(sessions, guarantee, of, because);
-  const say = () => {
+  const explain = () => {
     const now = phrase`${describe(sessions, read)} ${write === INITIAL ? 'saw no value' : phrase`returned the value of ${describe(sessions, write)}`}`;
     const fault = phrase`${now}, though ${why(missed, reason)}`;
     if (write === INITIAL) return phrase`${fault}.`;
@@ -126,12 +128,12 @@ function report(
       ops.filter((op) => op !== INITIAL),
     ).sort((a, b) => a - b);
   const shown = new Set(events(core));
-  findings.add(guarantee, events([...core, ...others]), say, history.key(event[read]!), () => ({
+  findings.add(guarantee, events([...core, ...others]), explain, history.key(event[read]!), () => ({
     witnesses: events(others).filter((i) => !shown.has(i)),
   }));
 }
 
-/** `... had to be visible since ...`. */
+/** Explains why `write` had to be visible, as a clause: `... had to be visible since ...`. */
 function whyVisible(
   sessions: Sessions,
   guarantee: SessionGuarantee,

@@ -4,19 +4,22 @@ import { INVOKE, type Key, NEMESIS, OK } from '../../histories/op.ts';
 import { identity } from '../history/identity.ts';
 import { type Ambiguous, casValues, UniqueWrites } from './unique-writes.ts';
 
-/** The operations that `readSessions` reads; others are left alone. */
+/** Functions that `readSessions` reads. It ignores all others. */
 export const REGISTER_FUNCTIONS = ['read', 'write', 'cas'] as const;
 
 /** `writer` of a read that returned the initial value. */
 export const INITIAL = -1;
 
 /**
- * The reads and writes of keyed registers, laid out session after session, so that an operation's number gives its place:
- * the operations of session `s` are `start[s]` to `start[s + 1] - 1`, in order. A session is what a process did up to its
- * first operation of unknown outcome, which may still take effect at any later time; what follows is another session.
- * Holds what succeeded, and the writes of unknown outcome that somebody read; any others can be left out without making
- * a difference. A `cas` is a read followed by a write, also one of unknown outcome: somebody read its value, so it took effect
- * and had found what it expected.
+ * The reads and writes of keyed registers, numbered session by session: the operations of session `s` are
+ * `start[s]` to `start[s + 1] - 1`, in order.
+ *
+ * A session is a process's operations up to its first operation of unknown outcome, which may take effect at
+ * any later time. The process then starts a new session.
+ *
+ * Only successful operations and observed writes of unknown outcome are included; the rest cannot affect the
+ * verdict. A `cas` becomes a read followed by a write. This also holds for an observed `cas` of unknown
+ * outcome: it took effect, so it must have read its expected value.
  */
 export interface Sessions {
   readonly history: History;
@@ -30,22 +33,25 @@ export interface Sessions {
   /** Key of each operation, numbered from 0. */
   readonly key: Int32Array;
   readonly keys: number;
-  /** Of a read the write whose value it returned, or `INITIAL`; of a write itself. */
+  /** For a read, the write whose value it returned, or `INITIAL`. For a write, the write itself. */
   readonly writer: Int32Array;
-  /** The event that shows the operation: its completion where it succeeded, else its invocation. */
+  /** History event of each operation: the completion if it succeeded, otherwise the invocation. */
   readonly event: Int32Array;
   /** Every operation once, in the order of invocation. */
   readonly byTime: Int32Array;
-  /** Reads of values that nobody can have written; left out of everything above. */
+  /** Reads of values that were never written. The arrays above exclude them. */
   readonly thinAir: readonly ThinAirRead[];
 }
 
 export interface ThinAirRead {
   readonly event: number;
   readonly key: Key | undefined;
-  /** The event at which the failed write of that value began, or -1. */
+  /** Invocation of a failed write of the value, or -1. */
   readonly failedWrite: number;
-  /** Of a cas of unknown outcome, the event that returned its new value and so shows that it took effect; else -1. */
+  /**
+   * For a cas of unknown outcome, the event that read its new value and so proves that it took effect.
+   * Otherwise -1.
+   */
   readonly shownBy: number;
 }
 
@@ -58,35 +64,38 @@ export function readSessions(history: History): Sessions | Ambiguous {
   return 'reason' in sources ? sources : layOut(history, sources);
 }
 
-/** In `source`: no read here, or one of a value that nobody wrote. */
-const NOTHING = -2;
+/** Marks an event in `source` that is not a read, or that read a value that was never written. */
+const NO_SOURCE = -2;
 
 interface Sources {
-  /** By the event at which a read or cas began: the event at which the write of its value began, INITIAL or NOTHING. */
+  /**
+   * Maps the invocation of a read or cas to the invocation of the write that it read, `INITIAL` or
+   * `NO_SOURCE`.
+   */
   readonly source: Int32Array;
-  /** By the event at which a write began: 1 when some read returned its value. */
+  /** For the invocation of a write, 1 if some read returned its value. */
   readonly observed: Uint8Array;
   readonly thinAir: ThinAirRead[];
 }
 
-/** Key after key, so that only one key's values are in memory at a time. */
+/** Resolves reads-from one key at a time, so that only one key's values are in memory. */
 function sourcesOfReads(history: History): Sources | Ambiguous {
   const { pair, type, f } = history.columns;
   const readCode = history.fCode('read');
   const casCode = history.fCode('cas');
-  const source = new Int32Array(history.length).fill(NOTHING);
+  const source = new Int32Array(history.length).fill(NO_SOURCE);
   const observed = new Uint8Array(history.length);
   const thinAir: ThinAirRead[] = [];
   const written = new UniqueWrites(history);
-  /** Each cas of unknown outcome whose value was read, and the event that shows it. */
+  /** Observed cas operations of unknown outcome whose own read is still to be resolved. */
   const seen: (readonly [cas: number, shownBy: number])[] = [];
   const succeeded = (i: number): boolean => pair[i]! >= 0 && type[pair[i]!] === OK;
-  /** Notes whose value the operation begun at event `i` read, and what follows from that. */
-  const look = (i: number, event: number, value: unknown, shownBy: number): void => {
+  /** Records the write that the operation invoked at `i` read, and marks that write as observed. */
+  const resolveRead = (i: number, event: number, value: unknown, shownBy: number): void => {
     const id = identity(value);
-    const writer = id === null ? INITIAL : (written.writes.get(id) ?? NOTHING);
+    const writer = id === null ? INITIAL : (written.writes.get(id) ?? NO_SOURCE);
     source[i] = writer;
-    if (writer === NOTHING)
+    if (writer === NO_SOURCE)
       thinAir.push({ event, key: history.key(i), failedWrite: written.failed.get(id) ?? -1, shownBy });
     if (writer < 0 || observed[writer] === 1) return;
     observed[writer] = 1;
@@ -100,12 +109,12 @@ function sourcesOfReads(history: History): Sources | Ambiguous {
     for (const i of events) {
       if (type[i] !== INVOKE || !succeeded(i)) continue;
       const end = pair[i]!;
-      if (f[i] === readCode) look(i, end, history.value(end), -1);
-      else if (f[i] === casCode) look(i, end, casValues(history, i)[0], -1);
+      if (f[i] === readCode) resolveRead(i, end, history.value(end), -1);
+      else if (f[i] === casCode) resolveRead(i, end, casValues(history, i)[0], -1);
     }
     for (let next = seen.pop(); next !== undefined; next = seen.pop()) {
       const [cas, shownBy] = next;
-      look(cas, cas, casValues(history, cas)[0], shownBy);
+      resolveRead(cas, cas, casValues(history, cas)[0], shownBy);
     }
   }
   thinAir.sort((a, b) => a.event - b.event);
@@ -115,7 +124,7 @@ function sourcesOfReads(history: History): Sources | Ambiguous {
 /** The operations in order of invocation, with the session of each; not yet numbered. */
 interface Timeline {
   readonly size: number;
-  /** The event at which the operation, or the cas that it is part of, began. */
+  /** Invocation event of the operation, or of the cas that it is part of. */
   readonly invocation: Int32Array;
   readonly isWrite: Uint8Array;
   readonly session: Int32Array;
@@ -136,7 +145,7 @@ function timelineOf(history: History, { source, observed }: Sources): Timeline {
   for (let i = 0; i < history.length; i++) {
     if (type[i] !== INVOKE || process[i] === NEMESIS) continue;
     const succeeded = pair[i]! >= 0 && type[pair[i]!] === OK;
-    const reads = source[i] !== NOTHING;
+    const reads = source[i] !== NO_SOURCE;
     const writes = (f[i] === writeCode || f[i] === casCode) && (succeeded || observed[i] === 1);
     if (!reads && !writes) continue;
     let s = sessionOf.get(process[i]!);

@@ -4,7 +4,7 @@ import type { RecentWrites, Sight } from './recent-writes.ts';
 import { INITIAL } from './sessions.ts';
 import type { WritesByKey } from './writes-by-key.ts';
 
-/** A read of a value that its causal past had replaced. */
+/** A read of a value that was overwritten in the read's causal past. */
 export interface StaleRead {
   readonly read: number;
   /** The write whose value it returned, or `INITIAL`. */
@@ -14,26 +14,27 @@ export interface StaleRead {
 }
 
 /**
- * Pairs of writes to one key that causality does not order, but a read does: it knew the one and returned the value of the other. Any one order of all
- * writes must put the write that it only knew first (the conflict relation CF of Bouajjani et al. 2017, section 4.2).
+ * The conflict relation CF (Bouajjani et al. 2017, section 4.2): pairs of causally unordered writes to one
+ * key, where a read had the first in its causal past but returned the second. A total order of the writes
+ * must respect it.
  */
 export interface Conflicts {
-  /** From the write that was known to the write whose value was returned. */
+  /** Edges from the write in the read's past to the write that the read returned. */
   readonly edges: Edges;
-  /** By the number of an edge, the read that orders its writes. */
+  /** For each edge, the read that implies it. */
   readonly read: readonly number[];
 }
 
 export interface CausalFindings {
   readonly stale: readonly StaleRead[];
-  /** Only if they were wanted. */
+  /** Undefined unless requested. */
   readonly conflicts: Conflicts | undefined;
 }
 
 /**
- * Bad patterns WriteCOInitRead and WriteCORead of Bouajjani et al. 2017 (section 5), and the conflicts. Of each
- * session's writes to a key only the last that a read knows matters: it comes after the others. Session by session,
- * so that what is known only grows; O(operations × sessions).
+ * Finds the bad patterns WriteCOInitRead and WriteCORead (Bouajjani et al. 2017, section 5) and the
+ * conflicts. For each writing session, only its last write to the key in the read's causal past matters.
+ * Reads are processed session by session, so that the causal past only grows. O(operations × sessions).
  */
 export function compareReads(
   order: CausalOrder,
@@ -54,7 +55,7 @@ export function compareReads(
   return comparison;
 }
 
-/** A position beyond all in a session. */
+/** Sentinel that is greater than any position in a session. */
 const NEVER = 0x7fffffff;
 
 class Comparison implements CausalFindings {
@@ -63,20 +64,23 @@ class Comparison implements CausalFindings {
   private readonly order: CausalOrder;
   private readonly writes: WritesByKey;
   private readonly recent: RecentWrites;
-  /** The writes known to the read at hand and not to the write that it returned. */
+  /** Writes in the causal past of the current read, but not of the write that it returned. */
   private readonly found: number[] = [];
   private readonly sight: Sight;
-  /** The clocks of the read and of the write at hand. */
+  /** Vector clocks of the current read and of the write that it returned. */
   private readonly mine: Int32Array;
   private readonly theirs: Int32Array;
-  /** By slot (the writes of one session to one key), the first write that the session at hand does not know, as an index into `writes.writes`. */
+  /**
+   * For each slot (one session's writes to one key), the index in `writes.writes` of the first write outside
+   * the current session's causal past.
+   */
   private readonly cursor: Int32Array;
   /** Position of that write in its session, or `NEVER`. */
   private readonly unknown: Int32Array;
   /** Position of the write before it, or -1. */
   private readonly last: Int32Array;
   private readonly firstPositions: Int32Array;
-  /** The last conflict that each slot gave: the next read of the same value often repeats it. */
+  /** Last conflict of each slot, to skip duplicates: the next read of the same value often repeats it. */
   private readonly lastFrom: Int32Array;
   private readonly lastTo: Int32Array;
 
@@ -97,7 +101,7 @@ class Comparison implements CausalFindings {
     this.lastTo = blank();
   }
 
-  /** Begins with another session, which knows nothing yet. */
+  /** Resets the cursors for the next session. */
   enter(): void {
     this.cursor.set(this.writes.slotStart.subarray(0, this.writes.slotCount));
     this.unknown.set(this.firstPositions);
@@ -118,7 +122,7 @@ class Comparison implements CausalFindings {
   read(read: number, write: number): void {
     const { order, recent, found, sight } = this;
     const { key, session } = order.sessions;
-    // What replaced the write comes later in any causal order; what merely conflicts with it may not.
+    // An overwriting write follows `write` in every topological order. A conflicting write may precede it.
     const begin = this.conflicts === undefined ? recent.indexOf[write]! + 1 : recent.bound[write]!;
     const end = recent.bound[read]!;
     found.length = 0;
@@ -133,7 +137,7 @@ class Comparison implements CausalFindings {
     }
   }
 
-  /** Finds of each session the last write to the key that `read` knows and `write` does not. */
+  /** Finds each session's last write to the key that is in the causal past of `read` but not of `write`. */
   private bySession(read: number, write: number): void {
     const { order, mine, theirs, unknown, last } = this;
     const { start, key } = order.sessions;
@@ -148,7 +152,7 @@ class Comparison implements CausalFindings {
     }
   }
 
-  /** The session comes to know the first `known` operations of the session of a slot. */
+  /** Advances the slot's cursor past the first `known` operations of the slot's session. */
   private learn(slot: number, known: number): void {
     const { positions, slotStart } = this.writes;
     const end = slotStart[slot + 1]!;

@@ -4,15 +4,15 @@ import { describeOp, formatValue, ofKey } from '../history/describe.ts';
 import { identity } from '../history/identity.ts';
 import { malformed } from '../history/malformed.ts';
 
-/** Why a history can't be judged. */
+/** Reason why a history cannot be checked. */
 export interface Ambiguous {
   readonly reason: string;
 }
 
-/** The write of each value to one key, as the event at which it began. Filled for one key after another. */
+/** Maps each value written to one key to the invocation of its write. Reused for one key after another. */
 export class UniqueWrites {
   readonly writes = new Map<unknown, number>();
-  /** Writes that surely failed, likewise. */
+  /** Invocations of writes that definitely failed, by value. */
   readonly failed = new Map<unknown, number>();
   private readonly history: History;
   private readonly writeCode: number;
@@ -25,8 +25,8 @@ export class UniqueWrites {
   }
 
   /**
-   * Indexes the values of the `write` and `cas` operations among the events of one key, in place of those of another;
-   * ambiguous when two that may have taken effect wrote one value.
+   * Replaces the index with the `write` and `cas` operations among one key's events. Returns a reason if two
+   * writes that may have taken effect have the same value, or if one writes null.
    */
   fill(events: Int32Array): Ambiguous | undefined {
     const { history, writes, failed, writeCode, casCode } = this;

@@ -1,6 +1,6 @@
 import type { Sessions } from './sessions.ts';
 
-/** The order that a view must keep: in it a clock, one entry a session, can stand for all that comes before. */
+/** A partial order that a view must respect, in which a vector clock can represent an operation's past. */
 export interface Order {
   readonly sessions: Sessions;
   /** How many operations of session `s` come before `b` or are `b` itself. */
@@ -11,37 +11,42 @@ export interface Order {
   join(op: number, into: Int32Array, offset: number): void;
 }
 
-/** An order that a read forces on writes to its key: all that had to be applied before the read come before the write whose value it returned. */
+/**
+ * A constraint from a read: all writes to the key that were applied before the read precede the write that it
+ * returned.
+ */
 export interface Constraint {
   readonly write: number;
   readonly read: number;
-  /** The number of `read` among the reads of its session. */
+  /** Index of `read` among the reads of its session. */
   readonly at: number;
   /** The last write of each session that must precede `write`, and isn't ordered before it anyway. */
   readonly earlier: readonly number[];
 }
 
-/** A constraint and what is needed to apply it. */
+/** A constraint with the cached data needed to apply it. */
 interface Pending extends Constraint {
-  /** The first read before which the order alone puts `write`. */
+  /** Index of the first read that `write` precedes in the base order. */
   readonly heldFrom: number;
-  /** The clock of `earlier`, once it was needed. */
+  /** Join of the clocks of `earlier`, computed lazily. */
   past: Int32Array | undefined;
-  /** The last place of any of `earlier`, and so of all in `past`. */
+  /** Highest place in `earlier`, and therefore in `past`. */
   latest: number;
 }
 
 /**
- * The constraints found so far, while V(i) is computed for one read after the other from the last to the first. V(i) is a vector clock: what any view of the
- * session must have applied before its i-th read (`view.ts`). A
- * constraint adds to V(i) if V(i) holds its `write`. The order alone puts `write` before the reads from `heldFrom` on,
- * and `earlier` before those from some read on: the constraint is *awake* between the two. Below, V(i) holds `write` only
- * if another constraint made it so, which is noticed when an entry of V(i) is raised past `write`.
+ * The constraints found while V(i) is computed from the session's last read to its first. V(i) is the vector
+ * clock of the operations that any view must apply before read i (see `view.ts`).
+ *
+ * If V(i) contains a constraint's `write`, it must also contain the constraint's `earlier`. The base order
+ * already puts `write` in V(i) for i >= `heldFrom`, and `earlier` from some later read on. Between these two
+ * reads the constraint is *awake* and is always applied. For i < `heldFrom`, it is applied only when another
+ * constraint raises an entry of V(i) past `write`.
  */
 export class ViewConstraints {
   private readonly order: Order;
   private readonly sessions: Sessions;
-  /** V of each read, one row each: final from the present one on, before that what the order says. */
+  /** V(i), one row per read. Rows from the current read on are final; earlier rows reflect only the base order. */
   private readonly known: Int32Array;
   private readonly spend: (steps: number) => void;
   private readonly placeOf: Int32Array | undefined;
@@ -49,10 +54,10 @@ export class ViewConstraints {
   private readonly bySession = new Map<number, Pending[]>();
   private readonly wakingAt = new Map<number, Pending[]>();
   private awake: Pending[] = [];
-  /** Entries of V(i) that were raised: session, old and new value. */
+  /** Stack of raised entries of V(i), as triples: session, old value, new value. */
   private readonly raised: number[] = [];
 
-  /** `placeOf`: by operation its place in one sequence that keeps the order; where it isn't given, all have place -1. */
+  /** `placeOf` gives each operation's index in a topological order. Without it, every place is -1. */
   constructor(order: Order, known: Int32Array, spend: (steps: number) => void, placeOf?: Int32Array) {
     this.order = order;
     this.sessions = order.sessions;
@@ -66,9 +71,9 @@ export class ViewConstraints {
     const heldFrom = this.firstWith(write, at);
     const pending: Pending = { write, read, at, earlier, heldFrom, past: undefined, latest: -1 };
     const s = this.sessions.session[write]!;
-    const same = this.bySession.get(s);
-    if (same === undefined) this.bySession.set(s, [pending]);
-    else same.splice(firstFrom(same, write), 0, pending);
+    const constraints = this.bySession.get(s);
+    if (constraints === undefined) this.bySession.set(s, [pending]);
+    else constraints.splice(firstFrom(constraints, write), 0, pending);
     let impliedFrom = heldFrom;
     for (const op of earlier) {
       if (!this.holds(heldFrom, op))
@@ -80,7 +85,7 @@ export class ViewConstraints {
     else waking.push(pending);
   }
 
-  /** Makes a finished V(i) of what the order says about read `i`. Returns the last place of anything added, or -1. */
+  /** Applies the constraints to V(i) until a fixed point. Returns the highest place that was added, or -1. */
   close(i: number): number {
     this.raisedTo = -1;
     const { start } = this.sessions;
@@ -97,10 +102,11 @@ export class ViewConstraints {
       const high = this.raised.pop()!;
       const low = this.raised.pop()!;
       const s = this.raised.pop()!;
-      const same = this.bySession.get(s);
-      if (same === undefined) continue;
-      const from = firstFrom(same, start[s]! + low);
-      for (let c = from; c < same.length && same[c]!.write < start[s]! + high; c++) this.apply(same[c]!, i);
+      const constraints = this.bySession.get(s);
+      if (constraints === undefined) continue;
+      const from = firstFrom(constraints, start[s]! + low);
+      for (let c = from; c < constraints.length && constraints[c]!.write < start[s]! + high; c++)
+        this.apply(constraints[c]!, i);
     }
     return this.raisedTo;
   }
@@ -135,8 +141,8 @@ export class ViewConstraints {
   }
 
   /**
-   * The first read from `least` to `last` before which `op` must be applied according to `known`; it must be so for
-   * `last`. Most often it isn't so for long, so the search begins there and leaps back twice as far each time.
+   * Returns the first read in `least` to `last` whose V contains `op`. V(`last`) must contain it. The result
+   * is usually near `last`, so this is an exponential search backwards from there.
    */
   firstWith(op: number, last: number, least = 0): number {
     const { count, session, start } = this.sessions;
@@ -144,12 +150,12 @@ export class ViewConstraints {
     const position = op - start[s]!;
     let low = least;
     let high = last;
-    for (let leap = 1; high - leap > low; leap *= 2) {
-      if (this.known[(high - leap) * count + s]! <= position) {
-        low = high - leap + 1;
+    for (let stride = 1; high - stride > low; stride *= 2) {
+      if (this.known[(high - stride) * count + s]! <= position) {
+        low = high - stride + 1;
         break;
       }
-      high -= leap;
+      high -= stride;
     }
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -160,7 +166,7 @@ export class ViewConstraints {
   }
 }
 
-/** The first of the constraints, sorted by their writes, whose write is `write` or later. */
+/** Index of the first constraint whose write is at least `write`, in a list sorted by write. */
 function firstFrom(constraints: readonly Pending[], write: number): number {
   let low = 0;
   let high = constraints.length;

@@ -12,7 +12,7 @@ export interface Viewless {
   readonly violation: ViewViolation;
 }
 
-/** Each session whose view can't keep the causal order, with the reason. Throws `ViewTooCostly`. */
+/** Finds the sessions that have no view consistent with the causal order. Throws `ViewTooCostly`. */
 export function causalViews(
   order: CausalOrder,
   writes: WritesByKey,
@@ -29,7 +29,7 @@ export function causalViews(
   });
 }
 
-/** Each session whose view can't keep the orders of all sessions, with the reason. Throws `ViewTooCostly`. */
+/** Finds the sessions that have no view consistent with every session's order (PRAM). Throws `ViewTooCostly`. */
 export function sessionViews(sessions: Sessions, writes: WritesByKey, budget: Budget): Viewless[] {
   const order = new ReceivedOrder(sessions);
   const views = new Views(order, writes, budget);
@@ -59,21 +59,21 @@ function everySession(
 }
 
 /**
- * The order of PRAM, as one session sees it: everybody's session order, and what the session itself has read before
- * what it did afterwards. What other sessions read means nothing.
+ * PRAM's base order for one session: every session's own order, plus reads-from for this session's reads. The
+ * reads of other sessions add no constraints.
  */
 class ReceivedOrder implements Order {
   readonly sessions: Sessions;
   private p = -1;
   private rows: Int32Array = new Int32Array(0);
-  /** Of each operation of session `p`, how many reads it has come through. */
+  /** For each operation of session `p`, the number of its reads up to and including that operation. */
   private readsUpTo = new Int32Array(0);
 
   constructor(sessions: Sessions) {
     this.sessions = sessions;
   }
 
-  /** Turns to session `p` and writes to `known` what each of its reads must see. */
+  /** Switches to session `p`, and writes to `known` the vector clock of each of its reads. */
   enter(p: number, reads: Int32Array, known: Int32Array): void {
     const { start, count, session, writer } = this.sessions;
     this.p = p;

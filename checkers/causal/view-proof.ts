@@ -7,15 +7,15 @@ export interface ViewStep extends Applied {
   readonly read: number;
 }
 
-/** Why something had to be applied before a read. */
+/** Evidence that an operation had to be applied before a read. */
 export interface Applied {
-  /** The first read of the session that shows it, by its value or what came after it; undefined if none alone does. */
+  /** First read of the session that the operation precedes in the base order, if that order is enough. */
   readonly shownBy: number | undefined;
-  /** Otherwise these, of which each makes the one before matter. */
+  /** Otherwise, a chain of constraints that leads from the operation to the read. */
   readonly because: readonly ViewStep[];
 }
 
-/** More constraints than this are not searched for an explanation. */
+/** Above this many constraints, the search for an explanation is skipped. */
 const MAX_SEARCHED = 5000;
 
 /** Whether `a` comes before `b`, or is `b`. */
@@ -41,7 +41,7 @@ export function whyApplied(
   };
 }
 
-/** The constraint as a step, with the reason why `from` counts. */
+/** Converts a constraint to a step, with the evidence that `from` was applied before the constraint's read. */
 export function stepOf(
   order: Order,
   constraints: readonly Constraint[],
@@ -56,12 +56,12 @@ export function stepOf(
 
 interface Link {
   readonly constraint: Constraint;
-  /** The write that the constraint puts before its own: it is, or follows, the write of the link before. */
+  /** The write that the constraint orders first. It is, or follows, the write of the previous link. */
   readonly from: number;
   readonly before: Link | undefined;
 }
 
-/** Constraints that lead from `op` to something that the order alone puts before `read` (breadth-first). */
+/** Breadth-first search for a chain of constraints from `op` to a write that precedes `read` in the base order. */
 function shortestChain(order: Order, constraints: readonly Constraint[], op: number, read: number): Link[] {
   const left = new Set(constraints);
   let level: (Link | undefined)[] = [undefined];
