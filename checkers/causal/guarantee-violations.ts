@@ -10,32 +10,48 @@ export type SessionGuarantee =
   | 'monotonic-writes'
   | 'writes-follow-reads';
 
+/** A violation of a session guarantee. Numbers are operations of `Sessions`. */
 export type GuaranteeViolation =
-  /** Writes to one key: each was written, or its value read, by the session that then wrote the next. */
-  | { readonly circle: readonly number[] }
-  /** A read of what its own session wrote only later. */
-  | { readonly future: number }
+  /** A cycle of writes to one key, in which the writer of each had read or written the previous one. */
+  | { readonly cycle: readonly number[] }
+  /** A read of a value that its own session wrote later. */
+  | { readonly futureRead: number }
+  /** A read that missed a write that the guarantee required it to see. */
   | { readonly contradiction: Contradiction };
 
-/** The first violation of each session, or a circle that concerns all. */
+/**
+ * Checks one session guarantee, and returns the first violation of each session. A cycle of writes (checked
+ * only for writes-follow-reads) involves all sessions, so it is returned alone.
+ *
+ * Each session is scanned in order. The guarantee determines which writes become required, that is, must be
+ * visible from then on. `VisibleWrites` checks each read against the writes required so far.
+ *
+ * Example, for monotonic writes:
+ *
+ *     session A: write(x, 1)   write(y, 2)
+ *     session B: read(y) = 2   read(x) = null
+ *
+ * B's first read observes write(y, 2), so A's earlier write(x, 1) becomes required. B's second read returns
+ * the initial value of x, which is a violation. The other three guarantees hold: none requires write(x, 1).
+ */
 export function guaranteeViolations(guarantee: SessionGuarantee, sessions: Sessions): GuaranteeViolation[] {
   const writes = writesByKey(sessions);
-  const follows = guarantee === 'writes-follow-reads';
   const overwriting = overwritingOf(sessions, writes);
-  const circle = follows ? overwritingCycle(writes, overwriting) : undefined;
-  if (circle !== undefined) return [{ circle }];
-  const visible = new VisibleWrites(sessions, writes, overwriting, follows);
-  const walk = { guarantee, sessions, writes, visible, overwriting };
+  const writesFollowReads = guarantee === 'writes-follow-reads';
+  const cycle = writesFollowReads ? overwritingCycle(writes, overwriting) : undefined;
+  if (cycle !== undefined) return [{ cycle }];
+  const visible = new VisibleWrites(sessions, writes, overwriting, writesFollowReads);
+  const context = { guarantee, sessions, writes, visible, overwriting };
   const violations: GuaranteeViolation[] = [];
-  for (let p = 0; p < sessions.count; p++) {
-    const found = violationIn(p, walk);
-    if (found !== undefined) violations.push(found);
+  for (let reader = 0; reader < sessions.count; reader++) {
+    const violation = firstViolation(reader, context);
+    if (violation !== undefined) violations.push(violation);
   }
   return violations;
 }
 
-/** Tables that the checks of all sessions share. */
-interface Walk {
+/** State shared by the scans of all sessions. */
+interface Context {
   readonly guarantee: SessionGuarantee;
   readonly sessions: Sessions;
   readonly writes: WritesByKey;
@@ -43,46 +59,64 @@ interface Walk {
   readonly overwriting: Overwriting;
 }
 
-function violationIn(p: number, walk: Walk): GuaranteeViolation | undefined {
-  const { guarantee, sessions, visible } = walk;
+/** For each writing session, the end of the prefix of its operations that was already scanned for dependencies. */
+type ScannedPrefixes = Map<number, number>;
+
+/** Scans the operations of session `reader` in order, up to the first violation. */
+function firstViolation(reader: number, context: Context): GuaranteeViolation | undefined {
+  const { guarantee, sessions, visible } = context;
   const { start, session, writer } = sessions;
-  /** By session: the end of its operations that this session has learnt of already. */
-  const known = new Map<number, number>();
-  visible.enter(p);
-  for (let op = start[p]!; op < start[p + 1]!; op++) {
-    const write = writer[op]!;
-    if (write === op) {
+  const scanned: ScannedPrefixes = new Map();
+  visible.enter(reader);
+  for (let op = start[reader]!; op < start[reader + 1]!; op++) {
+    const isWrite = writer[op] === op;
+    if (isWrite) {
       if (guarantee === 'read-your-writes') visible.demand(op, op, NONE, NONE);
       continue;
     }
-    if (write > op && session[write] === p) return { future: op };
-    if (write !== INITIAL && guarantee !== 'read-your-writes' && guarantee !== 'monotonic-reads') {
-      learn(op, walk, known);
+    const source = writer[op]!;
+    if (source > op && session[source] === reader) return { futureRead: op };
+    // The dependencies of the observed write already apply to this read.
+    if (source !== INITIAL) {
+      if (guarantee === 'monotonic-writes') requireEarlierWrites(op, context, scanned);
+      if (guarantee === 'writes-follow-reads') requireEarlierReads(op, context, scanned);
     }
-    const found = visible.compare(op);
-    if (found !== undefined) return { contradiction: found };
-    if (write !== INITIAL && guarantee === 'monotonic-reads') visible.demand(write, op + 1, op, NONE);
+    const contradiction = visible.compare(op);
+    if (contradiction !== undefined) return { contradiction };
+    // Monotonic reads require the observed write only from the next operation on.
+    if (source !== INITIAL && guarantee === 'monotonic-reads') visible.demand(source, op + 1, op, NONE);
   }
   return undefined;
 }
 
-/** The session reads a write, by `read`: takes in what that write's session did before. */
-function learn(
-  read: number,
-  { guarantee, sessions, writes, visible, overwriting }: Walk,
-  known: Map<number, number>,
-): void {
-  const { start, session, writer } = sessions;
-  const follows = guarantee === 'writes-follow-reads';
-  const write = writer[read]!;
-  const s = session[write]!;
-  const from = known.get(s) ?? start[s]!;
-  for (let op = from; op < write; op++) {
-    const source = writer[op]!;
-    if (!follows && source === op) visible.demand(op, read, read, write);
-    if (follows && source !== op && source !== INITIAL) visible.demand(source, read, op, read);
+/** Monotonic writes: requires every write that preceded the observed write in its session. */
+function requireEarlierWrites(read: number, { sessions, visible }: Context, scanned: ScannedPrefixes): void {
+  const { writer } = sessions;
+  const observed = writer[read]!;
+  for (let op = advancePrefix(scanned, sessions, observed); op < observed; op++) {
+    if (writer[op] === op) visible.demand(op, read, read, observed);
   }
-  known.set(s, Math.max(from, write));
-  if (follows && overwriting.overwrites[writes.placeOf[write]!] === 1)
-    visible.demand(write, read, read, NONE);
+}
+
+/**
+ * Writes follow reads: requires every write that the writer had read before the observed write. If one of
+ * them has the same key, also requires the observed write, which overwrote it.
+ */
+function requireEarlierReads(read: number, context: Context, scanned: ScannedPrefixes): void {
+  const { sessions, writes, visible, overwriting } = context;
+  const { writer } = sessions;
+  const observed = writer[read]!;
+  for (let op = advancePrefix(scanned, sessions, observed); op < observed; op++) {
+    const source = writer[op]!;
+    if (source !== op && source !== INITIAL) visible.demand(source, read, op, read);
+  }
+  if (overwriting.overwrites[writes.placeOf[observed]!] === 1) visible.demand(observed, read, read, NONE);
+}
+
+/** Extends the scanned prefix of the session of `write` up to that write. Returns the prefix's previous end. */
+function advancePrefix(scanned: ScannedPrefixes, { start, session }: Sessions, write: number): number {
+  const owner = session[write]!;
+  const previousEnd = scanned.get(owner) ?? start[owner]!;
+  scanned.set(owner, Math.max(previousEnd, write));
+  return previousEnd;
 }

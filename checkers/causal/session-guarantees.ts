@@ -70,21 +70,21 @@ function reportCycle(
   findings: Findings,
   sessions: Sessions,
   guarantee: SessionGuarantee,
-  circle: readonly number[],
+  cycle: readonly number[],
 ): void {
   const explain = () => {
-    const steps = circle.map((write, i) => {
-      const next = circle[(i + 1) % circle.length]!;
+    const steps = cycle.map((write, i) => {
+      const next = cycle[(i + 1) % cycle.length]!;
       return phrase`${describe(sessions, write)} came before ${describe(sessions, next)}`;
     });
     return phrase`${joined(steps, '; ')}: each was written, or its value read, by the process that then wrote the next.`;
   };
   const why = ', as the process that wrote the second had written it or read its value';
-  const steps = circle.map((from, i): Step => {
-    return { from, to: circle[(i + 1) % circle.length]!, kind: 'causal', why };
+  const steps = cycle.map((from, i): Step => {
+    return { from, to: cycle[(i + 1) % cycle.length]!, kind: 'causal', why };
   });
-  const key = sessions.history.key(sessions.event[circle[0]!]!);
-  findings.add(guarantee, eventsOf(sessions, circle), explain, key, () => ({
+  const key = sessions.history.key(sessions.event[cycle[0]!]!);
+  findings.add(guarantee, eventsOf(sessions, cycle), explain, key, () => ({
     edges: edgesOf(sessions, steps),
   }));
 }
@@ -96,16 +96,21 @@ function report(
   violation: GuaranteeViolation,
 ): void {
   const { history, event, writer } = sessions;
-  if ('circle' in violation) {
-    reportCycle(findings, sessions, guarantee, violation.circle);
+  if ('cycle' in violation) {
+    reportCycle(findings, sessions, guarantee, violation.cycle);
     return;
   }
-  if ('future' in violation) {
-    const { future } = violation;
-    const write = writer[future]!;
+  if ('futureRead' in violation) {
+    const { futureRead } = violation;
+    const write = writer[futureRead]!;
     const explain = () =>
-      phrase`${describe(sessions, future)} returned what its process wrote only later: ${describe(sessions, write)}.`;
-    findings.add(guarantee, eventsOf(sessions, [future, write]), explain, history.key(event[future]!));
+      phrase`${describe(sessions, futureRead)} returned what its process wrote only later: ${describe(sessions, write)}.`;
+    findings.add(
+      guarantee,
+      eventsOf(sessions, [futureRead, write]),
+      explain,
+      history.key(event[futureRead]!),
+    );
     return;
   }
   const { read, missed, reason, earlier } = violation.contradiction;

@@ -31,9 +31,9 @@ function translate(
   micros: readonly number[],
 ): SessionViolation {
   const micro = (op: number): number => micros[op]!;
-  if ('circle' in violation) return { circle: violation.circle.map(micro) };
-  if ('future' in violation) {
-    return { read: micro(violation.future), future: micro(writer[violation.future]!) };
+  if ('cycle' in violation) return { circle: violation.cycle.map(micro) };
+  if ('futureRead' in violation) {
+    return { read: micro(violation.futureRead), future: micro(writer[violation.futureRead]!) };
   }
   const { read, missed, reason, earlier } = violation.contradiction;
   const because = [reason.above, ...reason.because];
