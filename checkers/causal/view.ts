@@ -7,58 +7,61 @@ import { type Constraint, type Order, ViewConstraints } from './view-constraints
 import { type Applied, covers, stepOf, type ViewStep, whyApplied } from './view-proof.ts';
 import type { WritesByKey } from './writes-by-key.ts';
 
-/** Why a session can have no view. */
+/** Reason why a session has no view. */
 export type ViewViolation =
-  /** It read a value that it wrote only later. */
+  /** The session read a value that it wrote later. */
   | { readonly kind: 'future'; readonly read: number; readonly write: number }
-  /** A write to its key had to be applied before a read of the initial value. */
+  /** A read returned the initial value, although a write to its key had to be applied before it. */
   | { readonly kind: 'initial'; readonly read: number; readonly write: number; readonly applied: Applied }
   /** Each step's `to` is, or comes before, the next one's `from`. */
   | { readonly kind: 'cycle'; readonly steps: readonly ViewStep[] };
 
-/** `from` is one of the `earlier` of the constraint. */
+/** An edge from `from`, an element of `constraint.earlier`, to `constraint.write`. */
 interface Ordering {
   readonly constraint: Constraint;
   readonly from: number;
 }
 
-/** More work than the budget allows. */
+/** Thrown when the check exceeds its budget. */
 export class ViewTooCostly extends Error {}
 
 /**
- * Whether session `p` can have a *view*: one sequence of its own reads and everybody's writes that keeps `Order` and in
- * which each read returns the last write before it to its key. Decides causal memory (Ahamad et al. 1995) when the order
- * is causality, by bad patterns WriteHBInitRead and CyclicHB of Bouajjani et al. 2017; and PRAM (Lipton and Sandberg
- * 1988) when it is that of the sessions alone.
+ * Decides whether a session has a *view*: a sequence of its own reads and all writes that respects a base
+ * `Order`, and in which each read returns the latest write to its key. With the causal order as the base,
+ * this decides causal memory (Ahamad et al. 1995), by the bad patterns WriteHBInitRead and CyclicHB of
+ * Bouajjani et al. 2017. With session order as the base, it decides PRAM (Lipton and Sandberg 1988).
  *
- * The patterns are the least relation that is closed under: when write `a` precedes a read of the value of `b` on the
- * same key, `a` precedes `b`. What precedes the i-th read is a clock V(i), growing with i. A constraint found at read j
- * changes V(i) only for i < j, so one pass from the last read to the first computes all of them; a cycle lies between two
- * reads, and goes through constraints whose writes enter V at the same read.
+ * The patterns use the least relation closed under this rule: if write `a` precedes a read that returned
+ * write `b` of the same key, then `a` precedes `b`. The predecessors of the session's read i form a vector
+ * clock V(i), which grows with i. A constraint found at read j changes V(i) only for i < j, so one backward
+ * pass computes every V(i). Any cycle consists of constraints whose writes enter V at the same read.
  */
 export class Views {
   private readonly order: Order;
   private readonly sessions: Sessions;
   private readonly writes: WritesByKey;
   private readonly recent: RecentWrites | undefined;
-  /** Steps that may still be spent on top of the linear ones. */
+  /** Remaining budget for the work beyond the linear pass. */
   private steps: number;
   private readonly maxEntries: number;
   private buffer = new Int32Array(0);
-  /** Of each slot, the end of its writes in V(i), as an index into `writes`, and the position of the last; -1 for none. */
+  /**
+   * For each slot, the end of its writes in V(i) as an index into `writes`, and the session position of the
+   * last of them (-1 if none).
+   */
   private readonly cursor: Int32Array;
   private readonly last: Int32Array;
   private readonly lastPositions: Int32Array;
-  /** V(i), and the writes in it that the write at hand does not know. */
+  /** V(i), and its writes that do not precede the current write. */
   private readonly sight: Sight = { clock: new Int32Array(0), offset: 0, own: -1 };
   private readonly found: number[] = [];
-  /** The clock of the write at hand. */
+  /** Vector clock of the current write. */
   private readonly theirs: Int32Array;
-  /** Of each key, the value's write that the session reads next. */
+  /** For each key, the write that the next read returns, and the session for which that entry is valid. */
   private readonly nextWrite: Int32Array;
   private readonly nextOwner: Int32Array;
 
-  /** `recent` is of the same order, where that is causality. */
+  /** Pass `recent` only if `order` is the causal order from which it was built. */
   constructor(order: Order, writes: WritesByKey, budget: Budget, recent?: RecentWrites) {
     this.order = order;
     this.sessions = order.sessions;
@@ -74,7 +77,7 @@ export class Views {
     this.nextOwner = new Int32Array(order.sessions.keys).fill(-1);
   }
 
-  /** Room for the clocks of this many reads; the same each time. */
+  /** Returns a buffer for the clocks of `reads` reads. Later calls reuse it. */
   room(reads: number): Int32Array {
     const entries = reads * this.sessions.count;
     if (entries > this.maxEntries) throw new ViewTooCostly();
@@ -83,8 +86,8 @@ export class Views {
   }
 
   /**
-   * The violation of session `p`, if any. `reads` are its reads in order. `known` has a clock for each, which holds what the
-   * order says at first, and V(i) in the end.
+   * Returns the violation of session `p`, if any. `reads` are its reads in order. `known` has one clock per
+   * read: the base order's on entry, V(i) on return.
    */
   check(p: number, reads: Int32Array, known: Int32Array): ViewViolation | undefined {
     const { count } = this.sessions;
@@ -111,8 +114,8 @@ export class Views {
       constraints.push(found);
     }
     const byLevel = groupBy(constraints, ({ write, at }) => pending.firstWith(write, at));
-    for (const same of byLevel.values()) {
-      const cycle = this.cycleAtLevel(same);
+    for (const level of byLevel.values()) {
+      const cycle = this.cycleAtLevel(level);
       if (cycle === undefined) continue;
       const steps = cycle.map(({ constraint, from }) =>
         stepOf(this.order, constraints, reads, constraint, from),
@@ -122,7 +125,10 @@ export class Views {
     return undefined;
   }
 
-  /** Whether the session's next read of the same key returns another value, or there is none; called from last to first. */
+  /**
+   * Whether `read` ends a run of reads of its key that return the same value. Call from the last read to the
+   * first.
+   */
   private endsRun(p: number, read: number): boolean {
     const { key, writer } = this.sessions;
     const x = key[read]!;
@@ -133,8 +139,8 @@ export class Views {
   }
 
   /**
-   * The constraint of the read at `at`; of a read of the initial value, a write that had to be applied before it. Where
-   * constraints raised V(i), they raised it to what has its place in the causal order up to `raisedTo`.
+   * Returns the constraint implied by `read`, which has index `at`. For a read of the initial value, returns
+   * a write that had to be applied before it. `raisedTo` is the highest place that constraints added to V(i).
    */
   private constraintAt(
     read: number,
@@ -158,7 +164,7 @@ export class Views {
     return found.length === 0 ? undefined : { write, read, at, earlier: found.slice() };
   }
 
-  /** Finds the constraint likewise, by looking for V(i)'s writes to the key in each session. */
+  /** Like `constraintAt`, but looks up V(i)'s last write to the key in each session. */
   private bySession(
     read: number,
     at: number,
@@ -183,7 +189,7 @@ export class Views {
     return earlier && { write, read, at, earlier };
   }
 
-  /** V(i) now holds only the first `applied` operations of the session of a slot. */
+  /** Rewinds the slot's cursor to the first `applied` operations of the slot's session. */
   private goBack(slot: number, applied: number): void {
     const { positions, slotStart } = this.writes;
     const begin = slotStart[slot]!;
@@ -193,7 +199,7 @@ export class Views {
     this.last[slot] = c > begin ? positions[c - 1]! : -1;
   }
 
-  /** A cycle among constraints whose writes enter V at the same read, each with what it puts before its write. */
+  /** Finds a cycle among constraints whose writes enter V at the same read. */
   private cycleAtLevel(constraints: readonly Constraint[]): Ordering[] | undefined {
     const [only] = constraints;
     if (constraints.length === 1 && only !== undefined) {

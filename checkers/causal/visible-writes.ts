@@ -2,67 +2,73 @@ import type { Overwriting } from './overwriting.ts';
 import { INITIAL, type Sessions } from './sessions.ts';
 import type { WritesByKey } from './writes-by-key.ts';
 
-/** Nothing, in place of an operation. */
+/** Marks the absence of an operation. */
 export const NONE = -1;
 
-/** Fields kept for each write. */
+/** Number of fields per write in `VisibleWrites.state`. Their offsets follow. */
 const FIELDS = 8;
-/** The session to which the other fields belong; for any other session they are blank. */
+/** Session for which the other fields are valid. They count as blank for any other session. */
 const OWNER = 0;
-/** The operation of the session from which on the write had to be visible. */
+/** First operation of the session to which the write had to be visible. */
 const SINCE = 1;
-/** The demanded write that it is or comes before. */
+/** The required write that made this write visible: itself or a later write. */
 const ABOVE = 2;
-/** Of a demanded write: the operations that show why. */
+/** For a required write, up to two operations that show why it is required. */
 const REASON = 3;
 const REASON2 = 4;
-/** A demanded write that it comes before. */
+/** A required write that follows this write. */
 const OVERTAKEN_BY = 5;
 /** The session's last read that returned the write. */
 const LAST_READ = 6;
 
-/** Why a write had to be visible: it is, or came before, `above`, which had to be because of `because`. */
+/**
+ * Evidence that a write had to be visible: it is or precedes `above`, which the operations `because` made
+ * required.
+ */
 export interface Reason {
   readonly above: number;
   readonly because: readonly number[];
 }
 
-/** A read that contradicts what its session had to see. */
+/** A read that contradicts the writes that its session had to see. */
 export interface Contradiction {
   readonly read: number;
   /** A write to the same key that had to be visible to the read. */
   readonly missed: number;
   readonly reason: Reason;
   /**
-   * Without it, the read returned the initial value, or something that came before `missed`. With it, an earlier read
-   * returned the value of `missed` although what `read` returned had to be visible already: each should be the later.
+   * Undefined if the read returned the initial value or a write that precedes `missed`. Otherwise, an earlier
+   * read that returned `missed` while the write that `read` returned was already visible. The two reads then
+   * order the two writes in opposite ways.
    */
   readonly earlier: { readonly read: number; readonly reason: Reason } | undefined;
 }
 
 /**
- * The writes that one session must see as it goes along, and whether its reads contradict them. The writes that must be visible
- * only become more, and each read says that what it returns comes after all the others of its key. If the orders that
- * follow from all this had a cycle, take its last read j and the value a that comes after it in the cycle, returned by an
- * earlier read i: what j returned had to be visible at i, and a still has to be at j. So it is enough to look for two
- * such reads, or one that returns what came before a write that must be visible; and that takes constant time a read.
+ * Tracks the writes that one session must see, and checks its reads against them in constant time per read.
+ *
+ * The set of visible writes only grows, and each read implies that the write it returned follows all other
+ * visible writes of its key. Suppose these implied orders form a cycle. Let j be the cycle's last read, and i
+ * the read that returned the next write in the cycle. Then j's write was already visible at i, and i's write
+ * is still visible at j. So it is enough to look for such a pair of reads, or for a read that returns a
+ * predecessor of a visible write.
  */
 export class VisibleWrites {
   private readonly sessions: Sessions;
   private readonly writes: WritesByKey;
   private readonly overwriting: Overwriting;
-  /** Whether the order keeps what any session read before it wrote; else only what this one did. */
+  /** Whether the read-then-write pairs of all sessions order the writes, or only those of the current session. */
   private readonly everybody: boolean;
   private session = NONE;
   /**
-   * `FIELDS` numbers for each write, by its place in `writes.writes`: together, as they are used together. Writes go by
-   * their places here.
+   * `FIELDS` numbers per write, interleaved for cache locality. This class identifies a write by its place
+   * (index) in `writes.writes`.
    */
   private readonly state: Int32Array;
-  /** By key; meaningful where `keyOwner` is the session. */
+  /** Per-key state. An entry is valid only if `keyOwner` is the current session. */
   private readonly keyOwner: Int32Array;
   private readonly anyVisible: Int32Array;
-  /** The two visible writes that the session returned last. */
+  /** The two visible writes that the session read most recently. */
   private readonly newest: Int32Array;
   private readonly second: Int32Array;
   private readonly stack: number[] = [];
@@ -80,14 +86,14 @@ export class VisibleWrites {
     this.second = byKey();
   }
 
-  /** Forgets everything about the session before, and begins with session `p`. */
+  /** Starts session `p`. The state of the previous session is discarded lazily. */
   enter(p: number): void {
     this.session = p;
   }
 
   /**
-   * Demands that `write` is visible from operation `now` of the session on, and with it all that came before it. `reason` and `reason2` are the
-   * operations that show why, or `NONE`.
+   * Requires `write` and its predecessors to be visible from operation `now` of the session on. `reason` and
+   * `reason2` are the operations that show why, or `NONE`.
    */
   demand(write: number, now: number, reason: number, reason2: number): void {
     const place = this.writes.placeOf[write]!;
@@ -100,29 +106,32 @@ export class VisibleWrites {
     this.touchKey(x);
     if (this.anyVisible[x] === NONE) this.anyVisible[x] = place;
     const first = this.writes.slotStart[slot]!;
-    const leads = this.everybody || this.writes.slotSession[slot] === this.session;
-    this.coverDown(x, place, first, leads, place, now);
+    const followsPairs = this.everybody || this.writes.slotSession[slot] === this.session;
+    this.coverDown(x, place, first, followsPairs, place, now);
     for (let read = this.stack.pop(); read !== undefined; read = this.stack.pop()) {
       this.coverBelow(x, read, place, now);
     }
   }
 
-  /** Covers a write that was read before a write that is covered. */
+  /** Marks as visible a write that a session read before it made a write that is now visible. */
   private coverBelow(x: number, place: number, above: number, now: number): void {
     const at = this.at(place);
     if (this.state[at + OVERTAKEN_BY] === NONE) this.state[at + OVERTAKEN_BY] = above;
     if (this.state[at + SINCE] !== NONE) return;
     const slot = this.writes.slotOf[this.writes.writes[place]!]!;
-    const leads = this.everybody || this.writes.slotSession[slot] === this.session;
-    this.coverDown(x, place, this.writes.slotStart[slot]!, leads, above, now);
+    const followsPairs = this.everybody || this.writes.slotSession[slot] === this.session;
+    this.coverDown(x, place, this.writes.slotStart[slot]!, followsPairs, above, now);
   }
 
-  /** Covers the write at `from` and those before it in its slot, which begins at `first`, up to one covered before. */
+  /**
+   * Marks as visible the write at `from` and its predecessors in its slot, which begins at `first`. Stops at
+   * a write that is already visible.
+   */
   private coverDown(
     x: number,
     from: number,
     first: number,
-    leads: boolean,
+    followsPairs: boolean,
     above: number,
     now: number,
   ): void {
@@ -134,16 +143,13 @@ export class VisibleWrites {
       state[at + SINCE] = now;
       state[at + ABOVE] = above;
       if (state[at + LAST_READ] !== NONE) this.offer(x, place);
-      if (!leads) continue;
+      if (!followsPairs) continue;
       const { from: pairFrom, to, firstPair } = this.overwriting;
       for (let i = firstPair[place]!; i >= 0 && to[i] === place; i++) this.stack.push(pairFrom[i]!);
     }
   }
 
-  /**
-   * Checks a read of the session against the writes that were demanded before it, and returns the contradiction, if there is one. Reads come in
-   * the order of the session.
-   */
+  /** Checks a read against the writes required so far. Call in session order. */
   compare(read: number): Contradiction | undefined {
     const x = this.sessions.key[read]!;
     const write = this.sessions.writer[read]!;
@@ -180,11 +186,12 @@ export class VisibleWrites {
     return { above: this.writes.writes[above]!, because: because.filter((op) => op !== NONE) };
   }
 
-  /** The session's last read that returned the write at `place`, a visible one. */
+  /** The session's last read that returned the visible write at `place`. */
   private lastRead(place: number): number {
     return this.state[this.at(place) + LAST_READ]!;
   }
 
+  /** Updates the two most recently read visible writes of key `x` with the write at `place`. */
   private offer(x: number, place: number): void {
     const first = this.newest[x]!;
     const second = this.second[x]!;
@@ -197,7 +204,7 @@ export class VisibleWrites {
     }
   }
 
-  /** Where the state of the write at `place` begins; blank when the session comes to it for the first time. */
+  /** Returns the offset of a write's fields in `state`, and resets them on the session's first access. */
   private at(place: number): number {
     const { state } = this;
     const at = FIELDS * place;

@@ -9,12 +9,12 @@ export interface WritesByKey {
   readonly slotCount: number;
   /** The slot of each write, by operation. */
   readonly slotOf: Int32Array;
-  /** Where each write stands in `writes`, by operation. */
+  /** Index of each write in `writes`, by operation. */
   readonly placeOf: Int32Array;
   readonly slotStart: Int32Array;
   readonly slotSession: Int32Array;
   readonly writes: Int32Array;
-  /** Where each of `writes` stands in its session, from 0. */
+  /** Zero-based position of each of `writes` in its session. */
   readonly positions: Int32Array;
   readonly keyStart: Int32Array;
 }
@@ -65,7 +65,7 @@ function cutIntoSlots(
   };
 }
 
-/** Where each part begins when parts of these lengths follow one another; one more entry for the end. */
+/** Prefix sums: the start offset of each part, followed by the total length. */
 function startsOf(lengths: Int32Array): Int32Array {
   const starts = new Int32Array(lengths.length + 1);
   for (let i = 0; i < lengths.length; i++) starts[i + 1] = starts[i]! + lengths[i]!;

@@ -1,12 +1,12 @@
 import { identity } from '../history/identity.ts';
 
-/** Above this a whole number goes into the map like any other value. */
+/** Integers from this limit on are stored in the map, like any other value. */
 const SMALL_LIMIT = 1 << 24;
 
-/** Numbers values 0, 1, 2 ... in the order of their first appearance; equal JSON means the same value. */
+/** Assigns ids 0, 1, 2, ... to values in order of first appearance. Values with equal JSON share an id. */
 export class Interner {
   readonly values: unknown[] = [];
-  /** Ids of small whole numbers, plus one: most histories hold nothing else. */
+  /** Fast path for small integers, the only values in most histories: id + 1, or 0 if unseen. */
   private small = new Int32Array(1024);
   private readonly others = new Map<unknown, number>();
 

@@ -1,12 +1,12 @@
 import type { History } from '../../histories/history.ts';
 import { INFO, INVOKE, type Key, NEMESIS } from '../../histories/op.ts';
 
-/** The completion index of an operation that never completed, or whose outcome nobody knows. */
+/** Completion index of an operation that is pending or has an unknown outcome. */
 export const NEVER = 0x7fffffff;
 
 /**
- * The operations of a history, grouped by the object they are about and in the order of their invocations.
- * Columnar. Event indices serve as times: all that linearizability asks of time is which event came first.
+ * A history's operations as columns, grouped by object and sorted by invocation. Event indices serve as
+ * times, because linearizability depends only on the order of events.
  */
 export interface Intervals {
   readonly history: History;
@@ -19,7 +19,7 @@ export interface Intervals {
   readonly objects: readonly ObjectRange[];
 }
 
-/** Operations `from` (inclusive) to `to` (exclusive) are about one object. */
+/** Operations `from` (inclusive) to `to` (exclusive) belong to one object. */
 export interface ObjectRange {
   readonly key: Key | undefined;
   readonly from: number;

@@ -59,7 +59,7 @@ export function linearizable<S = unknown>({
 
 function conclude(intervals: Intervals, screened: Screened, budget: Budget): Verdict {
   const { tasks } = screened;
-  // Where something is wrong already, there is no need to search for more.
+  // Skip the search if screening already found an anomaly.
   const decided = screened.anomalies.length > 0;
   const searched = searchAll(decided ? [] : tasks, budget);
   const anomalies = [...screened.anomalies, ...searched.anomalies].sort(

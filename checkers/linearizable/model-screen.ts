@@ -13,7 +13,7 @@ import { type ModelProblem, modelProblems } from './search/model-problem.ts';
 import { queueProblem } from './search/queue-problem.ts';
 import type { SearchTask } from './search/schedule.ts';
 
-/** Monitors by model: where the elements of an object are all different, they decide it without a search. */
+/** Monitors by model. A monitor decides an object without a search if its elements are distinct. */
 const MONITORS = new Map<AnyModel, (intervals: Intervals, object: ObjectRange) => Monitored>([
   [queueModel, monitorQueue],
   [stackModel, monitorStack],
@@ -21,13 +21,10 @@ const MONITORS = new Map<AnyModel, (intervals: Intervals, object: ObjectRange) =
   [keyValueModel, monitorKeyValue],
 ]);
 
-/** Broken objects that are reported. */
+/** Maximum number of non-linearizable objects reported. */
 const MAX_REPORTED = 100;
 
-/**
- * Decides each object by the monitor of `model`; an object that it can't decide, or without one, is left for the
- * search.
- */
+/** Checks each object with the model's monitor. Objects that no monitor decides become search tasks. */
 export function screenModel(intervals: Intervals, model: AnyModel): Screened {
   const monitor = MONITORS.get(model);
   const searched = model === setModel && intervals.history.fCode('remove') < 0 ? growOnlySetModel : model;

@@ -27,26 +27,21 @@ export interface Model<S> {
   step(state: S, op: ModelOperation): S | undefined;
   /** Whether two states are equal. */
   equal(a: S, b: S): boolean;
-  /**
-   * The part of the object that `op` is about, if parts are independent of each other; undefined: all of it.
-   */
+  /** Returns the independent part of the object that `op` touches, or undefined if it touches all parts. */
   partition?(op: ModelOperation): Key | undefined;
   /** A hash, equal for equal states. Default: the state's JSON. */
   hash?(state: S): string | number;
-  /** A state in words. */
+  /** Formats a state for messages. */
   describe?(state: S): string;
   /**
    * `none`: never changes the state. `overwrite`: always possible, and the next state depends on `op` alone.
    */
   effect?(op: ModelOperation): 'none' | 'overwrite' | undefined;
-  /**
-   * Whether no operations other than overwrites lead from `state` to one in which `op` is possible. May say
-   * false.
-   */
+  /** Whether `op` cannot become possible from `state` without an overwrite. Returning false is always safe. */
   rulesOut?(state: S, op: ModelOperation): boolean;
   /**
-   * Whether operations add up: each changes the state by an amount of its own, whatever the state, and amounts with equal
-   * sums change it alike.
+   * Whether operations are additive: each changes the state by a fixed amount, and amounts with equal sums
+   * have the same effect.
    */
   readonly additive?: boolean | undefined;
   /**

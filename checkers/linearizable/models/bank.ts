@@ -6,15 +6,15 @@ import { unknownFunction } from './unknown-function.ts';
 
 type Balances = Readonly<Record<string, number>>;
 
-/** The sum of all transfers so far, and the balances before them, once a read has shown these. */
+/** Net transfers per account, and the opening balances once they are known. */
 interface Accounts {
   readonly moved: Balances;
   readonly first: Balances | undefined;
 }
 
 /**
- * Accounts: `transfer` with `{ from, to, amount }`, and `read`, which shows every balance. What they hold at first is `initial`,
- * or whatever the first read implies.
+ * Bank accounts: `transfer` takes `{ from, to, amount }`, and `read` returns every balance. The opening
+ * balances are `initial`, or are inferred from the first read.
  */
 export function bankModel(initial: unknown = null): Model<Accounts> {
   const given = typeof initial === 'object' && initial !== null ? (initial as Balances) : undefined;
@@ -29,7 +29,7 @@ export function bankModel(initial: unknown = null): Model<Accounts> {
           throw new MalformedOp(
             `the value of a transfer must be { from, to, amount }, not ${jsonOf(argument)}`,
           );
-        return { first, moved: changed(changed(moved, String(from), -amount), String(to), amount) };
+        return { first, moved: credit(credit(moved, String(from), -amount), String(to), amount) };
       }
       if (f !== 'read') throw unknownFunction('bank', f, ['transfer', 'read']);
       if (outcome === 'info') return state;
@@ -53,7 +53,7 @@ export function bankModel(initial: unknown = null): Model<Accounts> {
   };
 }
 
-function changed(balances: Balances, account: string, by: number): Balances {
+function credit(balances: Balances, account: string, by: number): Balances {
   return { ...balances, [account]: (balances[account] ?? 0) + by };
 }
 

@@ -1,7 +1,7 @@
 import type { Model } from '../model.ts';
 import { unknownFunction } from './unknown-function.ts';
 
-/** A string with a hash that grows with it, so that appending costs what is appended. */
+/** A string with a rolling hash, so that an append hashes only the new characters. */
 interface Text {
   readonly text: string;
   readonly hash: number;
@@ -9,10 +9,7 @@ interface Text {
 
 const EMPTY: Text = { text: '', hash: 0 };
 
-/**
- * One key of a store of strings: `get`, `put`, and `append` to what is there; a missing key reads `null` or
- * `""`.
- */
+/** One key of a string store, with `get`, `put` and `append`. A missing key reads as `null` or `""`. */
 export const keyValueModel: Model<Text> = {
   name: 'key-value',
   init: () => EMPTY,

@@ -1,7 +1,7 @@
 import type { Model } from '../model.ts';
 import { unknownFunction } from './unknown-function.ts';
 
-/** A lock, free at first: `acquire` when it is free, `release` when it is held, by whomever. */
+/** A mutex, initially free. `acquire` needs it to be free. Any process may `release` it while it is held. */
 export const mutexModel: Model<number> = {
   ...semaphoreModel(1),
   name: 'mutex',
@@ -9,8 +9,8 @@ export const mutexModel: Model<number> = {
 };
 
 /**
- * A semaphore of `permits` permits: `acquire` takes as many as its argument says, one if it says nothing,
- * `release` gives back.
+ * A semaphore with `permits` permits. The argument of `acquire` and `release` is a number of permits (default
+ * 1).
  */
 export function semaphoreModel(permits: number): Model<number> {
   return {
@@ -28,15 +28,16 @@ export function semaphoreModel(permits: number): Model<number> {
   };
 }
 
-/** Free permits, and how many each process holds whose answers name their client. */
+/** Free permits, and the permits held by each process whose responses name a client. */
 interface Permits {
   readonly free: number;
   readonly held: Readonly<Record<number, number>>;
 }
 
 /**
- * A semaphore like the other; where answers name a client (`{ client }`, as in Jepsen's tests of Hazelcast), permits are given back only by who
- * took them. An acquire of unknown outcome names none, and may have taken one.
+ * A semaphore with ownership. If responses name a client (`{ client }`, as in Jepsen's Hazelcast tests), only
+ * the process that acquired a permit may release it. An acquire of unknown outcome names no client, but may
+ * own a permit.
  */
 export function ownedSemaphoreModel(permits: number): Model<Permits> {
   const { name, step, describe } = semaphoreModel(permits);

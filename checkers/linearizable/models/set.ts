@@ -4,21 +4,21 @@ import { identity } from '../../history/identity.ts';
 import type { Model, ModelOperation } from '../model.ts';
 import { unknownFunction } from './unknown-function.ts';
 
-/** Elements by identity, and a hash that doesn't depend on how they came. */
+/** Elements by identity, and a hash that is independent of insertion order. */
 interface Elements {
   readonly all: ReadonlySet<unknown>;
   readonly hash: number;
 }
 
 /**
- * A set: `add` and `remove` of an element, which may answer with a boolean whether they changed anything;
- * `contains`, which answers with a boolean; `read` of all elements as an array.
+ * A set. `add` and `remove` may return a boolean that says whether the set changed. `contains` returns a
+ * boolean, and `read` an array of all elements.
  */
 export const setModel: Model<Elements> = {
   name: 'set',
   init: () => ({ all: new Set(), hash: 0 }),
   step(state, { f, argument, result, outcome }) {
-    if (f === 'read') return outcome === 'info' || isAll(state, result) ? state : undefined;
+    if (f === 'read') return outcome === 'info' || equalsResult(state, result) ? state : undefined;
     const element = identity(argument);
     const inside = state.all.has(element);
     if (f === 'contains') return outcome === 'info' || result === inside ? state : undefined;
@@ -39,36 +39,33 @@ export const setModel: Model<Elements> = {
   },
 };
 
-/**
- * A set from which nothing is ever removed, so that a read of fewer elements than there are is out of the
- * question.
- */
+/** A set without removals. The search can prune a state that contains an element that a later read lacks. */
 export const growOnlySetModel: Model<Elements> = {
   ...setModel,
   rulesOut: ({ all }, { f, outcome, result }) =>
     f === 'read' && outcome === 'ok' && Array.isArray(result) && !isSubset(all, elementsOf(result)),
 };
 
-/** Elements of results that were read, so that each is gone through once. */
-const READ = new WeakMap<readonly unknown[], ReadonlySet<unknown>>();
+/** Cache of the element set of each read result. */
+const READ_CACHE = new WeakMap<readonly unknown[], ReadonlySet<unknown>>();
 
 function elementsOf(result: readonly unknown[]): ReadonlySet<unknown> {
-  let elements = READ.get(result);
+  let elements = READ_CACHE.get(result);
   if (elements === undefined) {
     elements = new Set(result.map(identity));
-    READ.set(result, elements);
+    READ_CACHE.set(result, elements);
   }
   return elements;
 }
 
-function isAll({ all }: Elements, result: unknown): boolean {
+function equalsResult({ all }: Elements, result: unknown): boolean {
   if (!Array.isArray(result) || result.length < all.size) return false;
   const read = elementsOf(result);
   return read.size === all.size && isSubset(all, read);
 }
 
-function isSubset(of: ReadonlySet<unknown>, whole: ReadonlySet<unknown>): boolean {
-  for (const element of of) if (!whole.has(element)) return false;
+function isSubset(part: ReadonlySet<unknown>, whole: ReadonlySet<unknown>): boolean {
+  for (const element of part) if (!whole.has(element)) return false;
   return true;
 }
 

@@ -10,22 +10,25 @@ export interface ContainerFunctions {
 }
 
 /**
- * The operations on one queue or stack by element, each put once and taken at most once. Rows are operations
- * of `Intervals`. A put that nobody knows the outcome of is here only if its element was taken: otherwise it
- * may as well not have been.
+ * The operations on one queue or stack, by element. Each element is put once and taken at most once. A row is
+ * an operation's index in `Intervals`. A put of unknown outcome is included only if its element was taken;
+ * otherwise it can be assumed to have failed.
  */
 export interface ContainerValues {
   readonly count: number;
-  /** Of each element, the row of its put; in the order of their invocations. */
+  /** Row of each element's put, in invocation order. */
   readonly put: Int32Array;
   /** The row of its take, or -1. */
   readonly take: Int32Array;
-  /** When the put is invoked, and the latest that it takes effect: no later than the take is over. */
+  /**
+   * Bounds on when the put takes effect: its invocation, and its completion or the take's, whichever is
+   * earlier.
+   */
   readonly putCall: Int32Array;
   readonly putRet: Int32Array;
   /**
-   * The earliest that the take takes effect, not before the put is invoked, and when it is over; `NEVER` if
-   * not taken.
+   * Bounds on when the take takes effect: the later of its own and the put's invocation, and its completion.
+   * `NEVER` if the element was not taken.
    */
   readonly takeCall: Int32Array;
   readonly takeRet: Int32Array;
@@ -35,18 +38,18 @@ export interface ContainerValues {
   readonly pending: readonly number[];
 }
 
-/** Something is wrong with one element, whatever the order. */
+/** A violation that involves one element and holds for every order. */
 export type ValueViolation =
   | { readonly kind: 'never-put'; readonly take: number }
   | { readonly kind: 'taken-twice'; readonly put: number; readonly first: number; readonly second: number }
   | { readonly kind: 'taken-early'; readonly put: number; readonly take: number };
 
-/** Room for an element's number beside an event index in a float's 53 bits. */
+/** Factor that packs an event index and an element number into the 53 bits of a float. */
 const SHIFT = 2 ** 22;
 
 /**
- * Sorts rows `from` to `to` by element. Undefined when this can't be done because an element is put twice or
- * an operation has another function.
+ * Groups rows `from` to `to` by element. Returns undefined if an element is put twice or an operation has
+ * another function.
  */
 export function containerValues(
   intervals: Intervals,
@@ -116,14 +119,14 @@ function columns(
   };
 }
 
-/** The elements in the order in which they are surely inside. */
+/** Returns the elements sorted by `putRet`, the time by which each was definitely inserted. */
 export function byPutReturn({ count, putRet }: ContainerValues): Int32Array {
   const keys = new Float64Array(count);
   for (let v = 0; v < count; v++) keys[v] = putRet[v]! * SHIFT + v;
   return int32Column(keys.sort(), (key) => key % SHIFT);
 }
 
-/** The container as if there had been only these elements; takes that found nothing stay. */
+/** Restricts the operations to `elements`. Keeps the takes that found the container empty. */
 export function onlyElements(values: ContainerValues, elements: ArrayLike<number>): ContainerValues {
   const column = (all: Int32Array) => int32Column(elements, (v) => all[v]!);
   return {
@@ -139,7 +142,7 @@ export function onlyElements(values: ContainerValues, elements: ArrayLike<number
   };
 }
 
-/** The elements that somebody surely took. */
+/** Returns the elements that a successful take returned. */
 export function takenElements({ take }: ContainerValues): number[] {
   const taken: number[] = [];
   for (let v = 0; v < take.length; v++) if (take[v]! >= 0) taken.push(v);

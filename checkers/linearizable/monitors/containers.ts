@@ -13,15 +13,15 @@ import { Narrator } from './proof.ts';
 import { checkQueue, type WrongOrder } from './queue.ts';
 import { checkStack, type NoBottom, noBottom } from './stack.ts';
 
-/** The result of a monitor for an object; `unsure`: a search must decide. */
+/** A monitor's result for one object. `unsure` means that a search must decide. */
 export type Monitored = 'valid' | 'unsure' | Anomaly;
 
-/** Decides one queue, if its elements are all different. */
+/** Checks one queue whose elements are distinct. */
 export function monitorQueue(intervals: Intervals, object: ObjectRange): Monitored {
   return monitor(intervals, object, { put: 'enqueue', take: 'dequeue' }, checkQueue);
 }
 
-/** Decides one stack, if its elements are all different. */
+/** Checks one stack whose elements are distinct. */
 export function monitorStack(intervals: Intervals, object: ObjectRange): Monitored {
   return monitor(intervals, object, { put: 'push', take: 'pop' }, checkStack);
 }
@@ -149,10 +149,13 @@ function crossingMany(
   ];
 }
 
-/** Elements gone over when looking for few that cross. */
+/** Budget for minimizing a stack counterexample, in elements visited. */
 const MAX_WORK = 20_000_000;
 
-/** Leaves out elements, in ever smaller pieces, while the others alone have no order. */
+/**
+ * Minimizes a stack counterexample by dropping ever smaller chunks of elements while the rest has no valid
+ * order.
+ */
 function fewestCrossing(values: ContainerValues, elements: readonly number[]): readonly number[] {
   let kept = elements;
   let work = 0;

@@ -1,9 +1,9 @@
-/** More than any cover can be; marks instants that were handed out. */
+/** Larger than any count. Marks points that `takeUncovered` has returned. */
 const GONE = 1 << 30;
 
 /**
- * How many intervals cover each instant of a line; intervals can be taken away, and instants found that
- * nothing covers. A segment tree of least covers, each relative to its parent, so that taking away touches
+ * Counts the intervals that cover each point of a line. Supports removing an interval and finding an
+ * uncovered point. It is a segment tree of minimum counts with lazy offsets (`added`), so a removal touches
  * O(log n) nodes.
  */
 export class CoverTree {
@@ -20,7 +20,7 @@ export class CoverTree {
     for (let node = this.size - 1; node >= 1; node--) this.refresh(node);
   }
 
-  /** Takes away one interval over the instants `from` (inclusive) to `to` (exclusive). */
+  /** Removes an interval that covers the points `from` (inclusive) to `to` (exclusive). */
   remove(from: number, to: number): void {
     let left = from + this.size;
     let right = to + this.size;
@@ -32,7 +32,7 @@ export class CoverTree {
     this.refreshAbove(to - 1 + this.size);
   }
 
-  /** An instant that nothing covers, each only once; -1 when there is none. */
+  /** Returns an uncovered point that was not returned before, or -1. */
   takeUncovered(): number {
     if (this.least[1] !== 0) return -1;
     let node = 1;

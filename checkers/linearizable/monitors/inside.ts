@@ -1,7 +1,10 @@
 import type { Intervals } from '../intervals.ts';
 import { byPutReturn, type ContainerValues } from './container-values.ts';
 
-/** A take found nothing, though at every instant of it one of these elements was surely inside. */
+/**
+ * A take found the container empty, although at every instant of the take one of `elements` was definitely in
+ * it.
+ */
 export interface Covered {
   readonly kind: 'covered';
   /** The row of the take. */
@@ -9,7 +12,10 @@ export interface Covered {
   readonly elements: readonly number[];
 }
 
-/** The first take that found nothing though there was no instant for that. */
+/**
+ * Finds the first take that reported an empty container although it cannot have been empty at any instant of
+ * the take.
+ */
 export function coveredEmpty({ call, ret }: Intervals, values: ContainerValues): Covered | undefined {
   if (values.empty.length === 0) return undefined;
   const order = byPutReturn(values);
@@ -22,7 +28,7 @@ export function coveredEmpty({ call, ret }: Intervals, values: ContainerValues):
   return undefined;
 }
 
-/** The longest spans during which something is surely inside, by time. */
+/** Returns the maximal intervals, in time order, during which the container was definitely non-empty. */
 function neverEmpty(
   { putRet, takeCall }: ContainerValues,
   order: Int32Array,
@@ -51,7 +57,7 @@ function lastBelow(sorted: readonly number[], bound: number): number {
   return low - 1;
 }
 
-/** The fewest elements that are inside from `start` to `end`, one after another. */
+/** Greedily picks the fewest elements whose time in the container covers `start` to `end`. */
 function chain(
   { putRet, takeCall }: ContainerValues,
   order: Int32Array,

@@ -5,7 +5,7 @@ import { describeOp, formatValue, ofKey } from '../../history/describe.ts';
 import { joined, listed, type Phrase, sentences, type Words } from '../../history/phrase.ts';
 import { type Intervals, NEVER } from '../intervals.ts';
 
-/** Words for the operations of one object. Rows are operations of `Intervals`. */
+/** Describes the operations of one object in counterexamples. A row is an operation's index in `Intervals`. */
 export class Narrator {
   private readonly intervals: Intervals;
   private readonly key: Key | undefined;
@@ -20,7 +20,7 @@ export class Narrator {
     return ofKey(this.key);
   }
 
-  /** `process 3's enqueue(7) (1 ms to 2 ms)` */
+  /** Describes an operation, such as `process 3's enqueue(7) (1 ms to 2 ms)`. */
   say(row: number): Phrase {
     return describeOp(this.intervals.history, this.intervals.call[row]!);
   }
@@ -29,7 +29,7 @@ export class Narrator {
     return listed(rows.map((row) => this.say(row)));
   }
 
-  /** The element that `row` put in. */
+  /** Formats the element that `row` inserted. */
   element(row: number): string {
     return formatValue(this.intervals.history.value(this.intervals.call[row]!));
   }

@@ -2,7 +2,7 @@ import { type Intervals, NEVER } from '../intervals.ts';
 import { byPutReturn, type ContainerValues, onlyElements, takenElements } from './container-values.ts';
 import { type Covered, coveredEmpty } from './inside.ts';
 
-/** `early` was surely enqueued before `late`, and yet `late` was dequeued before it. Numbers of elements. */
+/** Element `early` was definitely enqueued before element `late`, but `late` was dequeued first. */
 export interface WrongOrder {
   readonly kind: 'order';
   readonly early: number;
@@ -15,10 +15,9 @@ export interface Unsure {
 }
 
 /**
- * A first-in, first-out queue whose elements are all different, in O(n log n). It is linearizable exactly if
- * no two elements surely come out in the wrong order and every dequeue that found nothing has an instant at
- * which nothing was surely inside (Bouajjani, Emmi, Enea and Hamza 2015, "On reducing linearizability to
- * state reachability").
+ * Checks a FIFO queue with distinct elements in O(n log n). It is linearizable if and only if no two elements
+ * are definitely dequeued out of order, and every empty dequeue has an instant at which the queue may have
+ * been empty (Bouajjani, Emmi, Enea and Hamza 2015, "On reducing linearizability to state reachability").
  */
 export function checkQueue(
   intervals: Intervals,
@@ -27,22 +26,23 @@ export function checkQueue(
   if (values.pending.length === 0 || !values.take.includes(-1)) {
     return wrongOrder(values) ?? coveredEmpty(intervals, values);
   }
-  // Elements that no known dequeue took are left out at first: without them the rest must still be a queue.
+  // First check only the elements that a successful dequeue returned: they must form a valid queue on their
+  // own.
   const taken = takenElements(values);
   const sure = onlyElements(values, taken);
   const late = wrongOrder(sure);
   if (late !== undefined) return { kind: 'order', early: taken[late.early]!, late: taken[late.late]! };
   const covered = coveredEmpty(intervals, sure);
   if (covered !== undefined) return { ...covered, elements: covered.elements.map((v) => taken[v]!) };
-  const urgent = urgencies(intervals, values);
+  const deadlines = removalDeadlines(intervals, values);
   const { call } = intervals;
-  const beyondHelp = urgent.find(
+  const unmet = deadlines.find(
     ({ deadline }, i) =>
       deadline < NEVER && (i >= values.pending.length || call[values.pending[i]!]! > deadline),
   );
-  if (beyondHelp !== undefined) return beyondHelp.violation;
+  if (unmet !== undefined) return unmet.violation;
   const takeCall = values.takeCall.slice();
-  urgent.slice(0, values.pending.length).forEach(({ element }, i) => {
+  deadlines.slice(0, values.pending.length).forEach(({ element }, i) => {
     takeCall[element] = Math.max(call[values.pending[i]!]!, values.putCall[element]!);
   });
   return coveredEmpty(intervals, { ...values, takeCall }) === undefined ? undefined : { kind: 'unsure' };
@@ -63,24 +63,24 @@ function wrongOrder(values: ContainerValues): WrongOrder | undefined {
 }
 
 /**
- * By when a dequeue of unknown outcome must have taken an element that nobody else took, and what is wrong
- * otherwise.
+ * For an element that no successful dequeue returned: the deadline by which a dequeue of unknown outcome must
+ * have removed it, and the violation otherwise.
  */
-interface Urgency {
+interface Deadline {
   readonly element: number;
   readonly deadline: number;
   readonly violation: WrongOrder | Covered | Unsure;
 }
 
 /**
- * The elements that nobody took, the most urgent first. Serving them in this order, with the dequeues of
- * unknown outcome in the order of their invocations, succeeds if anything does.
+ * Returns the elements that were never dequeued, earliest deadline first. Matching them in this order with
+ * the dequeues of unknown outcome, in invocation order, succeeds if any matching does.
  */
-function urgencies(intervals: Intervals, values: ContainerValues): Urgency[] {
+function removalDeadlines(intervals: Intervals, values: ContainerValues): Deadline[] {
   const { count, putCall, putRet, take, takeRet } = values;
   const order = byPutReturn(values);
   const empties = [...values.empty].sort((a, b) => intervals.call[a]! - intervals.call[b]!);
-  const urgent: Urgency[] = [];
+  const deadlines: Deadline[] = [];
   let late = count - 1;
   let soonest = -1;
   let empty = empties.length - 1;
@@ -97,7 +97,7 @@ function urgencies(intervals: Intervals, values: ContainerValues): Urgency[] {
     if (take[early]! >= 0) continue;
     const taken = soonest < 0 ? NEVER : takeRet[soonest]!;
     const missed = soonestEmpty < 0 ? NEVER : intervals.ret[soonestEmpty]!;
-    urgent.push(
+    deadlines.push(
       taken < missed
         ? { element: early, deadline: taken, violation: { kind: 'order', early, late: soonest } }
         : {
@@ -107,5 +107,5 @@ function urgencies(intervals: Intervals, values: ContainerValues): Urgency[] {
           },
     );
   }
-  return urgent.reverse().sort((a, b) => a.deadline - b.deadline);
+  return deadlines.reverse().sort((a, b) => a.deadline - b.deadline);
 }
