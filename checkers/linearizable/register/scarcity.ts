@@ -3,87 +3,107 @@ import { count, formatValue, ofKey } from '../../history/describe.ts';
 import { NEVER } from '../intervals.ts';
 import { CAS, installs, READ, type RegisterOperations } from './encode.ts';
 
-/** A time in which a value came back: operation `other` saw another one, and after it `again` saw it. */
-interface Return {
+/**
+ * Evidence that a value was written: operation `other` observed a different value, and operation `again`,
+ * invoked after `other` completed, observed this one. A write of the value must take effect between the two.
+ */
+interface Reappearance {
   readonly other: number;
   readonly again: number;
 }
 
-/** The most values times operations for which this is tried: beyond that it would take longer than the search. */
+/** Consecutive reappearances of a value that outnumber the operations that could have written it. */
+interface Shortage {
+  readonly reappearances: readonly Reappearance[];
+  readonly writers: readonly number[];
+}
+
+/** Limit on distinct values × operations. Above it, counting would take longer than the search. */
 const MAX_WORK = 20_000_000;
 
 /**
- * Shows that a value came back more often than there were operations that could have put it there. Of unanswered ones a search tries
- * so many choices that it doesn't come to an end; here they are counted. Undefined proves nothing.
+ * Refutes linearizability by counting: finds a value that reappeared more often than it can have been
+ * written. A search would try exponentially many placements of the pending writes to reach the same result.
+ *
+ * Example: write(1) and write(2) are each pending twice, and sequential reads return 2, 1, 2, 1, 2, 1.
+ * Each change from 2 to 1 needs its own write(1). There are three changes, but only two such writes.
+ *
+ * `values` maps value ids to values. Returning undefined does not mean that the register is linearizable.
  */
 export function scarceValue(ops: RegisterOperations, values: readonly unknown[]): Anomaly | undefined {
-  const seen = new Map<number, number>();
-  for (let i = 0; i < ops.kind.length; i++) {
-    if (observes(ops, i)) seen.set(ops.value[i]!, (seen.get(ops.value[i]!) ?? 0) + 1);
-  }
-  if (seen.size * ops.kind.length > MAX_WORK) return undefined;
-  const observers = Array.from(ops.kind.keys()).filter((i) => observes(ops, i));
+  const all = Array.from(ops.kind.keys());
+  const observers = all.filter((op) => isObserver(ops, op));
+  const observedIds = new Set(observers.map((op) => ops.value[op]!));
+  if (observedIds.size * all.length > MAX_WORK) return undefined;
   observers.sort((a, b) => ops.ret[a]! - ops.ret[b]!);
-  for (const value of seen.keys()) {
-    const returns = returnsOf(ops, observers, value);
-    const writers = Array.from(ops.kind.keys()).filter((i) => installs(ops, i) === value);
-    const shortage = shortageOf(ops, returns, writers);
-    if (shortage !== undefined) return shortageAnomaly(ops, values[value], shortage);
+  for (const id of observedIds) {
+    const writers = all.filter((op) => installs(ops, op) === id);
+    const shortage = findShortage(ops, findReappearances(ops, observers, id), writers);
+    if (shortage !== undefined) return shortageAnomaly(ops, values[id], shortage);
   }
   return undefined;
 }
 
-/** Whether an operation was answered and saw the value in its column. */
-function observes({ kind, ret }: RegisterOperations, i: number): boolean {
-  return ret[i] !== NEVER && (kind[i] === READ || kind[i] === CAS);
+/** Whether `op` is a successful read or compare-and-set, and so observed the value `ops.value[op]`. */
+function isObserver({ kind, ret }: RegisterOperations, op: number): boolean {
+  return ret[op] !== NEVER && (kind[op] === READ || kind[op] === CAS);
 }
 
-/** Finds returns of a value, one after another, as many as possible; `observers` in the order of their completions. */
-function returnsOf(
+/**
+ * Finds the longest sequence of non-overlapping reappearances of the value `id`. `observers` must be sorted
+ * by completion, so that each greedy choice is the operation that completes first.
+ */
+function findReappearances(
   { call, ret, value }: RegisterOperations,
   observers: readonly number[],
-  of: number,
-): Return[] {
-  const returns: Return[] = [];
-  let over = -1;
+  id: number,
+): Reappearance[] {
+  const reappearances: Reappearance[] = [];
+  let lastCompletion = -1;
   let other: number | undefined;
-  for (const i of observers) {
-    if (call[i]! < over || (value[i] === of) === (other === undefined)) continue;
-    over = ret[i]!;
-    if (other === undefined) other = i;
-    else {
-      returns.push({ other, again: i });
+  for (const op of observers) {
+    if (call[op]! < lastCompletion) continue;
+    if (other === undefined && value[op] !== id) {
+      other = op;
+      lastCompletion = ret[op]!;
+    } else if (other !== undefined && value[op] === id) {
+      reappearances.push({ other, again: op });
       other = undefined;
+      lastCompletion = ret[op]!;
     }
   }
-  return returns;
+  return reappearances;
 }
 
-interface Shortage {
-  readonly returns: readonly Return[];
-  readonly writers: readonly number[];
-}
-
-/** Gives each return a writer of its own, always the one that is over first (Glover 1967); what is short if that fails. */
-function shortageOf(
+/**
+ * Matches each reappearance with a distinct writer that overlaps it, choosing the writer that completes first
+ * (Glover 1967). If a reappearance is left unmatched, returns the shortest run of reappearances that ends
+ * with it and has too few writers.
+ */
+function findShortage(
   { call, ret }: RegisterOperations,
-  returns: readonly Return[],
+  reappearances: readonly Reappearance[],
   writers: readonly number[],
 ): Shortage | undefined {
-  const left = new Set(writers);
-  for (const [last, { other, again }] of returns.entries()) {
-    let best: number | undefined;
-    for (const w of left) {
-      if (ret[w]! < call[other]!) left.delete(w);
-      else if (call[w]! < ret[again]! && (best === undefined || ret[w]! < ret[best]!)) best = w;
+  const unmatched = new Set(writers);
+  for (const [last, { other, again }] of reappearances.entries()) {
+    let match: number | undefined;
+    for (const writer of unmatched) {
+      // A writer that completed before this reappearance is also too early for all later ones.
+      if (ret[writer]! < call[other]!) unmatched.delete(writer);
+      else if (call[writer]! < ret[again]! && (match === undefined || ret[writer]! < ret[match]!))
+        match = writer;
     }
-    if (best !== undefined) {
-      left.delete(best);
+    if (match !== undefined) {
+      unmatched.delete(match);
       continue;
     }
     for (let first = last; first >= 0; first--) {
-      const able = writers.filter((w) => call[w]! < ret[again]! && ret[w]! > call[returns[first]!.other]!);
-      if (able.length <= last - first) return { returns: returns.slice(first, last + 1), writers: able };
+      const begin = call[reappearances[first]!.other]!;
+      const overlapping = writers.filter((writer) => call[writer]! < ret[again]! && ret[writer]! > begin);
+      const needed = last - first + 1;
+      if (overlapping.length < needed)
+        return { reappearances: reappearances.slice(first, last + 1), writers: overlapping };
     }
   }
   return undefined;
@@ -92,17 +112,17 @@ function shortageOf(
 function shortageAnomaly(
   { key, call, ret }: RegisterOperations,
   value: unknown,
-  { returns, writers }: Shortage,
+  { reappearances, writers }: Shortage,
 ): Anomaly {
   const message =
-    `The register${ofKey(key)} held ${formatValue(value)} again after another value ${count(returns.length, 'time')}, one after another, ` +
+    `The register${ofKey(key)} held ${formatValue(value)} again after another value ${count(reappearances.length, 'time')}, one after another, ` +
     `but only ${count(writers.length, 'operation')} could have put it there, unanswered ones among them.`;
-  const members = [...returns.flatMap(({ other, again }) => [other, again]), ...writers];
-  const ops = [...new Set(members)].map((i) => (ret[i] === NEVER ? call[i]! : ret[i]!));
+  const involved = [...reappearances.flatMap(({ other, again }) => [other, again]), ...writers];
+  const events = [...new Set(involved)].map((op) => (ret[op] === NEVER ? call[op]! : ret[op]!));
   return {
     kind: 'nonlinearizable',
     message,
-    ops: ops.sort((a, b) => a - b),
+    ops: events.sort((a, b) => a - b),
     ...(key === undefined ? {} : { key }),
   };
 }
