@@ -12,10 +12,10 @@ import type { AnyModel, Model, ModelOperation } from './model.ts';
  */
 export type OwnModel<S> = Pick<Model<S>, 'init' | 'step'> & Partial<Model<S>>;
 
-/** Results of each function that are tried for an operation whose result is unknown. */
+/** Maximum number of distinct results per function that are tried for an indeterminate operation. */
 const MAX_RESULTS = 50;
 
-/** The model with all that a search needs. One that says what equal states are is whole already. */
+/** Fills in the optional functions that the search needs. A model that defines `equal` is used as it is. */
 export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
   if (typeof model.init !== 'function' || typeof model.step !== 'function')
     throw new TypeError('a model needs two functions, init() and step(state, { f, argument, result })');
@@ -30,11 +30,11 @@ export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
     if (typeof state === 'object' && state !== null) texts.set(state, text);
     return text;
   };
-  const known = (state: unknown) => texts.get(state as object) ?? textOf(state);
+  const cached = (state: unknown) => texts.get(state as object) ?? textOf(state);
   const step = (state: S, operation: ModelOperation): S | undefined => {
     const after = model.step(state, operation);
     refuseMistakenRejection(state, after, operation);
-    if (known(state) !== textOf(state))
+    if (cached(state) !== textOf(state))
       throw new TypeError(
         `step changed the state that it was given at ${operation.f}; it must return a new one`,
       );
@@ -42,69 +42,72 @@ export function wholeModel<S>(model: OwnModel<S>, history: History): AnyModel {
   };
   return {
     name: 'object',
-    describe: (state) => formatValue(shown(state)),
+    describe: (state) => formatValue(displayable(state)),
     ...model,
     hash,
-    equal: (a, b) => known(a) === known(b),
+    equal: (a, b) => cached(a) === cached(b),
     step(state: S, operation) {
       if (operation.outcome !== 'info') return step(state, operation);
-      let idle: S | undefined;
+      let unchanged: S | undefined;
       for (const result of results.get(operation.f) ?? [undefined]) {
         const after = step(state, { ...operation, result, outcome: 'ok' });
         if (after === undefined) continue;
-        // The search considers anyway that the operation had no effect.
-        if (textOf(after) !== known(state)) return after;
-        idle = after;
+        // Prefer a result that changes the state: the search already covers the case of no effect.
+        if (textOf(after) !== cached(state)) return after;
+        unchanged = after;
       }
-      return idle;
+      return unchanged;
     },
   };
 }
 
-/** Throws if `step` returned something in place of `undefined` that cannot be meant as a state. Taken as one, it would make every history legal. */
+/**
+ * Throws if `step` returned a Promise, or seems to reject with `null` or `false` instead of `undefined`.
+ * Treating such a value as a state would make every history legal.
+ */
 function refuseMistakenRejection(before: unknown, after: unknown, { f, argument }: ModelOperation): void {
   if (kindOf(after) === '[object Promise]')
     throw new TypeError('step must not be async: it returned a Promise');
   if ((after !== null && after !== false) || before === null || typeof before === 'boolean') return;
   const isCollection = ['[object Set]', '[object Map]', '[object Array]'].includes(kindOf(before));
-  // A register may be deleted, or be given this very value.
+  // These can be real states: a register may be deleted, or set to `false`.
   const mayBeState = !/^(read|get)$/.test(f) && (after === null || [argument].flat().includes(false));
   if (isCollection || !mayBeState)
     throw new TypeError(`step returned ${after} at ${f}; to reject a result it must return undefined`);
 }
 
-/** The answers to operations of each function. */
+/** Collects the distinct results of successful operations, by function. */
 function resultsOf(history: History): ReadonlyMap<string, readonly unknown[]> {
   const byFunction = new Map<string, Map<unknown, unknown>>();
   for (let i = 0; i < history.length; i++) {
     if (history.type[i] !== OK || history.process[i] === NEMESIS) continue;
     const f = history.fName(i);
-    const known = byFunction.get(f) ?? new Map();
-    byFunction.set(f, known);
+    const cached = byFunction.get(f) ?? new Map();
+    byFunction.set(f, cached);
     const result = history.value(i);
-    if (known.size < MAX_RESULTS) known.set(identity(result), result);
+    if (cached.size < MAX_RESULTS) cached.set(identity(result), result);
   }
-  return new Map([...byFunction].map(([f, known]) => [f, [...known.values()]]));
+  return new Map([...byFunction].map(([f, cached]) => [f, [...cached.values()]]));
 }
 
-/** A state as people read it: of a Map its entries, of a Set its members. */
-function shown(state: unknown): unknown {
+/** Converts a Map to an object and a Set to an array, for display. */
+function displayable(state: unknown): unknown {
   const kind = kindOf(state);
   if (kind === '[object Map]') return Object.fromEntries(state as Iterable<readonly [PropertyKey, unknown]>);
   return kind === '[object Set]' ? [...(state as Iterable<unknown>)] : state;
 }
 
-/** Not by `instanceof`: the data may be of another realm. */
+/** Returns the type tag. `instanceof` would fail for data from another realm. */
 function kindOf(value: unknown): string {
   return Object.prototype.toString.call(value);
 }
 
-/** A text that is equal for equal data, whatever the order of its fields. */
+/** Serializes a value canonically: equal data gives equal text, regardless of field order. */
 function textOf(value: unknown): string {
-  return JSON.stringify(value, (_, part) => inOrder(part)) ?? 'undefined';
+  return JSON.stringify(value, (_, part) => canonicalPart(part)) ?? 'undefined';
 }
 
-function inOrder(part: unknown): unknown {
+function canonicalPart(part: unknown): unknown {
   if (typeof part === 'bigint') return `${part}n`;
   if (typeof part !== 'object' || part === null || Array.isArray(part)) return part;
   const kind = kindOf(part);

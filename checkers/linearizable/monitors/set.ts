@@ -5,13 +5,13 @@ import { type Intervals, NEVER, type ObjectRange } from '../intervals.ts';
 import type { Monitored } from './containers.ts';
 import { Narrator } from './proof.ts';
 
-/** The operations on one element. Rows, or -1. */
+/** The operations on one element, as indices into `Intervals`, or -1 if there is none. */
 interface Element {
   insert: number;
   remove: number;
   /** A removal of unknown outcome. */
   maybeRemove: number;
-  /** Of those that show the element inside: the first to complete and the last to be invoked. */
+  /** Among the operations that show the element as present, the first to complete and the last to be invoked. */
   first: number;
   last: number;
   /** Operations that found it absent. */
@@ -24,23 +24,23 @@ const REMOVE = 1;
 const CONTAINS = 2;
 
 /**
- * Decides one set each element of which is added once and removed at most once, in linear time (Lee and
- * Mathur 2024). With f the first completion and s the last invocation of the operations that show an element
- * inside, it is surely inside from f to s: nothing may show it before it was added or after it was removed,
- * or miss it in between.
+ * Checks in linear time a set in which each element is added once and removed at most once (Lee and Mathur
+ * 2024). Among the operations that show an element as present, let f be the first completion and s the last
+ * invocation. The element is definitely present from f to s, so no operation may miss it in that interval.
+ * Nor may one see it before it was added or after it was removed.
  */
 export function monitorSet(intervals: Intervals, { key, from, to }: ObjectRange): Monitored {
   const elements = elementsOf(intervals, from, to);
   if (elements === undefined) return 'unsure';
   const narrator = new Narrator(intervals, key);
   for (const element of elements) {
-    const verdict = judge(intervals, element, narrator);
+    const verdict = checkElement(intervals, element, narrator);
     if (verdict !== 'valid') return verdict;
   }
   return 'valid';
 }
 
-/** Undefined when the operations aren't as this monitor needs them. */
+/** Groups the operations by element. Returns undefined if the monitor does not apply to them. */
 function elementsOf(intervals: Intervals, from: number, to: number): Element[] | undefined {
   const { history, call, outcome } = intervals;
   const codes = history.fNames.map((name) => FUNCTIONS.indexOf(name));
@@ -59,44 +59,44 @@ function elementsOf(intervals: Intervals, from: number, to: number): Element[] |
       last: -1,
       absent: [],
     });
-    if (!note(intervals, element, row, code)) return undefined;
+    if (!record(intervals, element, row, code)) return undefined;
   }
   return elements;
 }
 
-/** False when the element isn't added once and removed at most once. */
-function note(intervals: Intervals, element: Element, row: number, code: number): boolean {
+/** Records an operation on an element. Returns false if the monitor does not apply, as after a second add. */
+function record(intervals: Intervals, element: Element, row: number, code: number): boolean {
   const { history, ret, outcome } = intervals;
   const done = outcome[row] === OK;
   const result = done ? history.value(ret[row]!) : undefined;
-  // The search rejects any other answer to `contains`.
+  // The search rejects a `contains` result that is not a boolean.
   if (code === CONTAINS && done && typeof result !== 'boolean') return false;
   if (code === ADD && result !== false) {
     if (element.insert >= 0) return false;
     element.insert = row;
-    if (done) noteInside(intervals, element, row);
+    if (done) recordPresent(intervals, element, row);
   } else if (code === REMOVE && result !== false) {
     if (element.remove >= 0 || element.maybeRemove >= 0) return false;
     if (!done) element.maybeRemove = row;
     else if (result !== true) return false;
     else {
       element.remove = row;
-      noteInside(intervals, element, row);
+      recordPresent(intervals, element, row);
     }
   } else if (done) {
-    // An add that changed nothing found the element inside, a removal that changed nothing found it absent.
-    if (code === ADD || (code === CONTAINS && result === true)) noteInside(intervals, element, row);
+    // An add that changed nothing found the element present. A removal that changed nothing found it absent.
+    if (code === ADD || (code === CONTAINS && result === true)) recordPresent(intervals, element, row);
     else element.absent.push(row);
   }
   return true;
 }
 
-function noteInside({ call, ret }: Intervals, element: Element, row: number): void {
+function recordPresent({ call, ret }: Intervals, element: Element, row: number): void {
   if (element.first < 0 || ret[row]! < ret[element.first]!) element.first = row;
   if (element.last < 0 || call[row]! > call[element.last]!) element.last = row;
 }
 
-function judge(intervals: Intervals, element: Element, narrator: Narrator): Monitored {
+function checkElement(intervals: Intervals, element: Element, narrator: Narrator): Monitored {
   const { call, ret } = intervals;
   const { insert, remove, maybeRemove, first, last, absent } = element;
   if (first < 0) return 'valid';
@@ -142,7 +142,7 @@ function judge(intervals: Intervals, element: Element, narrator: Narrator): Moni
   );
 }
 
-/** Until when the element is surely inside. */
+/** The time until which the element is definitely present. */
 function endOf({ call }: Intervals, { remove, maybeRemove, last }: Element): number {
   if (remove >= 0) return call[last]!;
   return maybeRemove >= 0 ? Math.max(call[last]!, call[maybeRemove]!) : NEVER;

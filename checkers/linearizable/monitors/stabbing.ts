@@ -1,10 +1,10 @@
-/** Intervals from which those that contain an instant can be taken, each in O(log n). */
+/** A set of intervals with stabbing queries: removes an interval that contains a given instant in O(log n). */
 export class StabbingTree {
   private readonly size: number;
-  /** Intervals in the order of their beginnings. */
+  /** Interval numbers, sorted by start. */
   private readonly order: Int32Array;
   private readonly starts: Float64Array;
-  /** Greatest end below each node; an interval that was taken has ended before all time. */
+  /** Greatest end in each node's subtree. A removed interval has the end -1. */
   private readonly ends: Int32Array;
 
   /** Interval i holds the instants `from[i]` (inclusive) to `to[i]` (exclusive). */
@@ -21,7 +21,7 @@ export class StabbingTree {
     for (let node = this.size - 1; node >= 1; node--) this.refresh(node);
   }
 
-  /** Takes an interval that contains `instant`; -1 when there is none left. */
+  /** Removes and returns an interval that contains `instant`, or returns -1. */
   take(instant: number): number {
     const prefix = this.startingBy(instant);
     const leaf = this.leafEndingAfter(instant, prefix);
@@ -63,5 +63,5 @@ export class StabbingTree {
   }
 }
 
-/** Room for an interval's number beside an instant in a float's 53 bits. */
+/** Factor that packs an instant and an interval number into the 53 bits of a float. */
 const SHIFT = 2 ** 23;

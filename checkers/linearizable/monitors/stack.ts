@@ -6,21 +6,24 @@ import { type Covered, coveredEmpty } from './inside.ts';
 import type { Unsure } from './queue.ts';
 import { StabbingTree } from './stabbing.ts';
 
-/** No element of these can have been below the others, though something was inside all the time. */
+/** The stack was never empty while it held these elements, but none of them can have been at the bottom. */
 export interface NoBottom {
   readonly kind: 'no-bottom';
   readonly elements: readonly number[];
 }
 
 /**
- * A stack whose elements are all different, in O(n log n). An element is surely inside from the latest moment
- * of its push to the earliest of its pop. Where nothing is surely inside, the stack may as well be empty, so
- * what comes before and after is independent. A stretch in which something is inside all the time has one
- * element at the bottom throughout: one that may be pushed before all of it and popped after all of it. Such
- * an element disturbs nobody, so it can be peeled away, which leaves more instants with nothing inside; the
- * stack is linearizable exactly if all elements can be peeled. An element can be peeled when its push and its
- * pop both reach an instant at which nothing is surely inside. (The idea of peeling: Lee and Mathur 2024,
- * "Efficient decrease-and-conquer linearizability monitoring"; this condition is our own.)
+ * Checks a stack with distinct elements in O(n log n).
+ *
+ * An element is definitely on the stack from the latest instant of its push to the earliest instant of its
+ * pop. An instant is *uncovered* if no element is definitely on the stack. The stack may be empty then, so
+ * the parts before and after are independent. Each covered interval needs a bottom element, which is pushed
+ * before the interval and popped after it. That element constrains no other, so it can be *peeled* (removed),
+ * which uncovers more instants.
+ *
+ * An element can be peeled when its push and its pop each contain an uncovered instant. The stack is
+ * linearizable if and only if all elements can be peeled. (Peeling is from Lee and Mathur 2024, "Efficient
+ * decrease-and-conquer linearizability monitoring"; this condition is our own.)
  */
 export function checkStack(
   intervals: Intervals,
@@ -28,20 +31,20 @@ export function checkStack(
 ): NoBottom | Covered | Unsure | undefined {
   const left = values.take.includes(-1);
   if (values.pending.length === 0 || !left) return coveredEmpty(intervals, values) ?? noBottom(values);
-  // Elements that no known pop took are left out at first: without them the rest must still be a stack.
+  // First check only the elements that a successful pop returned: they must form a valid stack on their own.
   const taken = takenElements(values);
   const sure = onlyElements(values, taken);
   const broken = coveredEmpty(intervals, sure) ?? noBottom(sure);
   if (broken !== undefined) return { ...broken, elements: broken.elements.map((v) => taken[v]!) };
-  // A pop of unknown outcome may have taken any element that nobody else took. Which one matters, but none
-  // does harm.
-  const helped = withHelp(intervals, values);
-  const found = coveredEmpty(intervals, helped) ?? noBottom(helped);
+  // A pop of unknown outcome may have removed any remaining element. Try one assignment: if it fails, another
+  // might still succeed.
+  const assigned = assignPendingPops(intervals, values);
+  const found = coveredEmpty(intervals, assigned) ?? noBottom(assigned);
   return found === undefined ? undefined : { kind: 'unsure' };
 }
 
-/** Gives each pop of unknown outcome the element pushed last before it, of those that nobody took. */
-function withHelp({ call }: Intervals, values: ContainerValues): ContainerValues {
+/** Assigns to each pop of unknown outcome the most recently pushed element that no other pop removed. */
+function assignPendingPops({ call }: Intervals, values: ContainerValues): ContainerValues {
   const takeCall = values.takeCall.slice();
   const untaken: number[] = [];
   let next = 0;
@@ -55,7 +58,7 @@ function withHelp({ call }: Intervals, values: ContainerValues): ContainerValues
   return { ...values, takeCall };
 }
 
-/** Peels elements while it can, and returns those that are left, if any. */
+/** Peels as many elements as possible, and returns the remaining ones, if any. */
 export function noBottom(values: ContainerValues): NoBottom | undefined {
   const critical: number[] = [];
   for (let v = 0; v < values.count; v++) if (values.putRet[v]! < values.takeCall[v]!) critical.push(v);
@@ -65,22 +68,25 @@ export function noBottom(values: ContainerValues): NoBottom | undefined {
   const cover = new CoverTree(covers(line));
   const puts = new StabbingTree(putFrom, putTo);
   const takes = new StabbingTree(takeFrom, takeTo);
-  const half = new Uint8Array(critical.length);
+  const uncoveredEnds = new Uint8Array(critical.length);
   let left = critical.length;
   for (let instant = cover.takeUncovered(); instant >= 0; instant = cover.takeUncovered()) {
     for (const tree of [puts, takes]) {
       for (let i = tree.take(instant); i >= 0; i = tree.take(instant)) {
-        if (++half[i]! < 2) continue;
+        if (++uncoveredEnds[i]! < 2) continue;
         cover.remove(putTo[i]!, takeFrom[i]!);
         left--;
       }
     }
   }
-  return left === 0 ? undefined : { kind: 'no-bottom', elements: critical.filter((_, i) => half[i]! < 2) };
+  return left === 0
+    ? undefined
+    : { kind: 'no-bottom', elements: critical.filter((_, i) => uncoveredEnds[i]! < 2) };
 }
 
 /**
- * Operations of the critical elements as ranges of instants; instant t lies between event t and event t + 1.
+ * Pushes and pops of the critical elements (those that are definitely on the stack at some instant) as ranges
+ * of instants. Instant t lies between event t and event t + 1.
  */
 interface Timeline {
   readonly putFrom: Int32Array;
@@ -106,7 +112,7 @@ function timeline(
   }
   const column = (at: number) => int32Column(critical, (_, i) => ranks.get(times[i * 4 + at]!)!);
   const takeFrom = column(2);
-  // What was never taken leaves after all events.
+  // An element that was never popped leaves after the last event.
   const takeTo = int32Column(critical, (v, i) =>
     takeRet[v] === NEVER ? instants : ranks.get(times[i * 4 + 3]!)!,
   );

@@ -2,32 +2,32 @@ import { NEVER } from '../intervals.ts';
 import { CAS, INITIAL, READ, type RegisterOperations, WRITE } from './encode.ts';
 
 /**
- * The operations of a register by the value they saw or installed (Gibbons and Korach 1997), for values that
- * are written once. A cluster is a value's writer and its readers. A compare-and-set from a to b makes the
- * cluster of b follow that of a directly, with nothing between, so clusters form chains, and each chain is
- * one unbroken stretch of every linearization. Cluster 0 is the initial value's.
+ * A register's operations grouped by the value that they observed or installed (Gibbons and Korach 1997).
+ * Each observed value must have a single writer. A *cluster* is a value's writer and its readers. A
+ * compare-and-set from a to b places b's cluster directly after a's, so clusters form *chains*, and each
+ * chain is contiguous in every linearization. Cluster 0 belongs to the initial value.
+ *
+ * Example: write(1), read = 1, cas(1, 2), write(3) form the clusters {write(1), read}, {cas} and {write(3)}.
+ * The first two form one chain.
  */
 export interface Chains {
   count: number;
   /**
-   * Invocation of the first pending operation that is left out, as nobody saw its value; `NEVER` if there is
-   * none.
+   * Invocation of the first pending operation that was omitted because its value was never observed, or
+   * `NEVER`.
    */
   firstLeftOut: number;
   /** Value of each cluster. */
   readonly value: Int32Array;
   /** Operation that installed it; -1 for the initial value. */
   readonly writer: Int32Array;
-  /**
-   * The operation with the least completion, and the one with the greatest invocation; -1 where there is
-   * none.
-   */
+  /** Each cluster's first operation to complete and last operation to be invoked, or -1. */
   readonly first: Int32Array;
   readonly last: Int32Array;
   /** The next and previous cluster of the chain, or -1. */
   readonly next: Int32Array;
   readonly previous: Int32Array;
-  /** The cluster of each value that somebody saw; -1 for the others. Only values of this register count. */
+  /** Cluster of each observed value of this register, or -1. */
   readonly ofValue: Int32Array;
 }
 
@@ -36,23 +36,23 @@ export type ClusterViolation =
   | { readonly kind: 'future'; readonly reader: number; readonly writer: number }
   | { readonly kind: 'double-cas'; readonly first: number; readonly second: number };
 
-/** Writer codes of `ChainBuilder.writerOf` besides operation indices. */
-const NOBODY = -1;
+/** Sentinels in `ChainBuilder.writerOf`, which otherwise holds operation indices. */
+const NO_WRITER = -1;
 const INITIALLY = -2;
 
-/** Builds chains of one register after another; its tables are used again each time. */
+/** Builds the chains of one register at a time, reusing its tables. */
 export class ChainBuilder {
   readonly chains: Chains;
   /** Violations in the chains just built. */
   violations: ClusterViolation[] = [];
-  /** By value: the operation that writes it. */
+  /** Writer of each value. */
   private readonly writerOf: Int32Array;
   private readonly writers: Uint8Array;
   private readonly seen: Uint8Array;
 
   constructor(values: number, operations: number) {
     const column = (length: number) => new Int32Array(length);
-    this.writerOf = column(values).fill(NOBODY);
+    this.writerOf = column(values).fill(NO_WRITER);
     this.writers = new Uint8Array(values);
     this.seen = new Uint8Array(values);
     this.chains = {
@@ -93,7 +93,7 @@ export class ChainBuilder {
   }
 
   private clear(v: number): void {
-    this.writerOf[v] = NOBODY;
+    this.writerOf[v] = NO_WRITER;
     this.writers[v] = 0;
     this.seen[v] = 0;
     this.chains.ofValue[v] = -1;
@@ -111,9 +111,9 @@ export class ChainBuilder {
   }
 
   /**
-   * Marks the values that a completed operation saw, and those that pending operations must have seen for
-   * that: a pending compare-and-set counts only if the value it installs is needed. False when a value seen
-   * has several writers.
+   * Marks the values that completed operations observed. If a compare-and-set installed such a value, its
+   * expected value counts as observed too, even if it is pending. Returns false if an observed value has
+   * several writers.
    */
   private noteSeen({ kind, value, ret }: RegisterOperations): boolean {
     for (let i = 0; i < kind.length; i++) {
@@ -142,7 +142,7 @@ export class ChainBuilder {
         this.chains.firstLeftOut = Math.min(this.chains.firstLeftOut, call[i]!);
         continue;
       }
-      // Of a value nobody saw there may be many writes; each stands alone.
+      // An unobserved value may have many writes. Each forms its own cluster.
       const cluster = this.addCluster(installed, i);
       if (this.seen[installed] === 1) ofValue[installed] = cluster;
       this.include(ops, cluster, i);

@@ -9,31 +9,31 @@ import { proveRegister, type RegisterViolation, returnedValue } from './proof.ts
 import { type Attempt, repairsToValid } from './repair.ts';
 import { Zones } from './zones.ts';
 
-/** Rounds of looking for a violation before the one that was found. Each goes over the register again. */
+/** Maximum number of passes that look for an earlier violation than the last one found. */
 const MAX_ROUNDS = 20;
 
 /**
- * Decides registers whose values are written once, in linear time but for one sort. Its tables are used
- * again.
+ * Checks registers whose values are written once, in linear time plus one sort. Reuses its tables between
+ * registers.
  */
 export class ChainChecker {
   private readonly builder: ChainBuilder;
   private readonly zones: Zones;
 
-  /** `values`: how many values there are; `operations`: how many the largest register has. */
+  /** `values` is the number of distinct values, and `operations` the size of the largest register. */
   constructor(values: number, operations: number) {
     this.builder = new ChainBuilder(values, operations);
     this.zones = new Zones(operations);
   }
 
-  /** Decides one register. `ambiguous`: chains and zones don't suffice, a search must decide. */
+  /** Checks one register. `ambiguous` means that a search must decide. */
   decide(ops: RegisterOperations): 'valid' | 'invalid' | 'ambiguous' {
     return this.examine(ops, (violations) => (violations.length === 0 ? 'valid' : 'invalid'));
   }
 
   /**
-   * Decides one register; when it is broken, says why, from the shortest beginning of its history that is
-   * broken. `values`: what the ids stand for.
+   * Checks one register, and explains a violation using the shortest invalid prefix found. `values` maps
+   * value ids to values.
    */
   check(
     history: History,
@@ -42,13 +42,13 @@ export class ChainChecker {
   ): 'valid' | 'ambiguous' | Anomaly {
     let result: 'valid' | Anomaly = 'valid';
     let returned: Returned | undefined;
-    let shorter = ops;
+    let prefix = ops;
     for (let round = 0; round < MAX_ROUNDS; round++) {
-      const found = this.examine(shorter, (violations, chains) => {
+      const found = this.examine(prefix, (violations, chains) => {
         if (violations.length === 0) return undefined;
-        const violation = earliest(shorter, chains, violations);
-        const end = Math.max(...involved(chains, violation).map((op) => endOf(shorter, op)));
-        const evidence = { history, ops: shorter, whole: ops, chains, values };
+        const violation = earliest(prefix, chains, violations);
+        const end = Math.max(...involved(chains, violation).map((op) => endOf(prefix, op)));
+        const evidence = { history, ops: prefix, whole: ops, chains, values };
         return {
           end,
           proof: proveRegister(evidence, violation),
@@ -58,7 +58,7 @@ export class ChainChecker {
       if (found === 'ambiguous' && round === 0) return 'ambiguous';
       if (found === 'ambiguous' || found === undefined) break;
       ({ proof: result, returned } = found);
-      shorter = before(shorter, found.end, round === 0 ? copyOf(ops) : shorter);
+      prefix = truncate(prefix, found.end, round === 0 ? copyOf(ops) : prefix);
     }
     return (returned === undefined ? undefined : lostWrite(history, ops, values, returned)) ?? result;
   }
@@ -99,7 +99,7 @@ export class ChainChecker {
   }
 }
 
-/** The violation that is complete first. */
+/** Returns the violation whose operations finish first. */
 function earliest(
   ops: RegisterOperations,
   chains: Chains,
@@ -111,12 +111,12 @@ function earliest(
   return violations[ends.indexOf(ends.reduce((a, b) => Math.min(a, b)))]!;
 }
 
-/** The event by which all that there is of an operation was known. */
+/** An operation's last event: its completion, or its invocation if it is pending. */
 function endOf({ call, ret }: RegisterOperations, op: number): number {
   return op < 0 ? -1 : ret[op] === NEVER ? call[op]! : ret[op]!;
 }
 
-/** Operations without which there is no violation; -1 stands for the initial value. */
+/** The operations that make up a violation. -1 denotes the initial value. */
 function involved({ writer }: Chains, violation: RegisterViolation): number[] {
   switch (violation.kind) {
     case 'thin-air':
@@ -136,10 +136,10 @@ function involved({ writer }: Chains, violation: RegisterViolation): number[] {
 }
 
 /**
- * The operations as known before event `cut`: those open then are pending. Written over the columns of `into`, which
- * may be `ops` themselves.
+ * Truncates the operations before event `cut`, so that operations still open become pending. Overwrites the
+ * columns of `into`, which may be `ops`.
  */
-function before(ops: RegisterOperations, cut: number, into: RegisterOperations): RegisterOperations {
+function truncate(ops: RegisterOperations, cut: number, into: RegisterOperations): RegisterOperations {
   const { kind, value, next, call, ret } = into;
   let rows = 0;
   for (let i = 0; i < ops.kind.length && ops.call[i]! < cut; i++) {

@@ -12,13 +12,12 @@ export const FAILED_CAS = 3;
 
 const FUNCTIONS = ['read', 'write', 'cas'];
 
-/** The id of the value that a register holds at first. */
+/** Id of a register's initial value. */
 export const INITIAL = 0;
 
 /**
- * The operations on one register that say anything, in the order of their invocations. Reads without a
- * result, writes without effect and the like are left out; a successful compare-and-set of a value to itself
- * is a read.
+ * The operations that constrain one register, in invocation order. Reads without a result and failed writes
+ * are omitted. A successful compare-and-set of a value to itself is encoded as a read.
  */
 export interface RegisterOperations {
   readonly key: Key | undefined;
@@ -33,7 +32,10 @@ export interface RegisterOperations {
   readonly ret: Int32Array;
 }
 
-/** All registers of a history. Each is a window on common columns, opened when it is asked for: there may be millions. */
+/**
+ * All registers of a history. They share columns, and `at` creates a view on demand, because there may be
+ * millions.
+ */
 export class Registers {
   /** The values by their ids. */
   readonly values: readonly unknown[];
@@ -81,14 +83,15 @@ export class Registers {
 }
 
 /**
- * Errors by which a register says that it held another value than expected; Maelstrom calls it the latter.
+ * Error codes that mean that the register did not hold the expected value. `precondition-failed` is
+ * Maelstrom's.
  */
 const MISMATCH = ['mismatch', 'cas-mismatch', 'precondition-failed'];
 
 /**
- * Whether the failure of a compare-and-set shows that the register held another value. In Jepsen's histories
- * `fail` says only that there was no effect, and recorded ones hold failures without a reason although the
- * value was as expected. So only an error that says so counts as an answer of the register.
+ * Whether a compare-and-set's error shows that the register held another value. In Jepsen's histories, `fail`
+ * means only that the operation had no effect, and some failures occur although the value matched. So only an
+ * explicit mismatch error counts as an observation.
  */
 export function isMismatch(error: string | undefined): boolean {
   return error !== undefined && MISMATCH.includes(error);
@@ -127,7 +130,7 @@ export function encodeRegisters(intervals: Intervals, initial: unknown): Registe
 
 type MutableColumns = Omit<RegisterOperations, 'key'>;
 
-/** Writes operation `i` at row `at`; false when it says nothing. */
+/** Writes operation `i` to row `at`. Returns false if the operation constrains nothing. */
 function encode(
   to: MutableColumns,
   at: number,

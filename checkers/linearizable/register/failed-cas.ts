@@ -3,38 +3,41 @@ import { FAILED_CAS, type RegisterOperations } from './encode.ts';
 import { WitnessOrder } from './witness.ts';
 import type { Zones } from './zones.ts';
 
-/** A failed compare-and-set that found another value than expected, though there was no instant for that. */
+/**
+ * A compare-and-set reported a mismatch, although the register held the expected value whenever it could have
+ * taken effect.
+ */
 export interface Covered {
   readonly kind: 'covered';
-  /** The one without an instant first, then those, if any, that it had to come after. */
+  /** The offending operation, followed by any failed compare-and-sets that had to precede it. */
   readonly failed: readonly number[];
-  /** Over before it began, and shows that the value was there already; -1: it was there from the start. */
+  /** An operation that completed before it began and shows the value as present, or -1 for the initial value. */
   readonly before: number;
   /**
-   * Began after it was over, and shows that the value was still there; -1: nothing else could be there by
-   * then.
+   * An operation that began after it completed and shows the value as still present, or -1 if no write can
+   * have replaced the value by then.
    */
   readonly after: number;
 }
 
 interface Placed {
   readonly op: number;
-  /** Place in the witness order of the cluster during which it takes effect, the lowest that it may. */
+  /** Index in the witness order of the earliest cluster during which the operation can take effect. */
   readonly place: number;
-  /** The operation after which it had to come; undefined where others bound it. */
+  /** The earlier failed compare-and-set that determined `place`, if any. */
   readonly pushedBy: Placed | undefined;
-  /** Of all up to this one, the one with the highest place. */
+  /** The entry with the highest place so far, including this one. */
   highest: Placed;
 }
 
 /**
- * Finds an instant for every failed compare-and-set; needs zones without contradictions. `unsure` when some
- * have none in the order that was tried, and might have one in another.
+ * Finds a linearization point for every failed compare-and-set. The zones must be consistent. Returns
+ * `unsure` if some operation has none in the order tried, but might have one in another order.
  *
- * One that expected x needs only an instant at which the value isn't x. In a fixed order of the clusters,
- * taking for each the lowest place, in the order of their completions, decides. Orders differ only in how
- * chains follow each other, so for those inside a forward zone that contains x the answer holds for all
- * orders.
+ * An operation that expected x needs an instant at which the value is not x. For a fixed order of clusters,
+ * it is optimal to give each operation the lowest possible place, in completion order. Valid orders differ
+ * only in the order of the chains, so the result holds for all orders if the operation lies inside a forward
+ * zone that contains x.
  */
 export function placeFailedCas(
   ops: RegisterOperations,
@@ -49,10 +52,10 @@ export function placeFailedCas(
   const confined = failed.filter((op) => clusterAround(ops, chains, zones, op) >= 0);
   const sure = placeAll(ops, chains, order, confined);
   if (sure !== undefined) return covered(ops, chains, zones, sure);
-  return nothingElse(ops, chains, zones, stuck.op) ?? 'unsure';
+  return neverReplaced(ops, chains, zones, stuck.op) ?? 'unsure';
 }
 
-/** The first failed compare-and-set that does not fit into the witness order; needs zones without contradictions. */
+/** Returns the first failed compare-and-set that does not fit the witness order. The zones must be consistent. */
 export function firstStuck(ops: RegisterOperations, chains: Chains, zones: Zones): number | undefined {
   return placeAll(ops, chains, new WitnessOrder(ops, chains, zones), failedByCompletion(ops))?.op;
 }
@@ -104,7 +107,7 @@ function clusterAround(ops: RegisterOperations, chains: Chains, zones: Zones, op
   const head = zones.forwardBefore(ops.call[op]!);
   if (head < 0 || zones.s(ops, head) < ops.ret[op]!) return -1;
   const value = ops.value[op]!;
-  // A value that nobody saw may have many writers, and is always the last of its chain.
+  // An unobserved value may have many writers, and is always the last of its chain.
   const tail = zones.tail[head]!;
   if (chains.value[tail] === value) return tail;
   const cluster = chains.ofValue[value]!;
@@ -119,8 +122,13 @@ function covered(ops: RegisterOperations, chains: Chains, zones: Zones, last: Pl
   return { kind: 'covered', failed, before, after: zones.lastTo[cluster]! };
 }
 
-/** Whether the expected value was there before `op`, and nothing else can have come since. */
-function nothingElse(ops: RegisterOperations, chains: Chains, zones: Zones, op: number): Covered | undefined {
+/** Reports a violation if the expected value was present before `op` and no write can have replaced it in time. */
+function neverReplaced(
+  ops: RegisterOperations,
+  chains: Chains,
+  zones: Zones,
+  op: number,
+): Covered | undefined {
   const cluster = chains.ofValue[ops.value[op]!]!;
   if (cluster < 0 || chains.next[cluster]! >= 0 || chains.firstLeftOut < ops.ret[op]!) return undefined;
   const head = zones.head[cluster]!;

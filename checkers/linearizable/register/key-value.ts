@@ -6,10 +6,10 @@ import { ChainChecker } from './check.ts';
 import { CAS, INITIAL, READ, type RegisterOperations, WRITE } from './encode.ts';
 
 /**
- * Decides one key of a store with `get`, `put` and `append` when all that is put or appended is different and
- * no piece begins with another. Each string that was read then falls into pieces in one way, and says what
- * each of its appends found: an append is a compare-and-set. An append that nobody saw is as good as a write
- * of a value that nobody saw.
+ * Checks one key of a store with `get`, `put` and `append` by reduction to a register. The written strings
+ * (pieces) must be distinct, and none may be a prefix of another. A string that was read then splits into
+ * pieces in only one way, which turns each append into a compare-and-set: reading "ab" makes append("b") a
+ * cas("a", "ab"). An unobserved append becomes a write of an unobserved value.
  */
 export function monitorKeyValue(intervals: Intervals, object: ObjectRange): Monitored {
   const register = asRegister(intervals, object);
@@ -66,7 +66,7 @@ interface Piece {
   readonly appended: boolean;
 }
 
-/** The texts that were put and appended, sorted; undefined when a string could fall into such pieces in several ways. */
+/** Returns the written pieces, sorted, or undefined if a string could split into them in several ways. */
 function piecesOf(
   { history, call, outcome }: Intervals,
   { from, to }: ObjectRange,
@@ -81,26 +81,26 @@ function piecesOf(
     pieces.push({ text, row, appended: f === 'append' });
   }
   pieces.sort((a, b) => (a.text < b.text ? -1 : 1));
-  const clear = pieces.every(({ text }, i) => i === 0 || !text.startsWith(pieces[i - 1]!.text));
-  return clear ? pieces : undefined;
+  const prefixFree = pieces.every(({ text }, i) => i === 0 || !text.startsWith(pieces[i - 1]!.text));
+  return prefixFree ? pieces : undefined;
 }
 
-/** Numbers the strings that the key held according to its reads, and finds the operations that led from one to another. */
+/**
+ * Assigns ids to the strings that the reads imply, and records which operation turned one string into the
+ * next.
+ */
 class Strings {
-  /** By number; the string that the key holds at first is 0. */
+  /** Strings by id. Id 0 is the initial, empty string. */
   readonly values: string[] = [''];
   private readonly pieces: readonly Piece[];
-  /**
-   * Of each row that was seen: the number of the string that it found, or -1 for a put, and of the one that
-   * it left.
-   */
+  /** For each observed write, the ids of the string before (-1 for a put) and after. */
   private readonly effects = new Map<number, readonly [from: number, to: number]>();
 
   constructor(pieces: readonly Piece[]) {
     this.pieces = pieces;
   }
 
-  /** The number of a string that was read; undefined when it makes no sense. */
+  /** Returns the id of a string that was read, or undefined if the pieces cannot explain it. */
   read(text: string): number | undefined {
     let id = INITIAL;
     for (let at = 0; at < text.length; ) {
@@ -109,7 +109,7 @@ class Strings {
       at += piece.text.length;
       const from = piece.appended ? id : -1;
       const known = this.effects.get(piece.row);
-      // Appended to two different strings: only one of them can be.
+      // One append cannot have extended two different strings.
       if (known !== undefined && known[0] !== from) return undefined;
       id = known?.[1] ?? this.add(text.slice(0, at));
       if (known === undefined) this.effects.set(piece.row, [from, id]);
@@ -126,7 +126,10 @@ class Strings {
     return this.values.length - 1;
   }
 
-  /** The piece that begins at `at`: of those up to what is there, the last, as none begins with another. */
+  /**
+   * Finds the piece that starts at offset `at`. No piece is a prefix of another, so a binary search finds the
+   * only candidate.
+   */
   private pieceAt(text: string, at: number): Piece | undefined {
     let low = 0;
     let high = this.pieces.length;

@@ -13,9 +13,9 @@ export interface Returned {
 }
 
 /**
- * The proof that an acknowledged write is not only late but gone: after it a compare-and-set replaced the older value, or
- * every read after the faults were healed shows what was there before, and the newer value was never seen again. Undefined
- * where it may have come back, or was rightly replaced.
+ * Reports an acknowledged write as lost, rather than only stale. Its value must never be observed again, and
+ * either a later compare-and-set replaced the older value, or every read after healing returns an older
+ * value. Returns undefined if the write may have reappeared or been legitimately overwritten.
  */
 export function lostWrite(
   history: History,
@@ -32,7 +32,7 @@ export function lostWrite(
   if (witness === undefined) return undefined;
   if (kind.some((_, i) => value[i] === newer && i !== lost && ret[i] !== NEVER && ret[i]! > call[witness]!))
     return undefined;
-  const say = (op: number) => describeOp(history, call[op]!);
+  const describe = (op: number) => describeOp(history, call[op]!);
   const old = formatValue(values[value[witness]!]);
   const found =
     kind[witness] === CAS
@@ -40,12 +40,12 @@ export function lostWrite(
       : `found ${old}, as every read did after the faults were healed`;
   const first =
     replaces || before < 0
-      ? phrase`${say(lost)} was acknowledged`
-      : phrase`${say(lost)} came after ${say(before)} and was acknowledged`;
+      ? phrase`${describe(lost)} was acknowledged`
+      : phrase`${describe(lost)} came after ${describe(before)} and was acknowledged`;
   const proof = [...(before < 0 ? [] : [before]), lost, witness].map((op) => ret[op]!);
   return {
     kind: 'lost',
-    ...sentences(phrase`${first}. But ${say(witness)}, which began later, ${found}.
+    ...sentences(phrase`${first}. But ${describe(witness)}, which began later, ${found}.
       Nobody found ${formatValue(values[newer])} again.`),
     ops: proof,
     ...(ops.key === undefined ? {} : { key: ops.key }),
@@ -60,7 +60,7 @@ function builtOnOlder({ kind, value, call, ret }: RegisterOperations, older: num
   return at < 0 ? undefined : at;
 }
 
-/** The first read after the last healing, if all of them show what was surely there before operation `lost` began. */
+/** Returns the first read after the last heal, if all such reads return values written before `lost` began. */
 function healedWithout(history: History, ops: RegisterOperations, lost: number): number | undefined {
   const { kind, value, call, ret } = ops;
   const { index, faulty } = healingOf(history);

@@ -15,17 +15,17 @@ import type { ChainOrder, Zone, ZoneViolation } from './zones.ts';
 
 export type RegisterViolation = ClusterViolation | ZoneViolation | Covered;
 
-/** A register and everything needed to talk about it. */
+/** A register's data, as needed to describe a violation. */
 export interface Evidence {
   readonly history: History;
-  /** The beginning of the register's history that shows the violation, and all of it. */
+  /** The prefix of the register's operations that shows the violation, and all its operations. */
   readonly ops: RegisterOperations;
   readonly whole: RegisterOperations;
   readonly chains: Chains;
   readonly values: readonly unknown[];
 }
 
-/** Says in words why `violation` breaks linearizability, with the fewest events that prove it. */
+/** Builds the counterexample for a violation, with as few events as possible. */
 export function proveRegister(evidence: Evidence, violation: RegisterViolation): Anomaly {
   switch (violation.kind) {
     case 'thin-air':
@@ -44,14 +44,12 @@ export function proveRegister(evidence: Evidence, violation: RegisterViolation):
   }
 }
 
-/**
- * The event that stands for operation `op` in a proof: its completion, or its invocation when it has none.
- */
+/** The event that represents `op` in a counterexample: its completion, or its invocation if it is pending. */
 function eventOf({ ops }: Evidence, op: number): number {
   return ops.ret[op] === NEVER ? ops.call[op]! : ops.ret[op]!;
 }
 
-function say({ history, ops }: Evidence, op: number): Phrase {
+function describe({ history, ops }: Evidence, op: number): Phrase {
   return describeOp(history, ops.call[op]!);
 }
 
@@ -77,11 +75,11 @@ function anomaly(
   };
 }
 
-/** A value that was not written yet, or never. */
+/** Describes a read of a value that was written only later, or never. */
 function withoutSource(evidence: Evidence, reader: number): Anomaly {
   const { history, ops, whole, values } = evidence;
   const id = ops.value[reader]!;
-  const saw = phrase`${say(evidence, reader)} found the value ${value(evidence, id)}${ofKey(ops.key)}`;
+  const saw = phrase`${describe(evidence, reader)} found the value ${value(evidence, id)}${ofKey(ops.key)}`;
   const event = eventOf(evidence, reader);
   const key = ops.key === undefined ? {} : { key: ops.key };
   const writer = whole.call[writerOf(whole, id)];
@@ -121,13 +119,13 @@ function doubleCas(evidence: Evidence, first: number, second: number): Anomaly {
   const once =
     writer < 0
       ? `${value(evidence, id)} was there only at the start`
-      : phrase`${value(evidence, id)} was written only once, by ${say(evidence, writer)}`;
+      : phrase`${value(evidence, id)} was written only once, by ${describe(evidence, writer)}`;
   return anomaly(
     evidence,
     'lost-update',
     [writer, first, second],
     [
-      phrase`${say(evidence, first)} and ${say(evidence, second)} both found ${value(evidence, id)} and replaced it.`,
+      phrase`${describe(evidence, first)} and ${describe(evidence, second)} both found ${value(evidence, id)} and replaced it.`,
       phrase`But ${once}: whichever came second can't have found it.`,
     ],
   );
@@ -137,7 +135,7 @@ function casCycle(evidence: Evidence, clusters: readonly number[]): Anomaly {
   const ops = clusters.map((c) => evidence.chains.writer[c]!);
   const edges = clusters.map((c, i): Edge => {
     const next = ops[(i + 1) % ops.length]!;
-    const text = phrase`${say(evidence, next)} found ${value(evidence, evidence.chains.value[c]!)}, which only ${say(evidence, ops[i]!)} installed.`;
+    const text = phrase`${describe(evidence, next)} found ${value(evidence, evidence.chains.value[c]!)}, which only ${describe(evidence, ops[i]!)} installed.`;
     return {
       from: eventOf(evidence, ops[i]!),
       to: eventOf(evidence, next),
@@ -146,7 +144,7 @@ function casCycle(evidence: Evidence, clusters: readonly number[]): Anomaly {
     };
   });
   const text = [
-    phrase`Each of these needs the value that another of them installs: ${listed(ops.map((op) => say(evidence, op)))}.`,
+    phrase`Each of these needs the value that another of them installs: ${listed(ops.map((op) => describe(evidence, op)))}.`,
     'None of them can have come first.',
   ];
   return anomaly(evidence, 'cas-cycle', ops, text, { edges });
@@ -163,16 +161,16 @@ function chainOrder(evidence: Evidence, { early, from, late, to }: ChainOrder): 
   const { chains } = evidence;
   const links = linksBetween(evidence, to, from);
   const old = value(evidence, chains.value[to]!);
-  const replaced = phrase`The value ${old} was replaced by ${listed(links.map((op) => say(evidence, op)))}`;
+  const replaced = phrase`The value ${old} was replaced by ${listed(links.map((op) => describe(evidence, op)))}`;
   const seen = links.includes(early)
     ? ', which'
-    : phrase`, and ${say(evidence, early)}, which found the new value,`;
+    : phrase`, and ${describe(evidence, early)}, which found the new value,`;
   return anomaly(
     evidence,
     evidence.ops.kind[late] === READ ? 'stale-read' : 'nonlinearizable',
     [...links, early, late],
     [
-      phrase`${replaced}${seen} had returned before ${say(evidence, late)} began.`,
+      phrase`${replaced}${seen} had returned before ${describe(evidence, late)} began.`,
       `Yet the later operation still found ${old}, which was written only once.`,
     ],
   );
@@ -182,10 +180,10 @@ function overlap(evidence: Evidence, x: Zone, y: Zone): Anomaly {
   const [old, young] = oldAndYoung(evidence.ops, x, y);
   const shortOld = shortened(evidence, old, young);
   const [fewOld, fewYoung] = fewest(evidence, shortOld, shortened(evidence, young, shortOld));
-  return broken(evidence, fewOld, fewYoung);
+  return overlapAnomaly(evidence, fewOld, fewYoung);
 }
 
-/** The values whose order the violation contradicts, where it is about two. */
+/** Returns the two values whose order the violation contradicts, if it involves exactly two. */
 export function returnedValue({ ops, chains }: Evidence, violation: RegisterViolation): Returned | undefined {
   if (violation.kind === 'chain-order')
     return { older: chains.value[violation.to]!, newer: chains.value[chains.next[violation.to]!]! };
@@ -194,12 +192,12 @@ export function returnedValue({ ops, chains }: Evidence, violation: RegisterViol
   return { older: chains.value[old.lastCluster]!, newer: chains.value[young.firstCluster]! };
 }
 
-/** The zone whose operation was invoked last is the old one: that operation is the one to blame. */
+/** The old zone is the one with the later last invocation. That operation is the offending one. */
 function oldAndYoung({ call }: RegisterOperations, x: Zone, y: Zone): [old: Zone, young: Zone] {
   return call[x.last]! > call[y.last]! ? [x, y] : [y, x];
 }
 
-/** The zone with both its operations on the same value, if such are enough to contradict `other`. */
+/** Narrows the zone to a single cluster, if that is enough to contradict `other`. */
 function shortened({ ops, chains }: Evidence, zone: Zone, other: Zone): Zone {
   const { firstCluster, lastCluster } = zone;
   if (firstCluster === lastCluster) return zone;
@@ -210,8 +208,11 @@ function shortened({ ops, chains }: Evidence, zone: Zone, other: Zone): Zone {
   return last >= 0 && ops.call[last]! > over ? { ...zone, last, lastCluster: firstCluster } : zone;
 }
 
-/** The old chain came first, then the young one, and then `old.last` shows the old chain again. */
-function broken(evidence: Evidence, old: Zone, young: Zone): Anomaly {
+/**
+ * Describes an overlap: the old chain came first, then the young chain, and then `old.last` observed the old
+ * chain again.
+ */
+function overlapAnomaly(evidence: Evidence, old: Zone, young: Zone): Anomaly {
   const { kind } = evidence.ops;
   const before = value(evidence, evidence.chains.value[old.lastCluster]!);
   const after = value(evidence, evidence.chains.value[young.firstCluster]!);
@@ -219,10 +220,10 @@ function broken(evidence: Evidence, old: Zone, young: Zone): Anomaly {
   const links = [...chainLinks(evidence, old), ...chainLinks(evidence, young)];
   const proof = [old.first, young.last, young.first, old.last, ...links];
   const core = proof.length;
-  const then = young.first === young.last ? 'the second operation' : say(evidence, young.first);
+  const then = young.first === young.last ? 'the second operation' : describe(evidence, young.first);
   const text = [
     firstHalf(evidence, old, young),
-    phrase`But ${then} had returned before ${say(evidence, old.last)} began,`,
+    phrase`But ${then} had returned before ${describe(evidence, old.last)} began,`,
     stale ? `which still found ${before}.` : `so ${before} came after ${after} as well.`,
     ...(links.length === 0 ? [] : [linkSentence(evidence, links)]),
     ...writers(evidence, [old, young], proof),
@@ -236,9 +237,9 @@ function firstHalf(evidence: Evidence, old: Zone, young: Zone): Phrase {
   const early = value(evidence, evidence.chains.value[old.firstCluster]!);
   const late = value(evidence, evidence.chains.value[young.lastCluster]!);
   if (old.first < 0) {
-    return phrase`The register${ofKey(evidence.ops.key)} held ${early} at the start, before ${say(evidence, young.last)}.`;
+    return phrase`The register${ofKey(evidence.ops.key)} held ${early} at the start, before ${describe(evidence, young.last)}.`;
   }
-  return phrase`${say(evidence, old.first)} had returned before ${say(evidence, young.last)} began, so ${early} came before ${late}.`;
+  return phrase`${describe(evidence, old.first)} had returned before ${describe(evidence, young.last)} began, so ${early} came before ${late}.`;
 }
 
 function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): number[] {
@@ -250,10 +251,10 @@ function chainLinks(evidence: Evidence, { firstCluster, lastCluster }: Zone): nu
 }
 
 function linkSentence(evidence: Evidence, links: readonly number[]): Phrase {
-  return phrase`Nothing comes between the value that one of these found and the one that it left: ${listed(links.map((op) => say(evidence, op)))}.`;
+  return phrase`Nothing comes between the value that one of these found and the one that it left: ${listed(links.map((op) => describe(evidence, op)))}.`;
 }
 
-/** Names the writers of values that the proof only shows being read, and adds them to it. */
+/** Describes the writers of values that the counterexample only reads, and adds them to `proof`. */
 function writers(evidence: Evidence, zones: readonly Zone[], proof: number[]): Phrase[] {
   const named: Phrase[] = [];
   for (const { firstCluster, lastCluster } of zones) {
@@ -262,7 +263,7 @@ function writers(evidence: Evidence, zones: readonly Zone[], proof: number[]): P
       if (writer < 0 || proof.includes(writer)) continue;
       proof.push(writer);
       named.push(
-        phrase`Only ${say(evidence, writer)} wrote ${value(evidence, evidence.chains.value[cluster]!)}.`,
+        phrase`Only ${describe(evidence, writer)} wrote ${value(evidence, evidence.chains.value[cluster]!)}.`,
       );
     }
   }
@@ -272,16 +273,17 @@ function writers(evidence: Evidence, zones: readonly Zone[], proof: number[]): P
 function coveredCas(evidence: Evidence, { failed, before, after }: Covered): Anomaly {
   const [blamed, ...earlier] = failed as [number, ...number[]];
   const expected = value(evidence, evidence.ops.value[blamed]!);
-  const since = before < 0 ? 'from the start' : phrase`before it began, as ${say(evidence, before)} shows`;
+  const since =
+    before < 0 ? 'from the start' : phrase`before it began, as ${describe(evidence, before)} shows`;
   const text = [
-    phrase`${say(evidence, blamed)} was refused, so the value wasn't ${expected} at some moment of it.`,
+    phrase`${describe(evidence, blamed)} was refused, so the value wasn't ${expected} at some moment of it.`,
     after < 0
       ? phrase`But ${expected} was there ${since}, and nothing else was written that could have replaced it by then.`
-      : phrase`But ${expected} was there ${since}, and was still there after it, as ${say(evidence, after)} shows.`,
+      : phrase`But ${expected} was there ${since}, and was still there after it, as ${describe(evidence, after)} shows.`,
     ...(earlier.length === 0
       ? []
       : [
-          phrase`It can't have come sooner, as ${listed(earlier.map((op) => say(evidence, op)))} had been refused before it.`,
+          phrase`It can't have come sooner, as ${listed(earlier.map((op) => describe(evidence, op)))} had been refused before it.`,
         ]),
   ];
   return anomaly(evidence, 'false-mismatch', [before, ...failed, after], text);

@@ -42,13 +42,13 @@ function valuesFound(ops: RegisterOperations, failed: number): number[] {
   const { kind, value, call, ret } = ops;
   const expected = value[failed]!;
   const seen = new Set<number>();
-  const unanswered: number[] = [];
+  const pendingValues: number[] = [];
   for (let i = 0; i < kind.length; i++) {
     if (ret[i] !== NEVER) continue;
     if (call[i]! < ret[failed]! && (kind[i] !== CAS || value[i] === expected))
-      unanswered.push(installs(ops, i));
+      pendingValues.push(installs(ops, i));
   }
-  const wanted = new Set(unanswered);
+  const wanted = new Set(pendingValues);
   for (let i = 0; i < kind.length; i++) {
     if ((kind[i] === READ || kind[i] === CAS) && wanted.has(value[i]!)) seen.add(value[i]!);
   }
@@ -58,7 +58,7 @@ function valuesFound(ops: RegisterOperations, failed: number): number[] {
   for (let i = last; i >= 0 && nearest.length < NEAREST_WRITERS; i--) {
     if (installs(ops, i) >= 0) nearest.push(installs(ops, i));
   }
-  // Unanswered writes whose values nobody saw are interchangeable, so the latest is enough.
-  const unseen = unanswered.filter((id) => !seen.has(id)).slice(-1);
+  // Pending writes of unobserved values are interchangeable, so the latest is enough.
+  const unseen = pendingValues.filter((id) => !seen.has(id)).slice(-1);
   return [...new Set([...nearest, ...unseen])].filter((id) => id >= 0 && id !== expected);
 }

@@ -7,16 +7,19 @@ import { encodeRegisters, INITIAL, READ, type RegisterOperations } from './encod
 import { registerTask } from './search.ts';
 import { type Staleness, stalenessOf } from './staleness.ts';
 
-/** Broken registers whose staleness is worked out. */
+/** Maximum number of invalid registers whose staleness is computed. */
 const MAX_STALENESS = 3;
 
-/** Broken registers that are reported. A system that breaks all of a million keys is found out by fewer. */
+/** Maximum number of invalid registers reported. The rest are only counted. */
 const MAX_REPORTED = 100;
 
-/** Operations of a register from which a search costs more than guessing what its failed compare-and-sets found. */
-const LONG = 2_000;
+/**
+ * Register size, in operations, from which guessing the values that failed compare-and-sets found is cheaper
+ * than a search.
+ */
+const MIN_REPAIR_SIZE = 2_000;
 
-/** Decides the registers whose values are written once. */
+/** Checks the registers whose values are written once, and returns search tasks for the others. */
 export function screenRegisters(intervals: Intervals, initial: unknown): Screened {
   const { history } = intervals;
   const registers = encodeRegisters(intervals, initial);
@@ -24,7 +27,7 @@ export function screenRegisters(intervals: Intervals, initial: unknown): Screene
   const checker = new ChainChecker(values.length, registers.largest);
   const anomalies: Anomaly[] = [];
   const tasks: SearchTask[] = [];
-  /** Which register each key that may be broken is. */
+  /** Register number of each key that may be invalid. */
   const suspects = new Map<Anomaly['key'], number>();
   let sawValue = false;
   let unreported = 0;
@@ -34,7 +37,7 @@ export function screenRegisters(intervals: Intervals, initial: unknown): Screene
     const result =
       anomalies.length < MAX_REPORTED ? checker.check(history, ops, values) : checker.decide(ops);
     if (result === 'valid') continue;
-    if (result === 'ambiguous' && ops.kind.length >= LONG && checker.repairs(ops)) continue;
+    if (result === 'ambiguous' && ops.kind.length >= MIN_REPAIR_SIZE && checker.repairs(ops)) continue;
     suspects.set(ops.key, n);
     if (result === 'ambiguous') tasks.push(registerTask(history, registers, n));
     else if (result === 'invalid') unreported++;
