@@ -1,14 +1,14 @@
 import type { Anomaly } from '../checker.ts';
 import type { SearchTask } from './search/schedule.ts';
 
-/** Results of quick methods for the objects of a history, before any search. */
+/** Results of the fast checks that run on each object before any search. */
 export interface Screened {
   readonly anomalies: readonly Anomaly[];
-  /** How many more objects are broken, beyond those anomalies. */
+  /** Number of invalid objects beyond those in `anomalies`. */
   readonly unreported: number;
-  /** Objects that they couldn't decide. */
+  /** Objects that need a search. */
   readonly tasks: readonly SearchTask[];
-  /** Why a pass may mean little. */
+  /** Reasons why a pass may be vacuous. */
   readonly vacuous: readonly string[];
   /** Further details on objects in which anomalies were found. */
   details?(anomalies: readonly Anomaly[]): Readonly<Record<string, unknown>>;

@@ -17,10 +17,10 @@ import {
 } from './encode.ts';
 import { scarceValue } from './scarcity.ts';
 
-/** Stands for all values that make no difference to anybody. */
+/** Represents all values that no operation read or expected. */
 const UNSEEN = -1;
 
-/** The search that decides the `n`-th register where chains of values can't. */
+/** Creates the search task for register `n`, which chains and zones could not decide. */
 export function registerTask(history: History, registers: Registers, n: number): SearchTask {
   const { key } = registers.at(n);
   return {
@@ -43,8 +43,8 @@ export function registerTask(history: History, registers: Registers, n: number):
 }
 
 /**
- * The operations of a register as a search problem. Values that nobody read or expected are one state, so
- * that their writes are interchangeable; such a write is left out if it is pending and no failed
+ * Encodes a register's operations as a search problem. All values that were never read or expected share one
+ * state, so their writes are interchangeable. A pending write of such a value is omitted, unless a failed
  * compare-and-set may need it.
  */
 export function registerProblem(ops: RegisterOperations): SearchProblem {
@@ -52,14 +52,14 @@ export function registerProblem(ops: RegisterOperations): SearchProblem {
   const names = stateNames(ops);
   const states = new Map(names.map((id, state) => [id, state]));
   const stateOf = (id: number) => states.get(id) ?? states.get(UNSEEN)!;
-  const refusals = kind.includes(FAILED_CAS);
+  const hasFailedCas = kind.includes(FAILED_CAS);
   const classes = new Classes();
   const rows: number[] = [];
   const classOf: number[] = [];
   for (let i = 0; i < kind.length; i++) {
     const from = stateOf(value[i]!);
     const to = kind[i] === CAS ? stateOf(next[i]!) : from;
-    if (!refusals && ret[i] === NEVER && names[to] === UNSEEN) continue;
+    if (!hasFailedCas && ret[i] === NEVER && names[to] === UNSEEN) continue;
     rows.push(i);
     classOf.push(classes.id(kind[i]!, from, to));
   }
@@ -79,14 +79,14 @@ export function registerProblem(ops: RegisterOperations): SearchProblem {
   };
 }
 
-/** Ids of the values that somebody saw, one for each state, and last `UNSEEN` for all others. */
+/** Maps each state to the id of an observed value. The last state is `UNSEEN`. */
 function stateNames({ kind, value }: RegisterOperations): number[] {
   const seen = new Set<number>([INITIAL]);
   for (let i = 0; i < kind.length; i++) if (kind[i] !== WRITE) seen.add(value[i]!);
   return [...seen, UNSEEN];
 }
 
-/** Values that nobody saw and that are named nevertheless. */
+/** Maximum number of unobserved values that a message lists. */
 const MAX_UNSEEN = 3;
 
 /** Ids of the values that were written before event `until`, and that nobody read or expected. */
@@ -100,7 +100,7 @@ function unseenValues(ops: RegisterOperations, until: number): number[] {
   return [...written];
 }
 
-/** The invocation of the only operation that installed what the read that begins at event `event` found. */
+/** For the read invoked at `event`, returns the invocation of the write of its value, if there is exactly one. */
 function sourceOfRead(ops: RegisterOperations, event: number): number | undefined {
   const { kind, value, call } = ops;
   const read = call.indexOf(event);
@@ -109,7 +109,7 @@ function sourceOfRead(ops: RegisterOperations, event: number): number | undefine
   return writers.length === 1 ? writers[0] : undefined;
 }
 
-/** Operations that do the same: kind, state needed or installed, state after. */
+/** Interns classes of equivalent operations, by kind, expected or written state, and resulting state. */
 class Classes {
   readonly kinds: number[] = [];
   private readonly froms: number[] = [];

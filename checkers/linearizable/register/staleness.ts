@@ -14,15 +14,15 @@ import { registerProblem } from './search.ts';
 export interface Staleness {
   readonly key: Key | undefined;
   /**
-   * The least time such that the register is linearizable if reads may return what was there up to that long
-   * before they began; undefined when no time is enough, or it would take too long to find out.
+   * Smallest time such that the register is linearizable if each read may return a value from up to that long
+   * before it began. Undefined if no time is enough, or if it is too expensive to compute.
    */
   readonly delta: Nanos | undefined;
   /** Reads returned values at least this many writes old: 1 is the latest. A lower bound. */
   readonly k: number;
 }
 
-/** Finding out takes some forty checks of the register; not for more operations than this. */
+/** Largest register for which `delta` is computed. The binary search takes about 40 checks. */
 const MAX_OPERATIONS = 20_000;
 const SEARCH_BUDGET = { steps: 200_000, bytes: 1 << 26 };
 
@@ -57,7 +57,7 @@ function leastDelta({ time }: History, ops: RegisterOperations, valueCount: numb
   return most;
 }
 
-/** The operations with reads that began `delta` earlier; times are numbered anew. */
+/** Moves each read's invocation `delta` earlier, and renumbers the events. */
 function shiftReads(ops: RegisterOperations, time: Float64Array, delta: Nanos): RegisterOperations {
   const count = ops.kind.length;
   const moments: { at: Nanos; event: number; op: number }[] = [];
@@ -87,7 +87,7 @@ function shiftReads(ops: RegisterOperations, time: Float64Array, delta: Nanos): 
   };
 }
 
-/** One more than the most writes that surely came after the write of a value and before a read of it. */
+/** One plus the largest number of writes that definitely came between the write of a value and a read of it. */
 function leastK({ kind, value, next, call, ret }: RegisterOperations): number {
   const writes: number[] = [];
   const latestEnd = new Map<number, number>();
@@ -99,7 +99,7 @@ function leastK({ kind, value, next, call, ret }: RegisterOperations): number {
   }
   const reads: number[] = [];
   for (let op = 0; op < kind.length; op++) if (kind[op] === READ) reads.push(op);
-  const byCall = new Counter(int32Column(writes, (op) => call[op]!));
+  const byCall = new FenwickTree(int32Column(writes, (op) => call[op]!));
   writes.sort((a, b) => ret[a]! - ret[b]!);
   let done = 0;
   let most = 0;
@@ -113,7 +113,7 @@ function leastK({ kind, value, next, call, ret }: RegisterOperations): number {
 }
 
 /** Counts numbers above a bound among those added so far (Fenwick 1994). */
-class Counter {
+class FenwickTree {
   private readonly sorted: Int32Array;
   private readonly tree: Int32Array;
   private total = 0;

@@ -2,16 +2,17 @@ import type { Chains } from './chains.ts';
 import type { RegisterOperations } from './encode.ts';
 import type { Zones } from './zones.ts';
 
-/** Room for a cluster number beside the sum of two event indices in a float's 53 bits. */
+/** Factor that packs the sum of two event indices and a cluster number into the 53 bits of a float. */
 const SHIFT = 2 ** 22;
 
 /**
- * One order of all clusters that a linearization may follow: chains by f + s. If chain A must precede B, then
- * f(A) < s(B) and not f(B) < s(A), so f(A) + s(A) < s(B) + f(B).
+ * A valid order of all clusters: the chains sorted by f + s, where f is a chain's first completion and s its
+ * last invocation. If chain A must precede B, then f(A) < s(B) and s(A) <= f(B), so f(A) + s(A) < f(B) +
+ * s(B). A *place* is an index into this order.
  */
 export class WitnessOrder {
   readonly clusters: Int32Array;
-  /** At each place, the first completion there or later, and the last invocation there or earlier. */
+  /** For each place, the first completion at or after it, and the last invocation at or before it. */
   private readonly firstFrom: Int32Array;
   private readonly lastTo: Int32Array;
   private readonly ops: RegisterOperations;
@@ -38,7 +39,7 @@ export class WitnessOrder {
     }
   }
 
-  /** The last place that has an operation over before `op` began. */
+  /** Earliest place for `op`: the last place with an operation that completed before `op` began. */
   lowest(op: number): number {
     const call = this.ops.call[op]!;
     let low = 0;
@@ -51,7 +52,7 @@ export class WitnessOrder {
     return low;
   }
 
-  /** The last place before which nothing begins after `op` is over. */
+  /** Latest place for `op`: no operation that must precede it may begin after `op` completes. */
   highest(op: number): number {
     const ret = this.ops.ret[op]!;
     let low = 0;
@@ -72,7 +73,7 @@ function inOrder(ops: RegisterOperations, chains: Chains, zones: Zones): Int32Ar
   let heads = 0;
   for (let c = 0; c < chains.count; c++) {
     if (chains.previous[c]! >= 0) continue;
-    // The initial value's chain comes first whatever its last reader.
+    // The initial value's chain always comes first.
     keys[heads++] = c === 0 ? 0 : (zones.f(ops, c) + zones.s(ops, c) + 2) * SHIFT + c;
   }
   keys.subarray(0, heads).sort();

@@ -5,10 +5,11 @@ export type ZoneViolation =
   /** Each of these compare-and-sets needs another of them to come first. */
   | { readonly kind: 'cycle'; readonly clusters: readonly number[] }
   /**
-   * `late` began after `early` was over, though its cluster `to` comes before the cluster `from` of `early`.
+   * `late` began after `early` completed, but its cluster `to` precedes the cluster `from` of `early` in
+   * their chain.
    */
   | ChainOrder
-  /** Something of each chain was over before something of the other began. */
+  /** Each chain has an operation that completed before an operation of the other chain began. */
   | { readonly kind: 'overlap'; readonly a: Zone; readonly b: Zone };
 
 export interface ChainOrder {
@@ -21,42 +22,41 @@ export interface ChainOrder {
 
 /** The part of a chain that can contradict other chains. */
 export interface Zone {
-  /**
-   * The operation first to complete and its cluster; -1 for the initial value, which was there before all
-   * else.
-   */
+  /** The first operation to complete, or -1 for the initial value, and its cluster. */
   readonly first: number;
   readonly firstCluster: number;
-  /** The operation last to be invoked and its cluster. */
+  /** The last operation to be invoked, and its cluster. */
   readonly last: number;
   readonly lastCluster: number;
 }
 
-/** Enough for a report; a broken register may have as many violations as operations. */
+/** Enough for a report. An invalid register may have as many violations as operations. */
 const MAX_VIOLATIONS = 32;
 
-/** Room for a cluster number beside an event index in a float's 53 bits. */
+/** Factor that packs an event index and a cluster number into the 53 bits of a float. */
 const SHIFT = 2 ** 22;
 
 /**
- * Orders chains against each other and clusters within (Gibbons and Korach 1997). Chain A must precede chain
- * B when something of A completes before something of B is invoked; the register is linearizable exactly if
- * that never holds both ways. With f the first completion and s the last invocation of a chain: it is a
- * forward zone if f < s, surely in the register from f to s. Forward zones must be disjoint, and no backward
- * zone may lie inside one.
+ * Checks the order between chains and of the clusters within each chain (Gibbons and Korach 1997). Chain A
+ * must precede chain B if an operation of A completes before an operation of B is invoked. The register is
+ * linearizable if and only if this never holds in both directions.
+ *
+ * Let f be a chain's first completion and s its last invocation. If f < s, the chain is a *forward zone*, and
+ * occupies the register from f to s. Otherwise it is a *backward zone*. Forward zones must be disjoint, and
+ * no backward zone may lie inside a forward zone.
  */
 export class Zones {
-  /** Of each cluster, the first and the last cluster of its chain. */
+  /** For each cluster, the first and the last cluster of its chain. */
   readonly head: Int32Array;
   readonly tail: Int32Array;
-  /** Of each cluster, the operation first to complete among it and all later ones of its chain, or -1. */
+  /** For each cluster, the first operation to complete in it or a later cluster of its chain, or -1. */
   readonly firstFrom: Int32Array;
-  /** Of each cluster, the operation last to be invoked among it and all earlier ones of its chain, or -1. */
+  /** For each cluster, the last operation to be invoked in it or an earlier cluster of its chain, or -1. */
   readonly lastTo: Int32Array;
-  /** Forward zones by their beginning: `(f + 1) * SHIFT + head`. */
+  /** Forward zones sorted by start, packed as `(f + 1) * SHIFT + head`. */
   private readonly forward: Float64Array;
   private forwardCount = 0;
-  /** Whether a chain led to the cluster. */
+  /** Whether the cluster is reachable from the head of a chain. */
   private readonly walked: Uint8Array;
 
   constructor(operations: number) {
@@ -69,10 +69,7 @@ export class Zones {
     this.forward = new Float64Array(operations + 1);
   }
 
-  /**
-   * The contradictions in the order; some of them where there are many. The tables are good for use when there are
-   * none.
-   */
+  /** Returns the violations of the order, up to a limit. The tables are valid only if there are none. */
   check(ops: RegisterOperations, chains: Chains): ZoneViolation[] {
     const violations: ZoneViolation[] = [];
     this.walked.fill(0, 0, chains.count);
@@ -99,7 +96,7 @@ export class Zones {
     return low === 0 ? -1 : this.forward[low - 1]! % SHIFT;
   }
 
-  /** First completion in the chain with this head: the initial value was there before all else. */
+  /** First completion in the chain with this head, or -1 for the initial value's chain. */
   f(ops: RegisterOperations, head: number): number {
     return head === 0 ? -1 : ops.ret[this.firstFrom[head]!]!;
   }
@@ -110,7 +107,7 @@ export class Zones {
     return last < 0 ? -1 : ops.call[last]!;
   }
 
-  /** One chain from its head: checks the order of its clusters. */
+  /** Fills the tables for one chain, and checks the order of its clusters. */
   private walk(
     { call, ret }: RegisterOperations,
     chains: Chains,
@@ -184,7 +181,7 @@ export class Zones {
   }
 }
 
-/** A ring of clusters: each needs the one before. */
+/** Collects a cycle of clusters, each of which requires the previous one. */
 function cycleFrom({ next }: Chains, start: number): ZoneViolation {
   const clusters = [start];
   for (let c = next[start]!; c !== start; c = next[c]!) clusters.push(c);

@@ -2,9 +2,9 @@ import { countOnes } from '../../structures/bits.ts';
 import { BOUNDARY, type Layout, STATE } from './layout.ts';
 
 const NO_ENTRY = -1;
-/** In the place of the state: the configuration is dominated by another. */
+/** Replaces the state of a configuration that another one dominates. */
 const DEAD = -1;
-const SMALLEST = 16;
+const MIN_CAPACITY = 16;
 
 /** How one configuration compares with another. */
 const DIFFERENT = 0;
@@ -13,16 +13,16 @@ const SAME = 2;
 const BETTER = 3;
 
 /**
- * A set of configurations without those that another dominates: same state, same mandatory operations
- * linearized, and nothing better in any other respect (a later overwrite, more observers satisfied, fewer
- * operations used up). Whatever a dominated configuration can still do, the other can do too.
+ * A hash set of search configurations that drops dominated ones. A dominates B if both have the same state
+ * and linearized mandatory operations, and B is no better in any other respect (a later overwrite, more
+ * observers satisfied, fewer operations used up). Every continuation of B is then also possible from A.
  */
 export class ConfigurationSet {
   /** Number of rows, dead ones included. */
   rows = 0;
   /** Number of configurations. */
   size = 0;
-  /** How often one configuration was compared with another. */
+  /** Number of comparisons between configurations so far. */
   compared = 0;
   words: Int32Array;
   private readonly stride: number;
@@ -31,16 +31,16 @@ export class ConfigurationSet {
   private readonly additive: boolean;
   private links: Int32Array;
   private heads: Int32Array;
-  private mask = SMALLEST - 1;
+  private mask = MIN_CAPACITY - 1;
 
   constructor({ stride, observers, used, additive }: Layout) {
     this.stride = stride;
     this.observers = observers;
     this.used = used;
     this.additive = additive;
-    this.words = new Int32Array(SMALLEST * stride);
-    this.links = new Int32Array(SMALLEST);
-    this.heads = new Int32Array(SMALLEST).fill(NO_ENTRY);
+    this.words = new Int32Array(MIN_CAPACITY * stride);
+    this.links = new Int32Array(MIN_CAPACITY);
+    this.heads = new Int32Array(MIN_CAPACITY).fill(NO_ENTRY);
   }
 
   get bytes(): number {
@@ -50,11 +50,11 @@ export class ConfigurationSet {
   clear(): void {
     this.rows = 0;
     this.size = 0;
-    this.mask = SMALLEST - 1;
-    this.heads.fill(NO_ENTRY, 0, SMALLEST);
+    this.mask = MIN_CAPACITY - 1;
+    this.heads.fill(NO_ENTRY, 0, MIN_CAPACITY);
   }
 
-  /** The states that occur, in the order of their numbers. */
+  /** The distinct states, in ascending order. */
   states(): number[] {
     const states = new Set<number>();
     for (let row = 0; row < this.rows; row++) {
@@ -67,7 +67,7 @@ export class ConfigurationSet {
     return this.words[row * this.stride + STATE] !== DEAD;
   }
 
-  /** Adds a configuration; -1 if another dominates it, else its row. */
+  /** Adds a configuration and returns its row, or -1 if it is dominated. */
   add(config: Int32Array): number {
     const at = this.hash(config, 0) & this.mask;
     if (this.dominated(config, at)) return -1;
@@ -81,7 +81,7 @@ export class ConfigurationSet {
     return row;
   }
 
-  /** Whether a row of chain `at` dominates `config`; removes those that `config` dominates. */
+  /** Whether a row in bucket `at` dominates `config`. Removes the rows that `config` dominates. */
   private dominated(config: Int32Array, at: number): boolean {
     const { words, links, stride } = this;
     let previous = NO_ENTRY;
@@ -90,7 +90,7 @@ export class ConfigurationSet {
       this.compared++;
       const order = this.compare(config, base);
       if (order >= SAME) {
-        // What dominates one often dominates the next: keep it in front.
+        // Move to front: a row that dominates one configuration often dominates the next.
         if (previous !== NO_ENTRY) {
           links[previous] = links[row]!;
           links[row] = this.heads[at]!;
@@ -136,9 +136,9 @@ export class ConfigurationSet {
   }
 
   /**
-   * How what is left of the optional operations compares, where they add up. In equal states with the same mandatory
-   * operations done, what only the one has left amounts to what only the other has left. So if that is a single operation
-   * of the other, the one can do all of its own in its place, and whatever else the other can do.
+   * Compares the unused optional operations of an additive model. Both configurations have the same state and
+   * mandatory operations, so the operations that only A has left have the same sum as those that only B has
+   * left. If B's are a single operation, A can simulate it by running all of its own, so A dominates B.
    */
   private compareLeft(config: Int32Array, base: number): number {
     let onlyOfRow = 0;
@@ -173,7 +173,7 @@ export class ConfigurationSet {
     this.links = links;
   }
 
-  /** Doubles the number of chains; the last row is not linked yet, its chain is returned. */
+  /** Doubles the number of buckets. Returns the bucket of the last row, which is not linked yet. */
   private rehash(config: Int32Array): number {
     const size = (this.mask + 1) * 2;
     if (this.heads.length < size) this.heads = new Int32Array(size);

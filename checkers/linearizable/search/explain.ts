@@ -8,19 +8,22 @@ import { operationsThatMatter } from './minimal.ts';
 import type { SearchProblem } from './problem.ts';
 import type { SearchOutcome } from './search.ts';
 
-/** Operations that the message names; the proof itself may have more. */
+/** Maximum number of operations named in the message. The counterexample may have more. */
 const MAX_NAMED = 8;
 const MAX_STATES = 4;
 
-/** The knowledge of an object that puts a proof in words. */
+/** Model-specific functions for describing a counterexample. */
 export interface Sayings {
-  /** A state in words. */
+  /** Formats a state. */
   readonly describe: (state: number) => string;
-  /** The only operation that can have led to the answer of the one that begins at event `call`, by its own first event. */
+  /**
+   * For the operation invoked at `call`, returns the invocation of the only operation that can have produced
+   * its result.
+   */
   readonly sourceOf?: (call: number) => number | undefined;
 }
 
-/** Says why a search found no linearization. */
+/** Explains why a search found no linearization. */
 export function explainSearch(
   history: History,
   key: Key | undefined,
@@ -29,26 +32,26 @@ export function explainSearch(
   { describe, sourceOf }: Sayings,
 ): Anomaly {
   const { stuck, states } = outcome;
-  const matter = operationsThatMatter(problem, stuck);
-  const others = matter.filter((op) => op !== stuck);
-  const say = (op: number) => describeOp(history, problem.call[op]!);
-  const named = others.slice(-MAX_NAMED).map(say);
-  const left = others.length - named.length;
+  const relevant = operationsThatMatter(problem, stuck);
+  const others = relevant.filter((op) => op !== stuck);
+  const describeRow = (op: number) => describeOp(history, problem.call[op]!);
+  const named = others.slice(-MAX_NAMED).map(describeRow);
+  const omitted = others.length - named.length;
   const source = sourceOf?.(problem.call[stuck]!);
   const text = joined(
     [
-      phrase`No order of the operations${ofKey(key)} explains ${say(stuck)}.`,
+      phrase`No order of the operations${ofKey(key)} explains ${describeRow(stuck)}.`,
       ...(source === undefined
         ? []
         : [phrase`What it found came from ${describeOp(history, source)} alone.`]),
       `Before it was over, the state could only be ${possible(states, describe)}.`,
       named.length === 0
         ? 'That is so even if each of the others took effect only where that helps.'
-        : phrase`This follows from ${listed([...(left > 0 ? [`${left} earlier operations`] : []), ...named])}, even if each of the others took effect only where that helps.`,
+        : phrase`This follows from ${listed([...(omitted > 0 ? [`${omitted} earlier operations`] : []), ...named])}, even if each of the others took effect only where that helps.`,
     ],
     ' ',
   );
-  const ops = matter.map((op) => (problem.ret[op] === NEVER ? problem.call[op]! : problem.ret[op]!));
+  const ops = relevant.map((op) => (problem.ret[op] === NEVER ? problem.call[op]! : problem.ret[op]!));
   const event = source === undefined || history.pair[source]! < 0 ? source : history.pair[source]!;
   const witnesses = event === undefined || ops.includes(event) ? [] : [event];
   return {

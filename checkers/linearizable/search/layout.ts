@@ -1,29 +1,28 @@
 import { NEVER } from '../intervals.ts';
 import { GIVEN, LATE, NONE, OVERWRITE, type SearchProblem } from './problem.ts';
 
-/** Roles of operations in the search, by what it has to remember of them. This one must be linearized exactly once. */
+// An operation's role determines what the search must remember about it.
+
+/** Must be linearized exactly once. */
 export const MANDATORY = 0;
 /** A read: changes nothing, and must be possible at some moment between its invocation and its completion. */
 export const OBSERVER = 1;
-/**
- * An overwrite: must be linearized, but fits right before any other overwrite during it without being
- * noticed.
- */
+/** An overwrite. It must be linearized, but can be placed unobserved just before any concurrent overwrite. */
 export const ABSORBABLE = 2;
 /** Has an unknown outcome: may be linearized once, or never. */
 export const OPTIONAL = 3;
-/** Takes effect at a known moment (`GIVEN` and `LATE` in `problem.ts`), so there is nothing to remember of it. */
+/** Takes effect at a known time (`GIVEN` and `LATE` in `problem.ts`), so it needs no bit. */
 export const INSTANT = 4;
 
 /**
- * Layout of a configuration of the search (the object's state, and the open operations that are linearized) in 32-bit words: state, boundary, then one bit for each open operation.
- * Bits of mandatory operations come first (1: linearized), then those of observers (1: observed, the more the
- * better), then those of absorbable and optional ones (1: used up, the fewer the better). A bit is used again
- * when its operation is over.
+ * Memory layout of a search configuration, which is the object's state plus the open operations that are
+ * linearized. Its 32-bit words hold the state, the boundary, and then one bit per open operation, in three
+ * groups: mandatory operations (1: linearized), observers (1: satisfied; more is better), and absorbable and
+ * optional operations (1: used up; fewer is better). A bit is reused once its operation completes.
  */
 export interface Layout {
   readonly role: Uint8Array;
-  /** Of each operation: the word of its bit, and the bit. */
+  /** For each operation, the word that holds its bit, and the bit's mask. */
   readonly word: Uint16Array;
   readonly bit: Int32Array;
   /** First word of the observers, first word of the used-up bits, number of words. */
@@ -37,7 +36,10 @@ export interface Layout {
 }
 
 export const STATE = 0;
-/** Word with the boundary: absorbable operations numbered below it were invoked before the last overwrite, so they may have taken effect unseen just before it. */
+/**
+ * Index of the boundary word. Absorbable operations numbered below the boundary were invoked before the last
+ * overwrite, so they may have taken effect unobserved just before it.
+ */
 export const BOUNDARY = 1;
 const FIRST_BIT_WORD = 2;
 
@@ -92,7 +94,7 @@ function eventsOf({ count, call, ret }: SearchProblem): Int32Array {
   return events;
 }
 
-/** Hands out the lowest free number. */
+/** Allocates slot numbers, reusing freed ones. */
 class SlotPool {
   size = 0;
   private readonly free: number[] = [];

@@ -5,7 +5,7 @@ import type { Model } from '../model.ts';
 /** An enqueued element, and the events of its enqueue. */
 export interface Element {
   readonly call: number;
-  /** `NEVER` when it may not have gone in. */
+  /** `NEVER` if the enqueue may not have taken effect. */
   readonly ret: number;
   readonly value: unknown;
   readonly id: unknown;
@@ -13,24 +13,25 @@ export interface Element {
 
 /** The possible contents of the queue. */
 interface Contents {
-  /** The numbers of the elements that were offered and not taken out yet, ascending. */
+  /** Elements whose enqueue has begun and that are not dequeued yet, in ascending order. */
   readonly offered: readonly number[];
-  /** The elements that are surely inside. */
+  /** Offered elements whose enqueue has completed, so that they are definitely in the queue. */
   readonly inside: readonly number[];
-  /** Dequeues without an answer that may still take something. */
+  /** Number of indeterminate dequeues that may still remove an element. */
   readonly takers: number;
 }
 
 /**
- * A FIFO queue that learns in which order its elements went in only when they come out. `offer` and `go-in` say that the
- * enqueue of an element has begun, and that it has ended; `take` takes an element of that identity, `take-unseen` too, as
- * often as `may-take` said.
+ * A FIFO queue model that fixes the order of enqueues only when the elements are dequeued. `offer` and
+ * `go-in` mark the invocation and completion of an enqueue. `take` dequeues an element with a given value.
+ * `may-take` marks an indeterminate dequeue, and permits one `take-unseen`.
  *
- * An element can come out next unless one that is still there was enqueued wholly before it. An order of coming out in
- * which that holds each time is an order in which all went in: each as soon as it could after those before it, and so
- * before its enqueue ended. Of equal elements the one whose enqueue ended first is taken, which leaves behind the one
- * that stands in the way of fewer. To take an element later than one could forbids nothing, so that the search need not
- * branch where one is offered or goes in; but for a dequeue that finds nothing, while nothing is surely inside.
+ * An element can be dequeued next unless the enqueue of a remaining element completed before its own began.
+ * Any dequeue order that obeys this rule is a valid enqueue order: linearize each enqueue as early as
+ * possible after the previous ones. Among equal elements, `take` picks the one whose enqueue completed first,
+ * because the other blocks fewer elements. Delaying a dequeue rules nothing out, so the search need not
+ * branch at `offer` or `go-in`. The exception is an empty dequeue, which must happen while no element is
+ * definitely in the queue.
  */
 export function lazyQueue(elements: readonly Element[]): Model<Contents> {
   const next = (offered: readonly number[], id: unknown): number | undefined => {

@@ -2,12 +2,12 @@ import { type Layout, OBSERVER, STATE } from './layout.ts';
 import type { OpenOperations } from './open-operations.ts';
 import { OVERWRITE, type SearchProblem } from './problem.ts';
 
-/** How many of the next observers are looked at. */
-const FAR = 3;
+/** Number of upcoming observers examined. */
+const WINDOW = 3;
 
 /**
- * Finds configurations that can't be continued: a value that some observer will soon have seen is out of reach, and
- * no overwrite will come in time to change that. Only for models that know which values are out of reach (`rulesOut`).
+ * Prunes configurations from which an upcoming observer's value is unreachable, when no overwrite can happen
+ * in time. Applies only to models that define `rulesOut`.
  */
 export class Lookahead {
   private readonly problem: SearchProblem;
@@ -18,9 +18,9 @@ export class Lookahead {
   /** Invocations of overwrites, in order. */
   private readonly overwrites: readonly number[];
   private next = 0;
-  /** The next observers that complete before another overwrite begins: their values must be in reach now. */
+  /** Upcoming observers that complete before the next overwrite begins. Their values must be reachable now. */
   private guards: number[] = [];
-  /** By state, the guards that it rules out, as bits. */
+  /** For each state, a bit mask of the guards that it rules out. */
   private readonly ruledOut = new Map<number, number>();
 
   constructor(problem: SearchProblem, layout: Layout, open: OpenOperations) {
@@ -40,10 +40,12 @@ export class Lookahead {
     while (this.next > 0 && ret[this.observers[this.next - 1]!]! >= time) this.next--;
     while (this.next < this.observers.length && ret[this.observers[this.next]!]! < time) this.next++;
     const coming = this.firstOverwriteAfter(time);
-    this.guards = [...this.observers.subarray(this.next, this.next + FAR)].filter((op) => ret[op]! < coming);
+    this.guards = [...this.observers.subarray(this.next, this.next + WINDOW)].filter(
+      (op) => ret[op]! < coming,
+    );
   }
 
-  /** Whether the configuration leads nowhere. */
+  /** Whether the configuration cannot be extended to a linearization. */
   isHopeless(config: Int32Array): boolean {
     const ruledOut = this.ruledOutBy(config[STATE]!);
     if (ruledOut === 0) return false;

@@ -5,19 +5,15 @@ import { WIDE } from './portfolio.ts';
 import { GIVEN, NONE, type SearchProblem } from './problem.ts';
 import { Search } from './search.ts';
 
-/**
- * How hard to look: steps for one attempt and, with an allowance for each operation gone over, for all of
- * them.
- */
+/** Budgets for one attempt and for all attempts. Each attempt is also charged for the operations that it scans. */
 const ATTEMPT = { steps: 100_000, bytes: 1 << 26 };
-const STEPS_ALL = 500_000;
+const TOTAL_STEPS = 500_000;
 const COST_OF_OPERATION = 1 / 8;
 
 /**
- * Operations that alone break linearizability, `stuck` among them: even if each of the others may as well
- * have had no effect, they can't be linearized. Close to the fewest (Zeller and Hildebrandt 2002), and more
- * when finding them would take too long. `stuck` is the first operation at whose completion the search found
- * no way on.
+ * Minimizes a counterexample by delta debugging (Zeller and Hildebrandt 2002). Returns operations, including
+ * `stuck`, that cannot be linearized even if all other operations are optional. The result may not be minimal
+ * if the budget runs out. `stuck` is the operation at whose completion the search failed.
  */
 export function operationsThatMatter(problem: SearchProblem, stuck: number): number[] {
   const { call, ret } = problem;
@@ -26,7 +22,7 @@ export function operationsThatMatter(problem: SearchProblem, stuck: number): num
   for (let op = 0; op < problem.count && call[op]! < cut; op++) seen.push(op);
   let steps = 0;
   const proves = (mandatory: readonly number[]): boolean => {
-    if (steps > STEPS_ALL) return false;
+    if (steps > TOTAL_STEPS) return false;
     const must = [...mandatory, stuck];
     const easier = problem.relaxed?.(must, cut) ?? relaxed(problem, seen, must, cut);
     const outcome = new Search(easier, ATTEMPT, WIDE).run();
@@ -39,18 +35,18 @@ export function operationsThatMatter(problem: SearchProblem, stuck: number): num
   return [...fewest(latest(completed, proves), proves), stuck];
 }
 
-/** The last few that are enough: what went wrong is seldom far back. */
+/** Returns a short suffix that still proves the violation, because the cause is usually recent. */
 function latest(
   operations: readonly number[],
-  enough: (few: readonly number[]) => boolean,
+  enough: (suffix: readonly number[]) => boolean,
 ): readonly number[] {
-  for (let few = 8; few < operations.length; few *= 4) {
-    if (enough(operations.slice(-few))) return operations.slice(-few);
+  for (let length = 8; length < operations.length; length *= 4) {
+    if (enough(operations.slice(-length))) return operations.slice(-length);
   }
   return operations;
 }
 
-/** The operations `seen` before time `cut`; all but `mandatory` may have had no effect. */
+/** Restricts the problem to the operations `seen` before time `cut`, and makes all but `mandatory` optional. */
 function relaxed(
   problem: SearchProblem,
   seen: readonly number[],

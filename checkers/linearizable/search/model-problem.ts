@@ -7,15 +7,12 @@ import type { AnyModel, ModelOperation } from '../model.ts';
 import { ANY, NONE, OVERWRITE, type SearchProblem } from './problem.ts';
 import { StateTable } from './state-table.ts';
 
-/** A problem, and what its states are in words. */
+/** A search problem that can format its states. */
 export interface ModelProblem extends SearchProblem {
   describe(state: number): string;
 }
 
-/**
- * The operations `from` to `to` as operations of `model`: one problem for each independent part of the
- * object.
- */
+/** Encodes operations `from` to `to` for `model`, as one problem per independent part of the object. */
 export function modelProblems(
   model: AnyModel,
   intervals: Intervals,
@@ -35,7 +32,7 @@ export function modelProblems(
   });
 }
 
-/** The rows `from` to `to` of which the model says something, each with what it sees of it. */
+/** Converts rows `from` to `to` to model operations, skipping those that constrain nothing. */
 export function operationsOf(
   model: AnyModel,
   intervals: Intervals,
@@ -50,7 +47,7 @@ export function operationsOf(
   return out;
 }
 
-/** Row `i` as the model sees it; undefined when it has no effect and shows nothing. */
+/** Converts row `i` to a model operation. Returns undefined if it has no effect and observes nothing. */
 function operationAt(
   model: AnyModel,
   { history, call, ret, outcome }: Intervals,
@@ -111,7 +108,7 @@ function problem(
   };
 }
 
-/** Operations that are equal for a model are of one kind; of each kind there is a sample. */
+/** Groups equal operations into kinds. Returns each operation's kind and one sample per kind. */
 export function kindsOf(operations: readonly ModelOperation[]): {
   readonly kind: Int32Array;
   readonly samples: readonly ModelOperation[];

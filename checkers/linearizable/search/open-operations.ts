@@ -1,18 +1,21 @@
 import { ABSORBABLE, INSTANT, type Layout, OBSERVER } from './layout.ts';
 import { OVERWRITE, type SearchProblem } from './problem.ts';
 
-/** The operations open at one place in the history. Can go forwards and backwards. */
+/** Tracks the operations that are open at a position in the history. The position can move in both directions. */
 export class OpenOperations {
-  /** Operations that may change something, by class; the earliest deadline first, optional ones last. */
+  /**
+   * Operations that may change the state, by class. Each list is sorted by completion, so pending operations
+   * come last.
+   */
   readonly mutators = new Map<number, number[]>();
   readonly observers: number[] = [];
   /** Overwrites, whether they must be linearized or not. */
   readonly overwrites: number[] = [];
-  /** Operations that must take effect, in the order of their invocations. */
+  /** Overwrites that must take effect, in invocation order. */
   readonly absorbables: number[] = [];
   /** Number of operations invoked so far. */
   invoked = 0;
-  /** Number of events behind. */
+  /** Number of events processed. */
   position = 0;
   private readonly problem: SearchProblem;
   private readonly layout: Layout;
@@ -22,7 +25,7 @@ export class OpenOperations {
     this.layout = layout;
   }
 
-  /** Goes over events until `position` of them are behind. */
+  /** Moves forwards or backwards until `position` events are processed. */
   moveTo(position: number): void {
     const { events } = this.layout;
     while (this.position < position) {
@@ -70,7 +73,7 @@ export class OpenOperations {
   }
 }
 
-/** Puts `op` before those at the end that are `later`. */
+/** Inserts `op` before the trailing entries for which `later` holds. */
 function insertInto(list: number[], op: number, later: (other: number) => boolean): void {
   let at = list.length;
   while (at > 0 && later(list[at - 1]!)) at--;

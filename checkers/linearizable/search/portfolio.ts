@@ -2,15 +2,18 @@ import type { Budget } from '../../checker.ts';
 import type { SearchProblem } from './problem.ts';
 import { Search, type SearchOutcome } from './search.ts';
 
-/** Breadth first, nearly: soon done where no order of the operations is possible. */
+/** Search width that is nearly breadth-first, which quickly refutes a history that has no linearization. */
 export const WIDE = 1024;
 
-/** Depth first finds an order where there are many, however many operations got no answer. */
+/**
+ * Depth-first search, which quickly finds a linearization if there are many, even with many pending
+ * operations.
+ */
 const NARROW = 1;
 
 const WIDTHS = [NARROW, 32, WIDE];
 
-/** Searches in one way after the other, each with its share of the steps, until one decides. */
+/** Runs the search at each width in turn, with a share of the step budget, until one decides. */
 export function searchEachWay(problem: SearchProblem, { steps: all, bytes }: Budget): SearchOutcome {
   let steps = 0;
   let undecided: SearchOutcome | undefined;
@@ -20,7 +23,7 @@ export function searchEachWay(problem: SearchProblem, { steps: all, bytes }: Bud
     steps += outcome.steps;
     const { verdict, reached } = outcome;
     if (verdict === 'linearizable' || verdict === 'not-linearizable') return { ...outcome, steps };
-    // With more steps one of them may get on; none will with the same memory.
+    // Prefer to report a lack of steps: a retry with more steps may succeed, but memory does not grow.
     const better =
       undecided === undefined ||
       (verdict === undecided.verdict ? reached > undecided.reached : verdict === 'steps');

@@ -1,27 +1,32 @@
-/** Effects of an operation on the state. This one: any. */
+// Effects that an operation can have on the state.
+
+/** May change the state arbitrarily. */
 export const ANY = 0;
-/** Never changes it. */
+/** Never changes the state. */
 export const NONE = 1;
 /** Is possible in every state, and the next state depends on the operation alone. */
 export const OVERWRITE = 2;
-/** Not an operation: happens at its moment in every state, and forbids nothing that was possible before it. */
+/** A marker event rather than an operation. It happens at a fixed time, in any state, and rules nothing out. */
 export const GIVEN = 3;
-/** Happens at its moment like `GIVEN`, but may end a state that an open operation could still have seen. */
+/** Like `GIVEN`, but it may end a state that an open operation could still have observed. */
 export const LATE = 4;
 
-/** Says that an operation can't happen in a state. */
+/** Result of `step` if the operation cannot happen in the state. */
 export const IMPOSSIBLE = -1;
 
-/** The states of an object, and the steps between them. Operations of one class do the same in every state. */
+/** An object's states and transitions. Operations of the same class have the same transitions. */
 export interface Automaton {
-  /** Number of the first state; states are whole numbers from 0. */
+  /** The initial state. States are numbered from 0. */
   readonly initial: number;
   /** Number of states that have appeared so far, and the memory they take, in bytes. */
   readonly size: number;
   readonly bytes: number;
   /** The state after an operation of class `operation` in `state`, or `IMPOSSIBLE`. */
   step(operation: number, state: number): number;
-  /** Whether nothing but an overwrite can make an operation of this class possible again; may say false. */
+  /**
+   * Whether only an overwrite can make an operation of this class possible again. Returning false is always
+   * safe.
+   */
   readonly rulesOut?: ((operation: number, state: number) => boolean) | undefined;
 }
 
@@ -34,16 +39,16 @@ export interface SearchProblem {
   readonly ret: Int32Array;
   /** Class of each operation. */
   readonly kind: Int32Array;
-  /** 1 if the operation may as well have had no effect. */
+  /** 1 if the operation may have had no effect. */
   readonly optional: Uint8Array;
-  /** Of each class: `ANY`, `NONE`, `OVERWRITE`, `GIVEN` or `LATE`. */
+  /** Effect of each class: `ANY`, `NONE`, `OVERWRITE`, `GIVEN` or `LATE`. */
   readonly effect: Uint8Array;
   readonly automaton: Automaton;
-  /** Whether optional operations stay possible for ever and add up (`Model.additive`). */
+  /** Whether optional operations stay possible forever and are additive (`Model.additive`). */
   readonly additive?: boolean | undefined;
   /**
-   * The operations before time `cut`, of which all but these may have had no effect; absent where the general way
-   * (`minimal.ts`) will do.
+   * Restricts the problem to the operations before time `cut`, and makes all but `mandatory` optional.
+   * Overrides the default in `minimal.ts`.
    */
   readonly relaxed?: ((mandatory: readonly number[], cut: number) => SearchProblem) | undefined;
 }

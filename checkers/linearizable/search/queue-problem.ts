@@ -11,11 +11,11 @@ import { StateTable } from './state-table.ts';
 /** An operation on a queue. */
 interface QueueOperation extends Element {
   readonly does: 'put' | 'take' | 'take-any' | 'find-nothing';
-  /** Whether a dequeue may as well have had no effect. */
+  /** Whether a dequeue may have had no effect. */
   readonly optional: boolean;
 }
 
-/** One step of the search; those of an enqueue are two, at its invocation and at its completion. */
+/** One step of the search. An enqueue has two: one at its invocation and one at its completion. */
 interface Step {
   readonly call: number;
   readonly ret: number;
@@ -36,8 +36,8 @@ const EFFECTS = {
 } as const;
 
 /**
- * The operations `from` to `to` on a FIFO queue as a search that leaves open in which order elements went in until they
- * come out, so that its states are sets and not sequences (see `lazyQueue`).
+ * Encodes operations `from` to `to` on a FIFO queue as a search problem whose states are sets rather than
+ * sequences (see `lazyQueue`).
  */
 export function queueProblem(intervals: Intervals, from: number, to: number): ModelProblem {
   const { call, ret } = intervals;
@@ -81,7 +81,7 @@ function problemOf(operations: readonly QueueOperation[]): ModelProblem {
   };
 }
 
-/** Elements have the numbers of their enqueues. */
+/** Expands operations to steps. Elements are numbered in the order of their enqueues. */
 function stepsOf(operations: readonly QueueOperation[]): Step[] {
   const surplus = surplusOf(operations);
   let elements = 0;
@@ -108,7 +108,7 @@ function stepsOf(operations: readonly QueueOperation[]): Step[] {
   return steps;
 }
 
-/** Counts how much more often each element may have been enqueued than it was seen to be dequeued. */
+/** For each value, counts possible enqueues minus definite dequeues. Keeps only positive counts. */
 function surplusOf(operations: readonly QueueOperation[]): Map<unknown, number> {
   const surplus = new Map<unknown, number>();
   for (const { does, id, optional } of operations) {
@@ -119,7 +119,7 @@ function surplusOf(operations: readonly QueueOperation[]): Map<unknown, number> 
   return surplus;
 }
 
-/** The operations before time `cut`; all but those that `must` may have had no effect. */
+/** Keeps the operations before time `cut`, and makes all but `must` optional. */
 function relaxed(
   operations: readonly QueueOperation[],
   must: ReadonlySet<QueueOperation>,
@@ -130,7 +130,7 @@ function relaxed(
     const ret = operation.ret > cut ? NEVER : operation.ret;
     if (must.has(operation)) return [{ ...operation, ret }];
     if (operation.does === 'find-nothing') return [];
-    // An enqueue that never ends need not go in.
+    // A pending enqueue need not take effect.
     return [operation.does === 'put' ? { ...operation, ret: NEVER } : { ...operation, ret, optional: true }];
   });
 }

@@ -9,12 +9,12 @@ import type { SearchOutcome } from './search.ts';
 export interface SearchTask<P extends SearchProblem = SearchProblem> {
   readonly key: Key | undefined;
   /**
-   * Independent problems, always the same; built when their turn comes, so that memory is flat in the number
-   * of objects.
+   * Builds the object's independent problems, identically on every call. They are built on demand, so that
+   * memory does not grow with the number of objects.
    */
   problems(): readonly P[];
   explain(problem: P, outcome: SearchOutcome): Anomaly;
-  /** Looks for a proof of another kind that it is broken, when a first search came to no end. */
+  /** Tries to prove a violation by other means, after the first round of search was inconclusive. */
   refute?(): Anomaly | undefined;
 }
 
@@ -33,13 +33,13 @@ const GROWTH = 4;
 /** An object whose search is not finished. */
 interface Waiting {
   readonly task: SearchTask;
-  /** Numbers of its problems that are undecided; undefined: all. */
+  /** Indices of the undecided problems, or undefined for all. */
   readonly problems: readonly number[] | undefined;
 }
 
 /**
- * Searches all objects with growing numbers of steps, so that a hard one doesn't keep the others waiting;
- * stops after the round that found a violation.
+ * Searches all objects in rounds with growing step limits, so that a hard object does not starve the others.
+ * Stops after the first round that finds a violation.
  */
 export function searchAll(tasks: readonly SearchTask[], budget: Budget): Searched {
   const anomalies: Anomaly[] = [];
