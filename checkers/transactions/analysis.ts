@@ -23,38 +23,39 @@ import type { SessionViolation } from './weak/session-violation.ts';
 import { WeakStories } from './weak/story.ts';
 import type { ViewSearch } from './weak/view-search.ts';
 
-/** The results of a workload's own part of the checker. */
+/** Input to the analysis, produced by the workload-specific part of the checker. */
 export interface Resolved {
   readonly checker: string;
   readonly txns: Transactions;
   readonly readsFrom: ReadsFrom;
   /** The dependencies that are known. */
   readonly graph: Graph;
-  /** Whether the graph's version orders are complete, so that no cycle means that the history is in order. */
+  /** Whether the graph's version orders are complete, so that an acyclic graph proves the history valid. */
   readonly complete: boolean;
   readonly isKnown: KnownOrder;
   readonly reasons: Reasons;
   /**
-   * Looks for sessions whose reads no order of all transactions explains, not even one for that session alone (PRAM).
+   * Finds sessions whose reads no order of the transactions explains, even one chosen for that session alone
+   * (PRAM).
    */
   readonly views: (steps: Steps) => ViewSearch;
   /** Looks for sessions for which a guarantee does not hold. */
   readonly guarantee: (guarantee: SessionGuarantee, sessions: Chains, steps: Steps) => SessionViolation[];
-  /** Violations that single reads show. */
+  /** Anomalies that a single read shows. */
   readonly findings: Findings;
   readonly vacuous: readonly string[];
 }
 
-/** Histories of so many committed transactions are checked with every order of versions that is possible. */
+/** Histories with at most this many committed transactions are checked against all possible version orders. */
 const SMALL = 200;
 
-/** Steps to find out which weaker models fall, too, where the model asked for has fallen. */
+/** Step budget for refuting weaker models once the requested model is refuted. */
 const STEPS_FOR_WEAKER = 200_000;
 
 const NO_ORDER_NO_PROOF =
   'no order of the transactions was found that explains everything, and no proof that there is none';
 
-/** Looks for everything that refutes `model`, and sums up. */
+/** Finds all anomalies that refute `model`, and returns the verdict. */
 export function analyse(resolved: Resolved, model: ConsistencyModel, budget: Budget): Verdict {
   const { checker, txns, readsFrom, findings } = resolved;
   const analysis = new Analysis(resolved, model, budget);
@@ -74,15 +75,15 @@ function count(column: Uint8Array, value: number): number {
   return n;
 }
 
-/** One check: what it has found so far. */
+/** State of one analysis. */
 class Analysis {
   readonly found: Set<AnomalyKind>;
-  /** Kinds of which it can't be said whether there are any, with the reason. */
+  /** Anomaly kinds that could be neither found nor ruled out, with the reason. */
   readonly undecided = new Map<AnomalyKind, string>();
   private readonly resolved: Resolved;
   private readonly model: ConsistencyModel;
   private readonly budget: Budget;
-  /** The operations of each proof reported, so that none is reported again under a rarer name. */
+  /** Operations of each reported counterexample, so that it is not repeated under a less common name. */
   private readonly proofs = new Set<string>();
 
   constructor(resolved: Resolved, model: ConsistencyModel, budget: Budget) {
@@ -99,14 +100,14 @@ class Analysis {
     this.giveUp(search.undecided, OUT_OF_STEPS);
     const refuted = this.refuted();
     const settled = (complete && this.isSettled(search.proves, refuted)) || this.checkVersionOrders(refuted);
-    // An order of transactions does not show that one of them missed its own writes, so that is checked apart.
+    // A valid order does not rule out that a transaction missed its own writes, so check that separately.
     if (!settled || this.found.has('internal')) this.checkGuarantees();
     if (settled) return;
     this.checkWeakModels(this.refuted());
     this.checkPram();
   }
 
-  /** True when an order of versions was found that satisfies the model, and so all that it implies. */
+  /** Returns true if it finds a version order that satisfies the model, and therefore all weaker models. */
   private checkVersionOrders(refuted: ReadonlySet<ConsistencyModel>): boolean {
     const { txns, readsFrom, graph, complete, isKnown } = this.resolved;
     const { model, budget } = this;
@@ -134,7 +135,7 @@ class Analysis {
     const known = this.refuted();
     const steps = new Steps(known.has(model) ? Math.min(budget.steps, STEPS_FOR_WEAKER) : budget.steps);
     const rest = searchVersionOrders(problem, model, known, steps, search.undecided);
-    // The strongest first: it is the one with the plainest name.
+    // Report the strongest model's anomaly first, because it has the most familiar name.
     for (const finding of [...rest.findings].reverse()) this.addRefutation(problem, finding);
     this.giveUp(rest.undecided, OUT_OF_STEPS);
     return rest.possible;
@@ -237,5 +238,5 @@ class Analysis {
   }
 }
 
-/** Names that say no more than another one, where both have the same proof. */
+/** Anomaly kinds that are omitted when another kind has the same counterexample. */
 const RARE: ReadonlySet<AnomalyKind> = new Set(['update-atomic-violation', 'prefix-violation', 'G-update']);

@@ -1,16 +1,16 @@
 import { brokenWith, type ConsistencyModel, SESSION_GUARANTEES } from './models.ts';
 
 /**
- * Each anomaly with the weakest models that it refutes; all stronger ones fall with them. Worst first. A read of
- * what can't have been written by then refutes the session guarantees too, in whatever order a session sees the
- * writes.
+ * The weakest models that each anomaly refutes, most severe anomaly first. All stronger models are refuted
+ * too. Reading a value that cannot have been written yet also refutes the session guarantees, in any order of
+ * the writes.
  */
 export const REFUTES = {
-  // Adya 1999, section 3; the last two are what only lists or assumed version orders can show.
+  // Adya 1999, section 3. Only lists or assumed version orders can show the last two.
   G0: ['read-uncommitted'],
   'duplicate-elements': ['read-uncommitted', 'PRAM'],
   'cyclic-versions': ['read-uncommitted'],
-  // Adya's G1 in all its forms, and reads of what cannot have been there (Kingsbury and Alvaro 2020, section 4).
+  // Adya's G1 in all its forms, and reads of impossible values (Kingsbury and Alvaro 2020, section 4).
   'garbage-read': ['read-committed', ...SESSION_GUARANTEES],
   'dirty-update': ['read-committed'],
   G1a: ['read-committed', ...SESSION_GUARANTEES],
@@ -18,7 +18,7 @@ export const REFUTES = {
   'future-read': ['read-committed', ...SESSION_GUARANTEES],
   'incompatible-order': ['read-committed'],
   G1c: ['read-committed'],
-  // Bailis et al. 2014 and Cerone et al. 2015: a transaction seen in part.
+  // Bailis et al. 2014 and Cerone et al. 2015: partially visible transactions.
   'observed-transaction-vanishes': ['monotonic-atomic-view'],
   internal: ['read-atomic', 'PRAM'],
   'fractured-read': ['read-atomic'],
@@ -31,7 +31,7 @@ export const REFUTES = {
   'G-nonadjacent-item': ['snapshot-isolation', 'repeatable-read'],
   'G-update': ['update-serializable'],
   'G2-item': ['serializable', 'repeatable-read'],
-  // The same with the order in which each client ran its transactions.
+  // Variants that involve session order.
   'G0-process': ['strong-session-read-uncommitted'],
   'G1c-process': ['strong-session-read-committed'],
   'read-your-writes-violation': ['read-your-writes'],
@@ -45,7 +45,7 @@ export const REFUTES = {
   'G-single-item-process': ['strong-session-snapshot-isolation'],
   'G-nonadjacent-item-process': ['strong-session-snapshot-isolation'],
   'G2-item-process': ['strong-session-serializable'],
-  // The same with real time: what was acknowledged before another transaction began.
+  // Variants that involve real-time order: one transaction was acknowledged before another began.
   'G0-realtime': ['strong-read-uncommitted'],
   'G1c-realtime': ['strong-read-committed'],
   'G-single-item-realtime': ['strong-snapshot-isolation'],
@@ -53,7 +53,7 @@ export const REFUTES = {
   'G2-item-realtime': ['strict-serializable'],
 } as const satisfies Record<string, readonly ConsistencyModel[]>;
 
-/** The field's name for something that a consistency model forbids. */
+/** Standard name of an anomaly that a consistency model forbids. */
 export type AnomalyKind = keyof typeof REFUTES;
 
 /** Anomalies by severity, the worst first. */

@@ -10,8 +10,8 @@ export interface SearchOutcome {
   readonly verdict: 'linearizable' | 'not-linearizable' | 'steps' | 'bytes';
   readonly steps: number;
   /**
-   * Events (invocations and completions) up to the last one that some configuration came past, and how many
-   * there are; 0 when linearizable, where nothing is left to explain.
+   * Number of events (invocations and completions) that some configuration got past, and the total number.
+   * Both are 0 if the operations are linearizable.
    */
   readonly reached: number;
   readonly events: number;
@@ -21,16 +21,16 @@ export interface SearchOutcome {
   readonly states: readonly number[];
 }
 
-/** Steps that it costs to have the model make a state. */
-const STEPS_OF_STATE = 16;
+/** Cost, in steps, of creating a state of the model. */
+const STEPS_PER_STATE = 16;
 
 /** Comparisons of configurations that cost as much as one step. */
-const COMPARISONS_OF_STEP = 16;
+const COMPARISONS_PER_STEP = 16;
 
-/** Sets kept to be used again. */
+/** Maximum number of configuration sets pooled for reuse. */
 const MAX_SPARE = 16;
 
-/** The configurations possible before event `position`, of which those before row `done` were followed up. */
+/** The configurations that are possible before event `position`. Rows before `done` have been expanded. */
 interface Layer {
   readonly position: number;
   readonly set: ConfigurationSet;
@@ -38,17 +38,17 @@ interface Layer {
 }
 
 /**
- * Decides whether the operations are linearizable, by just-in-time linearization (Lowe 2017, "Testing for
- * linearizability"). It goes through the events in order with the set of configurations that are possible; an
- * operation is linearized only when some completion needs it. What keeps the sets small:
- * - an observer is taken as soon as the state fits it, since it changes nothing;
- * - of open operations with the same effect the one with the earliest deadline is taken, optional ones last;
- * - a write that nobody needs to see fits right before any overwrite during it, so it is settled by the
- *   first;
- * - dominated configurations are dropped (see `ConfigurationSet`).
- * Memory is the width of a layer, not the length of the history. Layers wider than `width` are cut in slices, each
- * followed to the end before the next: with a width of 1 the search is depth-first, and operations that may have had no
- * effect are used only where nothing else leads on.
+ * Decides linearizability by just-in-time linearization (Lowe 2017, "Testing for linearizability"). It scans
+ * the events in order, keeps the set of possible configurations (a layer), and linearizes an operation only
+ * when a completion requires it. These reductions keep layers small:
+ * - An observer is linearized as soon as the state allows it, because it changes nothing.
+ * - Among equivalent open operations, the one that completes first is chosen, and optional ones last.
+ * - A write that need not be observed is absorbed by the first concurrent overwrite.
+ * - Dominated configurations are dropped (see `ConfigurationSet`).
+ *
+ * Memory grows with the size of a layer, not with the length of the history. Layers larger than `width` are
+ * split into slices, and each slice is explored to the end before the next. With a width of 1 the search is
+ * depth-first, and uses optional operations only as a last resort.
  */
 export class Search {
   private readonly problem: SearchProblem;
@@ -56,27 +56,27 @@ export class Search {
   private readonly open: OpenOperations;
   private readonly budget: Budget;
   private readonly lookahead: Lookahead | undefined;
-  /** The layers with configurations still to follow up, deepest last. */
+  /** Stack of layers that have unexpanded configurations. */
   private readonly layers: Layer[] = [];
-  /** By position, the layers to which the search may come again: what they hold need not be followed up twice. */
+  /** Layers that the search may revisit, by position, so that no configuration is expanded twice. */
   private readonly remembered = new Map<number, Layer>();
   private rememberedBytes = 0;
   private full = false;
   /** No layer before this position is remembered. */
   private floor = 0;
-  /** Configurations of the layer at hand in which the completing operation isn't done yet. */
+  /** Configurations of the current layer in which the completing operation is not linearized yet. */
   private readonly waiting: ConfigurationSet;
   private target: ConfigurationSet;
   private readonly spare: ConfigurationSet[] = [];
   private readonly config: Int32Array;
-  /** By state, which open observers fit it; good until an observer is invoked or completes. */
+  /** For each state, the open observers that it satisfies. Valid until an observer is invoked or completes. */
   private readonly fitting = new Map<number, Int32Array>();
   private readonly width: number;
   private steps = 0;
   private reached = 0;
   private stuck = -1;
   private lastStates = new Set<number>();
-  /** Number of states paid for. */
+  /** Number of states already charged to `steps`. */
   private states: number;
 
   constructor(problem: SearchProblem, budget: Budget, width: number) {
@@ -100,7 +100,7 @@ export class Search {
     let verdict: SearchOutcome['verdict'] | undefined;
     while (verdict === undefined) verdict = this.advance();
     const { steps, stuck, lastStates } = this;
-    // To count them takes as long as a quick search.
+    // Counting events takes as long as a quick search, so skip it when there is nothing to explain.
     const isDone = verdict === 'linearizable';
     const reached = isDone ? 0 : this.eventsBefore(this.reached);
     const events = isDone ? 0 : this.eventsBefore(this.layout.events.length);
@@ -108,14 +108,14 @@ export class Search {
     return { verdict, steps: Math.ceil(steps), reached, events, stuck, states };
   }
 
-  /** Events of the history before that place: several events of the search may stand for one of them. */
+  /** Counts the history events before `position`. Several search events may map to one history event. */
   private eventsBefore(position: number): number {
     const { call, ret } = this.problem;
     const times = this.layout.events.subarray(0, position);
     return new Set(Array.from(times, (event) => (event >= 0 ? call[event]! : ret[~event]!))).size;
   }
 
-  /** Follows up a slice of the deepest layer, up to and over the next completion. */
+  /** Expands a slice of the deepest layer through the next completion. */
   private advance(): SearchOutcome['verdict'] | undefined {
     const layer = this.layers.at(-1);
     if (layer === undefined) return 'not-linearizable';
@@ -128,18 +128,18 @@ export class Search {
     const next = this.remembered.get(completion + 1) ?? this.freshLayer(completion + 1);
     const bytes = next.set.bytes;
     this.target = next.set;
-    this.followUp(layer, op);
+    this.expand(layer, op);
     if (layer.done === layer.set.rows) this.leave(layer);
     if (this.remembered.has(next.position)) this.rememberedBytes += next.set.bytes - bytes;
     else if (this.layers.length > 0) this.remember(next);
     if (next.done < next.set.rows) this.layers.push(next);
-    this.note(op, completion, next);
+    this.recordProgress(op, completion, next);
     if (this.steps > this.budget.steps) return 'steps';
     return this.isFull() ? 'bytes' : undefined;
   }
 
-  /** Notes how far the search came, and if it came no farther, what could have been before. */
-  private note(op: number, completion: number, next: Layer): void {
+  /** Records the furthest position reached and, if the search is stuck there, the states that were possible. */
+  private recordProgress(op: number, completion: number, next: Layer): void {
     if (next.set.size > 0) this.reached = Math.max(this.reached, completion + 1);
     if (completion < this.reached) return;
     if (this.stuck !== op) this.lastStates.clear();
@@ -147,12 +147,12 @@ export class Search {
     for (const state of this.waiting.states()) this.lastStates.add(state);
   }
 
-  /** Counts what took time beside the steps themselves: new states, and long lists of configurations to compare with. */
+  /** Charges the budget for new states and for comparisons between configurations. */
   private charge(): void {
     const { waiting, target } = this;
     const { size } = this.problem.automaton;
-    this.steps += (size - this.states) * STEPS_OF_STATE;
-    this.steps += (waiting.compared + target.compared) / COMPARISONS_OF_STEP;
+    this.steps += (size - this.states) * STEPS_PER_STATE;
+    this.steps += (waiting.compared + target.compared) / COMPARISONS_PER_STEP;
     this.states = size;
     waiting.compared = 0;
     target.compared = 0;
@@ -171,7 +171,10 @@ export class Search {
     return { position, set, done: 0 };
   }
 
-  /** Ends work on the deepest layer. With none before it left to follow up, the search won't come there again. */
+  /**
+   * Pops the deepest layer. If no earlier layer remains, frees the layers that the search can no longer
+   * revisit.
+   */
   private leave(layer: Layer): void {
     this.layers.pop();
     if (this.layers.length > 0) return;
@@ -196,12 +199,12 @@ export class Search {
     if (this.spare.length < MAX_SPARE) this.spare.push(set);
   }
 
-  /** Whether memory runs out, even after giving up what is only kept to save work. */
+  /** Whether the memory budget is exceeded even after caches are dropped. */
   private isFull(): boolean {
     if (this.full || this.bytes() <= this.budget.bytes) return this.full;
     for (const [position, { set, done }] of this.remembered) if (done === set.rows) this.forget(position);
     this.spare.length = 0;
-    // Once memory has run out, configurations were left out, so the search can't go on.
+    // The flag is sticky: configurations were dropped when memory ran out, so the search cannot continue.
     this.full ||= this.bytes() > this.budget.bytes;
     return this.full;
   }
@@ -210,8 +213,8 @@ export class Search {
     return this.waiting.bytes + this.target.bytes + this.problem.automaton.bytes + this.rememberedBytes;
   }
 
-  /** Fills `target` with what may come of a slice of the layer once `op` has completed. */
-  private followUp(layer: Layer, op: number): void {
+  /** Fills `target` with the configurations that a slice of the layer can reach by the completion of `op`. */
+  private expand(layer: Layer, op: number): void {
     const { waiting, config } = this;
     const { stride } = this.layout;
     const end = Math.min(layer.done + this.width, layer.set.rows);
@@ -220,7 +223,7 @@ export class Search {
       if (!layer.set.isAlive(layer.done)) continue;
       copyRow(layer.set.words, layer.done * stride, config);
       this.observe();
-      this.sort(op);
+      this.route(op);
     }
     for (let row = 0; row < waiting.rows; row++) {
       if (waiting.isAlive(row)) this.branch(op, row);
@@ -229,43 +232,46 @@ export class Search {
     }
   }
 
-  /** Takes the configuration at hand over an instant; it waits too if something else could come before that makes a difference. */
-  private goOver(op: number): void {
+  /**
+   * Applies an `INSTANT` operation to the current configuration. Also keeps the old one waiting if an
+   * observer may need its state.
+   */
+  private applyInstant(op: number): void {
     const { config, target, waiting } = this;
     const { kind, effect, automaton } = this.problem;
     const before = config[STATE]!;
     const after = automaton.step(kind[op]!, before);
-    if (after !== before && effect[kind[op]!] === LATE && this.missesSomething()) waiting.add(config);
+    if (after !== before && effect[kind[op]!] === LATE && this.hasUnsatisfiedObserver()) waiting.add(config);
     config[STATE] = after;
     target.add(config);
   }
 
-  /** Whether an open observer has not fitted yet in the configuration at hand. */
-  private missesSomething(): boolean {
+  /** Whether the current configuration has an unsatisfied open observer. */
+  private hasUnsatisfiedObserver(): boolean {
     const { word, bit } = this.layout;
     return this.open.observers.some((op) => (this.config[word[op]!]! & bit[op]!) === 0);
   }
 
-  /** Passes the configuration at hand on if `op` is done in it, else lets it wait. */
-  private sort(op: number): void {
+  /** Moves the current configuration to the next layer if `op` is linearized in it, and otherwise to `waiting`. */
+  private route(op: number): void {
     const { word, bit, role } = this.layout;
     if (role[op] === INSTANT) {
-      this.goOver(op);
+      this.applyInstant(op);
       return;
     }
     const done = (this.config[word[op]!]! & bit[op]!) !== 0;
     const dispensable = role[op] === OPTIONAL || (role[op] === ABSORBABLE && op < this.config[BOUNDARY]!);
-    // An operation that may go unseen has its last chance now to be seen after all, so the configuration waits too.
+    // This is the last chance to observe a dispensable operation, so the configuration goes to both sets.
     if (this.lookahead?.isHopeless(this.config)) return;
     if (!done) this.waiting.add(this.config);
     if (done || dispensable) this.pass(op);
   }
 
-  /** Puts the configuration at hand, with the bit of `op` free again, into the next layer. */
+  /** Adds the current configuration to the next layer, and frees the bit of `op`. */
   private pass(op: number): void {
     const { config, layout } = this;
     config[layout.word[op]!]! &= ~layout.bit[op]!;
-    // Between two open overwrites it makes no difference where the last overwrite was.
+    // Normalize the boundary: all values between two open overwrites are equivalent.
     const { absorbables } = this.open;
     let last = absorbables.length - 1;
     while (last >= 0 && (absorbables[last]! >= config[BOUNDARY]! || absorbables[last] === op)) last--;
@@ -273,7 +279,7 @@ export class Search {
     this.target.add(config);
   }
 
-  /** Linearizes one more operation in a waiting configuration, each that can come next. */
+  /** Extends a waiting configuration with each operation that can be linearized next. */
   private branch(op: number, row: number): void {
     const { word, bit, role, stride } = this.layout;
     const { waiting, config } = this;
@@ -289,7 +295,7 @@ export class Search {
       if (role[p] === OPTIONAL && after === before && effect[kind] !== OVERWRITE) continue;
       copyRow(waiting.words, base, config);
       this.apply(p, after);
-      this.sort(op);
+      this.route(op);
       if (!waiting.isAlive(row)) return;
     }
   }
@@ -302,7 +308,7 @@ export class Search {
     this.observe();
   }
 
-  /** Marks the open observers that fit the state of the configuration at hand. */
+  /** Marks the open observers that the current configuration's state satisfies. */
   private observe(): void {
     const { observers, used } = this.layout;
     if (observers === used) return;

@@ -1,4 +1,4 @@
-/** Bytes that a state takes in memory, roughly: what it holds is looked at two levels deep. */
+/** Estimates the size of a state in bytes, looking two levels deep. */
 export function roughSize(value: unknown, depth = 2): number {
   if (typeof value === 'string') return 24 + value.length;
   if (typeof value !== 'object' || value === null) return 8;

@@ -4,12 +4,12 @@ import { type Automaton, IMPOSSIBLE } from './problem.ts';
 import { roughSize } from './size.ts';
 
 const UNKNOWN = -2;
-/** Up to this many classes, the steps from a state are kept in an array. */
+/** With up to this many classes, a state's transitions are stored in an array rather than a map. */
 const MAX_ROW = 1024;
-/** Of a state's entries in the tables. */
+/** Estimated overhead of one state in the tables. */
 const STATE_BYTES = 200;
 
-/** Numbers the states of a model as they appear, and remembers its steps. */
+/** Interns a model's states and memoizes its transitions. */
 export class StateTable implements Automaton {
   readonly initial: number;
   readonly states: unknown[] = [];
@@ -46,16 +46,16 @@ export class StateTable implements Automaton {
 
   private id(state: unknown): number {
     const hash = this.model.hash === undefined ? identity(state) : this.model.hash(state);
-    const same = this.byHash.get(hash);
-    const known = same?.find((id) => this.model.equal(this.states[id], state));
+    const bucket = this.byHash.get(hash);
+    const known = bucket?.find((id) => this.model.equal(this.states[id], state));
     if (known !== undefined) return known;
     const id = this.states.length;
     this.states.push(state);
     const classes = this.operations.length;
     this.rows.push(classes <= MAX_ROW ? new Int32Array(classes).fill(UNKNOWN) : new Map());
     this.bytes += roughSize(state) + (classes <= MAX_ROW ? classes * 4 : 0) + STATE_BYTES;
-    if (same === undefined) this.byHash.set(hash, [id]);
-    else same.push(id);
+    if (bucket === undefined) this.byHash.set(hash, [id]);
+    else bucket.push(id);
     return id;
   }
 }

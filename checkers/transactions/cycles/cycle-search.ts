@@ -8,13 +8,13 @@ import { cycleOfUpdates } from './update-cycles.ts';
 
 export interface CycleSearch {
   readonly cycles: readonly Cycle[];
-  /** Kinds of which the search cannot say whether there are any, because it ran out of steps. */
+  /** Anomaly kinds for which the search ran out of steps. */
   readonly undecided: ReadonlySet<AnomalyKind>;
-  /** Models that surely hold, version orders that are missing in the graph aside. */
+  /** Models that hold, apart from version orders that the graph lacks. */
   readonly proves: ReadonlySet<ConsistencyModel>;
 }
 
-/** Orders that count, with what holds where there is no cycle of any kind. */
+/** A set of orders, with its suffix for anomaly names and the model that holds if there is no cycle. */
 interface NamedLevel extends Level {
   readonly suffix: string;
   readonly proves: ConsistencyModel;
@@ -27,8 +27,8 @@ const LEVELS: readonly NamedLevel[] = [
 ];
 
 /**
- * Models that hold exactly when no cycle refutes them, given the order of all versions: Adya 1999, sections 3 and 4; Cerone
- * and Gotsman 2018, "Analysing snapshot isolation", theorem 10, for those without adjacent anti-dependencies.
+ * Models that hold if and only if no cycle refutes them, given complete version orders (Adya 1999, sections 3
+ * and 4; for snapshot isolation, Cerone and Gotsman 2018, "Analysing snapshot isolation", theorem 10).
  */
 const DECIDED_BY_CYCLES: readonly ConsistencyModel[] = [
   'strict-serializable',
@@ -42,8 +42,9 @@ const DECIDED_BY_CYCLES: readonly ConsistencyModel[] = [
 ];
 
 /**
- * Cycles that refute `model`: in each strongly connected component the worst kinds first, skipping whatever a kind
- * already found implies; of each kind the shortest cycle that the steps allow.
+ * Finds cycles that refute `model`. In each strongly connected component, it tries the most severe kinds
+ * first and skips kinds that a cycle already found implies. Each cycle is the shortest found within the
+ * budget.
  */
 export function findCycles(
   graph: Graph,
@@ -75,16 +76,16 @@ function searchAll(
   const levels = LEVELS.filter(({ suffix }) => CLASSES.some(({ kind }) => refutes(kind + suffix, model)));
   const widest = levels.at(-1) ?? LEVELS[1]!;
   const everything = { ...widest, kinds: WW | WR | RW | also };
-  const tangles = components(graph, everything).sort((a, b) => a.length - b.length || a[0]! - b[0]!);
+  const sccs = components(graph, everything).sort((a, b) => a.length - b.length || a[0]! - b[0]!);
   const cycles: Cycle[] = [];
   const undecided = new Set<AnomalyKind>();
-  if (tangles.length === 0) return { cycles, undecided, acyclic: widest.proves };
-  for (const nodes of tangles) {
+  if (sccs.length === 0) return { cycles, undecided, acyclic: widest.proves };
+  for (const nodes of sccs) {
     for (const cycle of search(induced(graph, nodes), levels, model, also, steps, undecided))
       cycles.push(cycle);
   }
   if (refutes('G-update', model)) {
-    const found = updateCycle(graph, tangles, cycles, updates, also, steps);
+    const found = updateCycle(graph, sccs, cycles, updates, also, steps);
     if (found === 'undecided') undecided.add('G-update');
     else if (found !== undefined) cycles.push(found);
   }
@@ -121,7 +122,7 @@ function search(
   return cycles;
 }
 
-/** The class with more edges that count as the order of versions does. */
+/** Extends a cycle class with the edge kinds `also`, which are treated like `WW`. */
 function withKinds(each: CycleClass, also: number): CycleClass {
   const blocks = (each.blocks & WW) === 0 ? each.blocks : each.blocks | also;
   return { ...each, kinds: each.kinds | also, blocks };
@@ -132,10 +133,13 @@ function isSubset<T>(small: ReadonlySet<T>, large: ReadonlySet<T>): boolean {
   return true;
 }
 
-/** Most often one of the cycles found already has at most one transaction that only reads. */
+/**
+ * Finds a G-update cycle, which has at most one read-only transaction. Usually a cycle already found
+ * qualifies.
+ */
 function updateCycle(
   graph: Graph,
-  tangles: readonly Int32Array[],
+  sccs: readonly Int32Array[],
   cycles: readonly Cycle[],
   updates: (t: number) => boolean,
   also: number,
@@ -150,7 +154,7 @@ function updateCycle(
   );
   if (found !== undefined) return { kind, edges: found.edges };
   let outcome: undefined | 'undecided';
-  for (const nodes of tangles) {
+  for (const nodes of sccs) {
     const edges = cycleOfUpdates(induced(graph, nodes).graph, (v) => updates(nodes[v]!), also, steps);
     if (edges === 'undecided') outcome = edges;
     else if (edges !== undefined) {

@@ -8,7 +8,7 @@ import { eventOf, events, type Transactions } from '../input/micro-operations.ts
 import { beginText, endText, keyOf, readText, txnName } from '../wording.ts';
 import type { Cycle } from './cycles.ts';
 
-/** Why one transaction depends on another, in words, and which third transactions show it. */
+/** Explanation of a dependency, and the other transactions that are evidence for it. */
 export interface Reason {
   readonly text: Words;
   readonly shownBy: readonly number[];
@@ -16,24 +16,28 @@ export interface Reason {
   readonly lead?: string;
 }
 
-/** Words for the dependencies of a workload. */
+/** Workload-specific explanations of dependencies. */
 export interface Reasons {
   ww(edge: CycleEdge): Reason;
   wr(edge: CycleEdge): Reason;
   rw(edge: CycleEdge): Reason;
-  /** An anti-dependency of `edge.from` on something `edge.to` did before: "... read x = [1, 2] without it". */
+  /**
+   * Describes an anti-dependency as a missed write: what `edge.to` did, and what `edge.from` saw ("read x =
+   * [1, 2] without it").
+   */
   missed(edge: CycleEdge): { readonly did: Words; readonly saw: string };
   /** The write of transaction `t` to the key of read `o`: "appended 4 to x". */
   wrote(t: number, o: number): string;
 }
 
+/** A counterexample with its explanation. */
 export interface Story extends Evidence {
   readonly message: Words;
   /** Event indices of the transactions that prove it. */
   readonly ops: readonly number[];
 }
 
-/** An edge of a cycle and how it shows. */
+/** An edge of a cycle with its explanation. */
 export interface ExplainedEdge extends CycleEdge {
   readonly text: Words;
 }
@@ -72,7 +76,7 @@ export function explainCycle(txns: Transactions, { kind, edges }: Cycle, reasons
   return cycleStory(txns, phrase`${lead}. ${text} ${close}`, steps, shownBy);
 }
 
-/** A story whose proof is a cycle; `shownBy`: transactions that show some of its edges. */
+/** Builds the counterexample for a cycle. `shownBy` lists other transactions that are evidence for its edges. */
 export function cycleStory(
   txns: Transactions,
   message: Words,
@@ -86,7 +90,7 @@ export function cycleStory(
   return { ...storyOf(txns, message, [...members, ...shownBy]), edges, keys: keysOf(txns, cycle) };
 }
 
-/** The objects for which these dependencies exist. */
+/** The keys that these dependencies involve. */
 export function keysOf(txns: Transactions, edges: readonly CycleEdge[]): Key[] {
   return edges.flatMap(({ witness }) => (witness < 0 ? [] : (keyOf(txns, witness) ?? [])));
 }
@@ -95,7 +99,7 @@ export function storyOf(txns: Transactions, message: Words, members: readonly nu
   return { message, ops: events(txns, members) };
 }
 
-/** The name of a dependency; one of commit order stands for a write that must be older. */
+/** Public name of an edge kind. A commit-order edge is reported as `ww`. */
 function nameOf(kind: number): Edge['kind'] {
   if (kind === WR) return 'wr';
   if (kind === RW) return 'rw';
@@ -127,7 +131,10 @@ function processOf(txns: Transactions, t: number): number {
   return txns.history.process[eventOf(txns, t)]!;
 }
 
-/** The plain words for the commonest cycle: something acknowledged, and a later transaction that did not see it. */
+/**
+ * Describes the most common cycle as a stale read: a later transaction missed an acknowledged write. Returns
+ * undefined for other cycles.
+ */
 export function staleRead(
   txns: Transactions,
   edges: readonly CycleEdge[],

@@ -12,7 +12,7 @@ export interface Cycle {
   readonly edges: readonly CycleEdge[];
 }
 
-/** A kind of cycle, before session order and real time come into it. Worst first. */
+/** A class of cycles, ignoring session and real-time order. See `Walk` for `kinds` and `blocks`. */
 export interface CycleClass {
   readonly kind: string;
   readonly kinds: number;
@@ -21,6 +21,7 @@ export interface CycleClass {
   readonly rw: 'none' | 'one' | 'some';
 }
 
+/** Cycle classes, most severe first. */
 export const CLASSES: readonly CycleClass[] = [
   { kind: 'G0', kinds: WW, blocks: 0, rw: 'none' },
   { kind: 'G1c', kinds: WW | WR, blocks: 0, rw: 'none' },
@@ -30,16 +31,19 @@ export const CLASSES: readonly CycleClass[] = [
   { kind: 'G2-item', kinds: WW | WR | RW, blocks: 0, rw: 'some' },
 ];
 
-/** Which orders besides the dependencies count. */
+/** The orders that count in addition to the dependencies. */
 export interface Level {
   readonly session: boolean;
   readonly realtime: boolean;
 }
 
-/** After a cycle was found, so many more steps go into finding a shorter one. */
+/** Step budget for finding a shorter cycle after the first. */
 const STEPS_FOR_SHORTER = 500_000;
 
-/** The kind of a cycle, by its edges, so that the name is right even after a search that stopped at its budget. */
+/**
+ * Classifies a cycle by its edges, so that the name is right even if the search for a more severe class ran
+ * out of steps.
+ */
 export function kindOf({ kind }: CycleClass, edges: readonly CycleEdge[]): AnomalyKind {
   if (kind === 'prefix-violation') return kind;
   const has = (k: number) => edges.some((edge) => edge.kind === k);
@@ -60,13 +64,14 @@ export function cycleOf(
 ): readonly CycleEdge[] | undefined | 'undecided' {
   const walk = { kinds, blocks, session, realtime };
   if (rw === 'none') return firstOf(part, components(part.graph, walk), (sub) => anyCycle(sub, walk, steps));
-  const tangles = tanglesWithRw(part.graph, walk);
+  const sccs = tanglesWithRw(part.graph, walk);
   const back = rw === 'one' ? { ...walk, kinds: kinds & ~RW } : walk;
-  return firstOf(part, tangles, (sub) => cycleWithRw(sub, new PathSearch(sub), back, steps));
+  return firstOf(part, sccs, (sub) => cycleWithRw(sub, new PathSearch(sub), back, steps));
 }
 
 /**
- * A shortest cycle of the kind, or of a worse one, in a graph that has one. `updates`: whether a transaction writes.
+ * Returns a shortest cycle of the given or a more severe kind. The graph must have one. `updates[t]` is
+ * whether transaction `t` writes.
  */
 export function cycleAmong(
   graph: Graph,
@@ -74,23 +79,23 @@ export function cycleAmong(
   level: Level,
   updates: readonly boolean[],
 ): readonly CycleEdge[] {
-  const patient = new Steps(Number.POSITIVE_INFINITY);
-  const cycle = kind === 'G-update' ? cycleOfUpdates(graph, (v) => updates[v]!, 0, patient) : undefined;
+  const unlimited = new Steps(Number.POSITIVE_INFINITY);
+  const cycle = kind === 'G-update' ? cycleOfUpdates(graph, (v) => updates[v]!, 0, unlimited) : undefined;
   if (cycle !== undefined && cycle !== 'undecided') return cycle;
   const name = kind.replace(/-(process|realtime)$/, '');
   const whole = { graph, nodes: Int32Array.from({ length: graph.size }, (_, v) => v) };
   const wanted = CLASSES.filter((each) => each.rw === 'none' || each.kind === name);
   for (const each of wanted) {
-    const edges = cycleOf(whole, each, level, patient);
+    const edges = cycleOf(whole, each, level, unlimited);
     if (edges !== undefined && edges !== 'undecided') return edges;
   }
-  const pair = missedByNeighbour(graph, kind === 'lost-update' ? WW : WW | WR);
+  const pair = twoEdgeCycle(graph, kind === 'lost-update' ? WW : WW | WR);
   if (pair === undefined) throw new Error(`there is no cycle of kind ${kind} where one was found`);
   return pair;
 }
 
-/** A transaction that misses something of one that it depends on directly. */
-function missedByNeighbour(
+/** Finds a cycle of two edges: an anti-dependency, and an edge of one of `kinds` back. */
+function twoEdgeCycle(
   { size, first, to, kind, witness }: Graph,
   kinds: number,
 ): readonly CycleEdge[] | undefined {
@@ -112,14 +117,17 @@ function missedByNeighbour(
   return undefined;
 }
 
-/** The first cycle found in the subgraphs of these node sets, smallest first, in the numbers of the whole graph. */
+/**
+ * Searches the subgraphs of these node sets, smallest first. Returns the first cycle, numbered as in the
+ * whole graph.
+ */
 function firstOf(
   part: Part,
-  tangles: readonly Int32Array[],
+  sccs: readonly Int32Array[],
   find: (graph: Graph) => readonly CycleEdge[] | undefined | 'undecided',
 ): readonly CycleEdge[] | undefined | 'undecided' {
   let outcome: undefined | 'undecided';
-  for (const nodes of [...tangles].sort((a, b) => a.length - b.length)) {
+  for (const nodes of [...sccs].sort((a, b) => a.length - b.length)) {
     const sub = nodes.length === part.nodes.length ? undefined : induced(part.graph, nodes);
     const found = find(sub?.graph ?? part.graph);
     if (found === 'undecided') outcome = found;
@@ -137,7 +145,7 @@ export function anyCycle(graph: Graph, walk: Walk, steps: Steps): readonly Cycle
   const effort = new Steps(Math.min(STEPS_FOR_SHORTER, steps.remaining));
   let best: readonly CycleEdge[] | undefined;
   for (let v = 0; v < graph.txnCount && best?.length !== 2; v++) {
-    // There surely is a first one, so it isn't given up, whatever it costs.
+    // A cycle is known to exist, so the search for the first one has no budget.
     const spending = best === undefined ? new Steps(Number.POSITIVE_INFINITY) : effort;
     best = paths.shortest(v, v, walk, best === undefined ? graph.size : best.length - 1, 0, spending) ?? best;
     if (effort.exhausted) break;
@@ -145,7 +153,7 @@ export function anyCycle(graph: Graph, walk: Walk, steps: Steps): readonly Cycle
   return best;
 }
 
-/** A shortest cycle through some anti-dependency, from whose end `back` leads to its beginning. */
+/** Finds a shortest cycle that consists of an anti-dependency and a path back that `back` allows. */
 function cycleWithRw(
   { txnCount, size, first, to, kind, witness }: Graph,
   paths: PathSearch,

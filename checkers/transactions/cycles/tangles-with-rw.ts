@@ -3,17 +3,17 @@ import { type Graph, RW, VIA } from '../graph/graph.ts';
 import type { Walk } from '../graph/path-search.ts';
 
 /**
- * The node sets within which the closed walks with an anti-dependency run. Where some edges may not come before an
- * anti-dependency, these are the components of a graph with each node twice: as it is after an edge that an
- * anti-dependency may follow, and as it is after one that it may not.
+ * Returns the strongly connected components ("tangles") that contain an anti-dependency. If `walk.blocks`
+ * forbids an anti-dependency after some edge kinds, the components are computed on a product graph with two
+ * copies of each node: one where an anti-dependency may follow, and one where it may not.
  */
 export function tanglesWithRw(graph: Graph, walk: Walk): Int32Array[] {
   if (walk.blocks === 0) return withRw(graph, components(graph, walk), 0);
-  const tangles = withRw(graph, components(twice(graph, walk.blocks), walk), graph.size);
+  const tangles = withRw(graph, components(productGraph(graph, walk.blocks), walk), graph.size);
   return tangles.map((states) => Int32Array.from(new Set(states.map((state) => state % graph.size))).sort());
 }
 
-/** The node sets, sorted each, inside which there is an anti-dependency; its end is sought `offset` further up. */
+/** Keeps the node sets that contain an anti-dependency. Its target is looked up as node `to + offset`. */
 function withRw({ size, first, to, kind }: Graph, sets: readonly Int32Array[], offset: number): Int32Array[] {
   const label = new Int32Array(size + offset);
   sets.forEach((nodes, i) => {
@@ -29,8 +29,8 @@ function withRw({ size, first, to, kind }: Graph, sets: readonly Int32Array[], o
   }
 }
 
-/** The graph of states: node `v` where an anti-dependency may follow, and `size + v` where none may. */
-function twice(graph: Graph, blocks: number): Graph {
+/** Builds the product graph: node `v` allows an anti-dependency next, and node `size + v` does not. */
+function productGraph(graph: Graph, blocks: number): Graph {
   const { size } = graph;
   const edges = graph.to.length;
   const first = new Int32Array(2 * size + 1);

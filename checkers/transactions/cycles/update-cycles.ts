@@ -2,12 +2,12 @@ import { type Graph, GraphBuilder, RW, WR, WW } from '../graph/graph.ts';
 import { type CycleEdge, PathSearch } from '../graph/path-search.ts';
 import { Steps } from '../graph/steps.ts';
 
-/** After a cycle was found, so many more steps go into finding a shorter one. */
+/** Step budget for finding a shorter cycle after the first. */
 const STEPS_FOR_SHORTER = 500_000;
 
 /**
- * A shortest cycle of which at most one transaction only reads (Adya 1999, section 4.3.2); undefined when there is none.
- * Edges of kind `also` count as dependencies do.
+ * Finds a shortest cycle with at most one read-only transaction (Adya 1999, section 4.3.2). Edges of kind
+ * `also` count as dependencies.
  */
 export function cycleOfUpdates(
   graph: Graph,
@@ -29,7 +29,10 @@ export function cycleOfUpdates(
   return best?.map((edge) => ({ ...edge, from: edge.from % size }));
 }
 
-/** The edges of transaction `v` that only reads leave from node `size + v`, to which none leads: so no path runs through it. */
+/**
+ * Moves the outgoing edges of each read-only transaction `v` to a new node `size + v`, so that no path passes
+ * through it.
+ */
 function withSplitReaders(
   { size, txnCount, first, to, kind, witness }: Graph,
   updates: (v: number) => boolean,

@@ -1,10 +1,10 @@
 import type { Transactions } from '../input/micro-operations.ts';
 
-/** Transactions in chains, within each of which every one happened before the next: here, the sessions. */
+/** A partition of transactions into chains that are totally ordered by happened-before, such as sessions. */
 export interface Chains {
   readonly count: number;
   readonly chain: Int32Array;
-  /** Place in the chain, from 1; 0 for transactions that are in none. */
+  /** One-based position in the chain, or 0 for a transaction in no chain. */
   readonly place: Int32Array;
   /** The transactions of chain `c`, in order: `first[c] <= i < first[c + 1]`. */
   readonly first: Int32Array;

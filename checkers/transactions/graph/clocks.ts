@@ -3,8 +3,8 @@ import { type ReadsFrom, sourceTxn } from '../input/reads-from.ts';
 import type { Chains } from './chains.ts';
 
 /**
- * Vector clocks over a block of chains: how much of each chain happened before each transaction, by session order and
- * reads-from (Mattern 1989).
+ * Vector clocks (Mattern 1989) restricted to a range of chains. For each transaction, they count the
+ * transactions of each chain that precede it in session order and reads-from.
  */
 export class Clocks {
   /** `times[t * width + c - from]`: transactions of chain `c` that happened before `t`. */
@@ -23,7 +23,7 @@ export class Clocks {
   ) {
     this.from = from;
     this.width = to - from;
-    // To compare clocks is mostly to wait for memory, so they are as small as they can be.
+    // Comparing clocks is memory-bound, so use the narrowest element type.
     const Times = longest(chains) < 0x1_0000 ? Uint16Array : Int32Array;
     this.times = new Times(txns.size * this.width);
     const { opKind, firstOp } = txns;
@@ -39,14 +39,14 @@ export class Clocks {
     }
   }
 
-  /** Puts `before` and all that happened before it before `t`. */
+  /** Merges `before` and its causal past into the clock of `t`. */
   private join(t: number, before: number, { chain, place }: Chains): void {
     const { times, from, width } = this;
     const slot = chain[before]! - from;
     const base = t * width;
     const other = before * width;
     if (slot >= 0 && slot < width) {
-      // If `before` is known already, so is everything before it.
+      // A clock that covers `before` already covers its causal past.
       if (times[base + slot]! >= place[before]!) return;
       times[base + slot] = place[before]!;
     }

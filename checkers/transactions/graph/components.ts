@@ -1,15 +1,15 @@
 import { type Graph, type Orders, VIA } from './graph.ts';
 
-/** In place of a number in the order of discovery: the node's component is complete. */
+/** Replaces a node's discovery number once its component is complete. */
 const DONE = 0x7fffffff;
 
 /**
  * The strongly connected components of more than one node, each with its nodes sorted (Tarjan 1972, without
  * recursion).
  *
- * Real time is walked over one virtual node for each transaction `j`, which stands for all that began with `j` or
- * later: its successors are `j` and the virtual node of `j + 1`, and a transaction that ended leads to the virtual
- * node of the first that began after it.
+ * Real-time order uses one virtual node per transaction `j`, which represents `j` and all transactions
+ * invoked after it. Its successors are `j` and the virtual node of `j + 1`. A completed transaction has an
+ * edge to the virtual node of the first transaction invoked after its completion.
  */
 export function components(graph: Graph, orders: Orders): Int32Array[] {
   const { size, txnCount, first, to, kind, next, after } = graph;
@@ -69,7 +69,7 @@ export function components(graph: Graph, orders: Orders): Int32Array[] {
     openLength = start;
   }
 
-  /** The next successor of `v` not looked at yet, or -1. */
+  /** Returns the next successor of `v`, or -1 if none is left. */
   function successor(v: number): number {
     if (v >= size) {
       const j = v - size;

@@ -1,8 +1,9 @@
 import { type GraphBuilder, VIA } from './graph.ts';
 
 /**
- * Adds edges to all members of a set but one, for many sources, in space linear in the set: two chains of junctions,
- * of which one leads to the members from some place on and the other to those up to some place.
+ * Connects many sources to all members of a set except the source itself, in space linear in the set. It uses
+ * two chains of junctions: `upwards[i]` reaches members i and above, and `downwards[i]` members i and below.
+ * Member i then needs only two edges, to `downwards[i - 1]` and `upwards[i + 1]`.
  */
 export class Fan {
   private readonly builder: GraphBuilder;

@@ -3,23 +3,23 @@ export const WW = 1;
 export const WR = 2;
 export const RW = 4;
 /**
- * Out of a junction: a node that stands between many readers and many writers, so that their product need not be
- * stored. It carries on whatever led into the junction.
+ * An edge out of a junction. A junction is an auxiliary node that connects m readers to n writers with m + n
+ * edges. The edge inherits the kind of the edge that entered the junction.
  */
 export const VIA = 8;
-/** Two transactions of one session, the earlier first, where not all of session order counts. */
+/** Session order. Stored explicitly where only part of that order applies. */
 export const SESSION = 16;
-/** The earlier ended before the later began. Never stored. */
+/** Real-time order: the source completed before the target began. Never stored. */
 export const REALTIME = 32;
-/** Must have been committed before: someone saw the one, which wrote a key, and still read it from the other. */
+/** Commit order: a reader saw the source, which wrote a key, but read that key from the target. */
 export const COMMIT = 64;
-/** One way in which versions that nobody read may have followed each other. Proves that an order exists, never that none does. */
+/** A guessed order of unread versions. It can prove that a valid order exists, but never that none does. */
 export const GUESSED = 128;
 
 /**
- * Transactions and what orders them. The stored edges are the dependencies; session order and real time are implicit:
- * `next` is the following transaction of the session, and everything from `after` on began after this one ended
- * (transactions are numbered in the order of their invocations), which is real-time order without a single edge.
+ * A dependency graph of transactions, in compressed sparse row form. Only dependencies are stored as edges.
+ * Session order is implicit in `next`. Real-time order is implicit in `after`, because transactions are
+ * numbered in invocation order.
  */
 export interface Graph {
   /** Transactions, then junctions. */
@@ -55,7 +55,7 @@ export class GraphBuilder {
   private kind: Uint16Array;
   private witness: Int32Array;
 
-  /** `expected`: about so many edges there will be. */
+  /** `expected` is the estimated number of edges. */
   constructor(txnCount: number, expected = 64) {
     this.txnCount = txnCount;
     this.source = new Int32Array(expected);
@@ -115,7 +115,7 @@ export class GraphBuilder {
   }
 }
 
-/** The column with a place for each junction too. */
+/** Extends a per-transaction column to cover the junctions. */
 function padded(column: Int32Array, size: number, filler: number): Int32Array {
   if (column.length === size) return column;
   const out = new Int32Array(size).fill(filler);
@@ -142,7 +142,7 @@ export function eachNewer(graph: Graph, v: number, visit: (w: number, witness: n
   }
 }
 
-/** The graph of some kinds of a graph's edges, and more edges. */
+/** Copies the graph with only the edges of `kinds`, plus the edges that `add` emits. */
 export function extendedWith(
   graph: Graph,
   kinds: number,
@@ -159,7 +159,7 @@ export function extendedWith(
   return { ...builder.build(graph.next, graph.after), txnCount: graph.txnCount };
 }
 
-/** A part of a graph, its nodes numbered anew in the same order. */
+/** A subgraph whose nodes are renumbered in their original order. */
 export interface Part {
   readonly graph: Graph;
   /** The number of each node in the whole graph. */

@@ -10,19 +10,19 @@ export interface CycleEdge {
   readonly witness: number;
 }
 
-/** Which walks count. */
+/** Restrictions on the walks that a search may take. */
 export interface Walk extends Orders {
   /**
-   * The kinds of edge that no anti-dependency may follow directly. `RW` itself for snapshot isolation, whose cycles have
-   * no two of them next to each other (Fekete et al. 2005); 0 for no such rule.
+   * Edge kinds that an anti-dependency may not directly follow, or 0. For snapshot isolation this is `RW`,
+   * because it forbids only cycles without adjacent anti-dependencies (Fekete et al. 2005).
    */
   readonly blocks: number;
 }
 
 /**
- * Shortest walks between transactions by breadth-first search. A state is a node with whether the walk came to
- * it by an edge that no anti-dependency may follow. One search touches no memory but that
- * of the states it reaches, so that many searches may share the object.
+ * Breadth-first search for shortest walks between transactions. A state is `2 * node + blocked`, where
+ * `blocked` means that an anti-dependency may not follow. A search touches only the states that it reaches,
+ * so the object is cheap to reuse.
  */
 export class PathSearch {
   private readonly graph: Graph;
@@ -43,8 +43,9 @@ export class PathSearch {
   }
 
   /**
-   * The shortest walk of 1 to `limit` edges from `start`, to which an edge of kind `incoming` led, to `end`, which may be
-   * the same transaction. Undefined when there is none, or the steps ran out.
+   * Finds the shortest walk of 1 to `limit` edges from `start` to `end`, which may be equal. `incoming` is
+   * the kind of the edge that led to `start`. Returns undefined if there is no such walk or the steps run
+   * out.
    */
   shortest(
     start: number,
@@ -95,7 +96,7 @@ export class PathSearch {
 
     function reach(state: number, from: number, edge: number): void {
       if (seen[state] === epoch || goalFrom >= 0) return;
-      // Coming back to the beginning of an anti-dependency, the walk must end with an edge that one may follow.
+      // The walk must end in an unblocked state, because an anti-dependency may follow it to close the cycle.
       if (state === end * 2) {
         goalFrom = from;
         goalVia = edge;

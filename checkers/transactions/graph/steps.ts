@@ -1,4 +1,4 @@
-/** Why something is undecided when they are used up. */
+/** Reason given when a search exhausts its step budget. */
 export const OUT_OF_STEPS = 'the steps ran out';
 
 /** Counts the steps of a search, so that giving up is reproducible. */
