@@ -51,7 +51,7 @@ const IMPLIES = {
   'strong-session-read-uncommitted': ['read-uncommitted'],
   'read-committed': ['read-uncommitted'],
   'read-uncommitted': [],
-  // In these, each session may have an order of its own, so no cycle over several sessions counts.
+  // These models allow each session its own order, so cycles across sessions do not refute them.
   PRAM: ['read-your-writes', 'monotonic-reads', 'monotonic-writes'],
   'read-your-writes': [],
   'monotonic-reads': [],
@@ -87,12 +87,12 @@ export const MODEL_ALIASES: Readonly<Record<string, ConsistencyModel>> = {
 
 const IMPLIED = closure();
 
-/** The models that hold whenever `model` does, itself among them. */
+/** The models that `model` implies, including itself. */
 export function impliedBy(model: ConsistencyModel): ReadonlySet<ConsistencyModel> {
   return IMPLIED.get(model)!;
 }
 
-/** The models that fall with any of `broken`: these and all stronger ones. */
+/** The models that are refuted if `broken` are: these and all stronger ones. */
 export function brokenWith(broken: Iterable<ConsistencyModel>): Set<ConsistencyModel> {
   const weakest = new Set(broken);
   return new Set(
@@ -105,7 +105,7 @@ export function directlyImpliedBy(model: ConsistencyModel): readonly Consistency
   return IMPLIES[model];
 }
 
-/** Of `models`, those that no other of them implies. */
+/** The maximal elements of `models`: those that no other one implies. */
 export function strongest(models: ReadonlySet<ConsistencyModel>): ConsistencyModel[] {
   return CONSISTENCY_MODELS.filter(
     (model) =>
@@ -113,7 +113,7 @@ export function strongest(models: ReadonlySet<ConsistencyModel>): ConsistencyMod
   );
 }
 
-/** Of `models`, those that imply no other of them. */
+/** The minimal elements of `models`: those that imply no other one. */
 export function weakest(models: ReadonlySet<ConsistencyModel>): ConsistencyModel[] {
   return CONSISTENCY_MODELS.filter(
     (model) =>
@@ -123,7 +123,7 @@ export function weakest(models: ReadonlySet<ConsistencyModel>): ConsistencyModel
 
 function closure(): Map<ConsistencyModel, ReadonlySet<ConsistencyModel>> {
   const out = new Map<ConsistencyModel, ReadonlySet<ConsistencyModel>>();
-  // Each row of the table names only rows below it, or the order of these two loops would matter.
+  // Each row of `IMPLIES` names only rows below it, so one bottom-up pass is enough.
   for (const model of [...CONSISTENCY_MODELS].reverse()) {
     const implied = new Set<ConsistencyModel>([model]);
     for (const weaker of IMPLIES[model]) for (const each of closureOf(weaker, out)) implied.add(each);

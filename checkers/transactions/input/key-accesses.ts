@@ -2,16 +2,16 @@ import type { Chains } from '../graph/chains.ts';
 import { READ, type Transactions } from './micro-operations.ts';
 import { NONE, type ReadsFrom } from './reads-from.ts';
 
-/** Readers and writers of each key, chain after chain, in the order of each chain. */
+/** Readers and writers of each key, sorted by chain and then by position in the chain. */
 export interface KeyAccesses {
   /** The transactions that wrote key `k`, each once: `firstWriter[k] <= i < firstWriter[k + 1]`. */
   readonly firstWriter: Int32Array;
   readonly writers: Int32Array;
-  /** The place of each of them in its chain: to look it up there would be to wait for memory. */
+  /** Each writer's position in its chain, copied here to avoid cache misses. */
   readonly places: Int32Array;
-  /** By writing micro-operation, where its transaction stands among the writers. */
+  /** For each write micro-operation, the index of its transaction in `writers`. */
   readonly writerOf: Int32Array;
-  /** The reads of key `k` of which it is known what they returned: `firstRead[k] <= i < firstRead[k + 1]`. */
+  /** The reads of key `k` that have a known source: `firstRead[k] <= i < firstRead[k + 1]`. */
   readonly firstRead: Int32Array;
   readonly reads: Int32Array;
 }

@@ -1,2 +1,2 @@
-/** Which of two writers of a key is known to come first. */
+/** Whether transaction `a` is known to have written `key` before transaction `b`. */
 export type KnownOrder = (key: number, a: number, b: number) => boolean;

@@ -12,23 +12,23 @@ export const WRITE = 1;
 export type Dialect = 'list-append' | 'rw-register';
 
 /**
- * The transactions of a history in columns, numbered in the order of their invocations; those first whose invocation was
- * not recorded, since they may have begun at any time before their completion. Micro-operation `o` of
- * transaction `t` has `firstOp[t] <= o < firstOp[t + 1]`. Of transactions that failed or whose outcome is unknown only
- * the writes stand here: their reads had no answer.
+ * A history's transactions as columns, numbered in invocation order. Transactions without a recorded
+ * invocation come first, because they may have begun at any earlier time. Transaction `t` has the
+ * micro-operations `firstOp[t] <= o < firstOp[t + 1]`. Failed and indeterminate transactions keep only their
+ * writes, because their reads have no result.
  */
 export interface Transactions {
   readonly history: History;
   readonly dialect: Dialect;
   readonly size: number;
-  /** Event positions; -1 where the event was not recorded, which is true of one of them at most. */
+  /** Event indices of the invocation and the completion. At most one of the two is -1 (not recorded). */
   readonly invoke: Int32Array;
   readonly complete: Int32Array;
-  /** `OK`, `FAIL` or `INFO`, the last also without a completion. */
+  /** `OK`, `FAIL` or `INFO`. A transaction without a completion is `INFO`. */
   readonly status: Uint8Array;
   /**
-   * Dense number of the process. Where a process goes on after a transaction whose outcome is unknown, that transaction
-   * stands alone in a session of its own: it may take effect at any later time.
+   * Session number, normally one per process. If a process continues after an indeterminate transaction, that
+   * transaction gets a session of its own, because it may take effect at any later time.
    */
   readonly session: Int32Array;
   readonly sessionCount: number;
@@ -39,20 +39,23 @@ export interface Transactions {
   readonly opTxn: Int32Array;
   readonly opKind: Uint8Array;
   readonly opKey: Int32Array;
-  /** The value that was written, or read from a register, by number; `NIL` for a read of nothing. The length of a list read. */
+  /**
+   * Id of the value written, or read from a register (`NIL` for the initial value). For a list read, the
+   * list's length.
+   */
   readonly opValue: Int32Array;
-  /** The list that each read returned; undefined for whatever else. */
+  /** The list that each list read returned. Undefined for other micro-operations. */
   readonly lists: readonly (readonly unknown[] | undefined)[];
   readonly keyNames: readonly unknown[];
   readonly values: ValueIds;
   readonly initial: InitialValues;
 }
 
-const NOTHING: readonly unknown[] = [];
+const EMPTY_LIST: readonly unknown[] = [];
 
 /**
- * Reads the transactions out of a history. Throws a `MalformedOp` for a value that is no list of micro-operations, and for
- * a write of the initial value: reads of the two would be ambiguous.
+ * Extracts the transactions from a history. Throws `MalformedOp` for a value that is not a list of
+ * micro-operations, and for a write of the initial value, which would make reads ambiguous.
  */
 export function readTransactions(
   history: History,
@@ -63,17 +66,18 @@ export function readTransactions(
   const { size, status } = frame;
   const writeName = dialect === 'list-append' ? 'append' : 'w';
   const firstOp = new Int32Array(size + 1);
-  // Counting first spares copies of columns that grow, and with them collections of a heap that holds the history.
-  let most = 0;
-  for (let t = 0; t < size; t++) most += microsOf(history, frame, t).length;
-  const opTxn = new Int32Array(most);
-  const opKind = new Uint8Array(most);
-  const opKey = new Int32Array(most);
-  const opValue = new Int32Array(most);
+  // Count first: growing the columns would trigger garbage collections of a heap that holds the whole
+  // history.
+  let capacity = 0;
+  for (let t = 0; t < size; t++) capacity += microsOf(history, frame, t).length;
+  const opTxn = new Int32Array(capacity);
+  const opKind = new Uint8Array(capacity);
+  const opKey = new Int32Array(capacity);
+  const opValue = new Int32Array(capacity);
   const lists: (readonly unknown[] | undefined)[] = [];
   const keys = new KeyIds();
   const values = new ValueIds();
-  const isAnyInitial = initial.initial != null || initial.initialKeys !== undefined;
+  const hasInitialValues = initial.initial != null || initial.initialKeys !== undefined;
   let o = 0;
   for (let t = 0; t < size; t++) {
     firstOp[t] = o;
@@ -83,16 +87,16 @@ export function readTransactions(
         if (status[t] !== OK) continue;
         opKind[o] = READ;
         if (dialect === 'rw-register') {
-          const isFirst = isAnyInitial ? isInitial(initial, key, value) : value == null;
+          const isFirst = hasInitialValues ? isInitial(initial, key, value) : value == null;
           opValue[o] = isFirst ? NIL : values.id(value ?? null);
         } else {
-          const list = value ?? NOTHING;
+          const list = value ?? EMPTY_LIST;
           if (!Array.isArray(list)) throw malformed(history, eventRead(history, frame, t), 'reads of lists');
           opValue[o] = list.length;
           lists[o] = list;
         }
       } else if (kind === writeName && value != null) {
-        if (isAnyInitial && isInitial(initial, key, value))
+        if (hasInitialValues && isInitial(initial, key, value))
           throw new MalformedOp(
             `event ${history.number(eventRead(history, frame, t))} writes ${formatValue(value)} to key ${formatValue(key)}, ` +
               'which held that at first; this checker needs values that are written to a key once only',
@@ -119,7 +123,10 @@ export function readTransactions(
   return { history, dialect, ...frame, firstOp, ...columns, lists, keyNames: keys.names, values, initial };
 }
 
-/** The event that has a transaction's micro-operations: its reads are known only once it is acknowledged. */
+/**
+ * The event that holds a transaction's micro-operations: the completion if it has results, otherwise the
+ * invocation.
+ */
 function eventRead(history: History, { status, invoke, complete }: Frame, t: number): number {
   const answered = status[t] === OK && history.value(complete[t]!) != null;
   return answered || invoke[t]! < 0 ? complete[t]! : invoke[t]!;
@@ -145,11 +152,11 @@ function readFrame(history: History): Frame {
   const txn = history.fCode('txn');
   const { f, type, process, pair } = history;
   let size = 0;
-  let alone = 0;
+  let uninvoked = 0;
   for (let i = 0; i < history.length; i++) {
     if (!begins(i)) continue;
     size++;
-    if (type[i] !== INVOKE) alone++;
+    if (type[i] !== INVOKE) uninvoked++;
   }
   const invoke = new Int32Array(size).fill(-1);
   const complete = new Int32Array(size).fill(-1);
@@ -160,18 +167,18 @@ function readFrame(history: History): Frame {
   const lastOf: number[] = [];
   let sessionCount = 0;
   const begun = new Int32Array(history.length);
-  let next = alone;
-  let nextAlone = 0;
+  let next = uninvoked;
+  let nextUninvoked = 0;
   for (let i = 0; i < history.length; i++) {
     if (begins(i)) {
-      const t = type[i] === INVOKE ? next++ : nextAlone++;
+      const t = type[i] === INVOKE ? next++ : nextUninvoked++;
       if (type[i] === INVOKE) invoke[t] = i;
       let s = sessions.get(process[i]!);
       if (s === undefined) sessions.set(process[i]!, (s = sessionCount++));
       const before = lastOf[s];
       if (before !== undefined && status[before] === INFO) session[before] = sessionCount++;
       if (before !== undefined && before > t) {
-        // It stands before one that its process began earlier: their numbers don't give their order.
+        // This transaction is numbered before an earlier one of its process, so it cannot share that session.
         session[t] = sessionCount++;
       } else {
         session[t] = s;
@@ -187,25 +194,25 @@ function readFrame(history: History): Frame {
   }
   return { size, invoke, complete, status, session, sessionCount, after };
 
-  /** An invocation, or a completion that stands alone, as in histories that recorded nothing else. */
+  /** Whether event `i` starts a transaction: an invocation, or a completion without one. */
   function begins(i: number): boolean {
     return f[i] === txn && process[i]! >= 0 && (type[i] === INVOKE || pair[i]! < 0);
   }
 }
 
-/** The event that stands for a transaction in a proof: its completion, or its invocation where there is none. */
+/** The event that represents a transaction in a counterexample: its completion, or else its invocation. */
 export function eventOf(txns: Transactions, t: number): number {
   return txns.complete[t]! < 0 ? txns.invoke[t]! : txns.complete[t]!;
 }
 
-/** The events that stand for transactions in a proof, in order. */
+/** The sorted, distinct events that represent these transactions in a counterexample. */
 export function events(txns: Transactions, members: readonly number[]): number[] {
   return [...new Set(members)].map((t) => eventOf(txns, t)).sort((a, b) => a - b);
 }
 
 /** The acknowledged transactions in the order of their completions. */
 export function acknowledged({ history, size, status, complete }: Transactions): Int32Array {
-  /** By event, one more than the transaction that it completes; sorting a million of them would take longer. */
+  /** For each event, 1 + the transaction that it completes. This bucket sort is faster than a comparison sort. */
   const completed = new Int32Array(history.length);
   let count = 0;
   for (let t = 0; t < size; t++) {

@@ -2,20 +2,26 @@ import { elementWrite, externalLength, type ListVersions } from '../lists/versio
 import { READ, type Transactions } from './micro-operations.ts';
 import type { WriteIndex } from './write-index.ts';
 
-/** The version read was there before any write. */
+/** Source of a read of the initial version. */
 export const INITIAL = -1;
-/** A read of the transaction's own write, or of something that no committed transaction wrote; no dependency. */
+/**
+ * Source of a read that creates no dependency: it read its own transaction's write, or a value that no
+ * committed transaction wrote.
+ */
 export const NONE = -2;
 
 /** The writers of the values that reads returned. */
 export interface ReadsFrom {
-  /** Of each read, the micro-operation that wrote the version, or `INITIAL`, or `NONE`; `NONE` for writes. */
+  /** For each read, the micro-operation that wrote its version, `INITIAL` or `NONE`. `NONE` for writes. */
   readonly source: Int32Array;
-  /** Whether each transaction took effect: it was acknowledged, or its outcome is unknown and someone saw its writes. */
+  /**
+   * Whether each transaction took effect: it was acknowledged, or it is indeterminate and its writes were
+   * read.
+   */
   readonly committed: Uint8Array;
 }
 
-/** The version that each list read returned, by its last element that the reading transaction did not append itself. */
+/** Resolves each list read to the append of its last element, ignoring the reader's own appends. */
 export function listReadsFrom(txns: Transactions, writes: WriteIndex, versions: ListVersions): ReadsFrom {
   const source = new Int32Array(txns.opKind.length).fill(NONE);
   for (let o = 0; o < source.length; o++) {
@@ -30,7 +36,7 @@ export function listReadsFrom(txns: Transactions, writes: WriteIndex, versions: 
   return { source, committed: versions.committed };
 }
 
-/** The transaction that wrote what read `o` returned; `INITIAL` and `NONE` as they are. */
+/** The transaction that wrote what read `o` returned, or `INITIAL` or `NONE`. */
 export function sourceTxn(txns: Transactions, { source }: ReadsFrom, o: number): number {
   const write = source[o]!;
   return write < 0 ? write : txns.opTxn[write]!;

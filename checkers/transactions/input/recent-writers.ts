@@ -5,20 +5,24 @@ import type { KeyAccesses } from './key-accesses.ts';
 import { READ, type Transactions, WRITE } from './micro-operations.ts';
 
 /**
- * The writers of each key in one causal order of all transactions, and from which of them on anything can be unknown to a
- * later transaction: a few only, as long as every session that goes on keeps reading what the others write.
+ * Lists each key's writers in a topological order of causality, to bound the range of writers that may be
+ * concurrent with a transaction. The range is short as long as active sessions keep reading each other's
+ * writes.
  */
 export class RecentWriters {
-  /** By place, as many for each key as in `KeyAccesses`: of each its number there, its chain and its place in that. */
+  /**
+   * One entry per writer, with the same range per key as in `KeyAccesses`: the writer's index there, its
+   * chain, and its position in the chain.
+   */
   readonly writers: Int32Array;
   readonly chains: Int32Array;
   readonly places: Int32Array;
-  /** By number in `KeyAccesses`, the index here of the first writer of the key that it may not know. */
+  /** For each index in `KeyAccesses`, the key's first entry that may be outside that writer's causal past. */
   readonly begin: Int32Array;
-  /** By read, the end of the writers of its key that stand before its transaction. */
+  /** For each read, the end of its key's entries that precede its transaction. */
   readonly end: Int32Array;
 
-  /** `order` must keep the causality that the clocks of all chains have. */
+  /** `clocks` must cover all chains, and `order` must be consistent with them. */
   constructor(
     txns: Transactions,
     { first, members, chain, place }: Chains,

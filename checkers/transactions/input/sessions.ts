@@ -2,8 +2,8 @@ import { OK } from '../../../histories/op.ts';
 import type { Transactions } from './micro-operations.ts';
 
 /**
- * The next committed transaction of the same process, or -1. One whose outcome is unknown has none: it may take effect
- * at any later time.
+ * Returns, for each transaction, the next committed transaction of its session, or -1. An indeterminate
+ * transaction has no successor, because it may take effect at any later time.
  */
 export function sessionSuccessors(txns: Transactions, committed: Uint8Array): Int32Array {
   const next = new Int32Array(txns.size).fill(-1);

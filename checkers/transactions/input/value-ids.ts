@@ -1,12 +1,12 @@
 import { identity } from '../../history/identity.ts';
 
-/** Small integers stand for themselves; whatever else gets a number from here up. */
+/** Small integers are their own ids. Other values get ids from this number up. */
 const FIRST_OTHER = 1 << 30;
 
-/** No value: what a register holds before its first write. */
+/** Id of a register's value before its first write. */
 export const NIL = -0x80000000;
 
-/** Numbers for values, so that they fit into typed arrays. Equal values have equal numbers. */
+/** Interns values as integer ids, so that they fit into typed arrays. */
 export class ValueIds {
   private readonly others: unknown[] = [];
   private readonly ids = new Map<unknown, number>();
@@ -15,11 +15,11 @@ export class ValueIds {
     if (typeof value === 'number' && Number.isInteger(value) && value > -FIRST_OTHER && value < FIRST_OTHER) {
       return value;
     }
-    const same = identity(value);
-    let id = this.ids.get(same);
+    const canonical = identity(value);
+    let id = this.ids.get(canonical);
     if (id === undefined) {
       id = FIRST_OTHER + this.others.length;
-      this.ids.set(same, id);
+      this.ids.set(canonical, id);
       this.others.push(value);
     }
     return id;
@@ -31,7 +31,7 @@ export class ValueIds {
   }
 }
 
-/** Keys small enough for a direct table. */
+/** Integer keys below this limit use a direct lookup table. */
 const TABLE_LIMIT = 1 << 22;
 
 /** Dense numbers for keys, in the order of their first appearance. */
@@ -47,9 +47,9 @@ export class KeyIds {
       if (id < 0) this.table[key] = id = this.names.push(key) - 1;
       return id;
     }
-    const same = identity(key);
-    let id = this.others.get(same);
-    if (id === undefined) this.others.set(same, (id = this.names.push(key) - 1));
+    const canonical = identity(key);
+    let id = this.others.get(canonical);
+    if (id === undefined) this.others.set(canonical, (id = this.names.push(key) - 1));
     return id;
   }
 

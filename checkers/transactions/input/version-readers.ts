@@ -8,7 +8,7 @@ export class VersionReads {
   /** Reads of version `v` are `first[v] <= i < first[v + 1]`; the initial version of key `k` is number `ops + k`. */
   readonly first: Int32Array;
   readonly reads: Int32Array;
-  /** Where each read stands in `reads`. */
+  /** Index of each read in `reads`. */
   readonly place: Int32Array;
 
   constructor(txns: Transactions, { source }: ReadsFrom) {
@@ -28,7 +28,7 @@ export class VersionReads {
     }
   }
 
-  /** Whether micro-operation `o` is a read of which it is known what it returned. */
+  /** Whether micro-operation `o` is a read with a known source. */
   counts(o: number): boolean {
     return this.txns.opKind[o] === READ && this.source[o] !== NONE;
   }
@@ -43,7 +43,7 @@ export class VersionReads {
   }
 }
 
-/** Tracks, during a search for an order, which reads of each version are still to come; at first all. */
+/** Tracks which reads of each version are not yet placed (served) during a search for a serial order. */
 export class VersionReaders {
   private readonly all: VersionReads;
   private readonly left: Int32Array;
@@ -60,7 +60,7 @@ export class VersionReaders {
     this.served = new Uint8Array(place.length);
   }
 
-  /** A transaction other than `t` that has yet to read a version, the last of those; -1 when there is none. */
+  /** Returns the last transaction other than `t` with an unserved read of the version, or -1. */
   waiting(version: number, key: number, t: number): number {
     const { first, reads, txns } = this.all;
     const v = this.all.number(version, key);

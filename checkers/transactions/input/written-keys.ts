@@ -3,7 +3,7 @@ import { type Transactions, WRITE } from './micro-operations.ts';
 /** Which keys each transaction wrote: a hash table with open addressing. */
 export class WrittenKeys {
   private readonly txns: Transactions;
-  /** A writing micro-operation's number plus one, the first of its transaction to its key; 0 is an empty slot. */
+  /** 1 + the first micro-operation by which a transaction wrote a key, or 0 for an empty slot. */
   private readonly slots: Int32Array;
   private readonly mask: number;
   /** How many different keys each transaction wrote. */

@@ -9,8 +9,9 @@ import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
 import { elementWrite, externalLength, type ListVersions } from './versions.ts';
 
 /**
- * The dependencies between transactions on lists (Adya 1999, section 3.1). A committed append that the longest read
- * doesn't show comes after all that it shows, because lists only grow; among themselves such appends have no known order.
+ * Builds the dependency graph for list transactions (Adya 1999, section 3.1). Lists only grow, so a committed
+ * append that is missing from the longest read follows all appends in that read. The order among such appends
+ * is unknown.
  */
 export function listDependencies(
   txns: Transactions,
@@ -30,16 +31,17 @@ export function listDependencies(
     const source = sourceWrite < 0 ? -1 : txns.opTxn[sourceWrite]!;
     if (source >= 0 && committed[source] === 1) builder.edge(source, reader, WR, o);
     if (ordered[txns.opKey[o]!] === 0) continue;
-    overwritten(o, reader, source, length);
+    addAntiDependencies(o, reader, source, length);
   }
   return builder.build(sessionSuccessors(txns, committed), txns.after);
 
   /** Anti-dependencies of a read of the first `length` elements, whose last one `source` appended. */
-  function overwritten(o: number, reader: number, source: number, length: number): void {
+  function addAntiDependencies(o: number, reader: number, source: number, length: number): void {
     const key = txns.opKey[o]!;
     const end = first[key + 1]!;
     let i = nextCommitted[first[key]! + length + key]!;
-    // A read from the middle of `source` is an anomaly of its own (G1b), not a dependency on the rest of `source`.
+    // Reading an intermediate state of `source` is a separate anomaly (G1b), not a dependency on its later
+    // appends.
     while (i < end && txns.opTxn[writer[i]!] === source) i = nextCommitted[i + 1 + key]!;
     if (i < end) {
       const overwriter = txns.opTxn[writer[i]!]!;
@@ -78,7 +80,7 @@ export function listDependencies(
   }
 }
 
-/** Each read depends on a version and comes before the next; each version follows another. */
+/** Estimates the number of edges: two per read (wr and rw) and one per write (ww). */
 function edgesExpected({ opKind }: Transactions): number {
   let edges = 0;
   for (let o = 0; o < opKind.length; o++) edges += opKind[o] === READ ? 2 : 1;
@@ -86,8 +88,9 @@ function edgesExpected({ opKind }: Transactions): number {
 }
 
 /**
- * Edges between neighbours in each list, leaving out what was not committed. Returns the first committed version from
- * each place on, with one place more for each key than it has versions.
+ * Adds ww edges between consecutive committed appends of each list. Returns, for each position, the next
+ * committed version at or after it. Each key has one extra entry for its end, so version `i` has the index `i
+ * + key`.
  */
 function versionOrder(
   txns: Transactions,
@@ -114,6 +117,7 @@ function versionOrder(
   return nextCommitted;
 }
 
+/** The committed transactions whose appends to a key no read shows. */
 interface Tail {
   readonly fan: Fan;
   readonly members: ReadonlySet<number>;
@@ -121,7 +125,7 @@ interface Tail {
   updater: number;
 }
 
-/** By key, the committed transactions with appends that no read shows, each after the last version that was read. */
+/** Collects each key's tail, and orders it after the last version that was read. */
 function unseenAppends(txns: Transactions, versions: ListVersions, builder: GraphBuilder): Map<number, Tail> {
   const { first, writer, position, ordered, committed } = versions;
   const members = new Map<number, Set<number>>();
@@ -145,7 +149,7 @@ function unseenAppends(txns: Transactions, versions: ListVersions, builder: Grap
   return tails;
 }
 
-/** Most likely, appends that no read shows came in the order in which they were acknowledged. */
+/** Guesses that unread appends took effect in the order of their completions. */
 function guessOrder(txns: Transactions, key: number, unseen: number[], builder: GraphBuilder): void {
   unseen.sort((a, b) => eventOf(txns, a) - eventOf(txns, b));
   for (let i = 1; i < unseen.length; i++)

@@ -4,7 +4,10 @@ import { healingOf } from '../../history/final-reads.ts';
 import { eventOf, READ, type Transactions, WRITE } from '../input/micro-operations.ts';
 import { keyOf, keyText, txnName, valueText } from '../wording.ts';
 
-/** Adds `loss` to each anomaly whose counterexample has an acknowledged append that is gone for good. Names and validity stay as they are. */
+/**
+ * Adds `loss` to each anomaly whose counterexample includes a permanently lost, acknowledged append. Anomaly
+ * kinds and the verdict do not change.
+ */
 export function withLostAppends(verdict: Verdict, txns: Transactions): Verdict {
   if (verdict.anomalies.length === 0) return verdict;
   const lost = new Map<number, number[]>();

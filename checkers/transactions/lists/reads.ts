@@ -8,7 +8,7 @@ import type { WriteIndex } from '../input/write-index.ts';
 import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
 import { elementWrite, externalLength, isPrefix, type ListVersions } from './versions.ts';
 
-/** Everything that single reads of lists show to be wrong, without looking at any order between transactions. */
+/** Reports the anomalies that a single list read shows, independent of the order of transactions. */
 export function checkListReads(
   txns: Transactions,
   writes: WriteIndex,
@@ -47,7 +47,7 @@ function suspiciousKeys(txns: Transactions, { first, writer, position }: ListVer
   return suspects;
 }
 
-/** Elements of one transaction in another order than it appended them, or with one left out before another. */
+/** Reports a read in which one transaction's appends are reordered, or an earlier one is missing. */
 function checkProgramOrder(
   txns: Transactions,
   writes: WriteIndex,
@@ -78,7 +78,7 @@ function checkProgramOrder(
   }
 }
 
-/** Elements that stand twice, that nobody appended, or whose append failed. */
+/** Reports elements that are duplicated, were never appended, or come from a failed append. */
 function checkElements(
   txns: Transactions,
   writes: WriteIndex,
@@ -93,8 +93,8 @@ function checkElements(
     const write = elementWrite(txns, writes, versions, o, i);
     const element = () => JSON.stringify(list[i]);
     const read = () => phrase`${txnName(txns, reader)} ${readText(txns, o)}`;
-    const same = identity(list[i]);
-    if (seen.has(same)) {
+    const id = identity(list[i]);
+    if (seen.has(id)) {
       const ops = write < 0 ? [reader] : [txns.opTxn[write]!, reader];
       add('duplicate-elements', ops, () => {
         const by = write < 0 ? '' : phrase`, though ${txnName(txns, txns.opTxn[write]!)} appended it once`;
@@ -117,7 +117,7 @@ function checkElements(
             ${txnName(txns, writer)}, which failed and so should have left no trace.`,
       );
     }
-    seen.add(same);
+    seen.add(id);
   }
 
   function add(kind: AnomalyName, members: readonly number[], message: () => Words): void {
@@ -125,7 +125,7 @@ function checkElements(
   }
 }
 
-/** The first read that shows element `i` of what read `o`, the longest of its key, returned. */
+/** Finds the first read that shows element `i` of read `o`, the longest read of its key. */
 function firstReadOf(txns: Transactions, versions: ListVersions, o: number, i: number): number {
   if (versions.compatible[o] === 0) return o;
   for (let p = 0; p < o; p++) {
@@ -135,7 +135,7 @@ function firstReadOf(txns: Transactions, versions: ListVersions, o: number, i: n
   return o;
 }
 
-/** A committed append on top of a failed one: the failed transaction's effect lives on in what was committed. */
+/** Reports a committed append that builds on a failed one. */
 function dirtyUpdates(
   txns: Transactions,
   { first, writer, committed }: ListVersions,
@@ -166,7 +166,7 @@ function dirtyUpdates(
   }
 }
 
-/** A read of a state that its writer overwrote within the same transaction. */
+/** Reports a read of an intermediate state, which its writer changed again in the same transaction (G1b). */
 function checkIntermediate(
   txns: Transactions,
   writes: WriteIndex,
@@ -211,7 +211,7 @@ function incompatibleOrder(
   );
 }
 
-/** Compares a transaction's read with its own reads and appends before, and its appends later. */
+/** Checks a read against its own transaction's earlier reads, and its earlier and later appends. */
 function checkAgainstOwn(txns: Transactions, o: number, findings: Findings): void {
   const t = txns.opTxn[o]!;
   const { firstOp, opKey, opKind, lists } = txns;

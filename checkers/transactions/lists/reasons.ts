@@ -7,13 +7,13 @@ import type { WriteIndex } from '../input/write-index.ts';
 import { keyText, readText, txnName, valueText } from '../wording.ts';
 import { elementWrite, externalLength, type ListVersions } from './versions.ts';
 
-/** Words for the dependencies between transactions on lists. */
+/** Creates the explanations of dependencies between list transactions. */
 export function listReasons(txns: Transactions, writes: WriteIndex, versions: ListVersions): Reasons {
   const { position, longest, compatible } = versions;
   const name = (t: number) => txnName(txns, t);
   return { ww, wr, rw, missed, wrote };
 
-  /** Shown by the witness where that is a read, else by the longest read of the key. */
+  /** The evidence is the edge's witness if that is a read, and otherwise the key's longest read. */
   function ww(edge: CycleEdge): Reason {
     const { witness } = edge;
     const shownBy = txns.lists[witness] === undefined ? longest[txns.opKey[witness]!]! : witness;
@@ -26,7 +26,10 @@ export function listReasons(txns: Transactions, writes: WriteIndex, versions: Li
     };
   }
 
-  /** The dependency of an append that the read does not show: lists only grow, so it is lost or it came after all that was read. */
+  /**
+   * Explains an append that the read lacks. Lists only grow, so it was lost or came after everything that was
+   * read.
+   */
   function missing({ from, to }: CycleEdge, early: number, late: number, read: number): Reason {
     const reader = txns.opTxn[read]!;
     const acknowledged = txns.status[to] === OK ? 'acknowledged ' : '';
@@ -38,7 +41,7 @@ export function listReasons(txns: Transactions, writes: WriteIndex, versions: Li
     };
   }
 
-  /** Appends of the two transactions of which a read shows the second right after the first, if any do. */
+  /** Returns an append of each transaction, preferring two that are adjacent in the read. */
   function neighbours({ from, to }: CycleEdge, read: number): readonly [number, number] {
     const key = txns.opKey[read]!;
     for (let i = 0; i + 1 < txns.opValue[read]!; i++) {

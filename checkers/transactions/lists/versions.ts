@@ -8,17 +8,20 @@ import type { WriteIndex } from '../input/write-index.ts';
 export interface ListVersions {
   /** Versions of key `k`, in order: `first[k] <= i < first[k + 1]`. */
   readonly first: Int32Array;
-  /** The append that made each version; -1 when nobody appended the element. */
+  /** The append that created each version, or -1 if the element was never appended. */
   readonly writer: Int32Array;
-  /** Of each append, its place in the list from 0; -1 when the longest read doesn't show it. */
+  /** For each append, its zero-based position in the longest read, or -1 if it is not there. */
   readonly position: Int32Array;
-  /** Of each key, the micro-operation that read the longest list; -1 when none read it. */
+  /** For each key, the read that returned the longest list, or -1. */
   readonly longest: Int32Array;
   /** Whether each read is a prefix of the longest one. */
   readonly compatible: Uint8Array;
-  /** Of each key, whether its reads show one order of its elements; where they don't, nothing is known about it. */
+  /** For each key, whether its reads agree on one order. If not, its version order is unknown. */
   readonly ordered: Uint8Array;
-  /** Whether each transaction took effect: it was acknowledged, or its outcome is unknown and someone saw its writes. */
+  /**
+   * Whether each transaction took effect: it was acknowledged, or it is indeterminate and its writes were
+   * read.
+   */
   readonly committed: Uint8Array;
 }
 
@@ -95,10 +98,7 @@ export function isPrefix(short: readonly unknown[], long: readonly unknown[]): b
   return true;
 }
 
-/**
- * How much of the list that read `o` returned was there before the transaction: the list without the elements at its
- * end that the transaction itself appended.
- */
+/** Length of the list that read `o` returned, excluding trailing elements that its own transaction appended. */
 export function externalLength(
   txns: Transactions,
   writes: WriteIndex,
@@ -115,7 +115,7 @@ export function externalLength(
   return length;
 }
 
-/** The append of element `i` of what read `o` returned; -1 when nobody appended it. */
+/** The append that wrote element `i` of read `o`, or -1 if there is none. */
 export function elementWrite(
   txns: Transactions,
   writes: WriteIndex,
@@ -128,7 +128,7 @@ export function elementWrite(
   return writes.find(key, txns.values.id(txns.lists[o]![i]));
 }
 
-/** Which of two committed appenders of a list came first, where reads show it. */
+/** Returns the order of each list's committed appenders, as far as reads show it. */
 export function knownListOrder(
   txns: Transactions,
   { first, writer, position, ordered }: ListVersions,

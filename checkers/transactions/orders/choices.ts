@@ -2,57 +2,58 @@ import type { AcyclicGraph } from '../../structures/acyclic-graph.ts';
 import type { Steps } from '../graph/steps.ts';
 import { RecentFirst } from './recent-first.ts';
 
-/** Edges in a row: from, to, from, to ... */
+/** A flat list of edges: from, to, from, to, ... */
 export type Edges = readonly number[];
 
-/** A choice and what is chosen: twice the number of the choice, and one more for the second way. */
+/** One alternative of a choice: `2 * choice` for the first, `2 * choice + 1` for the second. */
 type Literal = number;
 
 /** Literals of which one must be true. */
 interface Clause {
   readonly literals: Literal[];
-  /** Clauses that it follows from. */
+  /** Clauses from which this one was derived. */
   readonly parents: readonly number[];
   /** Nodes of the cycle that it forbids. */
   readonly cycle: readonly number[];
 }
 
-/** The label of edges that hold whatever is chosen. */
+/** Label of edges that do not depend on any choice. */
 export const GIVEN = -1;
 const NO_REASON = -1;
 
 /**
- * Levels beyond which a conflict undoes only the last one, and not all back to where its lesson follows (Nadel and Ryvchin 2018, "Chronological
- * backtracking"): conflicts are local in time, and the choices in between have nothing to do with them.
+ * If a backjump would skip more levels than this, undo only the last level (Nadel and Ryvchin 2018,
+ * "Chronological backtracking"). Conflicts are local in time, so the choices in between are unrelated.
  */
-const FAR = 3;
+const MAX_BACKJUMP = 3;
 const FIRST_RESTART = 100;
-const LATER_RESTARTS = 1.3;
+const RESTART_GROWTH = 1.3;
 
 /**
- * Choices between two sets of edges each, so that the graph stays without cycles. Conflict-driven clause learning (Marques
- * Silva and Sakallah 1996) in which a cycle is a conflict (Bayless et al. 2015, "SAT modulo monotonic theories").
+ * A SAT solver that picks one of two edge sets for each choice, such that the graph stays acyclic. It uses
+ * conflict-driven clause learning (Marques Silva and Sakallah 1996), with cycles as conflicts (Bayless et al.
+ * 2015, "SAT modulo monotonic theories").
  */
 export class Choices {
   private readonly graph: AcyclicGraph;
   private readonly steps: Steps;
-  /** By literal. */
+  /** Indexed by literal. */
   private readonly edges: Edges[] = [];
   private readonly watches: number[][] = [];
   private readonly isTrue: boolean[] = [];
-  /** By choice: the nodes that it is about, the way to try first, and when and why it was made. */
+  /** Indexed by choice: the nodes involved, the saved phase, the decision level and the reason clause. */
   private readonly about: (readonly number[])[] = [];
   private readonly preferred: Literal[] = [];
   private readonly level: number[] = [];
   private readonly reason: number[] = [];
   private readonly clauses: Clause[] = [];
-  private readonly made: Literal[] = [];
-  /** Choices made up to here have had their consequences drawn. */
-  private drawn = 0;
-  /** By level, how many choices were made and how many edges there were before it. */
-  private readonly levels: (readonly [made: number, edges: number])[] = [];
+  private readonly trail: Literal[] = [];
+  /** Number of literals on the trail that have been propagated. */
+  private propagated = 0;
+  /** For each decision level, the length of the trail and the number of edges before it. */
+  private readonly levels: (readonly [trailLength: number, edges: number])[] = [];
   private readonly queue = new RecentFirst();
-  /** Choices that are settled for good, though they may have been made at a later level. */
+  /** Choices fixed by a learned unit clause. They count as level 0 even if they were assigned later. */
   private readonly settled = new Set<number>();
   private refutation = -1;
 
@@ -61,7 +62,7 @@ export class Choices {
     this.steps = steps;
   }
 
-  /** Adds a choice; `preferred` is the way to try first, and `only` that there is no other. */
+  /** Adds a choice. `preferred` is the alternative to try first. With `only`, it is forced. */
   add(first: Edges, second: Edges, about: readonly number[], preferred: 0 | 1, only: boolean): void {
     const choice = this.about.length;
     this.edges.push(first, second);
@@ -73,34 +74,34 @@ export class Choices {
     this.reason.push(NO_REASON);
     this.queue.add(choice);
     if (!only) return;
-    this.returnTo(0);
-    this.make(choice * 2 + preferred, NO_REASON);
+    this.backtrack(0);
+    this.assign(choice * 2 + preferred, NO_REASON);
   }
 
-  /** Makes all choices: whether that is possible, or `undecided` when the steps ran out. */
+  /** Solves the problem. Returns whether it is satisfiable, or `undecided` if the steps ran out. */
   makeAll(): boolean | 'undecided' {
     let conflicts = 0;
     let restart = FIRST_RESTART;
     while (this.refutation < 0) {
       if (this.steps.exhausted) return 'undecided';
-      const conflict = this.draw();
+      const conflict = this.propagate();
       if (conflict >= 0) {
         this.learn(conflict);
         if (++conflicts < restart) continue;
         conflicts = 0;
-        restart *= LATER_RESTARTS;
-        this.returnTo(0);
+        restart *= RESTART_GROWTH;
+        this.backtrack(0);
         continue;
       }
       const choice = this.queue.next((each) => this.isOpen(each));
       if (choice < 0) return true;
-      this.levels.push([this.made.length, this.graph.from.length]);
-      this.make(this.preferred[choice]!, NO_REASON);
+      this.levels.push([this.trail.length, this.graph.from.length]);
+      this.assign(this.preferred[choice]!, NO_REASON);
     }
     return false;
   }
 
-  /** Nodes that, with what is given of them, leave no way to make all choices. */
+  /** Returns the nodes of the unsatisfiable core, after `makeAll` has returned false. */
   core(): Set<number> {
     const nodes = new Set<number>();
     const seen = new Set<number>();
@@ -124,26 +125,26 @@ export class Choices {
     return !this.isTrue[choice * 2] && !this.isTrue[choice * 2 + 1];
   }
 
-  private make(literal: Literal, reason: number): void {
+  private assign(literal: Literal, reason: number): void {
     this.isTrue[literal] = true;
     this.level[literal >> 1] = this.settled.has(literal >> 1) ? 0 : this.levels.length;
     this.reason[literal >> 1] = reason;
-    this.made.push(literal);
+    this.trail.push(literal);
   }
 
-  /** Draws the consequences of the choices made; returns the clause that can't be true any more, or -1. */
-  private draw(): number {
-    while (this.drawn < this.made.length) {
-      const literal = this.made[this.drawn++]!;
+  /** Runs unit propagation. Returns a conflicting clause, or -1. */
+  private propagate(): number {
+    while (this.propagated < this.trail.length) {
+      const literal = this.trail[this.propagated++]!;
       const conflict = this.connect(literal);
       if (conflict >= 0) return conflict;
-      const broken = this.follow(literal ^ 1);
+      const broken = this.updateWatches(literal ^ 1);
       if (broken >= 0) return broken;
     }
     return -1;
   }
 
-  /** Adds the edges of a choice to the graph. */
+  /** Adds a literal's edges to the graph. Returns a conflict clause if they close a cycle, or -1. */
   private connect(literal: Literal): number {
     const { graph } = this;
     const edges = this.edges[literal]!;
@@ -155,20 +156,20 @@ export class Choices {
       const literals = new Set([literal ^ 1]);
       for (const edge of cycle) if (graph.label[edge] !== GIVEN) literals.add(graph.label[edge]! ^ 1);
       const nodes = [edges[i]!, edges[i + 1]!, ...cycle.map((edge) => graph.from[edge]!)];
-      return this.note([...literals], [], nodes);
+      return this.addClause([...literals], [], nodes);
     }
     this.steps.spend(edges.length + graph.work - before);
     return -1;
   }
 
-  private note(literals: Literal[], parents: readonly number[], cycle: readonly number[]): number {
+  private addClause(literals: Literal[], parents: readonly number[], cycle: readonly number[]): number {
     this.steps.spend(literals.length + parents.length + cycle.length);
     this.clauses.push({ literals, parents, cycle });
     return this.clauses.length - 1;
   }
 
-  /** Updates the clauses that watch `literal`, which is false now; returns one that can't be true any more, or -1. */
-  private follow(literal: Literal): number {
+  /** Updates the clauses that watch `literal`, which has become false. Returns a conflicting clause, or -1. */
+  private updateWatches(literal: Literal): number {
     const watches = this.watches[literal]!;
     let kept = 0;
     for (let i = 0; i < watches.length; i++) {
@@ -190,16 +191,17 @@ export class Choices {
         watches.length = kept;
         return at;
       }
-      this.make(other, at);
+      this.assign(other, at);
     }
     watches.length = kept;
     return -1;
   }
 
-  /** Learns from a clause that can't be true what must be otherwise, and goes back to where that follows. */
+  /** Analyzes a conflict, learns the clause at the first unique implication point, and backtracks. */
   private learn(conflict: number): void {
-    // Where a settled choice is made again at a later level, what it contradicts may be older.
-    this.returnTo(this.latest(this.clauses[conflict]!.literals));
+    // A settled choice may have been reassigned at a later level, so the conflict may belong to an earlier
+    // one.
+    this.backtrack(this.maxLevel(this.clauses[conflict]!.literals));
     if (this.levels.length === 0) {
       this.refutation = conflict;
       return;
@@ -208,7 +210,7 @@ export class Choices {
     const seen = new Set<number>();
     const learned: Literal[] = [];
     let open = 0;
-    let at = this.made.length;
+    let at = this.trail.length;
     let literals: readonly Literal[] = this.clauses[conflict]!.literals;
     let pivot: Literal;
     for (;;) {
@@ -220,7 +222,7 @@ export class Choices {
         else if (this.level[choice] === this.levels.length) open++;
         else learned.push(literal);
       }
-      do pivot = this.made[--at]!;
+      do pivot = this.trail[--at]!;
       while (!seen.has(pivot >> 1) || this.level[pivot >> 1] !== this.levels.length);
       if (--open === 0) break;
       const reason = this.reason[pivot >> 1]!;
@@ -228,39 +230,40 @@ export class Choices {
       literals = this.clauses[reason]!.literals;
     }
     for (const choice of seen) this.queue.touch(choice);
-    const level = this.latest(learned);
-    // The second literal is watched, too, so it must be the last to become open again.
+    const level = this.maxLevel(learned);
+    // The second literal is also watched, so it must be the first of the rest to be unassigned by
+    // backtracking.
     const last = learned.findIndex((literal) => this.level[literal >> 1] === level);
     if (last > 0) [learned[0], learned[last]] = [learned[last]!, learned[0]!];
     const asserted = pivot ^ 1;
-    const clause = this.note([asserted, ...learned], parents, []);
+    const clause = this.addClause([asserted, ...learned], parents, []);
     const before = this.levels.length - 1;
-    this.returnTo(before - level > FAR ? before : level);
+    this.backtrack(before - level > MAX_BACKJUMP ? before : level);
     if (learned.length > 0) for (const each of [asserted, learned[0]!]) this.watches[each]!.push(clause);
     else this.settled.add(asserted >> 1);
-    this.make(asserted, clause);
+    this.assign(asserted, clause);
   }
 
-  /** The latest level at which any of these was decided; 0 for none. */
-  private latest(literals: readonly Literal[]): number {
+  /** The highest decision level of these literals, or 0. */
+  private maxLevel(literals: readonly Literal[]): number {
     return literals.reduce((most, literal) => Math.max(most, this.level[literal >> 1]!), 0);
   }
 
-  private returnTo(level: number): void {
+  private backtrack(level: number): void {
     if (level >= this.levels.length) return;
-    const [made, edges] = this.levels[level]!;
-    const again: [literal: Literal, reason: number][] = [];
-    while (this.made.length > made) {
-      const literal = this.made.pop()!;
+    const [trailLength, edges] = this.levels[level]!;
+    const reassign: [literal: Literal, reason: number][] = [];
+    while (this.trail.length > trailLength) {
+      const literal = this.trail.pop()!;
       const choice = literal >> 1;
       this.isTrue[literal] = false;
       this.preferred[choice] = literal;
-      if (this.settled.has(choice)) again.push([literal, this.reason[choice]!]);
+      if (this.settled.has(choice)) reassign.push([literal, this.reason[choice]!]);
       else this.queue.release(choice);
     }
     this.graph.cut(edges);
     this.levels.length = level;
-    this.drawn = made;
-    for (const [literal, reason] of again) this.make(literal, reason);
+    this.propagated = trailLength;
+    for (const [literal, reason] of reassign) this.assign(literal, reason);
   }
 }
