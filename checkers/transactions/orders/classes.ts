@@ -3,20 +3,20 @@ import { Relation } from '../graph/relation.ts';
 import type { Level, OrderState } from './state.ts';
 
 /**
- * The dependencies that a model forbids between transactions, for version orders that are known in part: more order
- * only adds to what is forbidden.
+ * A class of forbidden cycles, evaluated on partial version orders. It is monotonic: ordering more versions
+ * never removes a forbidden cycle.
  */
 export interface OrderClass {
   readonly kind: AnomalyKind;
   readonly level: Level;
-  /** Whether what is decided so far contains something forbidden. */
+  /** Whether the version orders decided so far imply a forbidden cycle. */
   isBroken(state: OrderState): boolean;
   /**
-   * The orders that would close a forbidden cycle at once: transitive, and true of `(a, b)` when a version that `b` wrote
-   * can't be older than one that `a` wrote.
+   * A transitive relation that holds for `(a, b)` if ordering a version of `b` before one of `a` would close
+   * a forbidden cycle.
    */
   precedes(state: OrderState): Relation;
-  /** Whether a transaction that saw another one, as `precedes` has it, can't have read an older version of what that wrote. */
+  /** Whether a transaction must read the writes of its predecessors in `precedes`, or later versions. */
   readonly readsAreCurrent: boolean;
 }
 
@@ -26,7 +26,7 @@ const REALTIME: Level = { session: true, realtime: true };
 
 const dependencies = (state: OrderState) => state.depends;
 
-/** The classes of cycles, worst first. */
+/** The classes of cycles, most severe first. */
 export const ORDER_CLASSES: readonly OrderClass[] = [
   {
     kind: 'lost-update',
@@ -90,22 +90,25 @@ export const ORDER_CLASSES: readonly OrderClass[] = [
     ([kind, level]): OrderClass => ({
       kind,
       level,
-      isBroken: (state) => everything(state).isCyclic(),
-      precedes: everything,
+      isBroken: (state) => fullClosure(state).isCyclic(),
+      precedes: fullClosure,
       readsAreCurrent: true,
     }),
   ),
 ];
 
-/** Dependencies and anti-dependencies, closed. */
-function everything({ depends, missed }: OrderState): Relation {
+/** Transitive closure of dependencies and anti-dependencies. */
+function fullClosure({ depends, missed }: OrderState): Relation {
   const all = depends.clone();
   for (let a = 0; a < all.size; a++) all.addRow(a, missed, a);
   all.close();
   return all;
 }
 
-/** A transaction read a version and overwrote it after another one had (G-cursor, Adya 1999, section 4.2.1). */
+/**
+ * Whether a transaction overwrote a version that it had read, after another transaction had overwritten it
+ * (G-cursor, Adya 1999, section 4.2.1).
+ */
 function losesUpdate(state: OrderState): boolean {
   if (state.depends.isCyclic()) return true;
   const { keys } = state.problem;
@@ -121,7 +124,10 @@ function losesUpdate(state: OrderState): boolean {
   });
 }
 
-/** A transaction missed a write of one that it read from or whose version it overwrote (Cerone et al. 2015, NoConflict). */
+/**
+ * Whether a transaction missed a write of a transaction that it read from or overwrote (Cerone et al. 2015,
+ * NoConflict).
+ */
 function missesOverwritten(state: OrderState): boolean {
   if (state.depends.isCyclic()) return true;
   const { missed, versions, problem } = state;
@@ -135,6 +141,7 @@ function missesOverwritten(state: OrderState): boolean {
   return problem.readsFrom.some(({ from, to }) => missed.has(to, from));
 }
 
+/** Whether there is a cycle with at most one anti-dependency. */
 function hasSingle({ depends, missed }: OrderState): boolean {
   if (depends.isCyclic()) return true;
   for (let a = 0; a < missed.size; a++) {
@@ -147,7 +154,7 @@ function hasSingle({ depends, missed }: OrderState): boolean {
   return false;
 }
 
-/** Cycles in which an anti-dependency only ever follows a dependency. */
+/** Whether there is a cycle without two adjacent anti-dependencies. */
 function hasNonadjacent({ depends, missed }: OrderState): boolean {
   const steps = depends.clone();
   for (let a = 0; a < steps.size; a++) depends.each(a, (b) => steps.addRow(a, missed, b));
@@ -155,7 +162,10 @@ function hasNonadjacent({ depends, missed }: OrderState): boolean {
   return steps.isCyclic();
 }
 
-/** Cycles in which an anti-dependency only ever follows a read (Cerone, Gotsman and Yang 2017, prefix consistency). */
+/**
+ * Whether there is a cycle in which every anti-dependency follows a read (Cerone, Gotsman and Yang 2017,
+ * prefix consistency).
+ */
 function breaksPrefix({ given, versions, missed }: OrderState): boolean {
   const steps = given.clone();
   for (let a = 0; a < steps.size; a++) {
@@ -166,7 +176,10 @@ function breaksPrefix({ given, versions, missed }: OrderState): boolean {
   return steps.isCyclic();
 }
 
-/** Cycles with at most one transaction that only reads (Adya 1999, section 4.3.2, no-update-conflict-misses). */
+/**
+ * Whether there is a cycle with at most one read-only transaction (Adya 1999, section 4.3.2,
+ * no-update-conflict-misses).
+ */
 function breaksUpdates(state: OrderState): boolean {
   const { depends, missed, problem } = state;
   if (depends.isCyclic()) return true;

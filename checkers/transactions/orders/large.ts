@@ -21,7 +21,7 @@ export interface LargeSearch {
   /** Whether an order was found that satisfies the model. */
   readonly possible: boolean;
   readonly findings: readonly (OrderFinding & { readonly problem: OrderProblem })[];
-  /** Of what would refute the model or a weaker one: what was neither found nor ruled out. */
+  /** Anomaly kinds that would refute the model or a weaker one, and were neither found nor ruled out. */
   readonly undecided: ReadonlySet<AnomalyKind>;
 }
 
@@ -33,26 +33,29 @@ export interface LargeInput {
   readonly isKnown: KnownOrder;
   readonly model: ConsistencyModel;
   readonly refuted: ReadonlySet<ConsistencyModel>;
-  /** Whether the order of versions is known, so that cycles have decided about the weaker models already. */
+  /** Whether the version order is fully known, so that the cycle search has already decided the weaker models. */
   readonly complete: boolean;
-  /** Whether to try stronger models, too, as their orders are easier to find. Where all versions have an order, cycles are quicker. */
+  /**
+   * Whether to try stronger models first, whose orders are easier to find. With a known version order, the
+   * cycle search is faster.
+   */
   readonly triesStronger: boolean;
-  /** Whether to find out about all weaker models, too. */
+  /** Whether to decide all weaker models too. */
   readonly thorough: boolean;
   readonly budget: Budget;
 }
 
-/** Deadlocks of each pass that are looked into. */
-const DEADLOCKS = 5;
-/** Transactions of a deadlock, beyond which it isn't looked into. */
-const LARGEST = 150;
-/** Transactions of a history, beyond which not all orders are tried. */
+/** Maximum number of deadlocks analyzed per pass. */
+const MAX_DEADLOCKS = 5;
+/** Size, in transactions, of the largest deadlock that is analyzed. */
+const MAX_DEADLOCK_SIZE = 150;
+/** Size, in transactions, of the largest history for which the exhaustive search runs. */
 const MAX_DECIDED = 100_000;
-/** Steps that go into one deadlock. */
+/** Step budget for analyzing one deadlock. */
 const STEPS_FOR_DEADLOCK = 2_000_000;
 
-/** Weak models for which transactions are seen by way of others. */
-const FAR = [
+/** Anomalies of the weak models in which visibility is transitive. */
+const TRANSITIVE_KINDS = [
   'causality-violation',
   'PRAM-violation',
   'monotonic-reads-violation',
@@ -60,7 +63,7 @@ const FAR = [
   'writes-follow-reads-violation',
 ] as const satisfies readonly AnomalyKind[];
 
-/** Models that an order of the transactions proves, from the strongest on. */
+/** Models that an order of the transactions proves, strongest first. */
 const PASSES: readonly { readonly proves: ConsistencyModel; readonly level: Level; readonly mode: Mode }[] = [
   { proves: 'strict-serializable', level: { session: true, realtime: true }, mode: 'serial' },
   { proves: 'strong-session-serializable', level: { session: true, realtime: false }, mode: 'serial' },
@@ -75,20 +78,20 @@ const PASSES: readonly { readonly proves: ConsistencyModel; readonly level: Leve
 ];
 
 /**
- * Whether a history satisfies a model for which the order of versions matters. An order of the
- * transactions that explains all reads is proof that it does. Where the search for one gets stuck, the transactions in
- * each other's way are few enough to try all orders of their versions: that finds the proof that it doesn't.
+ * Checks a model that depends on the version order. An order of the transactions that explains all reads
+ * proves the model. If the search for one deadlocks, the transactions involved are usually few enough to try
+ * all of their version orders, which yields the counterexample.
  */
 export function searchOrders(input: LargeInput): LargeSearch {
   const { model } = input;
   const undecided = new Set<AnomalyKind>();
   const strongest = ORDER_CLASSES.filter(({ kind }) => refutedBy(kind).has(model)).at(-1);
-  // A model whose own check only looks near is better left to that; for others an order is worth a try.
-  if (strongest === undefined && !FAR.some((kind) => refutedBy(kind).has(model))) {
+  // Models with only local visibility rules are cheaper to check directly than by searching for an order.
+  if (strongest === undefined && !TRANSITIVE_KINDS.some((kind) => refutedBy(kind).has(model))) {
     return { possible: false, findings: [], undecided };
   }
-  const search = new Search(input, strongest === undefined ? 0 : DEADLOCKS);
-  // Most histories satisfy more than they are asked for, and the order of real time is the easiest to find.
+  const search = new Search(input, strongest === undefined ? 0 : MAX_DEADLOCKS);
+  // Most histories satisfy a stronger model than requested, and a real-time order is the easiest to find.
   const above = input.triesStronger && !search.refuted.has(model) ? stronger(model) : [];
   const isPossible = above.some((pass) => search.isEasy(pass));
   if (isPossible) return { possible: true, findings: [], undecided };
@@ -101,7 +104,8 @@ export function searchOrders(input: LargeInput): LargeSearch {
     for (const each of impliedBy(proves)) proven.add(each);
     if (!input.thorough) break;
   }
-  // What a stronger model implies need not be decided by itself. A refuted one proves nothing: single reads may have shown what no order does.
+  // Proving a stronger model settles this one. Skip refuted models: a single read can show an anomaly that no
+  // order does.
   const last = proven.size > 0 ? undefined : above[0];
   const mayProve = last !== undefined && !search.refuted.has(model) && !search.refuted.has(last.proves);
   if (mayProve && search.decide(last.level, last.mode) === true)
@@ -118,7 +122,10 @@ export function searchOrders(input: LargeInput): LargeSearch {
   return { possible: false, findings: search.findings, undecided };
 }
 
-/** Passes that prove the model or something that it implies; or else those that prove more, but no more than they must. */
+/**
+ * The passes that prove the model or a weaker one. If there are none, the weakest passes that prove a
+ * stronger model.
+ */
 function passesFor(model: ConsistencyModel): typeof PASSES {
   const within = PASSES.filter(({ proves }) => impliedBy(model).has(proves));
   if (within.length > 0) return within;
@@ -139,17 +146,17 @@ function stronger(model: ConsistencyModel): typeof PASSES {
 class Search {
   readonly findings: (OrderFinding & { problem: OrderProblem })[] = [];
   readonly refuted: Set<ConsistencyModel>;
-  private looked = 0;
-  private readonly patience: number;
+  private analyzed = 0;
+  private readonly maxDeadlocks: number;
   private readonly input: LargeInput;
   private readonly older: OlderWriters;
   private readonly reads: VersionReads;
   private readonly deadlines: Int32Array;
 
-  /** `patience`: how many deadlocks of each pass are looked into. */
-  constructor(input: LargeInput, patience: number) {
+  /** `maxDeadlocks` limits the deadlocks analyzed per pass. */
+  constructor(input: LargeInput, maxDeadlocks: number) {
     this.input = input;
-    this.patience = patience;
+    this.maxDeadlocks = maxDeadlocks;
     this.refuted = new Set(input.refuted);
     this.older = olderWriters(input.graph);
     this.reads = new VersionReads(input.txns, input.readsFrom);
@@ -169,16 +176,16 @@ class Search {
 
   /** Looks for an order; true when there is one. */
   pass(level: Level, mode: Mode): boolean | 'undecided' {
-    this.looked = 0;
+    this.analyzed = 0;
     const steps = new Steps(this.input.budget.steps);
-    const found = this.witness(level, mode).run(steps, (deadlock) => this.lookInto(deadlock.txns));
-    if (found === true || this.patience === 0) return found;
+    const found = this.witness(level, mode).run(steps, (deadlock) => this.analyzeDeadlock(deadlock.txns));
+    if (found === true || this.maxDeadlocks === 0) return found;
     // The witness search is quick, but gives up soon.
     const decided = this.decide(level, mode);
-    return decided === 'undecided' && mode === 'serial' && level.realtime ? this.followAll() : decided;
+    return decided === 'undecided' && mode === 'serial' && level.realtime ? this.searchRealTime() : decided;
   }
 
-  /** Tries all orders, and looks into the transactions that allow none. */
+  /** Searches all orders. If none is valid, minimizes and analyzes the unsatisfiable core. */
   decide(level: Level, mode: Mode): boolean | 'undecided' {
     const committed = this.committed();
     if (committed.length > MAX_DECIDED) return 'undecided';
@@ -190,8 +197,8 @@ class Search {
       found.map((t) => committed[t]!),
       (few) => typeof order(Int32Array.from(few), STEPS_FOR_DEADLOCK) === 'object',
     );
-    this.looked = 0;
-    this.lookInto(core);
+    this.analyzed = 0;
+    this.analyzeDeadlock(core);
     return false;
   }
 
@@ -219,22 +226,22 @@ class Search {
     return pairs;
   }
 
-  /** Follows all ways in which the transactions can have taken effect one by one in real time. */
-  private followAll(): boolean | 'undecided' {
+  /** Searches all serial orders that respect real time. */
+  private searchRealTime(): boolean | 'undecided' {
     const { txns, readsFrom, budget } = this.input;
     if (this.refuted.has('strict-serializable')) return false;
     const found = windowSearch(txns, readsFrom, this.reads, this.older, new Steps(budget.steps));
     if (typeof found !== 'object') return found;
-    this.looked = 0;
-    this.lookInto(found.stuck);
+    this.analyzed = 0;
+    this.analyzeDeadlock(found.stuck);
     return false;
   }
 
-  /** Tries all version orders of a few transactions. False when enough has been looked at. */
-  private lookInto(stuck: readonly number[]): boolean {
+  /** Tries all version orders of a few transactions. Returns false once the limit on deadlocks is reached. */
+  private analyzeDeadlock(stuck: readonly number[]): boolean {
     const { readsFrom, model } = this.input;
-    if (this.looked++ >= this.patience) return false;
-    if (stuck.length > LARGEST) return true;
+    if (this.analyzed++ >= this.maxDeadlocks) return false;
+    if (stuck.length > MAX_DEADLOCK_SIZE) return true;
     const nodes = Int32Array.from(stuck.filter((t) => readsFrom.committed[t] === 1)).sort();
     const problem = this.problem(nodes);
     const orders = searchVersionOrders(problem, model, this.refuted, new Steps(STEPS_FOR_DEADLOCK));
@@ -246,7 +253,7 @@ class Search {
   }
 }
 
-/** The known version orders turned around. */
+/** Builds the reverse index of the known version orders. */
 function olderWriters(graph: Graph): OlderWriters {
   const first = new Int32Array(graph.txnCount + 1);
   const each = (visit: (older: number, newer: number) => void) => {

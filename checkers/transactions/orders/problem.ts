@@ -6,14 +6,14 @@ import type { KnownOrder } from '../input/known-order.ts';
 import { firstWrite, READ, type Transactions, WRITE } from '../input/micro-operations.ts';
 import { INITIAL, NONE, type ReadsFrom, sourceTxn } from '../input/reads-from.ts';
 
-/** A key with the transactions that wrote it, in an order that may be known in part only. */
+/** A key and its writers, whose order may be only partly known. */
 export interface OpenKey {
   readonly key: number;
   /** Transactions, by their number in the problem. */
   readonly writers: readonly number[];
-  /** By place in `writers`, who read that version, and by which micro-operation. */
+  /** Reads of each writer's version, indexed like `writers`. */
   readonly readers: readonly (readonly Reader[])[];
-  /** Readers of the version that was there before any write. */
+  /** Reads of the initial version. */
   readonly initialReaders: readonly Reader[];
 }
 
@@ -23,8 +23,8 @@ export interface Reader {
 }
 
 /**
- * Some committed transactions of a history, small enough to try out orders of their writes. Leaving out others only
- * takes constraints away, so whatever is impossible here is impossible in the whole history.
+ * A subset of the committed transactions for which version orders are searched. Omitting transactions only
+ * removes constraints, so a subset with no valid order refutes the whole history.
  */
 export interface OrderProblem {
   readonly txns: Transactions;
@@ -35,7 +35,7 @@ export interface OrderProblem {
   /** Whether each transaction writes anything. */
   readonly updates: readonly boolean[];
   readonly sessions: Chains;
-  /** Whether the writer at one place in the list of a key is known to come before the one at another place. */
+  /** Whether `key.writers[before]` is known to precede `key.writers[after]`. */
   isKnown(key: OpenKey, before: number, after: number): boolean;
   inSession(a: number, b: number): boolean;
   inRealTime(a: number, b: number): boolean;
@@ -99,7 +99,7 @@ export function orderProblem(
   };
 }
 
-/** Where a number stands in an ascending list. */
+/** Index of `item` in a sorted list. */
 function placeOf(list: readonly number[], item: number): number {
   let low = 0;
   let high = list.length - 1;

@@ -1,16 +1,16 @@
 const NONE = -1;
 
-/** Numbers in the order in which they mattered last (Biere and Fröhlich 2015, "VMTF"). */
+/** Variable-move-to-front queue, the decision heuristic of the SAT solver (Biere and Fröhlich 2015, "VMTF"). */
 export class RecentFirst {
   private readonly older: number[] = [];
   private readonly newer: number[] = [];
   private readonly stamp: number[] = [];
   private newest = NONE;
   private now = 0;
-  /** Nothing newer than this one is free. */
+  /** Search cursor. No newer variable is unassigned. */
   private search = NONE;
 
-  /** Adds the next number. */
+  /** Adds a variable. Variables must be numbered consecutively from 0. */
   add(item: number): void {
     this.older.push(NONE);
     this.newer.push(NONE);
@@ -19,7 +19,7 @@ export class RecentFirst {
     this.search = item;
   }
 
-  /** Notes that a number mattered just now. */
+  /** Moves a variable to the front. */
   touch(item: number): void {
     if (item === this.newest) return;
     const [older, newer] = [this.older[item]!, this.newer[item]!];
@@ -29,12 +29,12 @@ export class RecentFirst {
     this.putFirst(item);
   }
 
-  /** Notes that a number is free again. */
+  /** Records that a variable is unassigned again. */
   release(item: number): void {
     if (this.search === NONE || this.stamp[item]! > this.stamp[this.search]!) this.search = item;
   }
 
-  /** The first one that is free, or -1. */
+  /** Returns the newest unassigned variable, or -1. */
   next(isFree: (item: number) => boolean): number {
     while (this.search !== NONE && !isFree(this.search)) this.search = this.older[this.search]!;
     return this.search;

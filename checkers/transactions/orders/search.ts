@@ -4,16 +4,16 @@ import type { OrderClass } from './classes.ts';
 import type { OrderProblem } from './problem.ts';
 import { type Decision, OrderState } from './state.ts';
 
-/** Why no order of versions is free of forbidden cycles. */
+/** A proof, by case analysis, that every version order has a forbidden cycle. */
 export type Refutation =
-  /** With what was decided there is one. */
+  /** The decisions made so far imply a forbidden cycle. */
   | { readonly state: OrderState }
-  /** One of two writers must be first, and neither can. */
+  /** Both orders of two writers lead to a forbidden cycle. */
   | { readonly choice: Decision; readonly ifSo: Refutation; readonly ifNot: Refutation };
 
 /**
- * Whether every order of the versions contains a cycle of this class: its refutation, or `possible` when some order has
- * none, or `undecided` when the steps ran out.
+ * Tries to prove that every version order contains a cycle of this class. Returns the proof, `possible` if
+ * some order has no such cycle, or `undecided` if the steps ran out.
  */
 export function refuteOrders(
   problem: OrderProblem,
@@ -44,7 +44,7 @@ function solve(state: OrderState, kind: OrderClass, steps: Steps): Refutation | 
   }
 }
 
-/** Decides all pairs whose order follows from what is decided already. */
+/** Orders all pairs of versions whose order the earlier decisions force. */
 function propagate(state: OrderState, kind: OrderClass, steps: Steps): void {
   for (let changed = true; changed; ) {
     changed = false;
@@ -61,7 +61,7 @@ function propagate(state: OrderState, kind: OrderClass, steps: Steps): void {
   }
 }
 
-/** Whether the version of writer `b` being the older one would close a forbidden cycle at once. */
+/** Whether ordering the version of `b` before that of `a` would immediately close a forbidden cycle. */
 function mustPrecede(
   { problem }: OrderState,
   kind: OrderClass,
@@ -86,7 +86,10 @@ function firstOpen(state: OrderState): { key: number; before: number; after: num
   return first;
 }
 
-/** Whether some order of everything that `precedes` allows settles the open pairs without a forbidden cycle. */
+/**
+ * Orders all open pairs by one linear extension of `precedes`, and returns whether that avoids forbidden
+ * cycles.
+ */
 function guessWorks(state: OrderState, kind: OrderClass, steps: Steps): boolean {
   const guess = state.clone();
   const rank = ranks(kind.precedes(state));
@@ -99,7 +102,7 @@ function guessWorks(state: OrderState, kind: OrderClass, steps: Steps): boolean 
   return !kind.isBroken(guess);
 }
 
-/** Places of the elements in an order that respects a transitive acyclic relation: by how many come before. */
+/** Ranks the elements of a strict partial order by their number of predecessors. */
 function ranks(relation: Relation): Int32Array {
   const rank = new Int32Array(relation.size);
   for (let a = 0; a < relation.size; a++) relation.each(a, (b) => rank[b]!++);

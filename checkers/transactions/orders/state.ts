@@ -1,7 +1,7 @@
 import { Relation } from '../graph/relation.ts';
 import type { OpenKey, OrderProblem } from './problem.ts';
 
-/** Which orders besides the dependencies count. */
+/** The orders that count in addition to the dependencies. */
 export interface Level {
   readonly session: boolean;
   readonly realtime: boolean;
@@ -11,7 +11,7 @@ export interface Level {
 export type Ground = 'known' | 'assumed' | 'forced' | 'transitive';
 
 export interface Decision {
-  /** Place in the problem's list of keys, and two places in the key's list of writers. */
+  /** Index into the problem's `keys`. `before` and `after` are indices into that key's `writers`. */
   readonly key: number;
   readonly before: number;
   readonly after: number;
@@ -22,15 +22,15 @@ export interface Decision {
 export class OrderState {
   readonly problem: OrderProblem;
   readonly level: Level;
-  /** Reads-from and the orders of the level, as given. */
+  /** Reads-from, plus session and real-time order if the level includes them. */
   readonly given: Relation;
-  /** `given` and the version orders, closed: everything but anti-dependencies. */
+  /** Transitive closure of `given` and the version orders. Excludes anti-dependencies. */
   readonly depends: Relation;
   readonly versions: Relation;
-  /** From each reader to all writers of later versions. */
+  /** Anti-dependencies, from each reader to all writers of later versions. */
   readonly missed: Relation;
   readonly trail: Decision[];
-  /** By key, a square of the writers: 1 where the one of the row is older than the one of the column. */
+  /** For each key, a matrix over its writers: 1 if the row's version is older than the column's. */
   private readonly older: readonly Uint8Array[];
 
   private constructor(problem: OrderProblem, level: Level, from?: OrderState) {
@@ -84,7 +84,7 @@ export class OrderState {
     return this.isOlder(key, a, b) || this.isOlder(key, b, a);
   }
 
-  /** Puts the version of one writer before that of another, and what follows by transitivity. */
+  /** Orders the version of `before` ahead of that of `after`, and closes the order transitively. */
   decide(key: number, before: number, after: number, ground: Ground): void {
     if (this.isOlder(key, before, after)) return;
     this.put(key, before, after, ground);

@@ -12,19 +12,19 @@ import type { OrderProblem } from './problem.ts';
 import type { Refutation } from './search.ts';
 import type { Decision, OrderState } from './state.ts';
 
-/** A piece of a proof in words. */
+/** One part of an explanation. */
 interface Argument {
   readonly sentences: readonly Words[];
   /** Transactions by their number in the problem. */
   readonly members: readonly number[];
-  /** The choices that it rests on. */
+  /** The assumed decisions that it depends on. */
   readonly assumes: ReadonlySet<string>;
   readonly keys: readonly Key[];
-  /** The cycle that it comes to, if it is one. */
+  /** The cycle that it ends in, unless it is a case analysis. */
   readonly cycle?: readonly ExplainedEdge[];
 }
 
-/** Explains why no order of the versions works: by cases where it must. */
+/** Explains why no version order is valid, by case analysis if necessary. */
 export function explainRefutation(
   problem: OrderProblem,
   kind: OrderClass,
@@ -72,7 +72,7 @@ function nameOf({ key, before, after }: Decision): string {
   return `${key}:${before}:${after}`;
 }
 
-/** A cycle within what was decided, after what shows each of the version orders that it uses. */
+/** Explains a cycle, preceded by a lemma for each version order that the cycle uses. */
 function cycleArgument(state: OrderState, kind: OrderClass, reasons: Reasons): Argument {
   const { problem } = state;
   const dependencies = new Dependencies(state, state.trail.length);
@@ -105,7 +105,7 @@ function cycleArgument(state: OrderState, kind: OrderClass, reasons: Reasons): A
   };
 }
 
-/** Adds to `lemmas` why each of these decisions had to be taken, what it rests on first. */
+/** Adds to `lemmas` the reason for each of these decisions, with prerequisites first. */
 function lemmasOf(
   state: OrderState,
   kind: OrderClass,
@@ -142,7 +142,7 @@ function lemmasOf(
   }
 }
 
-/** The decisions from which one that follows by transitivity follows; all were taken before it. */
+/** Finds the earlier decisions that imply the transitive decision at `index`. */
 function chainOf({ trail }: OrderState, index: number): Set<number> {
   const { key, before, after } = trail[index]!;
   const cameBy = new Map<number, number>();
@@ -164,7 +164,7 @@ function chainOf({ trail }: OrderState, index: number): Set<number> {
 function lemmaFor(
   problem: OrderProblem,
   decision: Decision,
-  way: readonly CycleEdge[],
+  path: readonly CycleEdge[],
   cycle: readonly CycleEdge[],
   reasons: Reasons,
 ): Argument {
@@ -178,8 +178,8 @@ function lemmaFor(
       from === problem.keys[decision.key]!.writers[decision.after] &&
       cycle.some((edge) => edge.kind === RW && edge.from === to),
   );
-  const sentences = way.map((edge) => reasonOf(problem.txns, whole(edge), reasons).text);
-  if (read !== undefined && !way.includes(read))
+  const sentences = path.map((edge) => reasonOf(problem.txns, whole(edge), reasons).text);
+  if (read !== undefined && !path.includes(read))
     sentences.push(reasonOf(problem.txns, whole(read), reasons).text);
   sentences.push(phrase`So ${olderText(problem, decision, reasons)}.`);
   return {
@@ -202,11 +202,11 @@ function olderText(
   return phrase`${txnName(txns, a)}, which ${did(a)}, came before ${txnName(txns, b)}, which ${did(b)}`;
 }
 
-/** The dependencies that the first decisions of a trail, and perhaps one more, make. */
+/** The dependency graph implied by a prefix of the trail and an optional extra decision. */
 class Dependencies {
   private readonly state: OrderState;
   private readonly graph: Graph;
-  /** The decision behind an edge; -1 is the extra one. */
+  /** Trail index of the decision that implies each edge, or -1 for the extra decision. */
   private readonly behind = new Map<string, number>();
 
   constructor(state: OrderState, length: number, extra?: Decision) {
@@ -257,7 +257,7 @@ function edgeName({ from, to, kind, witness }: CycleEdge): string {
   return `${from}:${to}:${kind}:${witness}`;
 }
 
-/** Session order and real time among the transactions of a problem, as graphs have them. */
+/** Session and real-time order of a problem's transactions, as `Graph.next` and `Graph.after`. */
 function orders({ nodes, inSession, inRealTime }: OrderProblem): [next: Int32Array, after: Int32Array] {
   const next = new Int32Array(nodes.length).fill(-1);
   const after = new Int32Array(nodes.length).fill(nodes.length);

@@ -9,13 +9,14 @@ import type { Mode } from './witness.ts';
 export type VersionPairs = readonly (readonly [older: number, newer: number])[];
 
 /**
- * Whether the transactions can have taken effect in one order: each at one instant in `serial` mode, each reading at one
- * and writing at a later one in `snapshot` mode, with no other write of its keys in between. True, or some of the
- * transactions that allow no order, or `undecided` when the steps ran out.
+ * Decides whether the transactions have a valid total order. In `serial` mode, each takes effect at one
+ * instant. In `snapshot` mode, each reads at one instant and writes at a later one, with no other write to
+ * its written keys in between. Returns true, a subset of the transactions that has no valid order, or
+ * `undecided` if the steps ran out.
  *
- * Which of two versions came first is left open until some order of the transactions gets it wrong. Only then it becomes a
- * choice, so that few of the many pairs ever do. `newer` has the pairs of which the second surely wrote a newer version: no read
- * need show that, so an order could get it wrong unnoticed.
+ * Constraints are generated lazily: the order of two versions becomes a choice for the solver only when a
+ * candidate order violates it, so most pairs never do. `newer` lists the pairs whose version order is known.
+ * They are added up front, because no read may reveal a violation of them.
  */
 export function totalOrder(
   problem: OrderProblem,
@@ -62,7 +63,7 @@ class TotalOrder {
     }
   }
 
-  /** The transactions that these nodes stand for; others stand for moments, and for the first writes of keys. */
+  /** Maps nodes to their transactions, ignoring the auxiliary nodes for moments and first writes. */
   private transactions(nodes: Iterable<number>): number[] {
     const size = this.problem.nodes.length;
     const found = new Set<number>();
@@ -70,7 +71,7 @@ class TotalOrder {
     return [...found].sort((a, b) => a - b);
   }
 
-  /** All nodes in the order of the history, the best first guess for whatever is left open. */
+  /** Sorts all nodes by time in the history, which is the best initial guess for the order. */
   private inTime(): Int32Array {
     const { nodes, txns, keys } = this.problem;
     const { writes } = this;
@@ -83,7 +84,7 @@ class TotalOrder {
       if (writes > 0) time[t + writes] = end < 0 ? begin : end;
       time[this.moment(t)] = begin - 0.5;
     }
-    // After those that found nothing yet, and before all that write.
+    // A key's first-write node comes just before its earliest writer.
     for (const [key, { writers }] of keys.entries())
       time[this.firstWrite(key)] =
         writers.reduce((first, w) => Math.min(first, time[w + writes]!), Infinity) - 0.25;
@@ -100,7 +101,7 @@ class TotalOrder {
     return this.problem.nodes.length * 2 + this.writes + key;
   }
 
-  /** Adds what holds in any case; the nodes of a cycle in that, if there is one. */
+  /** Adds the edges that hold in every order. Returns the nodes of a cycle among them, if any. */
   private connect(): readonly number[] | undefined {
     const { graph } = this;
     for (const [from, to] of this.given()) {
@@ -159,7 +160,7 @@ class TotalOrder {
     }
   }
 
-  /** Makes choices of the pairs of versions that the present order has wrong; false when there are none. */
+  /** Adds a choice for each pair of versions that the current order violates. Returns false if there is none. */
   private findMistakes(): boolean {
     const { place } = this.graph;
     const { writes } = this;
@@ -186,7 +187,7 @@ class TotalOrder {
     return found;
   }
 
-  /** Leaves it to choice which of two versions came first; false if it is already. */
+  /** Adds a choice for the order of two versions. Returns false if it already exists. */
   private choose(key: number, a: number, b: number): boolean {
     const open = this.problem.keys[key]!;
     const pair = a * open.writers.length + b;

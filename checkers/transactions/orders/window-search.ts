@@ -13,28 +13,31 @@ import { INITIAL, NONE, type ReadsFrom } from '../input/reads-from.ts';
 import { VersionReaders, type VersionReads } from '../input/version-readers.ts';
 import type { OlderWriters } from './witness.ts';
 
-/** Ways in which the history so far can have gone that are kept at a time. */
+/** Maximum number of states kept at a time. */
 const MAX_STATES = 1 << 16;
 
-/** So many comparisons of states, as a power of two, count as one step. */
-const COMPARISONS_A_STEP = 3;
+/** Base-2 logarithm of the number of state comparisons that count as one step. */
+const LOG2_COMPARISONS_PER_STEP = 3;
 
-/** A version that nobody has yet to read. */
+/** Replaces any version that has no remaining readers. */
 const UNREAD = -3;
 
-/** One way in which the history so far can have gone: who of those under way took effect, and what then holds. */
+/**
+ * One possible execution of the history so far: the open transactions that took effect, and the resulting
+ * versions.
+ */
 interface State {
-  /** A bit for each of those under way, by its slot. */
+  /** One bit per open transaction, by slot. */
   readonly taken: Bits;
-  /** By key, the version that holds, where that is not the same in all ways. */
+  /** Current version of each key on which the states may differ. The other keys are in `base`. */
   readonly current: ReadonlyMap<number, number>;
 }
 
 /**
- * Whether the transactions can have taken effect one by one, each between its invocation and its completion (just-in-time
- * linearization, Lowe 2017): all ways in which the history can have gone are followed from completion to completion. As the future readers of each
- * version are known, few ways are left at any time. True, or the transaction that can't have been acknowledged, or
- * `undecided` when there were too many ways or steps.
+ * Decides whether the transactions can be serialized, each between its invocation and its completion, by
+ * just-in-time linearization (Lowe 2017). It tracks all possible states from one completion to the next. The
+ * future readers of each version are known, so few states survive. Returns true, the transactions that were
+ * open when no state was left, or `undecided` if it exceeded the limit on states or steps.
  */
 export function windowSearch(
   txns: Transactions,
@@ -54,7 +57,7 @@ class WindowSearch {
   private readonly readers: VersionReaders;
   /** Transactions that were invoked and have not taken effect in every state. */
   private readonly open: number[] = [];
-  /** The bit of each open transaction in the states, given to another once it is settled; -1 of those that aren't open. */
+  /** Each open transaction's bit in `State.taken`, or -1. A slot is reused once its transaction is settled. */
   private readonly slot: Int32Array;
   private readonly freeSlots: number[] = [];
   private slots = 0;
@@ -101,10 +104,10 @@ class WindowSearch {
     }
   }
 
-  /** All ways to go on from these until `t` has taken effect, no later than that. */
+  /** Extends the states in all possible ways, stopping as soon as `t` has taken effect. */
   private afterTaking(t: number, states: readonly State[]): State[] | 'undecided' {
     const found: State[] = [];
-    /** By the versions that hold, the sets of transactions that took effect; sets within others are left out. */
+    /** For each combination of versions, the sets of transactions seen so far. Subsets of these are skipped. */
     const seen = new Map<string, Bits[]>();
     let count = 0;
     const todo = [...states];
@@ -112,7 +115,7 @@ class WindowSearch {
       if (count > MAX_STATES || this.steps.exhausted) return 'undecided';
       const { taken } = state;
       const others = listOf(seen, versionsOf(state));
-      this.steps.spend(others.length >> COMPARISONS_A_STEP);
+      this.steps.spend(others.length >> LOG2_COMPARISONS_PER_STEP);
       if (others.some((other) => covers(other, taken))) continue;
       others.push(taken);
       count++;
@@ -123,7 +126,7 @@ class WindowSearch {
       const nexts = this.open.flatMap((u) =>
         this.has(taken, u) || !this.fits(u, state!) ? [] : [this.take(u, state!)],
       );
-      // What changes nothing may as well be done at once.
+      // If a transaction changes no version, apply it without branching.
       const harmless = nexts.find(({ current }) => this.isSame(current, state!.current));
       todo.push(...(harmless === undefined ? nexts : [harmless]));
     }
@@ -140,7 +143,10 @@ class WindowSearch {
     return true;
   }
 
-  /** Whether a transaction can take effect now: it reads what holds, and overwrites nothing that is yet to be read. */
+  /**
+   * Whether `t` can take effect now: it reads the current versions, and overwrites none that has remaining
+   * readers.
+   */
   private fits(t: number, state: State): boolean {
     const { firstOp, opKind, opKey } = this.txns;
     const { source } = this.readsFrom;
@@ -170,14 +176,17 @@ class WindowSearch {
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
       const key = opKey[o]!;
       const version = opKind[o] === WRITE ? o : (current.get(key) ?? this.base[key]!);
-      // Versions that nobody will read any more are all alike.
+      // Versions without remaining readers are interchangeable.
       const isRead = version !== UNREAD && this.readers.someWaiting(version, key, (u) => this.has(taken, u));
       current.set(key, isRead ? version : UNREAD);
     }
     return { taken, current };
   }
 
-  /** Forgets what all ways have in common: `t`, other transactions that took effect in each, and versions that hold in each. */
+  /**
+   * Factors out what all states share: `t`, other transactions that took effect in every state, and common
+   * versions.
+   */
   private settle(t: number, states: readonly State[]): State[] {
     const past = this.open.filter((u) => u === t || states.every(({ taken }) => this.has(taken, u)));
     const settled = past.map((u) => this.slot[u]!);
@@ -204,15 +213,15 @@ class WindowSearch {
       };
       listOf(byVersions, versionsOf(left)).push(left);
     }
-    return [...byVersions.values()].flatMap(furthest);
+    return [...byVersions.values()].flatMap(undominated);
   }
 }
 
 /**
- * Keeps, of states with the same versions, those in which the most transactions took effect: the others have more
- * left to do.
+ * Drops dominated states. Among states with equal versions, one dominates another if it has applied a
+ * superset of its transactions.
  */
-function furthest(states: readonly State[]): State[] {
+function undominated(states: readonly State[]): State[] {
   const out: State[] = [];
   for (const state of [...states].sort((a, b) => countBits(b.taken) - countBits(a.taken)))
     if (!out.some(({ taken }) => covers(taken, state.taken))) out.push(state);

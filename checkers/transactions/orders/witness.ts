@@ -9,7 +9,7 @@ import type { Level } from './state.ts';
 /** Whether a transaction takes effect at one instant, or reads at one and writes at a later one. */
 export type Mode = 'serial' | 'snapshot';
 
-/** Transactions that stand in each other's way; perhaps, but not surely, a contradiction. */
+/** Transactions that block each other. They may or may not form a real contradiction. */
 export interface Deadlock {
   readonly txns: readonly number[];
 }
@@ -22,7 +22,10 @@ export interface OlderWriters {
 
 /** The reason why a step is not possible yet. */
 type Obstacle =
-  /** `need` must be taken first; where it still has to read what the step overwrites, `kept` is who wrote that. */
+  /**
+   * Step `need` must come first. If it reads a version that this step overwrites, `kept` is that version's
+   * writer.
+   */
   { readonly need: number; readonly kept: number } | Remedy;
 
 /** Transaction `first` must come before `second`, as `causes` show. */
@@ -32,22 +35,21 @@ interface Remedy {
   readonly causes: readonly number[];
 }
 
-/** In place of a writer: no version has to be kept, or it is the initial one. */
-const NOTHING = -1;
+/** No writer: no version has to be kept, or it is the initial one. */
+const NO_WRITER = -1;
 
-/** The most transactions that are looked at to find whether one comes before another. */
+/** Maximum number of predecessors that `mustFollow` visits. */
 const LOOK_BACK = 200;
 
 /**
- * Looks for one order in which all committed transactions can have taken effect: in `serial` mode each at one instant, in
- * `snapshot` mode each reading at one instant and writing at a later one, with no other write of its keys in between
- * (which is snapshot isolation, Biswas and Enea 2019, section 4.3).
+ * Greedy search for a valid order of all committed transactions. In `serial` mode, each is one step. In
+ * `snapshot` mode, each has a read step and a later write step, with no other write to its written keys in
+ * between (snapshot isolation; Biswas and Enea 2019, section 4.3).
  *
- * Transactions take their steps on demand, in the order in which they were acknowledged. Before a step come those that
- * the history demands before it, the writers of what it reads, and all who still have to read what it overwrites. Where
- * that is impossible the step comes too late: it must precede the write of the version that is to be kept. This is noted,
- * all is undone back to that write, and the search goes on from there. So every order found is right; but giving up,
- * when the same trouble comes again, proves nothing by itself.
+ * Steps are scheduled on demand, in completion order. A step needs its known predecessors, the writers that
+ * it reads from, and all remaining readers of the versions that it overwrites. If that is impossible, the
+ * step must precede the write of the version that it would overwrite. The search learns this constraint,
+ * backtracks to that write, and continues. An order that it finds is valid, but a failure proves nothing.
  */
 export class WitnessSearch {
   private readonly txns: Transactions;
@@ -56,23 +58,23 @@ export class WitnessSearch {
   private readonly level: Level;
   private readonly split: boolean;
   private readonly readers: VersionReaders;
-  /** Steps are numbered as the transactions; in snapshot mode the reading ones `size` higher. */
+  /** Step `t` is transaction `t`. In snapshot mode, it is the write step, and `t + size` the read step. */
   private readonly taken: Uint8Array;
   private readonly onPath: Uint8Array;
   private readonly order: number[] = [];
-  /** By key the version that holds, and in snapshot mode the transaction that is between its steps and writes the key. */
+  /** For each key, the current version and, in snapshot mode, the writer that is between its two steps. */
   private readonly current: Int32Array;
   private readonly holder: Int32Array;
-  /** By write the version that it replaced. */
+  /** For each write, the version that it replaced. */
   private readonly replaced: Int32Array;
   private readonly olderWriters: OlderWriters;
   /** The acknowledged transactions in the order of their completions. */
   private readonly deadlines: Int32Array;
-  /** By transaction, those that were found to come before it, with what showed it. */
+  /** For each transaction, its learned predecessors and the transactions that caused each constraint. */
   private readonly learned = new Map<number, Map<number, readonly number[]>>();
   /** By micro-operation, 1 for a read that the search ignores after a deadlock. */
   private readonly forgiven: Uint8Array;
-  /** The deadline that is being met: nothing that began later can come before it. */
+  /** The completion being processed. No transaction invoked later can be scheduled yet. */
   private now = Number.POSITIVE_INFINITY;
 
   constructor(
@@ -102,8 +104,9 @@ export class WitnessSearch {
   }
 
   /**
-   * True when an order was found, `undecided` when the steps ran out. A deadlock is reported to `onDeadlock`; if that
-   * returns true, the reads of those in it are passed over, and the search goes on.
+   * Returns true if an order was found, or `undecided` if the steps ran out. Reports each deadlock to
+   * `onDeadlock`. If that returns true, the search continues and ignores the reads of the deadlocked
+   * transactions.
    */
   run(steps: Steps, onDeadlock: (deadlock: Deadlock) => boolean): boolean | 'undecided' {
     const { txns } = this;
@@ -133,11 +136,14 @@ export class WitnessSearch {
     return found;
   }
 
-  /** Takes a step after all that must come first. Returns the transactions that were undone on the way, or a deadlock. */
+  /** Schedules a step after its prerequisites. Returns the transactions that were undone, or a deadlock. */
   private take(goal: number, steps: Steps): number[] | Deadlock {
     const path = [goal];
-    /** For each step of the path, who wrote what it must read before the one before it overwrites that. */
-    const kept = [NOTHING];
+    /**
+     * For each step on the path, the writer of the version that it must read before the previous step
+     * overwrites it.
+     */
+    const kept = [NO_WRITER];
     this.onPath[goal] = 1;
     while (path.length > 0) {
       const step = path[path.length - 1]!;
@@ -169,8 +175,8 @@ export class WitnessSearch {
   }
 
   /**
-   * Changes that could make the last step of the path possible: where steps need each other in a circle,
-   * or need one that comes too late, one of them overwrites too early what another still has to read.
+   * Constraints that could unblock the path. If steps need each other cyclically, or need a transaction that
+   * begins too late, one of them overwrites a version too early.
    */
   private remedies(path: readonly number[], kept: readonly number[], obstacle: Obstacle): Remedy[] {
     if ('first' in obstacle) return [obstacle];
@@ -192,7 +198,7 @@ export class WitnessSearch {
     const t = step % this.txns.size;
     if (this.split && step === t) {
       const reads = t + this.txns.size;
-      return this.taken[reads] === 0 ? { need: reads, kept: NOTHING } : this.writeObstacle(t);
+      return this.taken[reads] === 0 ? { need: reads, kept: NO_WRITER } : this.writeObstacle(t);
     }
     return (
       this.orderObstacle(t) ??
@@ -202,10 +208,10 @@ export class WitnessSearch {
     );
   }
 
-  /** The previous transaction of the session. Real time is kept by the deadlines. */
+  /** Waits for the session's previous transaction. The deadlines enforce real-time order. */
   private orderObstacle(t: number): Obstacle | undefined {
     const before = this.level.session ? this.previous(t) : -1;
-    return before < 0 || this.taken[before] === 1 ? undefined : { need: before, kept: NOTHING };
+    return before < 0 || this.taken[before] === 1 ? undefined : { need: before, kept: NO_WRITER };
   }
 
   /** The transaction before this one in its session; -1 for none. */
@@ -217,10 +223,10 @@ export class WitnessSearch {
   private learnedObstacle(t: number): Obstacle | undefined {
     const { first, writers } = this.olderWriters;
     for (let i = first[t]!; i < first[t + 1]!; i++) {
-      if (this.taken[writers[i]!] === 0) return { need: writers[i]!, kept: NOTHING };
+      if (this.taken[writers[i]!] === 0) return { need: writers[i]!, kept: NO_WRITER };
     }
     for (const before of this.learned.get(t)?.keys() ?? []) {
-      if (this.taken[before] === 0) return { need: before, kept: NOTHING };
+      if (this.taken[before] === 0) return { need: before, kept: NO_WRITER };
     }
     return undefined;
   }
@@ -231,7 +237,7 @@ export class WitnessSearch {
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
       if (opKind[o] !== READ || source[o]! < 0 || this.forgiven[o] === 1) continue;
       const writer = opTxn[source[o]!]!;
-      if (this.taken[writer] === 0) return { need: writer, kept: NOTHING };
+      if (this.taken[writer] === 0) return { need: writer, kept: NO_WRITER };
     }
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
       if (opKind[o] !== READ || source[o] === NONE || this.forgiven[o] === 1) continue;
@@ -240,28 +246,28 @@ export class WitnessSearch {
       if (now === source[o]) continue;
       return {
         first: opTxn[now]!,
-        second: source[o] === INITIAL ? NOTHING : opTxn[source[o]!]!,
+        second: source[o] === INITIAL ? NO_WRITER : opTxn[source[o]!]!,
         causes: [t],
       };
     }
     return undefined;
   }
 
-  /** Another transaction between its two steps that writes one of the keys. */
+  /** Waits for a transaction that is between its two steps and writes one of the same keys. */
   private holderObstacle(t: number): Obstacle | undefined {
     const { firstOp, opKey, opKind } = this.txns;
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
       const holder = opKind[o] === WRITE ? this.holder[opKey[o]!]! : -1;
       if (holder < 0) continue;
-      // If the other one waits for this one, this one must come first altogether.
+      // If the holder is waiting for `t`, then `t` must precede it entirely.
       return this.onPath[holder] === 1
         ? { first: t, second: holder, causes: [t] }
-        : { need: holder, kept: NOTHING };
+        : { need: holder, kept: NO_WRITER };
     }
     return undefined;
   }
 
-  /** Somebody who has yet to read what transaction `t` overwrites. */
+  /** Waits for a remaining reader of a version that `t` overwrites. */
   private writeObstacle(t: number): Obstacle | undefined {
     const { size, firstOp, opTxn, opKey, opKind } = this.txns;
     for (let o = firstOp[t]!; o < firstOp[t + 1]!; o++) {
@@ -269,7 +275,7 @@ export class WitnessSearch {
       const version = this.current[opKey[o]!]!;
       const reader = this.readers.waiting(version, opKey[o]!, t);
       if (reader < 0) continue;
-      const kept = version === INITIAL ? NOTHING : opTxn[version]!;
+      const kept = version === INITIAL ? NO_WRITER : opTxn[version]!;
       return { need: this.split ? reader + size : reader, kept };
     }
     return undefined;
@@ -309,9 +315,12 @@ export class WitnessSearch {
     }
   }
 
-  /** Notes that `first` comes before `second`, and goes back to before that one; undefined when that can't help. */
+  /**
+   * Learns that `first` precedes `second`, and undoes steps back to `second`. Returns undefined if that
+   * cannot help.
+   */
   private resolve({ first, second, causes }: Remedy, steps: Steps): number[] | undefined {
-    if (second === NOTHING || this.mustFollow(first, second)) return undefined;
+    if (second === NO_WRITER || this.mustFollow(first, second)) return undefined;
     const before = this.learned.get(second) ?? new Map<number, readonly number[]>();
     if (before.has(first)) return undefined;
     this.learned.set(second, before.set(first, causes));
@@ -326,7 +335,7 @@ export class WitnessSearch {
     return undone;
   }
 
-  /** Whether `t` surely comes after `other`, by a look at a few transactions before it. */
+  /** Whether a bounded backward search shows that `t` must follow `other`. */
   private mustFollow(t: number, other: number): boolean {
     const { txns } = this;
     const seen = new Set<number>();
@@ -345,7 +354,7 @@ export class WitnessSearch {
     return false;
   }
 
-  /** Visits the transactions that are known to come before one, by its reads, its session and what was learned. */
+  /** Visits the known predecessors of `t`: by reads-from, session order, version order and learned constraints. */
   private eachBefore(t: number, visit: (before: number) => void): void {
     const { firstOp, opTxn } = this.txns;
     const { source } = this.readsFrom;
@@ -359,7 +368,7 @@ export class WitnessSearch {
     for (const before of this.learned.get(t)?.keys() ?? []) visit(before);
   }
 
-  /** All that stand in each other's way: those on the path, what they read from, and what was learned about them. */
+  /** Collects the transactions on the path, their learned constraints, and the writers that they read from. */
   private deadlock(steps: readonly number[]): Deadlock {
     const { txns, readsFrom } = this;
     const members = new Set<number>();
@@ -377,7 +386,7 @@ export class WitnessSearch {
     return { txns: [...members] };
   }
 
-  /** Passes over what these transactions read, and over what was learned from it. */
+  /** Ignores the reads of these transactions from now on, and drops the constraints learned from them. */
   private forgive(members: readonly number[]): void {
     for (const t of members) {
       for (let o = this.txns.firstOp[t]!; o < this.txns.firstOp[t + 1]!; o++) {

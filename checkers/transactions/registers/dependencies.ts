@@ -4,7 +4,7 @@ import { type ReadsFrom, sourceTxn } from '../input/reads-from.ts';
 import { sessionSuccessors } from '../input/sessions.ts';
 import type { RegisterOrder } from './versions.ts';
 
-/** The dependencies between transactions on registers: who read from whom, and what is known of the versions' order. */
+/** Builds the dependency graph for register transactions from reads-from and the known version order. */
 export function registerDependencies(txns: Transactions, readsFrom: ReadsFrom, order: RegisterOrder): Graph {
   let reads = 0;
   for (let o = 0; o < txns.opKind.length; o++) if (readsFrom.source[o]! >= 0) reads++;
