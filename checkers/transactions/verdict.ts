@@ -7,7 +7,7 @@ import { CONSISTENCY_MODELS, type ConsistencyModel, impliedBy, strongest, weakes
 export interface Searched {
   /** All kinds of violation found, reported or not. */
   readonly found: ReadonlySet<AnomalyKind>;
-  /** Kinds of which it can't be said whether there are any, with the reason. */
+  /** Anomaly kinds that could be neither found nor ruled out, with the reason. */
   readonly undecided: ReadonlyMap<AnomalyKind, string>;
   readonly vacuous: readonly string[];
   readonly committed: number;
@@ -58,14 +58,14 @@ export function transactionVerdict(
   };
 }
 
-/** Why nothing can be said about a model: `cannot say whether there are cycles of G2-item: the steps ran out`. */
+/** Explains why a model is undecided, such as `cannot say whether there is G2-item: the steps ran out`. */
 function reasonOf(model: ConsistencyModel, undecided: ReadonlyMap<AnomalyKind, string>): string {
   const byReason = new Map<string, AnomalyKind[]>();
   for (const [kind, reason] of undecided) {
     if (!refutedBy(kind).has(model)) continue;
     byReason.set(reason, [...(byReason.get(reason) ?? []), kind]);
   }
-  // Whatever refutes more models is a worse form of the same.
+  // A kind that refutes a superset of another kind's models is a more severe form of it.
   const isWorse = (kind: AnomalyKind, other: AnomalyKind): boolean =>
     refutedBy(kind).size > refutedBy(other).size &&
     [...refutedBy(other)].every((each) => refutedBy(kind).has(each));

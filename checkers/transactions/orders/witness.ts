@@ -139,10 +139,7 @@ export class WitnessSearch {
   /** Schedules a step after its prerequisites. Returns the transactions that were undone, or a deadlock. */
   private take(goal: number, steps: Steps): number[] | Deadlock {
     const path = [goal];
-    /**
-     * For each step on the path, the writer of the version that it must read before the previous step
-     * overwrites it.
-     */
+    /** For each step, the writer of the version that it reads and the previous step overwrites. */
     const kept = [NO_WRITER];
     this.onPath[goal] = 1;
     while (path.length > 0) {
@@ -174,10 +171,7 @@ export class WitnessSearch {
     return [];
   }
 
-  /**
-   * Constraints that could unblock the path. If steps need each other cyclically, or need a transaction that
-   * begins too late, one of them overwrites a version too early.
-   */
+  /** Constraints that could unblock the path, on which some step overwrites a version too early. */
   private remedies(path: readonly number[], kept: readonly number[], obstacle: Obstacle): Remedy[] {
     if ('first' in obstacle) return [obstacle];
     const { size } = this.txns;

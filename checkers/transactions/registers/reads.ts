@@ -15,7 +15,7 @@ import { NIL } from '../input/value-ids.ts';
 import type { WriteIndex } from '../input/write-index.ts';
 import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
 
-/** Finds the writer of each value read from a register, and everything that single reads show to be wrong. */
+/** Resolves each register read to its writer, and reports the anomalies that a single read shows. */
 export function registerReads(
   txns: Transactions,
   writes: WriteIndex,
@@ -30,7 +30,7 @@ export function registerReads(
     if (opKind[o] !== READ) continue;
     const own = previousOnKey(txns, o);
     const write = opValue[o] === NIL ? INITIAL : writes.find(opKey[o]!, opValue[o]!);
-    if (own >= 0 && opValue[own] !== opValue[o]) internal(txns, own, o, findings);
+    if (own >= 0 && opValue[own] !== opValue[o]) reportInternal(txns, own, o, findings);
     if (opValue[o] === NIL) source[o] = INITIAL;
     else if (write < 0) {
       report(
@@ -54,7 +54,7 @@ export function registerReads(
     } else if (readsProveCommits || status[opTxn[write]!] === OK) {
       source[o] = write;
       if (status[opTxn[write]!] === INFO) committed[opTxn[write]!] = 1;
-      if (!isFinalWrite(txns, write)) intermediate(txns, write, o, findings);
+      if (!isFinalWrite(txns, write)) reportIntermediate(txns, write, o, findings);
     }
   }
   return { source, committed };
@@ -73,7 +73,7 @@ function previousOnKey({ firstOp, opTxn, opKey }: Transactions, o: number): numb
   return p >= start ? p : -1;
 }
 
-function internal(txns: Transactions, before: number, o: number, findings: Findings): void {
+function reportInternal(txns: Transactions, before: number, o: number, findings: Findings): void {
   const t = txns.opTxn[o]!;
   const did =
     txns.opKind[before] === WRITE ? `written ${valueText(txns, before)} to it` : readText(txns, before);
@@ -86,7 +86,7 @@ function internal(txns: Transactions, before: number, o: number, findings: Findi
   );
 }
 
-function intermediate(txns: Transactions, write: number, o: number, findings: Findings): void {
+function reportIntermediate(txns: Transactions, write: number, o: number, findings: Findings): void {
   const members = [txns.opTxn[write]!, txns.opTxn[o]!];
   let later = write + 1;
   while (txns.opKind[later] !== WRITE || txns.opKey[later] !== txns.opKey[write]) later++;
@@ -101,7 +101,7 @@ function intermediate(txns: Transactions, write: number, o: number, findings: Fi
   );
 }
 
-/** Transactions that read the same version of a key and then both overwrote it, whatever the order of their writes. */
+/** Reports pairs of transactions that read the same version of a key and both overwrote it. */
 export function registerLostUpdates(
   txns: Transactions,
   { source, committed }: ReadsFrom,

@@ -4,7 +4,7 @@ import type { CycleEdge } from '../graph/path-search.ts';
 import { isFinalWrite, type Transactions, WRITE } from '../input/micro-operations.ts';
 import { keyText, readText, txnName, valueText } from '../wording.ts';
 
-/** Words for the dependencies between transactions on registers. */
+/** Creates the explanations of dependencies between register transactions. */
 export function registerReasons(txns: Transactions): Reasons {
   const name = (t: number) => txnName(txns, t);
   return { ww, wr, rw, missed, wrote };

@@ -18,10 +18,9 @@ export interface OrderSearch {
 }
 
 /**
- * Finds the models, of those that `model` implies and that are not refuted yet, which no order of the versions
- * satisfies.
- * The strongest comes first: where it is possible, all are. Otherwise from the weakest on, and what falls with a
- * weaker one is passed over. `open`: the kinds to look for, all by default.
+ * Finds the models that no version order satisfies, among those that `model` implies and that are not refuted
+ * yet. It tries the strongest first, because if that holds, all do. Otherwise it works up from the weakest,
+ * and skips models that a weaker one has refuted. `open` restricts the anomaly kinds (default: all).
  */
 export function searchVersionOrders(
   problem: OrderProblem,
@@ -39,15 +38,15 @@ export function searchVersionOrders(
     outcome.set(strongest, refuteOrders(problem, strongest, steps));
     if (outcome.get(strongest) === 'possible') return { findings: [], undecided, possible: true };
   }
-  const fallen = new Set(refuted);
+  const allRefuted = new Set(refuted);
   const findings: OrderFinding[] = [];
   for (const kind of classes) {
-    if (isSubset(refutedBy(kind.kind), fallen)) continue;
+    if (isSubset(refutedBy(kind.kind), allRefuted)) continue;
     const refutation = outcome.get(kind) ?? refuteOrders(problem, kind, steps);
     if (refutation === 'undecided') undecided.add(kind.kind);
     else if (refutation !== 'possible') {
       findings.push({ kind, refutation });
-      for (const each of refutedBy(kind.kind)) fallen.add(each);
+      for (const each of refutedBy(kind.kind)) allRefuted.add(each);
     }
   }
   return { findings, undecided, possible: false };

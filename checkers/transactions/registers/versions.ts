@@ -8,22 +8,22 @@ import { events, isFinalWrite, READ, type Transactions, WRITE } from '../input/m
 import { INITIAL, NONE, type ReadsFrom } from '../input/reads-from.ts';
 import { keyOf, keyText, readText, txnName, valueText } from '../wording.ts';
 
-/** Assumptions about single registers, whatever the transactions do. */
+/** Assumptions about individual registers, independent of the transactional model. */
 export interface KeyAssumptions {
-  /** Each register by itself is linearizable: its versions follow each other in real time. */
+  /** Each register is linearizable on its own, so its version order respects real time. */
   readonly linearizableKeys?: boolean | undefined;
-  /** Each register by itself is sequentially consistent: its versions follow each other for each process. */
+  /** Each register is sequentially consistent on its own, so its version order respects each process's order. */
   readonly sequentialKeys?: boolean | undefined;
 }
 
 /** The known order of the versions of registers. */
 export interface RegisterOrder {
   readonly isKnown: KnownOrder;
-  /** Pairs of transactions of which the second wrote a newer version, with a write of the key; all others follow. */
+  /** Pairs of writers of a key, each with the newer write. The rest of the order follows by transitivity. */
   readonly pairs: readonly (readonly [older: number, newer: number, write: number])[];
 }
 
-/** The version orders that the assumptions imply. Keys for which they contradict themselves are reported and left out. */
+/** Derives version orders from the assumptions. Keys whose order is cyclic are reported and excluded. */
 export function registerOrder(
   txns: Transactions,
   readsFrom: ReadsFrom,
@@ -39,7 +39,10 @@ export function registerOrder(
   };
 }
 
-/** The version that micro-operation `o` read or left behind: a write, or `ops + key` for the initial one; -1 for none. */
+/**
+ * The version that micro-operation `o` read or installed: its write, `ops + key` for the initial version, or
+ * -1.
+ */
 function versionOf(txns: Transactions, { source, committed }: ReadsFrom, o: number): number {
   if (txns.opKind[o] === WRITE) return committed[txns.opTxn[o]!] === 1 && isFinalWrite(txns, o) ? o : -1;
   if (source[o] === NONE) return -1;
@@ -47,9 +50,9 @@ function versionOf(txns: Transactions, { source, committed }: ReadsFrom, o: numb
 }
 
 /**
- * The order of versions by real time: one is older than another if a transaction that wrote or read it ended before
- * one began that wrote or read the other. Two versions contradict each other exactly if each is older than the other,
- * and a longer circle contains such a pair (Gibbons and Korach 1997).
+ * Orders versions by real time: A is older than B if a transaction that wrote or read A completed before one
+ * that wrote or read B began. Every cycle in this order contains a pair of versions that are each older than
+ * the other (Gibbons and Korach 1997).
  */
 function realTimeOrder(txns: Transactions, readsFrom: ReadsFrom, findings: Findings): RegisterOrder {
   const ops = txns.opKind.length;
@@ -94,7 +97,7 @@ function realTimeOrder(txns: Transactions, readsFrom: ReadsFrom, findings: Findi
   };
 }
 
-/** Two versions of which each is older than the other; `versions` are sorted by their first end. */
+/** Finds two versions that are each older than the other. `versions` must be sorted by `firstEnd`. */
 function clashOf(
   versions: readonly number[],
   initial: number,
@@ -103,7 +106,7 @@ function clashOf(
 ): readonly [number, number] | undefined {
   const first = versions[0];
   if (first !== undefined && firstEnd[first]! < lastBegin[initial]!) return [first, initial];
-  /** The earlier one with the latest `lastBegin`. */
+  /** The version with the greatest `lastBegin` so far. */
   let latest = -1;
   for (const version of versions) {
     // Each of the two is older than the other.
@@ -115,7 +118,7 @@ function clashOf(
   return undefined;
 }
 
-/** The older versions of which no other one that is older than `newer` is newer. */
+/** Returns the immediate predecessors of `newer` in the real-time order. */
 function nearestOlder(
   versions: readonly number[],
   newer: number,
@@ -151,7 +154,7 @@ function reportClash(
   const { ended: endedA, began: beganA } = extremes(txns, readsFrom, a);
   const { ended: endedB, began: beganB } = extremes(txns, readsFrom, b);
   const shows = (end: number, begin: number) =>
-    phrase`${did(txns, end)}, was done before ${did(txns, begin)}, began`;
+    phrase`${describeAccess(txns, end)}, was done before ${describeAccess(txns, begin)}, began`;
   const proofs = [shows(endedA, beganB), ...(isOlder(b, a) ? [shows(endedB, beganA)] : [])];
   const ops = [endedA, beganB, ...(isOlder(b, a) ? [endedB, beganA] : [])];
   findings.add(
@@ -166,8 +169,8 @@ function reportClash(
 }
 
 /**
- * Of the transactions that wrote or read a version, the micro-operation of the one that ended first, and of the one
- * that began last.
+ * Among the accesses to a version, returns the micro-operations of the first transaction to complete and of
+ * the last to begin.
  */
 function extremes(
   txns: Transactions,
@@ -186,14 +189,14 @@ function extremes(
   return { ended, began };
 }
 
-function did(txns: Transactions, o: number): Phrase {
+function describeAccess(txns: Transactions, o: number): Phrase {
   const name = txnName(txns, txns.opTxn[o]!);
   return txns.opKind[o] === READ
     ? phrase`${name}, which ${readText(txns, o)}`
     : phrase`${name}, which wrote ${valueText(txns, o)} to ${keyText(txns, o)}`;
 }
 
-/** One version is older than another if a process wrote or read it before it wrote or read the other. */
+/** Orders versions by process order: A is older than B if a process wrote or read A before B. */
 function processOrder(txns: Transactions, readsFrom: ReadsFrom, findings: Findings): RegisterOrder {
   const ops = txns.opKind.length;
   const builder = new GraphBuilder(ops + txns.keyNames.length);
@@ -214,16 +217,16 @@ function processOrder(txns: Transactions, readsFrom: ReadsFrom, findings: Findin
   const graph = builder.build(new Int32Array(size).fill(-1), new Int32Array(size).fill(size));
   const unusable = new Set<number>();
   const keyOfVersion = (version: number) => (version < ops ? txns.opKey[version]! : version - ops);
-  for (const circle of components(graph, { kinds: WW, session: false, realtime: false })) {
-    const inside = new Set(circle);
-    const shown = [...circle].flatMap((v) => {
+  for (const component of components(graph, { kinds: WW, session: false, realtime: false })) {
+    const inside = new Set(component);
+    const shown = [...component].flatMap((v) => {
       const found: number[] = [];
       for (let e = graph.first[v]!; e < graph.first[v + 1]!; e++) {
         if (inside.has(graph.to[e]!)) found.push(graph.witness[e]!);
       }
       return found;
     });
-    unusable.add(keyOfVersion(circle[0]!));
+    unusable.add(keyOfVersion(component[0]!));
     findings.add(
       'cyclic-versions',
       events(
@@ -233,7 +236,7 @@ function processOrder(txns: Transactions, readsFrom: ReadsFrom, findings: Findin
       () =>
         phrase`${keyText(txns, shown[0]!)} is not sequentially consistent by itself: processes wrote or read its versions in
           contradicting orders, as ${joined(
-            shown.map((o) => did(txns, o)),
+            shown.map((o) => describeAccess(txns, o)),
             ', and ',
           )}.`,
       keyOf(txns, shown[0]!),

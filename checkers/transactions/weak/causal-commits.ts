@@ -8,20 +8,21 @@ import { RecentWriters } from '../input/recent-writers.ts';
 
 /** The order of commits that the axiom of causal consistency demands. */
 export interface CausalCommits {
-  /** `from[e]` must have been committed before `to[e]`: someone saw `from[e]` and still read a key of it from `to[e]`. */
+  /** `from[e]` must commit before `to[e]`: a reader saw `from[e]`, but read one of its keys from `to[e]`. */
   readonly edges: Edges;
-  /** Reads of the initial version of a key by transactions before which a write of it had happened. */
+  /** Reads of a key's initial version that have a write of the key in their causal past. */
   readonly stale: readonly number[];
 }
 
 /**
- * The commit edges of causal consistency (Biswas and Enea 2019, figure 2c; AWDIT, PLDI 2025, section 5), without those
- * that happened-before or other such edges imply. `order` is a topological order of what happened before what.
+ * Computes the commit-order edges of causal consistency (Biswas and Enea 2019, figure 2c; AWDIT, PLDI 2025,
+ * section 5), omitting edges that happened-before or other edges imply. `order` is a topological order of
+ * happened-before.
  *
- * Key by key, so that what is known of one key stays in the cache, and within that session by session, so that what is
- * visible only becomes more. A read from `t1` puts before `t1` of each session the last write that has become visible
- * since the session last read the key, and the one that it read then, which follows all that was visible by that time.
- * Clocks are kept for a block of sessions at a time, which bounds the memory.
+ * Reads are processed key by key for cache locality, and within a key session by session, so that visibility
+ * only grows. A read from `t1` orders these before `t1`: each session's last write that became visible since
+ * the previous read of the key, and the write that the previous read returned. To bound memory, clocks are
+ * computed for one block of sessions at a time.
  */
 export function causalCommits(
   txns: Transactions,
@@ -33,7 +34,7 @@ export function causalCommits(
   const edges = new Edges();
   const stale = new Set<number>();
   const accesses = keyAccesses(txns, readsFrom, chains);
-  // A clock takes four bytes for every transaction and session, and so does what one key demands, at most.
+  // The clocks take four bytes per transaction and session, and one key's `cover` at most as much.
   const width = Math.max(8, Math.min(chains.count, Math.floor(bytes / (8 * Math.max(1, txns.size)))));
   for (let from = 0; from < chains.count; from += width) {
     const clocks = new Clocks(txns, readsFrom, chains, order, from, Math.min(from + width, chains.count));
@@ -45,10 +46,10 @@ export function causalCommits(
   return { edges, stale: [...stale].sort((a, b) => a - b) };
 }
 
-/** Beyond every place in a chain. */
+/** Sentinel that is greater than any position in a chain. */
 const NEVER = 0x7fffffff;
 
-/** The versions of one key after another, written by a block of chains. */
+/** Computes the commit edges from one block of chains, one key at a time. */
 class KeyVersions {
   private readonly txns: Transactions;
   private readonly readsFrom: ReadsFrom;
@@ -56,20 +57,26 @@ class KeyVersions {
   private readonly accesses: KeyAccesses;
   private readonly clocks: Clocks;
   private readonly recent: RecentWriters | undefined;
-  /** By chain, the last read for which its writers were looked at. */
+  /** For each chain, the last read that found its latest visible writer. */
   private readonly asked: Int32Array;
-  /** The chains of the block that wrote the key: which each is, and where its writers begin and end. */
+  /** One slot per chain of the block that wrote the key, with its clock column and its range of writers. */
   private slots = 0;
   private readonly column: Int32Array;
   private readonly begin: Int32Array;
   private readonly end: Int32Array;
   private readonly slotOf: Int32Array;
-  /** Of each such chain, the first writer not yet visible to the session, and its place. */
+  /**
+   * For each slot, the first writer that is not yet visible to the session, and that writer's position in its
+   * chain.
+   */
   private readonly cursor: Int32Array;
   private readonly hidden: Int32Array;
   /** Whether `cursor` and `hidden` were reset for the current session. */
   private isRewound = false;
-  /** By version and slot, the place up to which writers must be committed before the version; and where that isn't 0. */
+  /**
+   * For each version and slot, the chain position up to which writers must commit before the version.
+   * `covered` lists the non-zero entries.
+   */
   private cover = new Int32Array(1024);
   private readonly covered: number[] = [];
 
@@ -96,7 +103,7 @@ class KeyVersions {
     this.hidden = new Int32Array(clocks.width);
   }
 
-  /** Adds the edges that the reads of a key demand, and those of its initial version that are too old. */
+  /** Adds the edges that the reads of a key imply, and collects stale reads of its initial version. */
   key(key: number, edges: Edges, stale: Set<number>): void {
     const { firstRead, reads } = this.accesses;
     const { opTxn } = this.txns;
@@ -151,8 +158,8 @@ class KeyVersions {
   }
 
   /**
-   * Puts before the version that was read by `o` whatever its reader knows and its writer doesn't, of each chain the last
-   * writer. False where so many would have to be looked at that it is better to go by chains.
+   * Orders before `version` each chain's last writer that is visible to the reader but not to the version's
+   * writer. Returns false, without effect, if iterating over the chains would be cheaper.
    */
   private lookBack(o: number, key: number, reader: number, version: number): boolean {
     const { recent, asked } = this;
@@ -181,7 +188,7 @@ class KeyVersions {
     this.cover[at] = place;
   }
 
-  /** Back to where no writer is visible. */
+  /** Resets the cursors, so that no writer is visible. */
   private rewind(): void {
     this.isRewound = true;
     for (let j = 0; j < this.slots; j++) {
@@ -199,7 +206,7 @@ class KeyVersions {
     return false;
   }
 
-  /** Puts all that has become visible to `reader` before the version that it read. */
+  /** Orders the writers that have become visible to `reader` before the version that it read. */
   private advance(key: number, reader: number, version: number): void {
     const { slots, column, hidden, cursor, end } = this;
     const { writers, places } = this.accesses;
@@ -223,7 +230,7 @@ class KeyVersions {
     }
   }
 
-  /** Puts the version that the session had read before the one that it reads now. */
+  /** Orders the version that the session read previously before the one that it reads now. */
   private follow(key: number, saw: number, version: number): void {
     const { writers, places } = this.accesses;
     const { times, from, width } = this.clocks;
@@ -233,7 +240,7 @@ class KeyVersions {
       this.raise(key, version, this.slotOf[column]!, places[saw]!);
   }
 
-  /** Turns what is covered into edges, and clears it. */
+  /** Converts `cover` to edges, and clears it. */
   private collect(key: number, edges: Edges): void {
     const { firstWriter, writers } = this.accesses;
     const { first, members } = this.chains;

@@ -9,7 +9,7 @@ import type { WrittenKeys } from '../input/written-keys.ts';
 import type { WeakViolation } from './violation.ts';
 import type { Views, WeakModel } from './visibility.ts';
 
-/** The part of a history within which weak models are checked by their definitions. */
+/** The part of a history on which weak models are checked directly against their definitions. */
 export interface Among {
   readonly txns: Transactions;
   readonly readsFrom: ReadsFrom;
@@ -24,10 +24,10 @@ export interface Among {
   readonly steps: Steps;
 }
 
-/** Violations of each kind that are reported. */
+/** Maximum number of violations reported per kind. */
 export const MAX_REPORTED = 10;
 
-/** The violations of a model in which one order of commits must explain all that was read. */
+/** Finds the violations of a model that requires a single commit order to explain all reads. */
 export function commitViolations(model: WeakModel, among: Among): WeakViolation[] {
   const { txns, readsFrom, part, views, reads, steps } = among;
   const violations = staleReads(model, among);
@@ -45,8 +45,8 @@ export function commitViolations(model: WeakModel, among: Among): WeakViolation[
     }
   });
   const orders = { kinds: WW | WR | COMMIT, session: model.order === 'session-commits', realtime: false };
-  const tangles = components(graph, orders).sort((a, b) => a.length - b.length);
-  for (const nodes of tangles.slice(0, Math.max(0, MAX_REPORTED - violations.length))) {
+  const sccs = components(graph, orders).sort((a, b) => a.length - b.length);
+  for (const nodes of sccs.slice(0, Math.max(0, MAX_REPORTED - violations.length))) {
     const sub = induced(graph, nodes);
     const whole = (v: number) => part.nodes[sub.nodes[v]!]!;
     const cycle = anyCycle(sub.graph, { ...orders, blocks: 0 }, steps) ?? [];

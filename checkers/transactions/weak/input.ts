@@ -8,12 +8,12 @@ import type { ConsistencyModel } from '../models.ts';
 export interface WeakInput {
   readonly txns: Transactions;
   readonly readsFrom: ReadsFrom;
-  /** With the edges `WR`, and `WW` as far as version orders are known. */
+  /** Dependency graph with the `WR` edges and the known `WW` edges. */
   readonly graph: Graph;
   readonly model: ConsistencyModel;
   /** Models that are refuted already. */
   readonly refuted: ReadonlySet<ConsistencyModel>;
   readonly steps: Steps;
-  /** Memory for clocks. */
+  /** Memory budget for vector clocks. */
   readonly bytes: number;
 }

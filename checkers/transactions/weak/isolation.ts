@@ -14,10 +14,10 @@ export interface WeakSearch {
 }
 
 /**
- * Kinds in which a transaction counts as having seen only those that it read from directly, or that its session did
- * before.
+ * Anomalies of the models with non-transitive visibility: a transaction sees only those that it read from and
+ * its session predecessors.
  */
-const NEAR: ReadonlySet<AnomalyKind> = new Set([
+const DIRECT_KINDS: ReadonlySet<AnomalyKind> = new Set([
   'observed-transaction-vanishes',
   'fractured-read',
   'observed-transaction-vanishes-process',
@@ -25,27 +25,27 @@ const NEAR: ReadonlySet<AnomalyKind> = new Set([
 ]);
 
 /**
- * Finds the weak models, of those that `model` implies, which the history violates. First, in near linear time, the
- * strongest of them: where it holds, all hold. Where it doesn't, every violation of a weaker one runs among the
- * transactions that its own violations tangle up, and those alone are then checked by the plain definitions.
+ * Finds violations of the weak models that `model` implies. It first checks the strongest in near-linear
+ * time: if that holds, all do. Otherwise, any violation of a weaker model lies among the transactions in its
+ * violations (the suspects), so only these are checked against the definitions.
  */
 export function weakIsolation(input: WeakInput): WeakSearch {
   const { txns, readsFrom, model, refuted } = input;
   const relevant = COMMIT_MODELS.filter(
     ({ kind }) => refutedBy(kind).has(model) && [...refutedBy(kind)].some((each) => !refuted.has(each)),
   );
-  const near = relevant.filter(({ kind }) => NEAR.has(kind));
-  const far = relevant.filter(({ kind }) => !NEAR.has(kind));
+  const direct = relevant.filter(({ kind }) => DIRECT_KINDS.has(kind));
+  const transitive = relevant.filter(({ kind }) => !DIRECT_KINDS.has(kind));
   const sessions = sessionChains(txns, readsFrom.committed);
   const violations: WeakViolation[] = [];
   const undecided = new Set<AnomalyKind>();
-  const distant = far.length > 0 ? causalSuspects(input, sessions) : undefined;
-  if (distant !== undefined && isEmpty(distant)) return { violations, undecided };
+  const causal = transitive.length > 0 ? causalSuspects(input, sessions) : undefined;
+  if (causal !== undefined && isEmpty(causal)) return { violations, undecided };
   const written = new WrittenKeys(txns);
-  if (distant !== undefined) check(far, distant);
-  if (near.length > 0) {
-    const suspects = nearSuspects(input, near, sessions, written);
-    if (!isEmpty(suspects)) check(near, suspects);
+  if (causal !== undefined) check(transitive, causal);
+  if (direct.length > 0) {
+    const suspects = nearSuspects(input, direct, sessions, written);
+    if (!isEmpty(suspects)) check(direct, suspects);
   }
   return { violations: withoutImplied(violations), undecided };
 
@@ -70,15 +70,17 @@ export function weakIsolation(input: WeakInput): WeakSearch {
   }
 }
 
-/** Without the violations of models that fall anyway with a weaker one that is violated too. */
+/** Drops the violations that a violation of a weaker model implies. */
 function withoutImplied(violations: readonly WeakViolation[]): WeakViolation[] {
   const kinds = [...new Set(violations.map(({ model }) => model.kind))];
-  const reported = kinds.filter((kind) => !kinds.some((other) => other !== kind && fallsWith(kind, other)));
+  const reported = kinds.filter(
+    (kind) => !kinds.some((other) => other !== kind && isSubsumedBy(kind, other)),
+  );
   return violations.filter(({ model }) => reported.includes(model.kind));
 }
 
-/** Whether all that `stronger` refutes falls with `weaker` anyway. */
-function fallsWith(stronger: AnomalyKind, weaker: AnomalyKind): boolean {
-  const fallen = refutedBy(weaker);
-  return [...refutedBy(stronger)].every((model) => fallen.has(model));
+/** Whether `weaker` refutes every model that `stronger` refutes. */
+function isSubsumedBy(stronger: AnomalyKind, weaker: AnomalyKind): boolean {
+  const refuted = refutedBy(weaker);
+  return [...refutedBy(stronger)].every((model) => refuted.has(model));
 }

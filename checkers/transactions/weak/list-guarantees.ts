@@ -7,11 +7,12 @@ import { isPrefix } from '../lists/versions.ts';
 import type { SessionViolation } from './session-violation.ts';
 
 /**
- * Finds the first violation of a session guarantee by transactions on lists, in each session. A list shows what its
- * reader has seen and in which order, so nothing but what the session itself was shown counts:
- * *read-your-writes*: a read shows all that its session had appended before; *monotonic-reads*: it begins with what the
- * session had read before; *monotonic-writes*: with an element the session sees, then and later, what the same process had
- * appended before that, in that order; *writes-follow-reads*: and what that process had read before it.
+ * Finds each session's first violation of a session guarantee, for transactions on lists. A list shows which
+ * appends its reader saw and in which order, so only the session's own reads matter.
+ * - *read-your-writes*: a read contains all of the session's earlier appends.
+ * - *monotonic-reads*: the session's previous read of the key is a prefix of the read.
+ * - *monotonic-writes*: once the session has seen an element, it sees its writer's earlier appends, in order.
+ * - *writes-follow-reads*: once the session has seen an element, it sees what its writer had read before.
  */
 export function listGuarantee(
   guarantee: SessionGuarantee,
@@ -23,7 +24,7 @@ export function listGuarantee(
   const sessions = new SessionOperations(txns, chains);
   const violations: SessionViolation[] = [];
   for (let session = 0; session < chains.count && !steps.exhausted; session++) {
-    const found = new Reader(guarantee, txns, writes, sessions, steps).violation(session);
+    const found = new SessionCheck(guarantee, txns, writes, sessions, steps).violation(session);
     if (found !== undefined) violations.push(found);
   }
   return violations;
@@ -33,7 +34,7 @@ export function listGuarantee(
 class SessionOperations {
   readonly start: Int32Array;
   readonly ops: Int32Array;
-  /** Where each micro-operation stands in `ops`; -1 for those of transactions that had no effect. */
+  /** Index of each micro-operation in `ops`, or -1 if its transaction had no effect. */
   readonly placeOf: Int32Array;
 
   constructor({ firstOp, opKind }: Transactions, { count, first, members }: Chains) {
@@ -51,7 +52,7 @@ class SessionOperations {
   }
 }
 
-/** An element that reads of its key must show, before another one where they show that too. */
+/** An append that reads of its key must contain. It must precede `before` if a read contains both. */
 interface Demand {
   readonly write: number;
   readonly before: number;
@@ -59,25 +60,28 @@ interface Demand {
 }
 
 /** The elements of one list that a session has seen. */
-interface Sight {
+interface ListState {
   /** The last read; -1 before the first. */
   read: number;
-  /** Where the last read shows each append. */
+  /** Position of each append in the last read. */
   readonly place: Map<number, number>;
   readonly demands: Demand[];
-  /** How many of the demands the last read was held against. */
+  /** Number of demands that have been checked against the last read. */
   met: number;
 }
 
-/** The check of one session, one micro-operation after another. */
-class Reader {
+/** Checks the micro-operations of one session in order. */
+class SessionCheck {
   private readonly guarantee: SessionGuarantee;
   private readonly txns: Transactions;
   private readonly writes: WriteIndex;
   private readonly sessions: SessionOperations;
   private readonly steps: Steps;
-  private readonly sights = new Map<number, Sight>();
-  /** By session: the end of its operations that this session has learnt of already. */
+  private readonly states = new Map<number, ListState>();
+  /**
+   * For each writing session, the end of the prefix of its operations that was already scanned for
+   * dependencies.
+   */
   private readonly known = new Map<number, number>();
 
   constructor(
@@ -109,12 +113,12 @@ class Reader {
   private read(o: number): SessionViolation | undefined {
     const { lists, opKey, values, session, opTxn } = this.txns;
     const list = lists[o]!;
-    const sight = this.sightOf(opKey[o]!);
-    const { read: last, place, demands } = sight;
+    const state = this.stateOf(opKey[o]!);
+    const { read: last, place, demands } = state;
     const grows = last < 0 || isPrefix(lists[last]!, list);
     if (!grows) {
       place.clear();
-      sight.met = 0;
+      state.met = 0;
     }
     const fresh: number[] = [];
     const from = grows && last >= 0 ? lists[last]!.length : 0;
@@ -125,7 +129,7 @@ class Reader {
       if (!place.has(write)) place.set(write, i);
       fresh.push(write);
     }
-    sight.read = o;
+    state.read = o;
     if (!grows && this.guarantee === 'monotonic-reads') return this.lostFrom(last, o, place);
     for (const write of fresh) {
       const future = session[opTxn[write]!] === session[opTxn[o]!] && write > o;
@@ -133,8 +137,8 @@ class Reader {
       if (this.guarantee === 'monotonic-writes' || this.guarantee === 'writes-follow-reads')
         this.learn(write, o);
     }
-    for (; sight.met < demands.length; sight.met++) {
-      const { write, before, because } = demands[sight.met]!;
+    for (; state.met < demands.length; state.met++) {
+      const { write, before, because } = demands[state.met]!;
       this.steps.spend(1);
       const at = place.get(write);
       if (at === undefined || at > (place.get(before) ?? at))
@@ -143,7 +147,7 @@ class Reader {
     return undefined;
   }
 
-  /** The violation by a read that lacks an element of the last read, or has it at another place. */
+  /** Builds the violation for a read that lacks an element of the previous read, or has it at another position. */
   private lostFrom(last: number, o: number, place: ReadonlyMap<number, number>): SessionViolation {
     const { lists, opKey, values } = this.txns;
     const shown = lists[last]!.map((element) => this.writes.find(opKey[o]!, values.id(element)));
@@ -151,7 +155,7 @@ class Reader {
     return { read: o, missed, because: [last] };
   }
 
-  /** The session reads, by `read`, what `write` appended: takes in what that one's session did before. */
+  /** Adds the demands that follow from `read` observing `write`, based on the writer's earlier operations. */
   private learn(write: number, read: number): void {
     const { txns, sessions } = this;
     const end = sessions.placeOf[write]!;
@@ -164,8 +168,8 @@ class Reader {
       if (this.guarantee === 'writes-follow-reads') {
         if (txns.opKind[o] === READ && i < end) this.follow(o, -1, [o, write, read]);
         if (txns.opKind[o] === WRITE) {
-          const led = this.previous(o, s, READ);
-          if (led >= 0) this.follow(led, o, [led, o, read]);
+          const lastRead = this.previous(o, s, READ);
+          if (lastRead >= 0) this.follow(lastRead, o, [lastRead, o, read]);
         }
       } else if (txns.opKind[o] === WRITE) {
         if (i < end) this.demand(o, -1, [write, read]);
@@ -176,7 +180,7 @@ class Reader {
     this.known.set(s, Math.max(from, end));
   }
 
-  /** Demands that every session which sees `before`, or what came after `read`, also sees what that showed. */
+  /** Demands that every element of `read` is visible, and precedes the append `before` unless that is -1. */
   private follow(read: number, before: number, because: readonly number[]): void {
     const { lists, opKey, values } = this.txns;
     this.steps.spend(lists[read]!.length);
@@ -198,13 +202,13 @@ class Reader {
   }
 
   private demand(write: number, before: number, because: readonly number[]): void {
-    this.sightOf(this.txns.opKey[write]!).demands.push({ write, before, because });
+    this.stateOf(this.txns.opKey[write]!).demands.push({ write, before, because });
   }
 
-  private sightOf(key: number): Sight {
-    let sight = this.sights.get(key);
-    if (sight === undefined)
-      this.sights.set(key, (sight = { read: -1, place: new Map(), demands: [], met: 0 }));
-    return sight;
+  private stateOf(key: number): ListState {
+    let state = this.states.get(key);
+    if (state === undefined)
+      this.states.set(key, (state = { read: -1, place: new Map(), demands: [], met: 0 }));
+    return state;
   }
 }

@@ -12,14 +12,14 @@ import type { WriteIndex } from '../input/write-index.ts';
 import { isPrefix } from '../lists/versions.ts';
 import type { ViewSearch } from './view-search.ts';
 
-/** The dependencies that the order of one session must keep: its reads, and every session's own order. */
+/** The edges that one session's view must respect: the dependencies from its reads, and every session's order. */
 const VIEW = { kinds: WW | WR | RW, session: true, realtime: false, blocks: 0 };
 
 /**
- * PRAM of lists (Lipton and Sandberg 1988): for each session there is an order of all transactions that keeps every
- * session's own and in which this one's reads return what was appended before. A list says itself who came before its
- * reader, in which order, and who did not: nothing is left to choose, and a cycle is the only thing that can be wrong.
- * Other sessions may see the elements in another order.
+ * Checks PRAM for lists (Lipton and Sandberg 1988): each session needs an order of all transactions that
+ * respects every session's order and explains its own reads. A list shows which appends preceded its reader
+ * and in which order, so no search is needed: the only possible violation is a cycle. Different sessions may
+ * see different orders.
  */
 export function listViews(
   txns: Transactions,
@@ -39,9 +39,9 @@ export function listViews(
     for (const read of reads) view.add(read);
     const graph = view.finish(next);
     if (steps.exhausted) return { reason: OUT_OF_STEPS };
-    const [tangle] = components(graph, VIEW).sort((a, b) => a.length - b.length);
-    if (tangle === undefined) continue;
-    const part = induced(graph, tangle);
+    const [scc] = components(graph, VIEW).sort((a, b) => a.length - b.length);
+    if (scc === undefined) continue;
+    const part = induced(graph, scc);
     const whole = (v: number) => part.nodes[v]!;
     const cycle = anyCycle(part.graph, VIEW, steps) ?? [];
     cycles.push(cycle.map((edge) => ({ ...edge, from: whole(edge.from), to: whole(edge.to) })));
@@ -58,7 +58,7 @@ function readsOf({ firstOp, opKind }: Transactions, { first, members }: Chains, 
   return reads;
 }
 
-/** Collects what the reads of one session, in their order, say about the order of transactions. */
+/** Builds the dependency graph that one session's reads imply. */
 class ListView {
   private readonly txns: Transactions;
   private readonly writes: WriteIndex;
@@ -76,10 +76,7 @@ class ListView {
     this.builder = new GraphBuilder(txns.size);
   }
 
-  /**
-   * Adds a read. Where its list extends the last one, only the new elements are looked at, so that long runs stay
-   * cheap.
-   */
+  /** Adds a read. If it extends the previous read of the key, only the new elements are processed. */
   add(read: number): void {
     const { lists, opKey } = this.txns;
     const key = opKey[read]!;
@@ -97,7 +94,7 @@ class ListView {
     return this.builder.build(next, this.txns.after);
   }
 
-  /** The writers of the elements from `from` on, each before the next, and the last before the reader. */
+  /** Chains the writers of the elements from index `from` on, and orders the last one before the reader. */
   private addOrder(read: number, from: number): void {
     const { opTxn, lists } = this.txns;
     const { length } = lists[read]!;
@@ -112,13 +109,13 @@ class ListView {
     if (previous >= 0) this.builder.edge(previous, opTxn[read]!, WR, read);
   }
 
-  /** The first element that a later read has more than `read` came after it, and with it all others. */
+  /** Orders `read` before the writer of the first element that `later` adds to it. */
   private addNext(read: number, later: number): void {
     const writer = this.writerOf(later, this.txns.lists[read]!.length);
     if (writer >= 0) this.builder.edge(this.txns.opTxn[read]!, writer, RW, read);
   }
 
-  /** Adds that appends which `read` doesn't show came after it. */
+  /** Orders `read` before all appends that it does not contain. */
   private addUnseen(read: number): void {
     const { firstWriter, writers } = this.accesses;
     const { opTxn, opKey, lists } = this.txns;

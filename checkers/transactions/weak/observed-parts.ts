@@ -2,15 +2,16 @@ import { READ, type Transactions, WRITE } from '../input/micro-operations.ts';
 import { INITIAL, NONE, type ReadsFrom, sourceTxn } from '../input/reads-from.ts';
 import type { WrittenKeys } from '../input/written-keys.ts';
 
-/** Receives that the reader of `read` saw transaction `visible`, which also wrote the key, and yet read another version. */
+/** Called when the transaction of `read` saw `visible`, which wrote the key, but read another version. */
 export type Emit = (visible: number, read: number) => void;
 
 /**
- * For each transaction, what it missed of the transactions that it read from directly: the axioms of read atomic
- * (`ordered` false) and of monotonic atomic view (`ordered` true: only reads after the first one that saw the other
- * transaction count), Biswas and Enea 2019, figure 2. Of many versions of a key read by one transaction two are enough,
- * because the first was seen by the time of the second; scanning backwards and going through the smaller of two sets
- * makes this O(n^1.5) (AWDIT, PLDI 2025, section 4).
+ * Finds the writes that each transaction missed from transactions that it read from directly (Biswas and Enea
+ * 2019, figure 2). With `ordered` false, this is the axiom of read atomic. With `ordered` true, it is
+ * monotonic atomic view: only reads after the first one that saw the writer count.
+ *
+ * Two versions per key and transaction are enough, because the first was seen before the second. Scanning
+ * backwards and iterating over the smaller of two key sets gives O(n^1.5) (AWDIT, PLDI 2025, section 4).
  */
 export function observedParts(
   txns: Transactions,
@@ -22,8 +23,8 @@ export function observedParts(
   const { opKind, opKey, firstOp } = txns;
   const { source, committed } = readsFrom;
   const later = new LaterReads(txns.keyNames.length);
-  /** The first read that saw a transaction, and which transaction that read belongs to. */
-  const firstSight = new Int32Array(txns.size);
+  /** For each writer, the first read that saw it within the transaction `seenBy`. */
+  const firstRead = new Int32Array(txns.size);
   const seenBy = new Int32Array(txns.size).fill(-1);
   for (let t = 0; t < txns.size; t++) {
     const [start, end] = [firstOp[t]!, firstOp[t + 1]!];
@@ -34,7 +35,7 @@ export function observedParts(
       const seen = sourceTxn(txns, readsFrom, o);
       if (seen < 0 || seenBy[seen] === t) continue;
       seenBy[seen] = t;
-      firstSight[seen] = o;
+      firstRead[seen] = o;
     }
     if (reads < 2) continue;
     later.clear();
@@ -47,10 +48,10 @@ export function observedParts(
     for (let o = start; o < end; o++) if (opKind[o] === READ && source[o] !== NONE) compare(o);
   }
 
-  /** Compares with other reads of the keys that the transaction seen by read `o` wrote. */
+  /** Checks the transaction's other reads against the keys written by the source of read `o`. */
   function compare(o: number): void {
     const seen = sourceTxn(txns, readsFrom, o);
-    if (seen === INITIAL || firstSight[seen] !== o || committed[seen] === 0) return;
+    if (seen === INITIAL || firstRead[seen] !== o || committed[seen] === 0) return;
     if (written.count[seen]! <= later.keys.length) {
       for (let w = firstOp[seen]!; w < firstOp[seen + 1]!; w++) {
         if (opKind[w] === WRITE && written.find(seen, opKey[w]!) === w) missed(seen, opKey[w]!);
@@ -69,7 +70,7 @@ export function observedParts(
 class LaterReads {
   readonly keys: number[] = [];
   private readonly one: Int32Array;
-  /** The transactions that `one` saw. */
+  /** For each key, the transaction that the read in `one` saw. */
   private readonly saw: Int32Array;
   private readonly two: Int32Array;
 

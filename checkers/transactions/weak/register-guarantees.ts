@@ -31,7 +31,7 @@ function translate(
   micros: readonly number[],
 ): SessionViolation {
   const micro = (op: number): number => micros[op]!;
-  if ('cycle' in violation) return { circle: violation.cycle.map(micro) };
+  if ('cycle' in violation) return { cycle: violation.cycle.map(micro) };
   if ('futureRead' in violation) {
     return { read: micro(violation.futureRead), future: micro(writer[violation.futureRead]!) };
   }
@@ -42,7 +42,10 @@ function translate(
   return { read: micro(read), missed: micro(missed), because: [...shown].map(micro) };
 }
 
-/** The micro-operations as operations of their own, and which micro-operation each is. Reads of what nobody wrote are left out. */
+/**
+ * Flattens the transactions to single operations, and maps each back to its micro-operation. Omits reads of
+ * values that were never written.
+ */
 function plainOperations(
   txns: Transactions,
   { source }: ReadsFrom,
@@ -50,7 +53,7 @@ function plainOperations(
   { count, first, members }: Chains,
 ): { readonly sessions: Sessions; readonly micros: readonly number[] } {
   const { firstOp, opKind, opKey, opValue, opTxn } = txns;
-  /** Of a read the micro-operation that wrote its value, also within its transaction; `NONE` when nobody did. */
+  /** The write that a read returned, which may be in its own transaction, or `NONE`. For a write, itself. */
   const sourceOf = (o: number): number => {
     if (opKind[o] !== READ) return o;
     if (source[o] !== NONE) return source[o]!;

@@ -10,15 +10,16 @@ import { INITIAL, NONE, type ReadsFrom, sourceTxn } from '../input/reads-from.ts
 import { WrittenKeys } from '../input/written-keys.ts';
 import type { ViewSearch } from './view-search.ts';
 
-/** The most committed transactions for which PRAM of registers is checked. */
-const SMALL = 1000;
+/** Maximum number of committed transactions for which PRAM is checked. */
+const MAX_TRANSACTIONS = 1000;
 
 /**
- * PRAM of registers (Lipton and Sandberg 1988): for each session there is an order of all transactions that respects every
- * session's order and in which this session's reads return what was written last. Where values are unique, closing the order
- * under what the reads demand decides it (Wei et al. 2016). Edges in a cycle: `COMMIT`: `from` came before the
- * reader, so before the write that this read from; `RW`: `to` came after that write, so after the reader. `known` has
- * the order of versions as far as it is assumed.
+ * Checks PRAM for registers (Lipton and Sandberg 1988): each session needs an order of all transactions that
+ * respects every session's order, and in which its own reads return the latest write. With unique values, it
+ * is enough to saturate the order with the constraints from the reads (Wei et al. 2016).
+ *
+ * A writer that precedes the reader must precede the write that was read (a `COMMIT` edge). A writer that
+ * follows that write must follow the reader (an `RW` edge). `known` holds the assumed version orders.
  */
 export function registerViews(
   txns: Transactions,
@@ -29,7 +30,8 @@ export function registerViews(
   const nodes = Int32Array.from({ length: txns.size }, (_, t) => t).filter(
     (t) => readsFrom.committed[t] === 1,
   );
-  if (nodes.length > SMALL) return { reason: `there are more than ${SMALL} transactions` };
+  if (nodes.length > MAX_TRANSACTIONS)
+    return { reason: `there are more than ${MAX_TRANSACTIONS} transactions` };
   const sessions = sessionChains(txns, readsFrom.committed);
   const written = new WrittenKeys(txns);
   const local = new Map<number, number>();
@@ -111,7 +113,7 @@ class View {
     }
   }
 
-  /** Adds what follows from the reads until nothing new does. False when the steps ran out. */
+  /** Applies the constraints from the reads until a fixed point. Returns false if the steps ran out. */
   close(steps: Steps): boolean {
     for (let changed = true; changed; ) {
       changed = false;
@@ -129,9 +131,9 @@ class View {
     for (const { from, to, kind, witness } of this.edges) builder.edge(from, to, kind, witness);
     const graph = builder.build(new Int32Array(size).fill(-1), new Int32Array(size).fill(size));
     const walk = { kinds: SESSION | WW | WR | RW | COMMIT, session: false, realtime: false, blocks: 0 };
-    const [tangle] = components(graph, walk).sort((a, b) => a.length - b.length);
-    if (tangle === undefined) return undefined;
-    const sub = induced(graph, tangle);
+    const [scc] = components(graph, walk).sort((a, b) => a.length - b.length);
+    if (scc === undefined) return undefined;
+    const sub = induced(graph, scc);
     const whole = (v: number) => this.nodes[sub.nodes[v]!]!;
     return anyCycle(sub.graph, walk, steps)?.map((edge) => ({
       ...edge,
@@ -140,7 +142,10 @@ class View {
     }));
   }
 
-  /** Where the other writers of a read's key must be: before what was read, or after the read. */
+  /**
+   * Orders the key's other writers before the write that `o` read, or after `o`. Returns whether it added an
+   * edge.
+   */
   private demand(o: number, steps: Steps): boolean {
     const { txns, readsFrom, written, nodes, local, before } = this;
     const key = txns.opKey[o]!;

@@ -20,7 +20,7 @@ const WHY: Readonly<Record<SessionGuarantee, string>> = {
   'writes-follow-reads': 'its process had seen what was written by a process that had read that before',
 };
 
-/** Explains a violation: what a session read, what it should have seen, and what shows that it should have. */
+/** Explains a violation: what a session read, what it should have seen, and why. */
 export function explainSessionViolation(
   txns: Transactions,
   guarantee: SessionGuarantee,
@@ -40,10 +40,10 @@ export function explainSessionViolation(
       witnesses: events(txns, others),
     };
   };
-  if ('circle' in violation) {
-    const { circle } = violation;
-    const text = phrase`${listed(circle.map(access))}: the process of each had read or written the one before it, and of the first the last`;
-    return story(text, circle);
+  if ('cycle' in violation) {
+    const { cycle } = violation;
+    const text = phrase`${listed(cycle.map(access))}: the process of each had read or written the one before it, and of the first the last`;
+    return story(text, cycle);
   }
   const { read } = violation;
   if ('future' in violation) {

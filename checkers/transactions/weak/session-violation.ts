@@ -1,8 +1,8 @@
-/** A proof that a session guarantee does not hold; everything in it is a micro-operation. */
+/** A counterexample to a session guarantee. All numbers are micro-operations. */
 export type SessionViolation =
-  /** Writes to one key, each of which must come before the next. */
-  | { readonly circle: readonly number[] }
+  /** A cycle of writes to one key, each of which must precede the next. */
+  | { readonly cycle: readonly number[] }
   /** `read` returned what its session wrote only later. */
   | { readonly read: number; readonly future: number }
-  /** `read` should have shown `missed`, or not so late, because of `because`. */
+  /** `read` lacks `missed` or has it out of order, although the operations `because` require it. */
   | { readonly read: number; readonly missed: number; readonly because: readonly number[] };

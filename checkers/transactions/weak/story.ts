@@ -10,7 +10,10 @@ import { readText, txnName } from '../wording.ts';
 import type { WeakViolation } from './violation.ts';
 import type { WeakModel } from './visibility.ts';
 
-/** Explains violations of weak models: what a transaction had seen, by what way, and what it read nevertheless. */
+/**
+ * Explains violations of weak models: which transaction a reader had seen, by which path, and what it read
+ * instead.
+ */
 export class WeakStories {
   private readonly txns: Transactions;
   private readonly readsFrom: ReadsFrom;
@@ -31,7 +34,7 @@ export class WeakStories {
     const lead = LEADS[violation.model.kind.replace(/-process$/, '')] ?? violation.model.kind;
     if ('read' in violation) {
       const { visible, read } = violation;
-      const { text, way, missed } = this.missed(violation.model, visible, read);
+      const { text, path, missed } = this.missed(violation.model, visible, read);
       const back = {
         from: txns.opTxn[read]!,
         to: visible,
@@ -39,7 +42,7 @@ export class WeakStories {
         witness: read,
         text: phrase`${missed}.`,
       };
-      return cycleStory(txns, phrase`${lead}. ${text}.`, [...way, back], []);
+      return cycleStory(txns, phrase`${lead}. ${text}.`, [...path, back], []);
     }
     const steps = violation.cycle.map((edge) => ({ ...edge, ...this.step(violation.model, edge) }));
     const text = joined(
@@ -54,20 +57,20 @@ export class WeakStories {
   private step(model: WeakModel, edge: CycleEdge): Reason {
     if (edge.kind !== COMMIT) return reasonOf(this.txns, edge, this.reasons);
     const [from, to] = [txnName(this.txns, edge.from), txnName(this.txns, edge.to)];
-    const { text, way } = this.missed(model, edge.from, edge.witness);
-    const shownBy = [...way.map((step) => step.from), this.txns.opTxn[edge.witness]!];
+    const { text, path } = this.missed(model, edge.from, edge.witness);
+    const shownBy = [...path.map((step) => step.from), this.txns.opTxn[edge.witness]!];
     return { text: phrase`${text}: so ${from} came before ${to}.`, shownBy };
   }
 
-  /** How the transaction of `read` had seen `visible`, and that it read something else than what that one wrote. */
+  /** Explains how `visible` became visible to the transaction of `read`, which still read another version. */
   private missed(
     model: WeakModel,
     visible: number,
     read: number,
-  ): { readonly text: Words; readonly way: readonly ExplainedEdge[]; readonly missed: Phrase } {
+  ): { readonly text: Words; readonly path: readonly ExplainedEdge[]; readonly missed: Phrase } {
     const { txns, readsFrom, reasons } = this;
     const reader = txns.opTxn[read]!;
-    const way = this.way(model, visible, reader).map((edge) => {
+    const path = this.path(model, visible, reader).map((edge) => {
       return { ...edge, text: reasonOf(txns, edge, reasons).text };
     });
     const [name, seen] = [txnName(txns, reader), txnName(txns, visible)];
@@ -76,15 +79,15 @@ export class WeakStories {
     const missed = phrase`${name} had thus seen ${seen}, which ${reasons.wrote(visible, read)}, and still it ${readText(txns, read)}${of}`;
     return {
       text: phrase`${joined(
-        way.map(({ text }) => text),
+        path.map(({ text }) => text),
         ' ',
       )} ${missed}`,
-      way,
+      path,
       missed,
     };
   }
 
-  private way({ through }: WeakModel, visible: number, reader: number): readonly CycleEdge[] {
+  private path({ through }: WeakModel, visible: number, reader: number): readonly CycleEdge[] {
     const walk = { kinds: through.reads ? WR : 0, session: through.session, realtime: false, blocks: 0 };
     return (
       this.paths.shortest(
