@@ -9,9 +9,11 @@ export interface Statement {
 }
 
 /**
- * Finds a statement with the right total, where the test doesn't give it: one that was over before any transfer began; else
- * the first, if later ones never return to its total and no single transfer has the amount by which it differs from the usual one;
- * else the first with the total that most statements have.
+ * Infers the correct total if the test does not give it, and returns a statement that has it. In order of preference:
+ * 1. The first statement, if it completed before any transfer began.
+ * 2. The first statement, if the total changed permanently after it, and no transfer that had begun by then
+ *    explains its difference from the most common total.
+ * 3. The first statement with the most common total.
  */
 export function rightStatement(
   all: readonly Statement[],
@@ -23,10 +25,12 @@ export function rightStatement(
   const begun = transfers.filter(({ begin }) => begin < first.read.end);
   if (begun.length === 0) return first;
   const usual = mostCommon(statements);
-  const off = Math.abs(first.total - usual.total);
-  const left = statements.findIndex(({ total }) => total !== first.total);
-  const returns = statements.slice(left).some(({ total }) => total === first.total);
-  return left < 0 || (!returns && begun.every((transfer) => amountOf(transfer) !== off)) ? first : usual;
+  const difference = Math.abs(first.total - usual.total);
+  const firstChange = statements.findIndex(({ total }) => total !== first.total);
+  const returns = statements.slice(firstChange).some(({ total }) => total === first.total);
+  return firstChange < 0 || (!returns && begun.every((transfer) => amountOf(transfer) !== difference))
+    ? first
+    : usual;
 }
 
 function mostCommon(statements: readonly Statement[]): Statement {
@@ -37,11 +41,11 @@ function mostCommon(statements: readonly Statement[]): Statement {
 /** Two transfers that changed an account at the same time, so that one of the changes was overwritten. */
 export interface LostTransfer {
   readonly account: string;
-  /** The one whose change is gone, and the one that did not see it. */
+  /** The transfer whose change was lost, and the transfer that overwrote it. */
   readonly transfers: readonly [lost: Operation, other: Operation];
 }
 
-/** Finds out why the total changed for good with statement `at`; undefined where no two transfers explain it. */
+/** Finds two concurrent transfers that explain a permanent change of the total at statement `at`. */
 export function lostTransfer(
   statements: readonly Statement[],
   at: number,
@@ -64,7 +68,7 @@ export function lostTransfer(
   return undefined;
 }
 
-/** How much money a transfer moves; undefined where it doesn't say. */
+/** A transfer's amount, or undefined if it has none. */
 export function amountOf({ argument }: Operation): unknown {
   return transferOf(argument).amount;
 }
@@ -86,7 +90,10 @@ function changeOf(transfer: Operation, account: string): number {
   return accountsOf(transfer)[0] === account ? -amount : amount;
 }
 
-/** Balances that a read shows: in an object, an array of balances, or one of `[account, balance]`; undefined for anything else. */
+/**
+ * Parses a read's result: an object, an array of balances, or an array of `[account, balance]`. Returns
+ * undefined for anything else.
+ */
 export function balancesOf(result: unknown): (readonly [account: string, balance: unknown])[] | undefined {
   if (typeof result !== 'object' || result === null) return undefined;
   if (!Array.isArray(result)) return Object.entries(result);

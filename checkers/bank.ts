@@ -49,7 +49,7 @@ function rechecked(this: Checker): OnlineChecker {
   return new Rechecking(this, 'history');
 }
 
-/** The most changes of the total that are explained by a lost transfer, as each search takes time. */
+/** Maximum number of changes of the total for which a lost transfer is searched. */
 const MAX_EXPLAINED = 100;
 
 function checkBanks(history: History, { total, negativeBalances = false }: BankOptions): Verdict {
@@ -110,12 +110,17 @@ function reportBalances(
   negativeBalances: boolean,
 ): void {
   for (const [account, balance] of balances) {
-    const say = (what: string) => () =>
+    const explain = (what: string) => () =>
       phrase`${describeOp(history, read.event)} shows ${what} in account ${formatValue(account)}.`;
     if (typeof balance !== 'number') {
-      findings.add('no-balance', [read.event], say(`${formatValue(balance)}, which is no amount,`), read.key);
+      findings.add(
+        'no-balance',
+        [read.event],
+        explain(`${formatValue(balance)}, which is no amount,`),
+        read.key,
+      );
     } else if (balance < 0 && !negativeBalances) {
-      findings.add('negative-balance', [read.event], say(`a balance of ${balance}`), read.key);
+      findings.add('negative-balance', [read.event], explain(`a balance of ${balance}`), read.key);
     }
   }
 }
@@ -123,25 +128,25 @@ function reportBalances(
 interface WrongTotal {
   readonly statement: Statement;
   readonly expected: number;
-  /** The read that shows the right total, where that wasn't given. */
+  /** The read from which the correct total was inferred, unless it was given. */
   readonly usual: Statement | undefined;
   readonly transfers: readonly Operation[];
-  /** Why it stays wrong, where that is known. */
+  /** The lost update that explains a permanently wrong total, if one was found. */
   readonly lost: LostTransfer | undefined;
 }
 
 function reportTotal(history: History, findings: Findings, wrong: WrongTotal): void {
   const { statement, expected, usual, lost } = wrong;
   const { read, total } = statement;
-  const say = () => {
+  const explain = () => {
     const off = total - expected;
     const source = usual === undefined ? '' : phrase`, as ${describeOp(history, usual.read.event)} shows`;
     return phrase`${describeOp(history, read.event)} shows ${total} in all accounts together, ${Math.abs(off)} too
-        ${off > 0 ? 'much' : 'little'}: there are ${expected}${source}.${lost === undefined ? suspicion(history, wrong, Math.abs(off)) : overwritten(history, lost)}`;
+        ${off > 0 ? 'much' : 'little'}: there are ${expected}${source}.${lost === undefined ? partialTransferHint(history, wrong, Math.abs(off)) : overwritten(history, lost)}`;
   };
   const proof = [...(usual === undefined ? [] : [usual.read]), ...(lost?.transfers ?? []), read];
   const events = proof.map(({ event }) => event);
-  findings.add('wrong-total', events, say, read.key, () => ({
+  findings.add('wrong-total', events, explain, read.key, () => ({
     witnesses: usual === undefined ? [] : [usual.read.event],
   }));
 }
@@ -152,8 +157,11 @@ function overwritten(history: History, { account, transfers }: LostTransfer): Ph
       so one of them must have read it before the other changed it, and overwritten that change.`;
 }
 
-/** Names the transfer that the read may have seen by half, if just one fits that was under way during the read. */
-function suspicion(history: History, { statement, transfers }: WrongTotal, off: number): Words {
+/**
+ * Names the transfer that the read may have seen partially, if exactly one concurrent transfer has the right
+ * amount.
+ */
+function partialTransferHint(history: History, { statement, transfers }: WrongTotal, off: number): Words {
   const { read } = statement;
   const fitting = transfers.filter(
     (transfer) => transfer.begin < read.end && transfer.end > read.begin && amountOf(transfer) === off,

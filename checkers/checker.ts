@@ -7,7 +7,7 @@ export type Validity = true | false | 'unknown';
 
 /** A dependency in a cycle: the reason why one operation must precede another. */
 export interface Edge<Text = string> {
-  /** The events that stand for the two operations in `ops`. */
+  /** The events that represent the two operations in `ops`. */
   readonly from: number;
   readonly to: number;
   /**
@@ -20,11 +20,11 @@ export interface Edge<Text = string> {
   readonly text: Text;
 }
 
-/** An entry in the log that a node keeps of what it did, as a `log` operation read it. */
+/** An entry in a node's log, as returned by a `log` operation. */
 export interface LogEntry {
   /** The event that holds the log, a list. */
   readonly event: number;
-  /** The entry's place in it, from 0. */
+  /** The entry's index in that list. */
   readonly place: number;
 }
 
@@ -107,11 +107,14 @@ export interface Verdict {
   readonly names?: Readonly<Record<string, string>> | undefined;
   /** Blind spots that the test has accepted. They are not in `vacuous` or `reached`. */
   readonly accepted?: readonly AcceptedBlindSpot[] | undefined;
-  /** Standing limits of the world that apply to this run. They are no blind spots, since no test can remove them. */
+  /**
+   * Permanent limitations of the world that apply to this run. They are not blind spots, because no test can
+   * remove them.
+   */
   readonly limits?: readonly string[] | undefined;
   /** When `unknown`: what stopped the checker, and how far it had come. */
   readonly reason?: string | undefined;
-  /** Measurements in sentences, for a person. */
+  /** Human-readable measurements. */
   readonly notes?: readonly string[] | undefined;
   /** Further measurements, as plain data for reports. */
   readonly details?: Readonly<Record<string, unknown>> | undefined;

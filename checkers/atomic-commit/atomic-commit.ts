@@ -32,21 +32,20 @@ export interface AtomicCommitOptions {
 /**
  * Atomic commitment (Bernstein, Hadzilacos and Goodman, Concurrency control and recovery in database systems,
  * 1987, section 7.3). Operations:
- * - any whose value is an object with `txn` (a name for the transaction that is unique) and `participants`
- * (an   array of the nodes that must vote), and whatever else it needs, as in a bank over shards `{ f:
- * 'transfer', value:   { txn: 7, participants: ['n1', 'n2'], from: 'a', to: 'b', amount: 5 } }`. `ok`:
- * committed; `fail`: aborted.
- * - `log` on each node (completion value: all votes and decisions that the node ever made, in order, as
- * `["yes", txn,   time]`, and so on with `"no"`, `"commit"` and `"abort"`; the time in ns by the node's clock
- * may be left out). The   last log from each node counts.
+ * - A request is any operation whose value has `txn` (a unique name) and `participants` (the nodes that must
+ *   vote), such as `{ f: 'transfer', value: { txn: 7, participants: ['n1', 'n2'], amount: 5 } }`. `ok` means
+ *   committed, and `fail` aborted.
+ * - `log` returns a node's votes and decisions in order, as `["yes", txn, time]`, and likewise `"no"`,
+ *   `"commit"` and `"abort"`. The time, in ns on the node's clock, is optional. Each node's last log counts.
  *
  * *agreement*: one node committed and another aborted; the response to the client counts as a decision.
- * *reversed*: one node changed its decision. *commit-without-yes*: committed though a participant had not
- * voted yes. *validity*: a node committed a transaction that no client requested. *in-doubt* (as
+ * *reversed*: a node changed its decision. *commit-without-yes*: a transaction committed although a participant
+ * had not voted yes. *validity*: a node committed a transaction that no client requested. *in-doubt* (only with
+ * `termination`): a node voted yes and never learned the decision, although all faults had healed.
  * `termination` demands): a node voted yes and never learnt the decision, though every fault was over.
  *
- * `details.blockingTime` has how long nodes waited between their yes and the decision. `needlessAborts`
- * counts what was aborted though every participant had voted yes, which a timeout may do.
+ * `details.blockingTime` gives the time between a node's yes vote and its decision. `needlessAborts` counts
+ * transactions that aborted although every participant had voted yes, as after a timeout.
  */
 export function atomicCommit(options: AtomicCommitOptions = {}): Checker {
   return {
@@ -56,7 +55,7 @@ export function atomicCommit(options: AtomicCommitOptions = {}): Checker {
   };
 }
 
-/** Where the findings of one group of transactions go. */
+/** Context for reporting the anomalies of one key. */
 interface Subject {
   readonly history: History;
   readonly findings: Findings;
@@ -103,11 +102,11 @@ function checkAtomicCommit(history: History, termination: Deadline | undefined):
     vacuous: [...whyVacuous(counts), ...tooEarly(early, deadline, 'final log')],
     details: { blockingTime },
   });
-  return { ...verdict, notes: blockingTime === null ? [] : [blockage(blockingTime, counts.inDoubt)] };
+  return { ...verdict, notes: blockingTime === null ? [] : [blockingNote(blockingTime, counts.inDoubt)] };
 }
 
-/** How long nodes could do nothing but wait. */
-function blockage({ median, p99, max }: Quantiles, inDoubt: number): string {
+/** Describes how long nodes were blocked between their vote and the decision. */
+function blockingNote({ median, p99, max }: Quantiles, inDoubt: number): string {
   const still = inDoubt === 0 ? '' : `; ${count(inDoubt, 'vote')} got no decision at all`;
   const [mid, most, longest] = [median, p99, max].map(formatTime);
   return `blocked between yes and decision for ${mid} (median), ${most} (99 %), ${longest} at most${still}`;
@@ -122,7 +121,7 @@ function whyVacuous({ transactions, committed, aborted, logs }: Readonly<Record<
   return out;
 }
 
-/** A source that has a decision: a node, or the answer to the client. */
+/** Evidence of a decision: a node's log, or the response to the client. */
 interface Decider {
   readonly who: string;
   /** The node's log or the client's request. */
@@ -136,7 +135,7 @@ function* decidersOf({ request, parts }: Transaction, decision: Decision): Gener
     if (part.decisions.includes(decision)) yield { who: node, op: part.log.read };
 }
 
-/** The first who is known to have decided so, if anybody did. */
+/** Returns the earliest evidence of `decision`, if any. */
 function deciderOf(transaction: Transaction, decision: Decision): Decider | undefined {
   let first: Decider | undefined;
   for (const decider of decidersOf(transaction, decision))
@@ -148,7 +147,7 @@ function allVotedYes({ participants, parts }: Transaction): boolean {
   return participants.length > 0 && participants.every((node) => parts.get(node)?.vote === 'yes');
 }
 
-/** Adds a finding about one transaction, with what the logs among its operations hold of that. */
+/** Reports an anomaly of one transaction, with the log entries that concern it. */
 function report(
   { findings, key }: Subject,
   kind: AnomalyName,
@@ -166,10 +165,10 @@ function reportDisagreement(subject: Subject, transaction: Transaction): void {
   for (const a of decidersOf(transaction, 'commit')) {
     for (const b of decidersOf(transaction, 'abort')) {
       if (a.op === b.op) continue;
-      const say = () =>
+      const explain = () =>
         phrase`The transaction ${formatValue(transaction.txn)} was committed ${forWhom(a)} and aborted ${forWhom(b)}: see
           ${sourceText(subject.history, a.op, transaction.txn)} and ${sourceText(subject.history, b.op, transaction.txn)}.`;
-      report(subject, 'agreement', transaction.txn, [a.op, b.op], say);
+      report(subject, 'agreement', transaction.txn, [a.op, b.op], explain);
       return;
     }
   }
@@ -177,10 +176,10 @@ function reportDisagreement(subject: Subject, transaction: Transaction): void {
 
 function reportUnrequested(subject: Subject, { txn, request }: Transaction, commit: Decider): void {
   if (request !== undefined) return;
-  const say = () =>
+  const explain = () =>
     phrase`The transaction ${formatValue(txn)} was committed ${forWhom(commit)}, but no client had requested it: see
       ${sourceText(subject.history, commit.op, txn)}.`;
-  report(subject, 'validity', txn, [commit.op], say);
+  report(subject, 'validity', txn, [commit.op], explain);
 }
 
 function forWhom({ who }: Decider): string {
@@ -191,14 +190,14 @@ function reportReversals(subject: Subject, { txn, parts }: Transaction): void {
   for (const [node, { decisions, log }] of parts) {
     const [first, second] = decisions;
     if (first === undefined || second === undefined) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${node} decided on ${first} of the transaction ${formatValue(txn)} and later on ${second}:
         ${sourceText(subject.history, log.read, txn)}.`;
-    report(subject, 'reversed', txn, [log.read], say);
+    report(subject, 'reversed', txn, [log.read], explain);
   }
 }
 
-/** For each participant that surely had not voted yes when the transaction was committed. */
+/** Reports each participant that definitely had not voted yes when the transaction committed. */
 function reportMissingVotes(
   subject: Subject,
   { txn, participants, parts }: Transaction,
@@ -213,12 +212,12 @@ function reportMissingVotes(
     if (why === undefined) continue;
     const alone = part?.decisions.includes('commit') === true;
     const decider = alone ? { who: node, op: log.read } : commit;
-    const say = () => {
+    const explain = () => {
       const shown = alone ? '' : phrase` and ${sourceText(subject.history, decider.op, txn)}`;
       return phrase`The transaction ${formatValue(txn)} was committed ${forWhom(decider)} though ${node} ${why}: see
           ${sourceText(subject.history, log.read, txn)}${shown}.`;
     };
-    report(subject, 'commit-without-yes', txn, [decider.op, log.read], say);
+    report(subject, 'commit-without-yes', txn, [decider.op, log.read], explain);
   }
 }
 
@@ -231,7 +230,7 @@ function whyNoYes(
   if (part?.vote === 'no') return 'had voted no';
   if (!participates) return undefined;
   if (part?.hasty) return 'itself had not voted by then';
-  // Only a log that was read after the commit has every vote before it.
+  // A missing vote proves something only in a log that was read after the commit.
   if (part?.vote === undefined && log.read.begin > commit.op.end) return 'never voted on it';
   return undefined;
 }
@@ -241,10 +240,10 @@ function isInDoubt({ log, vote, decisions }: Part): boolean {
 }
 
 function reportInDoubt(subject: Subject, { txn }: Transaction, { log }: Part): void {
-  const say = () =>
+  const explain = () =>
     phrase`${log.node} voted yes on the transaction ${formatValue(txn)} and never learnt what was decided, though every
       fault was over: ${sourceText(subject.history, log.read, txn)}.`;
-  report(subject, 'in-doubt', txn, [log.read], say);
+  report(subject, 'in-doubt', txn, [log.read], explain);
 }
 
 /** The request for a transaction, or what a node's log says of it: `n1's log (yes, commit; read at 15 ms)`. */

@@ -8,27 +8,27 @@ import type { Operation } from '../history/operations.ts';
 
 export type Decision = 'commit' | 'abort';
 
-/** The votes and decisions of one node on one transaction, by its log. */
+/** One node's votes and decisions on one transaction, according to its log. */
 export interface Part {
   readonly log: LastLog;
   vote: 'yes' | 'no' | undefined;
-  /** It decided to commit before it had voted yes. */
+  /** Whether the node committed before it had voted. */
   hasty: boolean;
-  /** Its decisions, each once, in order. */
+  /** Its distinct decisions, in order. */
   readonly decisions: Decision[];
-  /** Times of its yes and of its first decision, ns by its own clock; undefined where the log has none. */
+  /** Times of its yes vote and its first decision, in ns on its own clock, if logged. */
   votedAt: number | undefined;
   decidedAt: number | undefined;
 }
 
-/** One transaction, and all that is known of it. */
+/** A transaction, assembled from its request and the nodes' logs. */
 export interface Transaction {
   readonly txn: unknown;
   /** The client's request; undefined when only logs have the transaction. */
   request: Operation | undefined;
-  /** The nodes that must vote; empty when nobody says which. */
+  /** The nodes that must vote. Empty if there is no request. */
   participants: readonly string[];
-  /** By node. */
+  /** Each node's part, by node name. */
   readonly parts: Map<string, Part>;
 }
 
@@ -49,7 +49,7 @@ export function isRequest({ argument }: Operation): boolean {
   return typeof argument === 'object' && argument !== null && 'txn' in argument && 'participants' in argument;
 }
 
-/** Reads requests and logs. Throws a `MalformedOp` when one of them can't be understood. */
+/** Parses requests and logs. Throws `MalformedOp` for invalid ones. */
 export function readAccount(history: History, ops: readonly Operation[], within: Nanos): Account {
   const transactions = new Map<unknown, Transaction>();
   const transactionOf = (txn: unknown): Transaction => {
@@ -105,7 +105,7 @@ function newPart(log: LastLog): Part {
 
 function noteVote(part: Part, vote: 'yes' | 'no', time: number | undefined): void {
   if (vote === 'yes') part.votedAt ??= time;
-  // A no is never taken back: a coordinator that has counted it aborts.
+  // A no vote is final, because a coordinator that has received it aborts.
   part.vote = part.vote === 'no' ? 'no' : vote;
 }
 

@@ -34,13 +34,15 @@ export interface BroadcastOptions {
  * order, as `["broadcast", m]` and `["deliver", m]`); the last log from each node counts. The key identifies the
  * group of nodes.
  *
- * Best-effort: *self-delivery* (a node delivers what it acknowledged; also called validity), *delivery* (and
- * so do all others, if it lives), no *duplication*, no *creation*. Reliable: *delivery-agreement* (what one
- * node delivers, all do, which implies *delivery*). And *fifo-order* (of one sender), *causal-order* (of what
- * the sender had delivered; with FIFO order), *total-order* (the same everywhere). The delivery properties
- * are liveness properties, checked on the nodes whose log was read after every broadcast and every fault were
- * over; a permanently crashed node has no log and is exempt. At every level, earlier logs must be free of
- * duplication and creation too, and the logs must be consistent with the history (*inconsistent-log*).
+ * Best-effort broadcast requires *self-delivery* (a node delivers what it acknowledged; also called
+ * validity), *delivery* (all other nodes do too, if the sender survives), no *duplication* and no *creation*.
+ * Reliable broadcast adds *delivery-agreement* (if one node delivers a message, all do), which implies
+ * *delivery*. Stronger levels add *fifo-order* (each sender's order), *causal-order* (a message follows those
+ * that its sender had delivered) and *total-order* (the same order on all nodes).
+ *
+ * The delivery properties are liveness properties. They are checked on logs that were read after all
+ * broadcasts and faults had ended, so a permanently crashed node is exempt. At every level, earlier logs must
+ * also be free of duplication and creation, and all logs must agree with the history (*inconsistent-log*).
  *
  * `details.broken` counts the violations of all properties, required or not, and `details.levels` lists the
  * levels that the history allows.
@@ -79,18 +81,18 @@ const CHECKS = [
 
 function checkBroadcast(history: History, level: BroadcastLevel, deadline: Deadline): Verdict {
   const findings = new Findings(history);
-  const beyond: Record<string, number> = {};
-  const promised: readonly string[] = LEVELS[level];
+  const notRequired: Record<string, number> = {};
+  const required: readonly string[] = LEVELS[level];
   const operations = operationsOf(history).filter((op) => op.f === 'broadcast' || op.f === 'log');
   const counts = { broadcasts: 0, logs: 0, deliveries: 0 };
   const isSteady = steadiness(history);
   const runs = [...byKey(operations)].map(([key, ops]) => {
     const run = readRun(history, ops, deadline.within);
     const report: Report = (kind, proof, about, words) => {
-      if (promised.includes(kind)) {
+      if (required.includes(kind)) {
         const events = proof.map((op) => op.event);
         findings.add(kind, events, words, key, () => ({ entries: entriesOf(run, kind, proof, about) }));
-      } else beyond[kind] = (beyond[kind] ?? 0) + 1;
+      } else notRequired[kind] = (notRequired[kind] ?? 0) + 1;
     };
     for (const check of CHECKS) check(run, report);
     checkLogEntries(run, findings, isSteady);
@@ -99,7 +101,7 @@ function checkBroadcast(history: History, level: BroadcastLevel, deadline: Deadl
     for (const { deliveredAt } of run.logs) counts.deliveries += deliveredAt.size;
     return run;
   });
-  const broken = { ...findings.counts(), ...beyond };
+  const broken = { ...findings.counts(), ...notRequired };
   const levels = BROADCAST_LEVELS.filter((each) =>
     [...LEVELS[each], 'inconsistent-log'].every((kind) => !(kind in broken)),
   );
@@ -107,13 +109,13 @@ function checkBroadcast(history: History, level: BroadcastLevel, deadline: Deadl
   return findings.verdict(`${level}-broadcast`, {
     compared: { count: counts.deliveries, unit: 'delivered message' },
     counts,
-    vacuous: whyVacuous(runs, promised, deadline),
+    vacuous: whyVacuous(runs, required, deadline),
     details,
   });
 }
 
-/** Properties of deliveries alone, for which it makes no difference who broadcast a message. */
-const OF_DELIVERIES: readonly AnomalyName[] = ['duplication', 'delivery-agreement', 'total-order'];
+/** Properties whose counterexamples need only deliveries, not the broadcast entries. */
+const DELIVERY_ONLY: readonly AnomalyName[] = ['duplication', 'delivery-agreement', 'total-order'];
 
 /** The entries about these messages in the logs that prove an anomaly. */
 function entriesOf(
@@ -125,11 +127,11 @@ function entriesOf(
   return entriesAbout(
     proof,
     ([what, value]) =>
-      about.includes(messageOf(value)) && (what === 'deliver' || !OF_DELIVERIES.includes(kind)),
+      about.includes(messageOf(value)) && (what === 'deliver' || !DELIVERY_ONLY.includes(kind)),
   );
 }
 
-function whyVacuous(runs: readonly Run[], promised: readonly string[], deadline: Deadline): string[] {
+function whyVacuous(runs: readonly Run[], required: readonly string[], deadline: Deadline): string[] {
   const logs = runs.flatMap((run) => run.logs);
   if (logs.length === 0) return ["no node's log was read"];
   const out: string[] = [];
@@ -139,11 +141,11 @@ function whyVacuous(runs: readonly Run[], promised: readonly string[], deadline:
   if (early === 0 && logs.filter(({ final }) => final).length < 2)
     out.push('no two logs were read after every broadcast and every fault were over');
   const sent = logs.flatMap((log) => log.sent);
-  if (promised.includes('fifo-order') && sent.every(({ previous }) => previous === undefined))
+  if (required.includes('fifo-order') && sent.every(({ previous }) => previous === undefined))
     out.push('no node broadcast twice');
-  if (promised.includes('causal-order') && sent.every(({ delivered }) => delivered.length === 0))
+  if (required.includes('causal-order') && sent.every(({ delivered }) => delivered.length === 0))
     out.push('no node broadcast anything after it had delivered something');
-  if (promised.includes('total-order') && logs.every(({ deliveredAt }) => deliveredAt.size < 2))
+  if (required.includes('total-order') && logs.every(({ deliveredAt }) => deliveredAt.size < 2))
     out.push('no node delivered two messages');
   return out;
 }

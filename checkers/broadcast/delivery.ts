@@ -7,7 +7,7 @@ import type { Report } from './report.ts';
 /** *self-delivery*: a node acknowledged a broadcast and never delivered the message itself. */
 export function checkSelfDelivery(run: Run, report: Report): void {
   const { history } = run;
-  for (const { request, message, log } of promises(run)) {
+  for (const { request, message, log } of acknowledgedBroadcasts(run)) {
     if (log.deliveredAt.has(message)) continue;
     report(
       'self-delivery',
@@ -20,11 +20,14 @@ export function checkSelfDelivery(run: Run, report: Report): void {
   }
 }
 
-/** *delivery*: a node acknowledged a broadcast and was there to the end, and another, there too, never delivered the message. */
+/**
+ * *delivery*: a surviving node acknowledged a broadcast, and another surviving node never delivered the
+ * message.
+ */
 export function checkDelivery(run: Run, report: Report): void {
   const { history, logs } = run;
   const finals = logs.filter(({ final }) => final);
-  for (const { request, message, log } of promises(run)) {
+  for (const { request, message, log } of acknowledgedBroadcasts(run)) {
     const without = finals.filter((other) => other !== log && !other.deliveredAt.has(message));
     if (without.length === 0) continue;
     const lacking = without[0]!;
@@ -40,8 +43,8 @@ export function checkDelivery(run: Run, report: Report): void {
   }
 }
 
-/** Every acknowledged broadcast of a node that was there to the end, and its final log. */
-function* promises({ requests, messageOf, logs }: Run) {
+/** Yields each acknowledged broadcast of a surviving node, with that node's final log. */
+function* acknowledgedBroadcasts({ requests, messageOf, logs }: Run) {
   const finals = new Map(logs.filter(({ final }) => final).map((log) => [log.node, log]));
   for (const request of requests) {
     const log = request.outcome === 'ok' ? finals.get(placeOf(request)) : undefined;
@@ -59,7 +62,7 @@ export function checkDuplication({ history, logs, earlier }: Run, report: Report
       });
 }
 
-/** *creation*: a node delivered what nobody had broadcast by then. */
+/** *creation*: a node delivered a message that had not been broadcast yet. */
 export function checkCreation({ history, logs, earlier }: Run, report: Report): void {
   for (const log of [...logs, ...earlier]) {
     for (const message of log.deliveredAt.keys()) {
@@ -86,23 +89,23 @@ function reportCreated(
   report: Report,
 ): void {
   const { value, request, failed } = message;
-  const rival = request ?? failed;
-  const sight = () => `${log.node} delivered ${formatValue(value)}, but`;
+  const attempt = request ?? failed;
+  const observation = () => `${log.node} delivered ${formatValue(value)}, but`;
   const where = () => seeLogs(history, log);
-  if (rival === undefined) {
-    report('creation', [log.read], [message], () => `${sight()} nobody ever broadcast it: ${where()}.`);
+  if (attempt === undefined) {
+    report('creation', [log.read], [message], () => `${observation()} nobody ever broadcast it: ${where()}.`);
     return;
   }
-  const why = rival === failed ? 'surely had no effect' : 'began only later';
+  const why = attempt === failed ? 'surely had no effect' : 'began only later';
   report(
     'creation',
-    [rival, log.read],
+    [attempt, log.read],
     [message],
-    () => phrase`${sight()} ${describeOp(history, rival.event)} ${why}: ${where()}.`,
+    () => phrase`${observation()} ${describeOp(history, attempt.event)} ${why}: ${where()}.`,
   );
 }
 
-/** *delivery-agreement*: one node delivered a message and another, which was there to the end, never did. */
+/** *delivery-agreement*: one node delivered a message, and another surviving node never did. */
 export function checkDeliveryAgreement({ history, logs }: Run, report: Report): void {
   const finals = logs.filter(({ final }) => final);
   const reported = new Set<Message>();

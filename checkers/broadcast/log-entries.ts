@@ -5,8 +5,9 @@ import { entriesAbout } from '../history/node-logs.ts';
 import { type Message, type NodeLog, type Run, seeLogs } from './logs.ts';
 
 /**
- * *inconsistent-log*: the logs must be true accounts, since FIFO and causal order are read from them. A log continues the earlier logs of its node,
- * and lists each broadcast that the node acknowledged, once, and none that nobody requested.
+ * *inconsistent-log*: the logs must be accurate, because FIFO and causal order are derived from them. A log
+ * must extend its node's earlier logs, list each acknowledged broadcast once, and list none that was not
+ * requested.
  */
 export function checkLogEntries(run: Run, findings: Findings, isSteady: IsSteady): void {
   const { history, logs, earlier, superseded, requests, messageOf } = run;
@@ -32,8 +33,8 @@ function checkSent({ history, messageOf }: Run, findings: Findings, log: NodeLog
     seen.add(message);
     if (isRequested && !isRepeated) continue;
     const how = isRequested ? ' twice' : ', which no client had asked for';
-    const say = () => `${node} broadcast ${formatValue(value)}${how}: ${seeLogs(history, log)}.`;
-    findings.add('inconsistent-log', [read.event], say, read.key, () => ({
+    const explain = () => `${node} broadcast ${formatValue(value)}${how}: ${seeLogs(history, log)}.`;
+    findings.add('inconsistent-log', [read.event], explain, read.key, () => ({
       entries: entriesAbout(
         [read],
         ([what, logged]) => what === 'broadcast' && messageOf(logged) === message,

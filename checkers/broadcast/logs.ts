@@ -11,9 +11,9 @@ import type { Operation } from '../history/operations.ts';
 /** A message that some client asked to broadcast, or that some node says it delivered. */
 export interface Message {
   readonly value: unknown;
-  /** The client's request; undefined when nobody asked. */
+  /** The client's request, if any. */
   request: Operation | undefined;
-  /** A request that surely had no effect. */
+  /** A request that definitely failed. */
   failed: Operation | undefined;
 }
 
@@ -26,18 +26,18 @@ export interface Sent {
   readonly delivered: readonly Message[];
 }
 
-/** The broadcasts and deliveries of one node, by the last log that was read from it. */
+/** One node's broadcasts and deliveries, according to its last log. */
 export interface NodeLog extends LastLog {
   readonly sent: readonly Sent[];
-  /** Where each message was delivered first, counted in deliveries. In the order of delivery. */
+  /** Index of each message's first delivery, in delivery order. */
   readonly deliveredAt: ReadonlyMap<Message, number>;
-  /** Messages that were delivered again, and how often in all. */
+  /** Messages that were delivered more than once, with their number of deliveries. */
   readonly repeated: ReadonlyMap<Message, number>;
-  /** Messages of its own that it delivered before it broadcast them. */
+  /** Messages that the node delivered before it broadcast them itself. */
   readonly premature: readonly Message[];
 }
 
-/** The broadcasts that were asked for and what the nodes made of them. */
+/** The broadcast requests and logs of one group of nodes. */
 export interface Run {
   readonly history: History;
   /** Every broadcast that may have had an effect, in order of invocation. */
@@ -45,15 +45,21 @@ export interface Run {
   readonly messageOf: (value: unknown) => Message;
   /** The last log of each node. */
   readonly logs: readonly NodeLog[];
-  /** Earlier logs that the last one of their node does not continue, each with that last log. */
+  /** Earlier logs that are not a prefix of their node's last log, each paired with that last log. */
   readonly superseded: readonly (readonly [Operation, LastLog])[];
-  /** The earlier logs that may show more than the last ones: those that are superseded, and those with a message from the future. */
+  /**
+   * Earlier logs that need their own check: superseded ones, and those with a message that was requested only
+   * later.
+   */
   readonly earlier: readonly NodeLog[];
-  /** Nodes that were asked to broadcast or for their log, and gave none in the end. */
+  /** Nodes that received requests but returned no final log. */
   readonly silent: readonly string[];
 }
 
-/** Reads the operations on one group of nodes. Throws a `MalformedOp` when a log or a broadcast can't be understood. */
+/**
+ * Parses the operations of one group of nodes. Throws `MalformedOp` for an invalid log or a repeated
+ * broadcast.
+ */
 export function readRun(history: History, ops: readonly Operation[], within: Nanos): Run {
   const messages = new Map<unknown, Message>();
   const messageOf = (value: unknown): Message => {
@@ -122,7 +128,7 @@ function malformedLog(history: History, read: Operation): MalformedOp {
   return malformed(history, read.event, 'an array of ["broadcast", message] and ["deliver", message]');
 }
 
-/** Where to see it: `see n1's log at 25 s and n2's log at 25.1 s`. */
+/** Refers to logs in a message: `see n1's log at 25 s and n2's log at 25.1 s`. */
 export function seeLogs(history: History, ...logs: readonly NodeLog[]): string {
   const named = logs.map(({ node, read }) => `${node}'s log at ${formatTime(history.time[read.event]!)}`);
   return `see ${list([...new Set(named)])}`;

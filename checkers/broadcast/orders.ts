@@ -7,61 +7,60 @@ import { type Message, type NodeLog, type Run, seeLogs } from './logs.ts';
 import type { Report } from './report.ts';
 
 /**
- * *fifo-order*: a node delivered a message without having delivered before what its sender had broadcast before it. The
- * sender's log has the order; where there is none, of two broadcasts on one node the one that was acknowledged before
- * the other was asked for came first.
- *
- * It is enough to look at the message just before: if that was delivered in time at every node, so were all before it.
+ * *fifo-order*: a node delivered a message without first delivering its sender's previous message. The
+ * sender's log gives the order. Without a log, a broadcast that was acknowledged before another was requested
+ * on the same node counts as earlier. Checking the immediate predecessor is enough, by induction.
  */
 export function checkFifo(run: Run, report: Report): void {
   const { history, logs } = run;
   for (const log of logs) {
     for (const { message, previous } of log.sent) {
       if (previous === undefined) continue;
-      const say = () =>
+      const explain = () =>
         `${log.node} broadcast ${formatValue(previous.value)} before ${formatValue(message.value)}`;
-      checkPrecedence(run, 'fifo-order', { first: previous, second: message, proof: log, say }, report);
+      checkPrecedence(run, 'fifo-order', { first: previous, second: message, proof: log, explain }, report);
     }
   }
   for (const [first, second] of requestsInTurn(run)) {
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, first.event)} came before ${describeOp(history, second.event)}`;
     const pair = { first: run.messageOf(first.argument), second: run.messageOf(second.argument) };
-    checkPrecedence(run, 'fifo-order', { ...pair, proof: [first, second], say }, report);
+    checkPrecedence(run, 'fifo-order', { ...pair, proof: [first, second], explain }, report);
   }
 }
 
 /**
- * *causal-order*: a node delivered a message without having delivered before what its sender had delivered before it
- * broadcast the message. Together with FIFO order this is causal order: both hold for what immediately happened before
- * a message at its sender, and so for all that happened before.
+ * *causal-order*: a node delivered a message without first delivering what the sender had delivered before
+ * broadcasting it. Together with FIFO order, this covers a message's immediate causal predecessors, and by
+ * induction all of them.
  */
 export function checkCausal(run: Run, report: Report): void {
   for (const log of run.logs) {
     for (const { message, delivered } of log.sent) {
       for (const first of delivered) {
         if (first === message) continue;
-        const say = () =>
+        const explain = () =>
           `${log.node} delivered ${formatValue(first.value)} and then broadcast ${formatValue(message.value)}`;
-        checkPrecedence(run, 'causal-order', { first, second: message, proof: log, say }, report);
+        checkPrecedence(run, 'causal-order', { first, second: message, proof: log, explain }, report);
       }
     }
   }
 }
 
+/** A requirement that `first` is delivered before `second`. */
 interface Precedence {
   readonly first: Message;
   readonly second: Message;
-  /** The log that shows it, or two operations. */
+  /** The evidence for it: the sender's log, or two requests. */
   readonly proof: NodeLog | readonly Operation[];
-  readonly say: () => Words;
+  readonly explain: () => Words;
 }
 
 /** Every node that delivered `second` must have delivered `first` before. */
 function checkPrecedence(
   { history, logs }: Run,
   kind: AnomalyName,
-  { first, second, proof, say }: Precedence,
+  { first, second, proof, explain }: Precedence,
   report: Report,
 ): void {
   const source = 'read' in proof ? proof : undefined;
@@ -75,14 +74,14 @@ function checkPrecedence(
         ? 'delivered them the other way round'
         : 'delivered the second without the first';
       const where = seeLogs(history, ...(source === undefined ? [log] : [source, log]));
-      return phrase`${say()}, but ${node} ${fault}: ${where}.`;
+      return phrase`${explain()}, but ${node} ${fault}: ${where}.`;
     });
   }
 }
 
 /**
- * Of the acknowledged broadcasts on each node that gave no log: which one surely came before which. Pairs that follow
- * from others are left out.
+ * For nodes without a log, yields the pairs of broadcasts in which the first was acknowledged before the
+ * second was requested. Omits pairs that follow by transitivity.
  */
 function* requestsInTurn({ requests, logs }: Run): Generator<readonly [Operation, Operation]> {
   const known = new Set(logs.map(({ node }) => node));
@@ -97,14 +96,17 @@ function* requestsInTurn({ requests, logs }: Run): Generator<readonly [Operation
         before.push(byEnd[done]!);
         latestBegin = Math.max(latestBegin, byEnd[done]!.begin);
       }
-      // Whatever ended before another of these began comes before that one already.
+      // Drop requests that ended before another candidate began: transitivity covers them.
       before = before.filter((op) => op.end > latestBegin);
       for (const first of before) yield [first, second];
     }
   }
 }
 
-/** *total-order*: two nodes delivered two messages in different orders. Reported at most once for every two nodes. */
+/**
+ * *total-order*: two nodes delivered two messages in different orders. Reported at most once per pair of
+ * nodes.
+ */
 export function checkTotal({ history, logs }: Run, report: Report): void {
   logs.forEach((a, i) => {
     for (const b of logs.slice(i + 1)) {
@@ -123,7 +125,10 @@ export function checkTotal({ history, logs }: Run, report: Report): void {
   });
 }
 
-/** The first two messages that both delivered, one right after the other at `a`, and in the other order at `b`. */
+/**
+ * Among the messages that both nodes delivered, finds the first two that are adjacent at `a` and reversed at
+ * `b`.
+ */
 function firstSwap(a: NodeLog, b: NodeLog): [Message, Message] | undefined {
   let last: { readonly message: Message; readonly at: number } | undefined;
   for (const message of a.deliveredAt.keys()) {

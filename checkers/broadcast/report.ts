@@ -3,7 +3,7 @@ import type { Operation } from '../history/operations.ts';
 import type { Words } from '../history/phrase.ts';
 import type { Message } from './logs.ts';
 
-/** Reports a broken property: the operations that prove it, the broadcast messages that it is about, and words for it. */
+/** Reports a violated property, with the operations that prove it, the messages involved, and its explanation. */
 export type Report = (
   kind: AnomalyName,
   proof: readonly Operation[],

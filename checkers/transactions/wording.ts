@@ -30,7 +30,7 @@ export function valueText(txns: Transactions, o: number): string {
   return formatValue(value);
 }
 
-/** Elements at each end of a long list that are shown. */
+/** Number of elements shown at each end of a long list. */
 const SHOWN = 5;
 
 /** The value that a read returned. */
@@ -53,12 +53,12 @@ export function readText(txns: Transactions, o: number): string {
   return `read ${keyText(txns, o)} = ${resultText(txns, o)}`;
 }
 
-/** When a transaction's client asked for it. */
+/** Formats the time of a transaction's invocation. */
 export function beginText(txns: Transactions, t: number): string {
   return formatTime(txns.history.time[txns.invoke[t]!]!);
 }
 
-/** When a transaction's client was answered. */
+/** Formats the time of a transaction's completion. */
 export function endText(txns: Transactions, t: number): string {
   return formatTime(txns.history.time[txns.complete[t]!]!);
 }

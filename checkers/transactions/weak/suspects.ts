@@ -10,11 +10,11 @@ import type { WeakInput } from './input.ts';
 import { observedParts } from './observed-parts.ts';
 import type { WeakModel } from './visibility.ts';
 
-/** The part of a history in which all violations of a weak model lie, if there are any. */
+/** The part of a history that contains all violations of a weak model. */
 export interface Suspects {
-  /** Transactions and junctions between which commits form cycles; sorted. */
+  /** Sorted transactions and junctions that lie on a cycle of the commit order. */
   readonly nodes: Int32Array;
-  /** Reads of initial versions that may be too old. */
+  /** Reads of initial versions that may be stale. */
   readonly stale: readonly number[];
 }
 
@@ -26,13 +26,13 @@ export function isEmpty({ nodes, stale }: Suspects): boolean {
 export function causalSuspects(input: WeakInput, sessions: Chains): Suspects {
   const { txns, readsFrom, graph } = input;
   const order = topologicalOrder(graph, { kinds: WR, session: true });
-  // Where happened-before is cyclic there are no clocks: everything is suspect.
+  // Vector clocks need an acyclic happened-before. Without it, every transaction is a suspect.
   if (order === undefined) return everything(input);
   const { edges, stale } = causalCommits(txns, readsFrom, sessions, order, input.bytes);
   const whole = extendedWith(graph, WW | WR, (edge) => {
     for (let i = 0; i < edges.count; i++) edge(edges.from[i]!, edges.to[i]!, COMMIT, -1);
   });
-  return { nodes: tangled(whole, true), stale };
+  return { nodes: nodesOnCycles(whole, true), stale };
 }
 
 function everything({ txns, readsFrom, graph }: WeakInput): Suspects {
@@ -42,8 +42,8 @@ function everything({ txns, readsFrom, graph }: WeakInput): Suspects {
 }
 
 /**
- * Finds the suspects for models in which a transaction sees only those that it read from directly, or that its
- * session did before.
+ * Finds the suspects for models in which a transaction sees only those that it read from and its session
+ * predecessors.
  */
 export function nearSuspects(
   { txns, readsFrom, graph }: WeakInput,
@@ -66,16 +66,16 @@ export function nearSuspects(
     if (kinds.includes('fractured-read-process')) ownSession(txns, readsFrom, sessions, emit);
   });
   const session = models.some((model) => model.order !== 'commits');
-  return { nodes: tangled(whole, session), stale };
+  return { nodes: nodesOnCycles(whole, session), stale };
 }
 
-/** The nodes that are in any cycle; sorted. */
-function tangled(graph: Graph, session: boolean): Int32Array {
-  const tangles = components(graph, { kinds: WW | WR | COMMIT, session, realtime: false });
-  return Int32Array.from(tangles.flatMap((nodes) => [...nodes])).sort();
+/** Returns the nodes that lie on a cycle, sorted. */
+function nodesOnCycles(graph: Graph, session: boolean): Int32Array {
+  const sccs = components(graph, { kinds: WW | WR | COMMIT, session, realtime: false });
+  return Int32Array.from(sccs.flatMap((nodes) => [...nodes])).sort();
 }
 
-/** Demands of each session's own writes on its later reads: only the last write of a key says anything new. */
+/** Emits each read that missed its own session's last write of the key. Earlier writes add no constraints. */
 function ownSession(
   { opKind, opKey, firstOp, keyNames, ...txns }: Transactions,
   readsFrom: ReadsFrom,

@@ -1,4 +1,7 @@
 import type { CycleEdge } from '../graph/path-search.ts';
 
-/** One cycle for each session that has no order of its own which explains what it read; or why that can't be said. */
+/**
+ * Result of a PRAM check: a cycle for each session that has no valid view, or the reason why the check is
+ * undecided.
+ */
 export type ViewSearch = { readonly cycles: readonly (readonly CycleEdge[])[] } | { readonly reason: string };

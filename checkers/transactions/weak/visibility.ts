@@ -5,17 +5,19 @@ import { READ, type Transactions } from '../input/micro-operations.ts';
 import { type ReadsFrom, sourceTxn } from '../input/reads-from.ts';
 
 /**
- * A weak model: whenever a read of a key sees version `t1` although its transaction had seen `t2`, which wrote the key
- * too, `t2` comes before `t1`. The models differ in what a transaction counts as having seen, and in the order.
+ * A weak isolation model, defined by one axiom: if a read returns the write of `t1` although its transaction
+ * has seen `t2`, which wrote the same key, then `t2` commits before `t1`. Models differ in which transactions
+ * count as seen, and in what the commit order must respect.
  */
 export interface WeakModel {
   readonly kind: AnomalyKind;
   /**
-   * `commits`: one order of all commits, after what was read (Biswas and Enea 2019, section 2). `session-commits`: that,
+   * `commits`: the commit order respects reads-from (Biswas and Enea 2019, section 2). `session-commits`: it
+   * also respects session order.
    * and after what the session did before.
    */
   readonly order: 'commits' | 'session-commits';
-  /** Through what a transaction was seen, for the explanation. */
+  /** The edges that make a transaction visible. Used for explanations. */
   readonly through: { readonly reads: boolean; readonly session: boolean };
   /** Calls `see` for each transaction that the transaction of read `o` saw before it read. */
   seen(views: Views, o: number, see: (t: number) => void): void;
@@ -67,7 +69,7 @@ export const COMMIT_MODELS: readonly WeakModel[] = [
   },
 ];
 
-/** The transactions that others read from, and those before them in their sessions, straight from the columns. */
+/** Enumerates a transaction's predecessors by reads-from and session order, without an index. */
 export class Views {
   private readonly txns: Transactions;
   private readonly readsFrom: ReadsFrom;
@@ -110,7 +112,7 @@ export class Views {
     }
   }
 
-  /** All that happened before `t` by reads-from, and by session order if asked. */
+  /** Visits the causal past of `t` by reads-from and, if `session` is true, session order. */
   ancestors(t: number, session: boolean, see: (t: number) => void): void {
     const seen = new Set<number>();
     const open: number[] = [t];
