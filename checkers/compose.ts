@@ -29,10 +29,10 @@ export function runChecker(checker: Checker, history: History, options: CheckOpt
 }
 
 function verdictOf(checker: Checker, history: History, options: CheckOptions): Verdict {
-  const others = overlooked(checker, history);
+  const others = unhandledFunctions(checker, history);
   if (others.length > 0) {
-    const [its, theirs] = [checker.looksAt!, others].map((names) => list(names.map(formatValue)));
-    return undecided(checker, `${checker.name} looks at ${its}, but the clients did only ${theirs}`);
+    const [expected, actual] = [checker.looksAt!, others].map((names) => list(names.map(formatValue)));
+    return undecided(checker, `${checker.name} looks at ${expected}, but the clients did only ${actual}`);
   }
   try {
     return withEmptyComparison(checker.check(history, options));
@@ -59,8 +59,8 @@ export function undecided({ name }: Checker, reason: string): Verdict {
   return { checker: name, valid: 'unknown', anomalies: [], counts: {}, vacuous: [], reason };
 }
 
-/** The clients' functions, where the checker looks at none of them: it would find no fault, whatever happened. */
-function overlooked({ looksAt }: Checker, history: History): string[] {
+/** Returns the clients' functions if the checker handles none of them, in which case it could never fail. */
+function unhandledFunctions({ looksAt }: Checker, history: History): string[] {
   if (looksAt === undefined || looksAt.some((f) => history.fNames.includes(f))) return [];
   const seen = new Set<string>();
   for (let i = 0; i < history.length; i++)
@@ -68,7 +68,7 @@ function overlooked({ looksAt }: Checker, history: History): string[] {
   return [...seen];
 }
 
-/** A verdict whose sentences can be shown anywhere, though names and values of the history stand in them. */
+/** Makes all texts of a verdict printable, since they include names and values from the history. */
 export function inPrint(verdict: Verdict): Verdict {
   const { anomalies, vacuous, names, reason, notes } = verdict;
   return {

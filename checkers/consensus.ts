@@ -23,9 +23,10 @@ const FUNCTIONS = ['propose'];
  * Consensus on one value for each key (Chandra and Toueg, Unreliable failure detectors, 1996, uniform consensus).
  * Operations: `propose` (value: the proposed value; completion value: the decided one; key: which decision).
  *
- * *agreement*: two nodes decided different values. *integrity*: one node decided twice, and differently. *validity*: a
- * node decided what nobody had proposed by then; a proposal that failed counts for nothing. *termination*: a node was
- * asked after the last healing, and gave no decision. Where the history names no nodes, each process counts as one.
+ * *agreement*: two nodes decided different values. *integrity*: one node decided two different values.
+ * *validity*: a node decided a value that had not been proposed yet; failed proposals do not count.
+ * *termination*: a node received a proposal after the last heal and never decided. If the history names no
+ * nodes, each process counts as a node.
  */
 export function consensus(options: ConsensusOptions = {}): Checker {
   const { termination } = options;
@@ -58,7 +59,7 @@ function checkConsensus(history: History, termination: Deadline | undefined): Ve
     if (answers.length > 0) counts.decisions++;
     if (new Set(ops.map((op) => identity(op.argument))).size > 1) counts.contested++;
     reportDisagreement(history, findings, answers);
-    reportRelapses(history, findings, answers);
+    reportChangedDecisions(history, findings, answers);
     reportUnproposed(history, findings, ops, answers);
     const after = ops.filter((op) => !healing.faulty && op.begin > healing.index);
     for (const [node, attempts] of groupBy(after, placeOf)) {
@@ -66,7 +67,7 @@ function checkConsensus(history: History, termination: Deadline | undefined): Ve
       if (attempts.some((op) => op.outcome === 'ok' || history.pair[op.begin]! < 0)) continue;
       counts.undecided++;
       if (!attempts.some((op) => op.startTime >= due)) early++;
-      else if (termination !== undefined) reportSilence(history, findings, attempts);
+      else if (termination !== undefined) reportUndecided(history, findings, attempts);
     }
   }
   const vacuous = [
@@ -93,17 +94,17 @@ function whyVacuous(
   return out;
 }
 
-/** For each value but the first that was decided: two nodes, one of which decided the one and one the other. */
+/** For each decided value after the first, reports two nodes that disagree. */
 function reportDisagreement(history: History, findings: Findings, answers: readonly Operation[]): void {
   const [decided, ...others] = [...groupBy(answers, (op) => identity(op.result)).values()];
   for (const rivals of others) {
     const pair = onTwoNodes(decided!, rivals);
     if (pair === undefined) continue;
-    const say = () => {
+    const explain = () => {
       const [a, b] = pair.map((op) => `${formatValue(op.result)} on ${placeOf(op)}`);
       return phrase`Two values were decided${forKey(pair[0].key)}, ${a} and ${b}: ${both(history, pair)}.`;
     };
-    findings.add('agreement', eventsOf(pair), say, pair[0].key);
+    findings.add('agreement', eventsOf(pair), explain, pair[0].key);
   }
 }
 
@@ -117,16 +118,16 @@ function onTwoNodes(as: readonly Operation[], bs: readonly Operation[]): [Operat
   return otherA === undefined ? undefined : [otherA, b];
 }
 
-/** For each node, each value that it decided after another. */
-function reportRelapses(history: History, findings: Findings, answers: readonly Operation[]): void {
+/** Reports each node that decided a second, different value. */
+function reportChangedDecisions(history: History, findings: Findings, answers: readonly Operation[]): void {
   for (const [node, own] of groupBy(answers, placeOf)) {
     const [first, ...others] = [...groupBy(own, (op) => identity(op.result)).values()];
     for (const other of others) {
       const pair = [first![0]!, other[0]!] as const;
-      const say = () =>
+      const explain = () =>
         phrase`${node} decided twice${forKey(pair[0].key)}, first ${formatValue(pair[0].result)} and then
           ${formatValue(pair[1].result)}: ${both(history, pair)}.`;
-      findings.add('integrity', eventsOf(pair), say, pair[0].key);
+      findings.add('integrity', eventsOf(pair), explain, pair[0].key);
     }
   }
 }
@@ -144,23 +145,28 @@ function reportUnproposed(
     const same = byValue.get(id) ?? [];
     if (reported.has(id) || same.some((op) => op.outcome !== 'fail' && op.begin < answer.end)) continue;
     reported.add(id);
-    const rival = same[0];
-    const say = () => {
-      const sight = phrase`${describeOp(history, answer.event)} decided ${formatValue(answer.result)}, `;
-      if (rival === undefined) return phrase`${sight}which nobody proposed.`;
-      const why = rival.outcome === 'fail' ? 'surely had no effect' : 'began only later';
-      return phrase`${sight}though ${describeOp(history, rival.event)} ${why}.`;
+    const proposal = same[0];
+    const explain = () => {
+      const observation = phrase`${describeOp(history, answer.event)} decided ${formatValue(answer.result)}, `;
+      if (proposal === undefined) return phrase`${observation}which nobody proposed.`;
+      const why = proposal.outcome === 'fail' ? 'surely had no effect' : 'began only later';
+      return phrase`${observation}though ${describeOp(history, proposal.event)} ${why}.`;
     };
-    findings.add('validity', eventsOf(rival === undefined ? [answer] : [rival, answer]), say, answer.key);
+    findings.add(
+      'validity',
+      eventsOf(proposal === undefined ? [answer] : [proposal, answer]),
+      explain,
+      answer.key,
+    );
   }
 }
 
-function reportSilence(history: History, findings: Findings, attempts: readonly Operation[]): void {
+function reportUndecided(history: History, findings: Findings, attempts: readonly Operation[]): void {
   const last = attempts[attempts.length - 1]!;
-  const say = () =>
+  const explain = () =>
     phrase`Every fault was over, yet none of ${count(attempts.length, 'proposal')} on ${placeOf(last)} was answered
       with a decision${forKey(last.key)}; the last was ${describeOp(history, last.event)}.`;
-  findings.add('termination', [last.event], say, last.key);
+  findings.add('termination', [last.event], explain, last.key);
 }
 
 function both(history: History, pair: readonly Operation[]): Phrase {

@@ -6,18 +6,18 @@ import { propertyOf } from './glossary/anomalies.ts';
 import { count, formatTime, list } from './history/describe.ts';
 import { goneForGood } from './history/faulty-nodes.ts';
 
-/** By when something good must have happened. */
+/** Time limit for a liveness property. */
 export interface Deadline {
-  /** So long after the last fault, and the last change of what it is about, were over. */
+  /** Time allowed after the last fault and the last update have ended. */
   readonly within: Nanos;
-  /** Nothing is demanded once more nodes than these have crashed for good; default: any number may. */
+  /** The property is not required if more nodes than this have crashed permanently. Default: no limit. */
   readonly tolerates?: number | undefined;
 }
 
-/** The deadline where no bound is known: a final read counts however soon after the last change it came. */
+/** A deadline of zero, for systems with no known bound: any read after the last update counts as final. */
 export const AT_ONCE: Deadline = { within: 0 };
 
-/** The reason why nothing can be decided where all decisive reads came before the deadline; empty where none did. */
+/** Returns a blind spot for `early` reads that came before the deadline, or nothing if there are none. */
 export function tooEarly(early: number, { within }: Deadline, what: string): string[] {
   if (early === 0) return [];
   return [
@@ -27,14 +27,14 @@ export function tooEarly(early: number, { within }: Deadline, what: string): str
 }
 
 /**
- * A checker of both safety and liveness as two, each with a verdict of its own (Alpern and Schneider 1985): whether nothing
- * bad has happened, and whether the good has happened in time. The second is named after the promised property.
+ * Splits a checker into a safety checker and a liveness checker (Alpern and Schneider 1985), which share one
+ * run of the original. The liveness checker is named `property`.
  */
 export function apart(checker: Checker, property: string, deadline: Deadline): readonly [Checker, Checker] {
-  const known = new WeakMap<History, Verdict>();
-  const judged = (history: History, options: CheckOptions): Verdict => {
-    const verdict = known.get(history) ?? checker.check(history, options);
-    known.set(history, verdict);
+  const cache = new WeakMap<History, Verdict>();
+  const cachedVerdict = (history: History, options: CheckOptions): Verdict => {
+    const verdict = cache.get(history) ?? checker.check(history, options);
+    cache.set(history, verdict);
     return verdict;
   };
   const safety: Checker = {
@@ -43,7 +43,7 @@ export function apart(checker: Checker, property: string, deadline: Deadline): r
     looksAt: checker.looksAt,
     covers: checker.covers,
     check(history, options) {
-      return { ...half(judged(history, options), 'safety'), checker: safety.name };
+      return { ...half(cachedVerdict(history, options), 'safety'), checker: safety.name };
     },
     ...(checker.online === undefined ? {} : { online: () => checker.online!() }),
   };
@@ -53,7 +53,10 @@ export function apart(checker: Checker, property: string, deadline: Deadline): r
     looksAt: checker.looksAt,
     covers: checker.covers,
     check(history, options) {
-      const { valid, anomalies, counts, vacuous, names, reason } = half(judged(history, options), 'liveness');
+      const { valid, anomalies, counts, vacuous, names, reason } = half(
+        cachedVerdict(history, options),
+        'liveness',
+      );
       return livenessVerdict(history, property, deadline, {
         valid,
         anomalies,
@@ -67,7 +70,7 @@ export function apart(checker: Checker, property: string, deadline: Deadline): r
   return [safety, liveness];
 }
 
-/** The verdict on a promise to do something in time. */
+/** Builds the verdict on a liveness property. It passes if more nodes crashed than the deadline tolerates. */
 export function livenessVerdict(
   history: History,
   property: string,
@@ -82,25 +85,25 @@ export function livenessVerdict(
       anomalies: [],
       counts: {},
       vacuous: [],
-      notes: [fallenAway(history, tolerates!)],
+      notes: [exemptionNote(history, tolerates!)],
     };
   const { notes = [], details } = found;
   const bound = within === 0 ? [] : [`expected within ${formatTime(within)} of the last fault and change`];
   return { ...found, ...shared, notes: [...bound, ...notes], details: { ...details, within } };
 }
 
-/** Whether no more nodes have crashed for good than the promise tolerates. */
+/** Whether the property is required: at most `tolerates` nodes have crashed permanently. */
 export function isDemanded(history: History, tolerates: number | undefined): boolean {
   return tolerates === undefined || goneForGood(history).size <= tolerates;
 }
 
-function fallenAway(history: History, tolerates: number): string {
+function exemptionNote(history: History, tolerates: number): string {
   const gone = list([...goneForGood(history)].sort());
   const nodes = tolerates === 0 ? 'a node has' : `${tolerates + 1} nodes have`;
   return `not guaranteed where ${nodes} crashed for good, as ${gone} had`;
 }
 
-/** The part of a verdict about one of the two properties. */
+/** Restricts a verdict to its safety or its liveness anomalies. */
 function half(verdict: Verdict, property: 'safety' | 'liveness'): Verdict {
   const anomalies = verdict.anomalies.filter(({ kind }) => propertyOf(kind) === property);
   const counts = Object.fromEntries(

@@ -1,16 +1,16 @@
 import type { Op } from '../histories/op.ts';
 import type { Checker } from './checker.ts';
 
-/** Where a run ended that was to go on only until a violation. */
+/** The point at which a run was stopped because of a violation. */
 export interface EarlyEnd {
   /** The checker that found the violation. */
   readonly checker: string;
-  /** Index of the event at which it did, and when that was, ns. */
+  /** Index and time (ns) of the event at which it found the violation. */
   readonly event: number;
   readonly time: number;
 }
 
-/** Stops a run at the first violation that its checkers can find before its end. */
+/** Stops a run at the first violation that an online checker finds. */
 export class FailFast {
   /** Where the run was stopped. */
   end: EarlyEnd | undefined;
@@ -23,7 +23,7 @@ export class FailFast {
     });
   }
 
-  /** `stop` at the event that shows the violation. */
+  /** Returns `stop` at the event that reveals a violation. */
   onEvent(op: Op): 'stop' | undefined {
     if (this.end !== undefined) return undefined;
     const found = this.online.find(({ observer }) => observer.observe(op) !== null);

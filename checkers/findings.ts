@@ -5,17 +5,20 @@ import type { AnomalyName } from './glossary/anomalies.ts';
 import { sentences, type Words } from './history/phrase.ts';
 import { inWhole } from './renumbered.ts';
 
-/** Evidence of a proof besides its operations. Operations that are not on a cycle are its witnesses. */
+/**
+ * Optional fields of an anomaly. If it has edges, `witnesses` defaults to the operations that are not on the
+ * cycle.
+ */
 export type Evidence = Pick<Anomaly, 'keys' | 'witnesses' | 'entries' | 'loss' | 'subtype'> & {
   readonly edges?: readonly Edge<Words>[] | undefined;
 };
 
-/** Anomalies of one kind that are kept with their proof; beyond that they are only counted. */
+/** Maximum number of anomalies kept per kind. The rest are only counted. */
 const KEPT_PER_KIND = 100;
 
 /**
- * Collects the anomalies of one check: counts all, keeps the first hundred of each kind. Where the checked history
- * is a part of another, anomalies name events by their positions in the whole.
+ * Collects the anomalies of one check. It counts all of them and keeps the first 100 of each kind. If the
+ * history is a slice of a larger one, event indices are translated to the larger history.
  */
 export class Findings {
   private readonly history: History;
@@ -26,7 +29,7 @@ export class Findings {
     this.history = history;
   }
 
-  /** `message` and `evidence` are called only for an anomaly that is kept; an event that stands twice in `ops` is kept once. */
+  /** Adds an anomaly. `message` and `evidence` are called only if it is kept. Duplicates in `ops` are dropped. */
   add(
     kind: AnomalyName,
     ops: readonly number[],
@@ -55,17 +58,17 @@ export class Findings {
     return this.totals.get(kind) ?? 0;
   }
 
-  /** Smallest proof first. */
+  /** The kept anomalies, smallest counterexample first. */
   anomalies(): Anomaly[] {
     return this.kept.slice().sort((a, b) => a.ops.length - b.ops.length);
   }
 
-  /** How many of each kind there were, kept or not. */
+  /** Number of anomalies of each kind, including those that were not kept. */
   counts(): Record<string, number> {
     return Object.fromEntries(this.totals);
   }
 
-  /** The verdict of a checker that ran to its end: valid when nothing was found. */
+  /** Builds the verdict of a check that ran to completion. It is valid if nothing was found. */
   verdict(checker: string, rest: Pick<Verdict, 'counts' | 'compared' | 'vacuous' | 'details'>): Verdict {
     return {
       checker,

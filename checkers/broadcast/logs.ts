@@ -20,9 +20,9 @@ export interface Message {
 /** A broadcast in a node's log. */
 export interface Sent {
   readonly message: Message;
-  /** The message that the node had broadcast just before. */
+  /** The node's previous broadcast. */
   readonly previous: Message | undefined;
-  /** Messages that it had delivered since then. */
+  /** Messages that the node delivered between the two broadcasts. */
   readonly delivered: readonly Message[];
 }
 

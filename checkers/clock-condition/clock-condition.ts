@@ -19,10 +19,10 @@ export interface ClockConditionOptions {
  * numbers, which is less than another if it differs and no number in it is greater. The operations `local`
  * and `send` may return their timestamp, which must then be in the log (*inconsistent-log*).
  *
- * *clock-condition*: of two events that follow each other on a node, or of a sending and its receipt, the
- * second has not the greater timestamp; all other cases follow from these. *false-causality*: an event has
- * the smaller timestamp than another that it did not lead to. If a send appears in no log, for example
- * because the sender crashed, its receipt and all causally later events are not checked.
+ * *clock-condition*: a timestamp does not increase from one event to the next on a node, or from a send to
+ * its receive. All other cases follow from these two. *false-causality*: an event has a smaller timestamp
+ * than another event that it did not happen before. If a send appears in no log, for example because the
+ * sender crashed, its receive and all causally later events are not checked.
  */
 export function clockCondition(options: ClockConditionOptions = {}): Checker {
   const strong = options.strong ?? false;
@@ -49,7 +49,7 @@ function checkClocks(history: History, name: string, strong: boolean): Verdict {
       checkForward(findings, event);
     }
   }
-  // Without the condition itself timestamps can't be searched for its converse, and enough is wrong already.
+  // The check of the converse assumes that the clock condition holds.
   if (strong && !findings.any) checkConverse(findings, logs);
   checkLogEntries(history, findings, logs);
   const vacuous = counts.receipts === 0 ? ['no message was received: no event led to another node'] : [];
@@ -63,8 +63,8 @@ function checkForward(findings: Findings, event: LoggedEvent): void {
       cause === event.sending
         ? `${describeEvent(event)} received what ${describeEvent(cause)} sent`
         : `${describeEvent(event)} came right after ${describeEvent(cause)}`;
-    const say = () => `${why}, and yet its timestamp is not the greater one.`;
-    findings.add('clock-condition', [cause.read, event.read], say, undefined, () => ({
+    const explain = () => `${why}, and yet its timestamp is not the greater one.`;
+    findings.add('clock-condition', [cause.read, event.read], explain, undefined, () => ({
       entries: entriesOf(cause, event),
     }));
   }

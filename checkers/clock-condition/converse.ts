@@ -5,31 +5,35 @@ import { isLess } from './stamps.ts';
 type Logs = ReadonlyMap<string, readonly LoggedEvent[]>;
 
 /**
- * Checks the converse of the clock condition, which vector clocks promise and Lamport clocks do not: an event with a smaller timestamp happened before the
- * other. Finds pairs of events for which that is wrong.
+ * Checks the converse of the clock condition, which holds for vector clocks but not for Lamport clocks: an
+ * event with a smaller timestamp happened before the other.
  *
- * Timestamps grow along each node's events and along messages. So of another node, the events that happened before a given one are the first k, and those with
- * smaller timestamps the first m, with m >= k. Only event k, counted from 0, has to be looked at: if its timestamp is smaller, that is a violation.
+ * Timestamps increase along each node's events. So on any other node, the events that happened before a given
+ * event are the first k, and the events with smaller timestamps are the first m >= k. It is enough to check
+ * the event at index k: a smaller timestamp there is a violation.
  */
 export function checkConverse(findings: Findings, logs: Logs): void {
   for (const [event, known] of causesOf(logs)) {
     if (known === null) continue;
     for (const [node, others] of logs) {
       if (node === event.node) continue;
-      const led = known.get(node) ?? 0;
-      const other = others[led];
+      const causeCount = known.get(node) ?? 0;
+      const other = others[causeCount];
       if (other === undefined || !isLess(other.stamp, event.stamp)) continue;
-      const say = () =>
+      const explain = () =>
         `${describeEvent(other)} has a smaller timestamp than ${describeEvent(event)}, but it did not lead to it: ` +
         'no chain of messages joins the two.';
-      findings.add('false-causality', [other.read, event.read], say, undefined, () => ({
+      findings.add('false-causality', [other.read, event.read], explain, undefined, () => ({
         entries: entriesOf(other, event),
       }));
     }
   }
 }
 
-/** Number of events of each node that happened before an event; null where it depends on a message whose sending is in no log. */
+/**
+ * For each node, the number of its events that happened before an event. Null if the event depends on a send
+ * that is in no log.
+ */
 type Causes = ReadonlyMap<string, number> | null;
 
 function causesOf(logs: Logs): Map<LoggedEvent, Causes> {
@@ -51,7 +55,7 @@ function causesOf(logs: Logs): Map<LoggedEvent, Causes> {
   return causes;
 }
 
-/** All events in a causal order. There is no cycle, for timestamps grow along each step. */
+/** Yields all events in a topological order. There is no cycle, because timestamps increase along every edge. */
 function* causesFirst(logs: Logs): Generator<LoggedEvent> {
   const next = new Map<string, number>([...logs.keys()].map((node) => [node, 0]));
   const done = ({ node, place }: LoggedEvent) => place < next.get(node)!;

@@ -5,22 +5,22 @@ import { malformed } from '../history/malformed.ts';
 import { lastLogs } from '../history/node-logs.ts';
 import { operationsOf } from '../history/operations.ts';
 
-/** One event that a node has written down. */
+/** One event in a node's log. */
 export interface LoggedEvent {
   readonly node: string;
-  /** Its place among the events of its node, from 0. */
+  /** Index in the node's log. */
   readonly place: number;
   readonly what: 'local' | 'send' | 'receive';
   readonly message: string | null;
   readonly stamp: unknown;
   /** The history's event that holds the log. */
   readonly read: number;
-  /** The event before it on its node, and the sending of what it receives, if their logs are known. */
+  /** The node's previous event and, for a receive, the matching send if it is in a log. */
   previous: LoggedEvent | null;
   sending: LoggedEvent | null;
 }
 
-/** The events of all nodes, by node, from the last log that each of them gave. */
+/** Parses each node's last log, and links receives to their sends. */
 export function loggedEvents(history: History): Map<string, LoggedEvent[]> {
   const logs = new Map<string, LoggedEvent[]>();
   const sendings = new Map<string, LoggedEvent>();
@@ -60,7 +60,7 @@ export function describeEvent({ node, place, what, message, stamp }: LoggedEvent
   return `${node}'s event ${place + 1} (${what}${of} at ${formatValue(stamp)})`;
 }
 
-/** These events as evidence. */
+/** References to these events' log entries, for an anomaly. */
 export function entriesOf(...events: readonly LoggedEvent[]): LogEntry[] {
   return events.map(({ read, place }) => ({ event: read, place }));
 }

@@ -8,8 +8,9 @@ import { operationsOf } from '../history/operations.ts';
 import { describeEvent, entriesOf, type LoggedEvent } from './event-logs.ts';
 
 /**
- * *inconsistent-log*: the logs must be true accounts, since causality is read from them. A log continues the earlier logs of its node, has the
- * timestamps that the node returned to clients, and receives only messages that were sent.
+ * *inconsistent-log*: the logs must be accurate, because causality is derived from them. A log must extend
+ * its node's earlier logs, contain the timestamps that the node returned to clients, and receive only
+ * messages that were sent.
  */
 export function checkLogEntries(
   history: History,
@@ -31,11 +32,11 @@ export function checkLogEntries(
   }
   const isComplete = (node: string) =>
     logs.some((log) => log.node === node && log.final) && isSteady(node, 0, history.length);
-  // Without sending operations the history does not show which nodes there are.
+  // Without `send` operations, the history does not show which nodes exist.
   if (!ops.some(({ f }) => f === 'send') || ![...new Set(ops.map(placeOf))].every(isComplete)) return;
   for (const event of [...events.values()].flat()) {
     if (event.what !== 'receive' || event.sending !== null) continue;
-    const say = () => `${describeEvent(event)} received a message that no node sent.`;
-    findings.add('inconsistent-log', [event.read], say, undefined, () => ({ entries: entriesOf(event) }));
+    const explain = () => `${describeEvent(event)} received a message that no node sent.`;
+    findings.add('inconsistent-log', [event.read], explain, undefined, () => ({ entries: entriesOf(event) }));
   }
 }

@@ -1,4 +1,7 @@
-/** Whether one timestamp is less than another: numbers as ever, lists if they differ and no entry is greater. */
+/**
+ * Whether `a` is less than `b`. Numbers compare as usual. A vector is less if it differs and no entry is
+ * greater.
+ */
 export function isLess(a: unknown, b: unknown): boolean {
   if (typeof a === 'number' && typeof b === 'number') return a < b;
   if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;

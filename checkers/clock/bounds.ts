@@ -6,7 +6,7 @@ import { groupBy } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 import type { Reading } from './readings.ts';
 
-/** The two readings of one node that bound true time most tightly, from above and from below. */
+/** One node's two readings that give the tightest upper (`earliest`) and lower (`latest`) bound on the offset. */
 interface Extremes {
   readonly node: string;
   readonly earliest: { readonly reading: Reading; readonly limit: Nanos };
@@ -14,29 +14,30 @@ interface Extremes {
 }
 
 /**
- * If the history's own clock is right, true time is its time and a constant. A reading `time` ± `error`, taken between
- * `begin` and `end`, says that the constant lies between `time - error - end` and `time + error - begin`. On a line
- * intervals have a point in common if every two of them have: so two readings prove that one of them is wrong.
+ * Checks that the error bounds of all readings are consistent. True time is the history's time plus an
+ * unknown constant offset. A reading `time` ± `error`, taken between `begin` and `end`, places that offset
+ * between `time - error - end` and `time + error - begin`. Intervals on a line share a point if every pair
+ * does, so a violation always shows in two readings.
  */
 export function checkBounds(history: History, findings: Findings, readings: readonly Reading[]): void {
   const bounded = readings.filter(({ error }) => error !== null);
   const nodes = [...groupBy(bounded, ({ node }) => node)].map(([node, own]) => extremesOf(node, own));
   nodes.forEach((a, i) => {
     for (const b of nodes.slice(i)) {
-      const apart = Math.max(a.latest.limit - b.earliest.limit, b.latest.limit - a.earliest.limit);
-      if (apart <= 0) continue;
-      const aFast = a.latest.limit - b.earliest.limit === apart;
+      const gap = Math.max(a.latest.limit - b.earliest.limit, b.latest.limit - a.earliest.limit);
+      if (gap <= 0) continue;
+      const aFast = a.latest.limit - b.earliest.limit === gap;
       report(
         history,
         findings,
         aFast ? [a.latest.reading, b.earliest.reading] : [b.latest.reading, a.earliest.reading],
-        apart,
+        gap,
       );
     }
   });
 }
 
-/** The constant is no greater than any upper end, and no less than any lower end. */
+/** Finds the smallest upper bound and the greatest lower bound on the offset. */
 function extremesOf(node: string, readings: readonly Reading[]): Extremes {
   const ends = readings.map((reading) => ({
     reading,
@@ -56,12 +57,12 @@ function report(
   history: History,
   findings: Findings,
   [fast, slow]: readonly [Reading, Reading],
-  apart: Nanos,
+  gap: Nanos,
 ): void {
   const described = (reading: Reading) =>
     phrase`${describeOp(history, reading.op.event)}, which is right to ${formatTime(reading.error!)} by its own account`;
-  const say = () =>
+  const explain = () =>
     phrase`One of these two is wrong: ${described(fast)}, and ${described(slow)}. Compared with the time that passed between them, the
-      first is ahead of the second by at least ${formatTime(apart)} more than both bounds allow.`;
-  findings.add('clock-bound', [fast.op.event, slow.op.event], say);
+      first is ahead of the second by at least ${formatTime(gap)} more than both bounds allow.`;
+  findings.add('clock-bound', [fast.op.event, slow.op.event], explain);
 }

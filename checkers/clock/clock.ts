@@ -11,13 +11,13 @@ import { type ClockRules, NTP_RULES } from './rules.ts';
 import { checkSteps } from './steps.ts';
 
 /**
- * Checks physical clocks against the history's timestamps, which count as true time. Operations: `read`
- * (completion value: `{ time, error, life, steps }`, the clock's time, how far from true time it may be or
- * null, which life of its process, and how often the clock was stepped in that life), `elapsed` (value: for
- * how long to wait; completion value: how long that took, by the node). All in ns.
+ * Checks physical clocks against the history's timestamps, which count as true time. All times are in ns.
+ * `read` returns `{ time, error, life, steps }`: the clock's time, its error bound or null, the incarnation
+ * of its process, and the number of steps in that incarnation. `elapsed` waits for the given time and returns
+ * the duration that the node measured.
  *
- * *clock-bound*: two readings whose errors can't both be within their bounds. *clock-jump*: a clock that was
- * not stepped went back, or too fast, or too slow. *needless-step*: a clock was stepped by less than `step`.
+ * *clock-bound*: two readings cannot both be within their bounds. *clock-jump*: a clock that was not stepped
+ * went backwards, too fast or too slowly. *needless-step*: a clock was stepped by less than `step`.
  * *elapsed-time*: a node measured less than it waited, or more than the operation took.
  */
 export function clock(rules: ClockRules = NTP_RULES): Checker {
@@ -56,10 +56,10 @@ function checkElapsed(history: History, findings: Findings, op: Operation, { dri
     throw malformed(history, op.event, 'a number of nanoseconds');
   const most = (op.endTime - op.startTime) * (1 + driftPpm / 1e6);
   if (elapsed >= waited * (1 - driftPpm / 1e6) && elapsed <= most) return;
-  const say = () => {
+  const explain = () => {
     const why =
       elapsed > most ? 'but the whole operation took less' : `but it had waited for ${formatTime(waited)}`;
     return phrase`${describeOp(history, op.event)} measured ${formatTime(elapsed)}, ${why}.`;
   };
-  findings.add('elapsed-time', [op.event], say);
+  findings.add('elapsed-time', [op.event], explain);
 }

@@ -9,11 +9,11 @@ export interface Reading {
   readonly op: Operation;
   readonly node: string;
   readonly time: Nanos;
-  /** How far from true time it says it may be, ns; null where it says nothing. */
+  /** The error bound that the clock reports, in ns, or null. */
   readonly error: Nanos | null;
-  /** Names the life of the process whose clock it is. */
+  /** Identifies the incarnation of the clock's process. */
   readonly life: unknown;
-  /** How often the clock was stepped in this life. */
+  /** Number of times the clock was stepped in this incarnation. */
   readonly steps: number;
 }
 

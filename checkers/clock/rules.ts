@@ -2,11 +2,11 @@ import type { Nanos } from '../../histories/op.ts';
 
 /** How clocks are allowed to behave. */
 export interface ClockRules {
-  /** How much faster or slower than true time a clock may go while it is not stepped, parts in a million. */
+  /** Maximum rate error of a clock between steps, in parts per million. */
   readonly ratePpm: number;
-  /** How much faster or slower elapsed time may be measured. */
+  /** Maximum rate error of measured durations, in parts per million. */
   readonly driftPpm: number;
-  /** The least offset that may be stepped away, ns. */
+  /** Smallest offset that may be corrected by a step, in ns. */
   readonly step: Nanos;
 }
 

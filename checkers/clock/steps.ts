@@ -8,9 +8,10 @@ import type { Reading } from './readings.ts';
 import type { ClockRules } from './rules.ts';
 
 /**
- * Two readings of one clock, in one life: but for steps it goes on at about the rate of true time, and it is stepped only
- * by so much as is too much to be slewed away. A reading is taken somewhere between the beginning and the end of its
- * operation, so what it jumped by is known within limits: only what is wrong at both of them is wrong.
+ * Checks consecutive readings of each clock within one incarnation of its process. Between steps, the clock
+ * must advance at about the rate of true time. A step must be too large to slew. A reading happens at an
+ * unknown instant during its operation, so a jump is known only as a range, and counts as a violation only if
+ * the whole range is.
  */
 export function checkSteps(
   history: History,
@@ -42,15 +43,15 @@ function checkPair(
   const events = [a.op.event, b.op.event];
   if (b.steps === a.steps) {
     if (least <= 0 && most >= 0) return;
-    const say = () =>
+    const explain = () =>
       phrase`${a.node}'s clock ${advance < 0 ? 'went back' : 'jumped'}: ${both(history, a, b)}.
         It was not stepped in between, and yet it is ${howFar(least, most)} than it should be by then.`;
-    findings.add('clock-jump', events, say);
+    findings.add('clock-jump', events, explain);
   } else if (b.steps === a.steps + 1 && Math.max(Math.abs(least), Math.abs(most)) < step) {
-    const say = () =>
+    const explain = () =>
       phrase`${a.node}'s clock was stepped by an offset that should have been slewed away, as it was below
         ${formatTime(step)}: ${both(history, a, b)}. It is ${howFar(least, most)} than without the step.`;
-    findings.add('needless-step', events, say);
+    findings.add('needless-step', events, explain);
   }
 }
 

@@ -9,8 +9,8 @@ import { phrase } from '../history/phrase.ts';
 import { readingsOf } from './readings.ts';
 
 /**
- * Synchronization: once every fault is over and the bound has passed, a clock that is read knows how far from true time it may
- * be. *unsynchronized*: it does not. Operations: as for `clock`.
+ * Checks that every clock reports an error bound once all faults have healed and the deadline has passed. A
+ * reading without one is *unsynchronized*. Operations: as for `clock`.
  */
 export function synchronization(deadline: Deadline): Checker {
   return {
@@ -23,16 +23,16 @@ export function synchronization(deadline: Deadline): Checker {
 function checkClocks(history: History, { within }: Deadline): Verdict {
   const findings = new Findings(history);
   const healing = healingOf(history);
-  const over = healing.time ?? 0;
+  const healedAt = healing.time ?? 0;
   const due = readingsOf(history, operationsOf(history)).filter(
-    ({ op }) => !healing.faulty && op.begin > healing.index && op.startTime >= over + within,
+    ({ op }) => !healing.faulty && op.begin > healing.index && op.startTime >= healedAt + within,
   );
   for (const { op, error } of due) {
     if (error !== null) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, op.event)}: the clock of ${placeOf(op)} does not know how wrong it may be,
-        ${formatTime(op.startTime - over)} after the last fault was over.`;
-    findings.add('unsynchronized', [op.event], say);
+        ${formatTime(op.startTime - healedAt)} after the last fault was over.`;
+    findings.add('unsynchronized', [op.event], explain);
   }
   const vacuous =
     due.length > 0

@@ -9,7 +9,7 @@ import { type Operation, operationsByKey } from '../history/operations.ts';
 import { joined, phrase } from '../history/phrase.ts';
 import { Rechecking } from '../online.ts';
 
-/** Functions that change a counter, each with its sign; those but `add` change it by 1 where they have no value. */
+/** Functions that change a counter, with their signs. All but `add` default to an amount of 1. */
 const SIGNS: Readonly<Record<string, number>> = { add: 1, inc: 1, increment: 1, dec: -1, decrement: -1 };
 
 export const CHANGES: readonly string[] = Object.keys(SIGNS);
@@ -22,10 +22,10 @@ export interface CounterOptions {
 }
 
 /**
- * A counter, by bounds (Jepsen's `counter`). Operations: `add` (value: by how much, may be negative), or `inc` and `dec`, and `read` (completion
- * value: the sum); the key identifies the counter. A read must show every add that was acknowledged before it began, none that
- * definitely failed or began after it ended, and may show any of the others: *out-of-bounds* if no choice of these explains
- * the value's size. A read of null is a read of a counter that does not exist yet, and so of its initial value.
+ * Checks a counter by bounds (Jepsen's `counter`). Operations: `add` (value: the amount, which may be
+ * negative), `inc`, `dec`, and `read` (completion value: the sum). The key identifies the counter. A read
+ * must include every add acknowledged before it began, and no add that failed or began after it ended. A
+ * value outside these bounds is *out-of-bounds*. A read of null counts as the initial value.
  */
 export function counter({ initial = 0 }: CounterOptions = {}): Checker {
   return {
@@ -55,7 +55,7 @@ function checkCounter(history: History, initial: number): Verdict {
   return findings.verdict('counter', { compared: { count: counts.reads, unit: 'read' }, counts, vacuous });
 }
 
-/** By how much an add changes the counter. */
+/** The signed amount of an add. */
 export function deltaOf(history: History, add: Operation): number {
   const sign = SIGNS[add.f] ?? 1;
   if (typeof add.argument === 'number') return sign * add.argument;
@@ -70,16 +70,16 @@ export function sumOf(history: History, read: Operation, initial = 0): number {
   throw malformed(history, read.event, 'a number');
 }
 
-/** Sums of the positive and of the negative deltas of the first so many adds. */
+/** Sums of the positive and of the negative deltas of the first `count` adds. */
 interface Sums {
   readonly up: number;
   readonly down: number;
   readonly count: number;
 }
 
-/** Sums of deltas up to moments of the history, asked for in order. */
+/** Prefix sums of deltas, queried at increasing positions in the history. */
 class RunningSums {
-  /** In order. */
+  /** Sorted by `at`. */
   private readonly steps: readonly { readonly at: number; readonly delta: number }[];
   private next = 0;
   private up = 0;
@@ -89,7 +89,7 @@ class RunningSums {
     this.steps = steps;
   }
 
-  /** Of what came before event `at`. */
+  /** Sums of the steps before event `at`. */
   before(at: number): Sums {
     for (; this.next < this.steps.length && this.steps[this.next]!.at < at; this.next++) {
       const { delta } = this.steps[this.next]!;
@@ -122,7 +122,7 @@ function checkReads(
     if (value >= low && value <= high) continue;
     const bounds = low === high ? `exactly ${low}` : `between ${low} and ${high}`;
     const missed = value < low ? acknowledged.slice(Math.max(0, must.count - 3), must.count) : [];
-    const say = () => {
+    const explain = () => {
       const latest = joined(
         missed.map((add) => describeOp(history, add.event)),
         ', ',
@@ -133,7 +133,7 @@ function checkReads(
     };
     if (value < low) lost ??= { text: lostIncrements(history, adds, reads, initial) };
     const loss = value < low ? lost?.text : undefined;
-    findings.add('out-of-bounds', [...missed.map((add) => add.event), read.event], say, key, () => ({
+    findings.add('out-of-bounds', [...missed.map((add) => add.event), read.event], explain, key, () => ({
       loss,
     }));
   }

@@ -17,10 +17,10 @@ const FUNCTIONS = [...CHANGES, 'read'];
  * `read` (completion value: the sum); the key identifies the counter. Only the last read of each node counts, and only if it
  * began after the last add completed and the nemesis had healed everything (`heal`).
  *
- * Where some reads are marked as final, all these count, and no others.
+ * If some reads are marked as final, exactly those count.
  *
- * It must be the sum of all acknowledged adds and some of those of unknown outcome (*wrong-sum*), and the same on every
- * node (*unconverged*); reads that are marked may differ by adds of unknown outcome, as for Maelstrom.
+ * A final read must equal the sum of all acknowledged adds and some indeterminate ones (*wrong-sum*), and be
+ * the same on every node (*unconverged*). As in Maelstrom, marked reads may differ by indeterminate adds.
  */
 export function pnCounter(deadline: Deadline = AT_ONCE, { initial = 0 }: CounterOptions = {}): Checker {
   return {
@@ -90,12 +90,12 @@ function checkSum(
   }
   const value = sumOf(history, read, initial);
   if (isSumOfSome(possible, value - certain)) return;
-  const say = () => {
+  const explain = () => {
     const some =
       possible.length === 0 ? '' : `, or that and some of the ${possible.length} adds of unknown outcome`;
     return phrase`${describeOp(history, read.event)}, a final read on ${placeOf(read)}, should have been ${certain}${some}.`;
   };
-  findings.add('wrong-sum', [read.event], say, key);
+  findings.add('wrong-sum', [read.event], explain, key);
 }
 
 function checkAgreement(
@@ -109,11 +109,11 @@ function checkAgreement(
   const [most, other] = groups.sort(([, a], [, b]) => b.length - a.length);
   if (most === undefined || other === undefined) return;
   const [a, b] = [most[1][0]!, other[1][0]!];
-  const say = () => {
+  const explain = () => {
     const answers = groups.map(
       ([sum, same]) => `${list(same.map(placeOf))} ${same.length === 1 ? 'says' : 'say'} ${sum}`,
     );
     return phrase`At the end the nodes do not agree: ${list(answers)}. See ${describeOp(history, a.event)} and ${describeOp(history, b.event)}.`;
   };
-  findings.add('unconverged', [a.event, b.event], say, key);
+  findings.add('unconverged', [a.event, b.event], explain, key);
 }

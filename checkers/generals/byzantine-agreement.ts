@@ -74,7 +74,7 @@ function decisionOf({ of, final }: Decisions, id: unknown): unknown {
   return of.get(id)?.decision ?? (final ? DEFAULT : undefined);
 }
 
-/** Two honest nodes, one with the first decision and one with another. */
+/** Reports two honest nodes that decided differently in one council. */
 function reportDisagreement(
   findings: Findings,
   honest: readonly Decisions[],
@@ -85,10 +85,10 @@ function reportDisagreement(
   const [first] = decided;
   const other = decided.find((log) => decisionOf(log, id) !== decisionOf(first!, id));
   if (first === undefined || other === undefined) return;
-  const say = () =>
+  const explain = () =>
     `In council ${formatValue(council)}, ${decisionText(first, id)} and ${decisionText(other, id)}, ` +
     'and both are honest.';
-  findings.add('agreement', [first.read.event, other.read.event], say, undefined, () => ({
+  findings.add('agreement', [first.read.event, other.read.event], explain, undefined, () => ({
     entries: decisionsAbout(id, first, other),
   }));
 }
@@ -104,10 +104,10 @@ function reportDisobedience(
   for (const log of honest) {
     const decision = decisionOf(log, id);
     if (decision === undefined || decision === command.argument) continue;
-    const say = () =>
+    const explain = () =>
       phrase`${describeOp(history, command.event)} was an order of an honest commander, yet ${decisionText(log, id)},
         which is honest too.`;
-    findings.add('validity', [command.event, log.read.event], say, undefined, () => ({
+    findings.add('validity', [command.event, log.read.event], explain, undefined, () => ({
       entries: decisionsAbout(id, log),
     }));
     return;

@@ -10,13 +10,12 @@ import { phrase } from '../history/phrase.ts';
 import { type Decisions, decisionsAbout, decisionsOf } from './decisions.ts';
 
 /**
- * Two generals attack together or not at all (Gray 1978). Operations: `plan` (key: the battle), `log` (completion value:
- * what the node decided to attack so far, as `[battle, "attack"]`).
+ * Checks that two generals attack together or not at all (Gray 1978). Operations: `plan` (key: the battle)
+ * and `log` (completion value: the node's decisions so far, as `[battle, "attack"]`).
  *
- * *lone-attack*: one node attacks and another had still not decided to when the deadline after the last fault was
- * over: it never will. *validity*: a node attacks though nobody planned that battle by then. If a deadline is given,
- * *no-attack*: nobody attacks, though the battle was planned when every fault was over; never to attack is safe, and
- * of no use.
+ * *lone-attack*: one node attacks, and another has not decided to by the deadline after the last fault.
+ * *validity*: a node attacks in a battle that had not been planned. *no-attack* (only with a deadline): no
+ * node attacks, although the battle was planned after all faults had healed.
  */
 export function coordinatedAttack(deadline?: Deadline): Checker {
   return {
@@ -27,9 +26,9 @@ export function coordinatedAttack(deadline?: Deadline): Checker {
   };
 }
 
-function checkAttacks(history: History, promised: Deadline | undefined): Verdict {
+function checkAttacks(history: History, given: Deadline | undefined): Verdict {
   const findings = new Findings(history);
-  const deadline = promised ?? AT_ONCE;
+  const deadline = given ?? AT_ONCE;
   const logs = decisionsOf(history, deadline.within);
   const plans = operationsOf(history).filter(({ f, outcome }) => f === 'plan' && outcome !== 'fail');
   const planned = new Map<unknown, number>();
@@ -40,20 +39,20 @@ function checkAttacks(history: History, promised: Deadline | undefined): Verdict
       battles.add(id);
       reportLoneAttack(findings, logs, attacker, id, subject);
       if ((planned.get(id) ?? Number.POSITIVE_INFINITY) < attacker.read.end) continue;
-      const say = () =>
+      const explain = () =>
         phrase`${attacker.node} attacks in battle ${formatValue(subject)}, which nobody had planned when it said so in
           ${describeOp(history, attacker.read.event)}.`;
-      findings.add('validity', [attacker.read.event], say, undefined, () => ({
+      findings.add('validity', [attacker.read.event], explain, undefined, () => ({
         entries: decisionsAbout(id, attacker),
       }));
     }
   }
   const finals = logs.filter(({ final }) => final);
   const healed = healingOf(history).index;
-  const due = promised === undefined || finals.length < 2 ? [] : plans.filter(({ begin }) => begin > healed);
+  const due = given === undefined || finals.length < 2 ? [] : plans.filter(({ begin }) => begin > healed);
   for (const plan of due)
     if (plan.outcome === 'ok' && !battles.has(identity(plan.key)))
-      reportPeace(history, findings, finals, plan);
+      reportNoAttack(history, findings, finals, plan);
 
   const early = logs.filter((log) => log.early).length;
   const vacuous = tooEarly(early, deadline, 'final log');
@@ -76,23 +75,29 @@ function reportLoneAttack(
 ): void {
   const other = logs.find(({ final, of }) => final && !of.has(id));
   if (other === undefined) return;
-  const say = () =>
+  const explain = () =>
     `In battle ${formatValue(battle)} ${attacker.node} attacks and ${other.node} does not: when all was over, ` +
     `${other.node} had still not decided to.`;
-  findings.add('lone-attack', [attacker.read.event, other.read.event], say, undefined, () => ({
+  findings.add('lone-attack', [attacker.read.event, other.read.event], explain, undefined, () => ({
     entries: decisionsAbout(id, attacker, other),
   }));
 }
 
-function reportPeace(
+function reportNoAttack(
   history: History,
   findings: Findings,
   finals: readonly Decisions[],
   plan: Operation,
 ): void {
-  const say = () =>
+  const explain = () =>
     phrase`${describeOp(history, plan.event)} was planned when every fault was over, and in the end nobody attacks in it.`;
-  findings.add('no-attack', [plan.event, ...finals.map(({ read }) => read.event)], say, undefined, () => ({
-    entries: [],
-  }));
+  findings.add(
+    'no-attack',
+    [plan.event, ...finals.map(({ read }) => read.event)],
+    explain,
+    undefined,
+    () => ({
+      entries: [],
+    }),
+  );
 }

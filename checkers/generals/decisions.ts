@@ -6,13 +6,13 @@ import { malformed } from '../history/malformed.ts';
 import { entriesAbout, type LastLog, lastLogs } from '../history/node-logs.ts';
 import { operationsOf } from '../history/operations.ts';
 
-/** The decisions of one general, by its log. */
+/** One general's decisions, according to its log. */
 export interface Decisions extends LastLog {
-  /** By the identity of what was decided on. */
+  /** Decisions by the identity of their subject. */
   readonly of: ReadonlyMap<unknown, { readonly subject: unknown; readonly decision: unknown }>;
 }
 
-/** The decisions of each node, from its last `log`: a list of [what was decided on, the decision]. */
+/** Parses each node's last `log`, a list of `[subject, decision]`. */
 export function decisionsOf(history: History, within: Nanos): Decisions[] {
   const logs = lastLogs(history, operationsOf(history), within);
   return logs.map((log) => ({ ...log, of: entriesOf(history, log) }));

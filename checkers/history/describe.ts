@@ -8,7 +8,7 @@ const UNITS = [
   ['us', 1e3],
 ] as const;
 
-/** A time or span of `t` nanoseconds as people read it: `1.204 s`, `3.5 ms`, `0 s`. */
+/** Formats `t` nanoseconds for display: `1.204 s`, `3.5 ms`, `0 s`. */
 export function formatTime(t: number): string {
   for (const [unit, size] of UNITS) {
     if (Math.abs(t) >= size) return `${Math.round((t / size) * 1000) / 1000} ${unit}`;
@@ -18,7 +18,10 @@ export function formatTime(t: number): string {
 
 const MAX_VALUE_LENGTH = 80;
 
-/** A value as JSON; when it is long cut, or of a list the first and last elements, and how many there are. */
+/**
+ * Formats a value as JSON. Long values are truncated; a long list shows its first and last elements and its
+ * length.
+ */
 export function formatValue(value: unknown): string {
   const text = value === undefined ? 'null' : (JSON.stringify(value) ?? String(value));
   if (text.length <= MAX_VALUE_LENGTH) return text;
@@ -26,10 +29,10 @@ export function formatValue(value: unknown): string {
   return ends !== '' && ends.length <= MAX_VALUE_LENGTH ? ends : `${text.slice(0, MAX_VALUE_LENGTH - 3)}...`;
 }
 
-/** So many elements are shown at either end of a long list. */
+/** Number of elements shown at each end of a long list. */
 const SHOWN = 4;
 
-/** `[1,2,3,4, ... 997,998,999,1000] (1000 elements)`; nothing where that would leave out no element. */
+/** Abbreviates a list as `[1,2,3,4, ... 997,998,999,1000] (1000 elements)`. Returns '' for a short list. */
 function endsOf(values: readonly unknown[]): string {
   if (values.length <= 2 * SHOWN) return '';
   const [first, last] = [values.slice(0, SHOWN), values.slice(-SHOWN)].map((end) =>
@@ -38,7 +41,10 @@ function endsOf(values: readonly unknown[]): string {
   return `[${first}, ... ${last}] (${values.length} elements)`;
 }
 
-/** The part of an answer that people want to see: of a replicated object its state, without which updates are in it. */
+/**
+ * The part of a response that is worth displaying. For a replicated object, this is its state without the
+ * update metadata.
+ */
 export function essence(answer: unknown): unknown {
   if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) return answer;
   if ('state' in answer && ('updates' in answer || 'update' in answer)) return answer.state;
@@ -69,42 +75,42 @@ export function describeOp(history: History, i: number): Phrase {
   const started = history.type[i] === INVOKE;
   const begin = started ? i : other;
   const end = started ? other : i;
-  const any = begin < 0 ? end : begin;
-  const by = history.process[any] === NEMESIS ? "the nemesis's" : `process ${history.process[any]}'s`;
-  const node = (end < 0 ? undefined : history.node(end)) ?? history.node(any);
+  const either = begin < 0 ? end : begin;
+  const by = history.process[either] === NEMESIS ? "the nemesis's" : `process ${history.process[either]}'s`;
+  const node = (end < 0 ? undefined : history.node(end)) ?? history.node(either);
   const text = call(history, begin, end);
   const time = when(history, begin, end);
   return new Phrase([{ event: history.origin(i), by, text, ...(node !== undefined && { node }), time }]);
 }
 
 function call(history: History, begin: number, end: number): string {
-  const any = begin < 0 ? end : begin;
-  const key = history.key(any);
+  const either = begin < 0 ? end : begin;
+  const key = history.key(either);
   const argument = begin < 0 ? undefined : history.value(begin);
   const given = argument === undefined || argument === null ? undefined : formatValue(argument);
   const answer = end >= 0 && history.type[end] === OK ? formatValue(essence(history.value(end))) : undefined;
   const parts = key === undefined ? [] : [formatValue(key)];
   if (given !== undefined) parts.push(given);
   const result = answer === undefined || answer === given ? '' : ` = ${answer}`;
-  // An acknowledgement without a value says nothing worth printing.
+  // Omit the result of an acknowledgement that carries no value.
   const silent = given !== undefined && answer === 'null';
-  return `${history.fName(any)}(${parts.join(', ')})${silent ? '' : result}`;
+  return `${history.fName(either)}(${parts.join(', ')})${silent ? '' : result}`;
 }
 
 function when(history: History, begin: number, end: number): string {
   const untimed = isUntimed(history);
   const at = (i: number) => (untimed ? String(history.time[i]) : formatTime(history.time[i]!));
-  const one = untimed ? 'event ' : '';
-  if (begin < 0) return `${one}${at(end)}`;
-  if (end < 0) return `${one}${at(begin)}, never answered`;
+  const prefix = untimed ? 'event ' : '';
+  if (begin < 0) return `${prefix}${at(end)}`;
+  if (end < 0) return `${prefix}${at(begin)}, never answered`;
   const span = `${untimed ? 'events ' : ''}${at(begin)} to ${at(end)}`;
   if (history.type[end] === OK) return span;
   return `${span}, ${history.type[end] === FAIL ? 'failed' : 'outcome unknown'}`;
 }
 
 /**
- * Whether the history has no real times, so that each event's time is its index. The last event shows it: no clock
- * advances by just one nanosecond an event.
+ * Whether the history has no real timestamps, so that each event's time is its index. Checking the last event
+ * is enough, because no real clock advances by one nanosecond per event.
  */
 export function isUntimed(history: History): boolean {
   const last = history.length - 1;

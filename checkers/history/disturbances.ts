@@ -23,7 +23,8 @@ export function disturbancesOf(history: History): Disturbance[] {
     // Damage to files is never repaired.
     if (kind === 'disk/bit-flip' || kind === 'disk/corrupt')
       return { ...span, until: Number.POSITIVE_INFINITY, kills };
-    // TCP doubles its retransmission timeout, so a connection can stay silent for as long again as it was cut.
+    // TCP doubles its retransmission timeout, so after a partition a connection can stay silent for as long
+    // again.
     const backoff =
       kind.startsWith('network/') || faultCalled(kind) === undefined ? Math.min(end - begin, MAX_BACKOFF) : 0;
     return { ...span, until: end + backoff, kills };

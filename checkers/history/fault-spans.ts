@@ -10,21 +10,21 @@ export interface FaultSpan {
   readonly node: string | undefined;
   /** Index of the nemesis's invocation: the fault may have begun at any time after it. */
   readonly from: number;
-  /** Index of the event after which it is surely repaired; the history's length when it never was. */
+  /** Index of the event that completes its repair, or the history's length if it was never repaired. */
   readonly to: number;
   readonly begin: Nanos;
-  /** Infinite when it never was repaired. */
+  /** Infinite if it was never repaired. */
   readonly end: Nanos;
 }
 
 export interface Faults {
   /** In the order of their injection. */
   readonly spans: readonly FaultSpan[];
-  /** Of each kind that could not be injected, what the world last said; such an attempt is no span. */
+  /** The last error for each kind of fault that could not be injected. Failed attempts have no span. */
   readonly refused: ReadonlyMap<string, string>;
 }
 
-/** Faults that each repair ends: ours, and those of Jepsen, where `start` may be both a fault and a repair. */
+/** The faults that each repair ends, including Jepsen's. In Jepsen, `start` can be either a fault or a repair. */
 const ENDS: Readonly<Record<string, readonly string[]>> = {
   ...REPAIRS,
   stop: ['start'],
@@ -49,18 +49,18 @@ interface FaultValue {
 }
 
 /**
- * The faults of a history, read from the nemesis's operations by their names. `heal` ends every fault; a repair that
- * names a node, a grudge or links ends the faults with the same; Jepsen's `stop-x` ends `start-x`. A strobe ends after
- * the time that it says it lasts. A function that is no known repair counts as a fault.
+ * Extracts the faults from the nemesis's operations, by function name. `heal` ends every fault. A repair that
+ * names a node, a grudge or links ends the faults that name the same. Jepsen's `stop-x` ends `start-x`. A
+ * strobe ends after its stated duration. Any function that is not a known repair counts as a fault.
  */
 export function faultsOf(history: History): Faults {
-  let faults = known.get(history);
-  if (faults === undefined) known.set(history, (faults = readFaults(history)));
+  let faults = cache.get(history);
+  if (faults === undefined) cache.set(history, (faults = readFaults(history)));
   return faults;
 }
 
-/** Several checkers ask for the faults of one history. */
-const known = new WeakMap<History, Faults>();
+/** Cached, because several checkers need the faults of the same history. */
+const cache = new WeakMap<History, Faults>();
 
 function readFaults(history: History): Faults {
   const spans: FaultSpan[] = [];
@@ -99,7 +99,7 @@ function faultValue(value: unknown): FaultValue {
   return value;
 }
 
-/** `start` repairs only where something was killed; any other repair is one even when nothing is broken. */
+/** `start` is a repair only after a kill. Other repairs count even if no fault is active. */
 function isRepair(f: string, open: readonly OpenSpan[]): boolean {
   if (f === 'start') return open.some((span) => span.kind === 'kill');
   return f === 'heal' || f in ENDS || f.startsWith('stop-');
@@ -111,12 +111,12 @@ function ends(f: string, repair: FaultValue, { kind, value }: OpenSpan): boolean
   return (
     ENDS[f]!.includes(kind) &&
     (repair.node === undefined || repair.node === value.node) &&
-    same(repair.grudge, value.grudge) &&
-    same(repair.links, value.links)
+    matches(repair.grudge, value.grudge) &&
+    matches(repair.links, value.links)
   );
 }
 
-/** Whether a repair covers this fault: one that names no part covers all. */
-function same(repaired: unknown, broken: unknown): boolean {
+/** Whether a repair's field matches the fault's. An absent field matches any value. */
+function matches(repaired: unknown, broken: unknown): boolean {
   return repaired === undefined || repaired === broken || JSON.stringify(repaired) === JSON.stringify(broken);
 }

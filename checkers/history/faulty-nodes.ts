@@ -2,7 +2,7 @@ import type { History } from '../../histories/history.ts';
 import { INVOKE, NEMESIS } from '../../histories/op.ts';
 import { faultCalled } from '../../src/core/faults/kinds.ts';
 
-/** The nodes that lied or failed at any time, by the nemesis's operations: the honest are the others. */
+/** The nodes that the nemesis ever made Byzantine or otherwise faulty. All other nodes are honest. */
 export function faultyNodes(history: History): Set<string> {
   const out = new Set<string>();
   for (let i = 0; i < history.length; i++) {
@@ -14,7 +14,7 @@ export function faultyNodes(history: History): Set<string> {
   return out;
 }
 
-/** The nodes that were killed for ever. */
+/** The nodes that were killed permanently. */
 export function goneForGood(history: History): Set<string> {
   const out = new Set<string>();
   for (let i = 0; i < history.length; i++) {
@@ -24,7 +24,7 @@ export function goneForGood(history: History): Set<string> {
   return out;
 }
 
-/** The node that event `i` begins to kill for ever, if that is what it does. */
+/** If event `i` invokes a permanent kill, returns its node. */
 export function killedForGood(history: History, i: number): string | undefined {
   if (history.process[i] !== NEMESIS || history.type[i] !== INVOKE) return undefined;
   if (history.fName(i) !== 'process/kill') return undefined;
