@@ -67,7 +67,7 @@ const TABLES: readonly Answers[] = [
   WATCHING_CALLS,
 ];
 
-/** Handlers by the numbers of their calls. */
+/** Handlers by system call number. */
 export const HANDLERS = new Map<number, Handler>();
 for (const [name, handler] of TABLES.flatMap((table) => Object.entries(table))) {
   const call = CALL[name as CallName];
@@ -75,7 +75,7 @@ for (const [name, handler] of TABLES.flatMap((table) => Object.entries(table))) 
   HANDLERS.set(call, handler);
 }
 
-/** Answers the call at which a thread stands. One without a handler is refused: the real kernel might wait in it, and with that the whole run. */
+/** Dispatches a thread's system call. A call without a handler fails, because it might block in the real kernel and hang the run. */
 export function answerCall(thread: Thread): Outcome {
   thread.process.unsupported.onCall(thread);
   thread.process.machine.disk.noteCloses();
@@ -93,7 +93,7 @@ export function answerCall(thread: Thread): Outcome {
   }
 }
 
-/** Whether a call was refused that most programs can do without. Only the C library calls rseq(2), at every start. */
+/** Whether the call was rejected but is optional for most programs. rseq(2) is ignored, because libc calls it at every start. */
 function isOptionalRefusal({ call }: Thread, handler: Handler, outcome: Outcome): outcome is number {
   if (outcome !== ERRNO.ENOSYS && outcome !== ERRNO.EPERM && outcome !== ERRNO.EOPNOTSUPP) return false;
   return call !== CALL.rseq && (refusalBy(handler) ?? 'missed') !== 'missed';

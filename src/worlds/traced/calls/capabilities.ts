@@ -17,7 +17,7 @@ import {
 import type { Answers } from './handler.ts';
 import { threadBy } from './processes/signals.ts';
 
-/** Versions of capget(2), and how many `struct __user_cap_data_struct` each has. */
+/** The number of `struct __user_cap_data_struct` entries for each version of capget(2). */
 const CAPABILITY_SETS: ReadonlyMap<number, number> = new Map([
   [0x19980330, 1],
   [0x20071026, 2],
@@ -26,7 +26,7 @@ const CAPABILITY_SETS: ReadonlyMap<number, number> = new Map([
 const _LINUX_CAPABILITY_VERSION_3 = 0x20080522;
 const SET_BYTES = 12;
 
-/** Which thread a call about capabilities means, and how many parts their sets have; a number is the error. */
+/** Parses the header of capget(2) or capset(2): the target thread and the number of 32-bit parts per set. Returns an errno on failure. */
 function capabilityHeader(
   thread: Thread,
 ): { readonly id: number; readonly parts: number; readonly isProbe: boolean } | number {
@@ -38,7 +38,7 @@ function capabilityHeader(
   return ERRNO.EINVAL;
 }
 
-/** Sets as capget(2) gives them, in their order there: the lower halves of all three, then the upper ones. */
+/** The order of the sets in capget(2). The lower halves of all three come first, then the upper halves. */
 const SETS = ['effective', 'permitted', 'inheritable'] as const;
 
 function bytesOf(capabilities: Capabilities, parts: number): Buffer {
@@ -65,13 +65,13 @@ function setsIn(bytes: Buffer): Pick<Capabilities, (typeof SETS)[number]> {
 export const CAPABILITY_CALLS: Answers = {
   capget(thread) {
     const header = capabilityHeader(thread);
-    // Without room for an answer, the call only asks for the version.
+    // With a null data pointer, the call only probes for the version.
     if (typeof header === 'number') return header === ERRNO.EINVAL && thread.argument(1) === 0 ? 0 : header;
     if (header.id < 0) return ERRNO.EINVAL;
-    const asked = header.id === 0 ? thread : threadBy(thread, header.id);
-    if (asked === null) return ERRNO.ESRCH;
+    const target = header.id === 0 ? thread : threadBy(thread, header.id);
+    if (target === null) return ERRNO.ESRCH;
     if (header.isProbe) return 0;
-    thread.put(thread.argument(1), bytesOf(asked.credentials.capabilities, header.parts));
+    thread.put(thread.argument(1), bytesOf(target.credentials.capabilities, header.parts));
     return 0;
   },
   capset(thread) {
@@ -80,15 +80,15 @@ export const CAPABILITY_CALLS: Answers = {
     if (header.id !== 0 && header.id !== thread.id) return ERRNO.EPERM;
     const wanted = setsIn(thread.copy(thread.argument(1), header.parts * SET_BYTES));
     const { credentials } = thread;
-    const now = credentials.capabilities;
-    const mayInherit = has(credentials, CAP_SETPCAP) ? now.bounding : now.permitted;
+    const current = credentials.capabilities;
+    const mayInherit = has(credentials, CAP_SETPCAP) ? current.bounding : current.permitted;
     const isAllowed =
-      isSubset(wanted.inheritable, now.inheritable | mayInherit) &&
-      isSubset(wanted.inheritable, now.inheritable | now.bounding) &&
-      isSubset(wanted.permitted, now.permitted) &&
+      isSubset(wanted.inheritable, current.inheritable | mayInherit) &&
+      isSubset(wanted.inheritable, current.inheritable | current.bounding) &&
+      isSubset(wanted.permitted, current.permitted) &&
       isSubset(wanted.effective, wanted.permitted);
     if (!isAllowed) return ERRNO.EPERM;
-    const ambient = now.ambient & wanted.permitted & wanted.inheritable;
+    const ambient = current.ambient & wanted.permitted & wanted.inheritable;
     thread.credentials = withCapabilities(credentials, { ...wanted, ambient });
     return 0;
   },
@@ -102,19 +102,19 @@ const PR_CAPBSET_DROP = 24;
 const PR_GET_SECUREBITS = 27;
 const PR_SET_SECUREBITS = 28;
 const PR_CAP_AMBIENT = 47;
-/** Changes of the ambient set that prctl(2) can make, and a question. */
+/** Operations of PR_CAP_AMBIENT. */
 const [PR_CAP_AMBIENT_IS_SET, PR_CAP_AMBIENT_RAISE, PR_CAP_AMBIENT_LOWER, PR_CAP_AMBIENT_CLEAR_ALL] = [
   1, 2, 3, 4,
 ];
 
 const SECUREBITS = 0xff;
-/** Each of them stands beside the bit that it locks. */
+/** The lock bits. Each is one position above the bit that it locks. */
 const SECURE_ALL_LOCKS = 0xaa;
 
-/** Answers prctl(2) where it is about capabilities; null: it is about something else. */
+/** Handles the capability options of prctl(2). Returns null for any other option. */
 export function controlCapabilities(thread: Thread): number | null {
   const { credentials } = thread;
-  const { capabilities: now, securebits } = credentials;
+  const { capabilities: current, securebits } = credentials;
   const [option, value] = [thread.int(0), thread.argument(1)];
   const isKnown = (number: number) => number <= CAP_LAST_CAP;
   const change = (bits: number) => {
@@ -129,11 +129,11 @@ export function controlCapabilities(thread: Thread): number | null {
       if ((securebits & SECBIT_KEEP_CAPS_LOCKED) !== 0) return ERRNO.EPERM;
       return change(value === 1 ? securebits | SECBIT_KEEP_CAPS : securebits & ~SECBIT_KEEP_CAPS);
     case PR_CAPBSET_READ:
-      return isKnown(value) ? Number((now.bounding & capability(value)) !== 0n) : ERRNO.EINVAL;
+      return isKnown(value) ? Number((current.bounding & capability(value)) !== 0n) : ERRNO.EINVAL;
     case PR_CAPBSET_DROP:
       if (!has(credentials, CAP_SETPCAP)) return ERRNO.EPERM;
       if (!isKnown(value)) return ERRNO.EINVAL;
-      thread.credentials = withCapabilities(credentials, { bounding: now.bounding & ~capability(value) });
+      thread.credentials = withCapabilities(credentials, { bounding: current.bounding & ~capability(value) });
       return 0;
     case PR_GET_SECUREBITS:
       return securebits;
@@ -153,17 +153,17 @@ export function controlCapabilities(thread: Thread): number | null {
 function controlAmbient(thread: Thread): number {
   const { credentials } = thread;
   const { ambient, permitted, inheritable } = credentials.capabilities;
-  const [what, number] = [thread.int(1), thread.argument(2)];
+  const [operation, number] = [thread.int(1), thread.argument(2)];
   const set = (next: bigint) => {
     thread.credentials = withCapabilities(credentials, { ambient: next });
     return 0;
   };
-  if (what === PR_CAP_AMBIENT_CLEAR_ALL) return number === 0 ? set(0n) : ERRNO.EINVAL;
+  if (operation === PR_CAP_AMBIENT_CLEAR_ALL) return number === 0 ? set(0n) : ERRNO.EINVAL;
   if (number > CAP_LAST_CAP) return ERRNO.EINVAL;
   const bit = capability(number);
-  if (what === PR_CAP_AMBIENT_IS_SET) return Number((ambient & bit) !== 0n);
-  if (what === PR_CAP_AMBIENT_LOWER) return set(ambient & ~bit);
-  if (what !== PR_CAP_AMBIENT_RAISE) return ERRNO.EINVAL;
+  if (operation === PR_CAP_AMBIENT_IS_SET) return Number((ambient & bit) !== 0n);
+  if (operation === PR_CAP_AMBIENT_LOWER) return set(ambient & ~bit);
+  if (operation !== PR_CAP_AMBIENT_RAISE) return ERRNO.EINVAL;
   const mayRaise =
     isSubset(bit, permitted & inheritable) && (credentials.securebits & SECBIT_NO_CAP_AMBIENT_RAISE) === 0;
   return mayRaise ? set(ambient | bit) : ERRNO.EPERM;

@@ -3,7 +3,7 @@ import type { SimCoverage } from '../../sim/coverage/sim-coverage.ts';
 import { type Outcome, type Thread, WAITS } from '../kernel/kernel.ts';
 import { CALL } from '../trace/calls.ts';
 
-/** Calls by which programs commit. Each is a cue when it begins to wait, and again when it is over. */
+/** Calls with which programs commit data. Each is a cue for the search, both when it blocks and when it completes. */
 const COMMITS: ReadonlySet<number> = new Set([
   CALL.fsync,
   CALL.fdatasync,
@@ -12,7 +12,7 @@ const COMMITS: ReadonlySet<number> = new Set([
   CALL.renameat2,
 ]);
 
-/** Notes a system call with its error, or with whether it waits, for the search. */
+/** Records a system call and its outcome (an error, success or blocking) for coverage-guided search. */
 export function coverCall(coverage: SimCoverage, { call, process }: Thread, outcome: Outcome): void {
   const result = outcome === WAITS ? 1 : typeof outcome === 'number' ? Math.min(outcome, 0) : 0;
   const { id, now } = process.machine;

@@ -18,7 +18,7 @@ import { askCards } from './sockets/interfaces.ts';
 import { makerOf } from './sockets/of-socket.ts';
 
 /**
- * Puts a simulated description behind a descriptor that the real kernel has made. That keeps its number and its options there, and is never read or written.
+ * Binds an emulated description to a real descriptor. The real descriptor only reserves the number and holds options, and is never read or written.
  */
 export function standIn(thread: Thread, fd: number, description: Description, flags: number): number {
   if (fd < 0) return fd;
@@ -28,7 +28,7 @@ export function standIn(thread: Thread, fd: number, description: Description, fl
   return fd;
 }
 
-const made =
+const creating =
   (make: (thread: Thread) => Description, flags: number | null): Handler =>
   (thread) =>
     standIn(thread, thread.native(), make(thread), flags === null ? 0 : thread.int(flags));
@@ -37,24 +37,25 @@ const pipe =
   (flags: number | null): Handler =>
   (thread) => {
     const result = thread.native();
-    if (result === 0) bothEnds(thread, thread.argument(0), newPipe(), flags === null ? 0 : thread.int(flags));
+    if (result === 0)
+      bindBothEnds(thread, thread.argument(0), newPipe(), flags === null ? 0 : thread.int(flags));
     return result;
   };
 
-function bothEnds(thread: Thread, address: number, ends: readonly Description[], flags: number): void {
+function bindBothEnds(thread: Thread, address: number, ends: readonly Description[], flags: number): void {
   const fds = thread.copy(address, 8);
   for (const [i, end] of ends.entries()) standIn(thread, fds.readInt32LE(4 * i), end, flags);
 }
 
 const EFD_SEMAPHORE = 1;
 const counter = (flags: number | null): Handler =>
-  made(
+  creating(
     (thread) => new EventCounter(thread.int(0), flags !== null && (thread.int(flags) & EFD_SEMAPHORE) !== 0),
     flags,
   );
 
-/** A copy of a descriptor that the real kernel has made. */
-function copied(thread: Thread, result: number, closesOnExec: boolean): number {
+/** Updates the table after the real kernel has duplicated a descriptor. */
+function onDuplicated(thread: Thread, result: number, closesOnExec: boolean): number {
   if (result < 0) return result;
   const { table } = thread.process;
   const description = table.get(thread.int(0));
@@ -70,13 +71,13 @@ export const DESCRIPTOR_CALLS: Answers = {
     const result = thread.native();
     const SOCK_TYPE_MASK = 0xf;
     const ends = newPair(thread.int(1) & SOCK_TYPE_MASK, makerOf(thread));
-    if (result === 0) bothEnds(thread, thread.argument(3), ends, thread.int(1));
+    if (result === 0) bindBothEnds(thread, thread.argument(3), ends, thread.int(1));
     return result;
   },
   eventfd: counter(null),
   eventfd2: counter(1),
-  epoll_create: made(() => new Epoll(), null),
-  epoll_create1: made(() => new Epoll(), 0),
+  epoll_create: creating(() => new Epoll(), null),
+  epoll_create1: creating(() => new Epoll(), 0),
   timerfd_create(thread) {
     const result = thread.native();
     const { machine } = thread.process;
@@ -99,10 +100,10 @@ export const DESCRIPTOR_CALLS: Answers = {
     const TFD_TIMER_ABSTIME = 1;
     const isAbsolute = (thread.int(1) & TFD_TIMER_ABSTIME) !== 0;
     let deadline = isAbsolute ? machine.when(timer.clock, first) : machine.after(durationOf(first));
-    timer.set((ring) => {
+    timer.set((onExpiry) => {
       const at = machine.now + machine.trueTimeUntil(deadline);
       deadline = { ...deadline, at: deadline.at + interval };
-      return { alarm: machine.at(at, ring), at };
+      return { alarm: machine.at(at, onExpiry), at };
     }, interval);
     return 0;
   },
@@ -123,9 +124,9 @@ export const DESCRIPTOR_CALLS: Answers = {
       thread.process.table.closeRange(thread.argument(0) % 2 ** 32, thread.argument(1) % 2 ** 32);
     return PASS_THROUGH;
   },
-  dup: (thread) => copied(thread, thread.native(), false),
-  dup2: (thread) => copied(thread, thread.native(), false),
-  dup3: (thread) => copied(thread, thread.native(), (thread.int(2) & O_CLOEXEC) !== 0),
+  dup: (thread) => onDuplicated(thread, thread.native(), false),
+  dup2: (thread) => onDuplicated(thread, thread.native(), false),
+  dup3: (thread) => onDuplicated(thread, thread.native(), (thread.int(2) & O_CLOEXEC) !== 0),
   fcntl,
   ioctl,
   flock(thread) {
@@ -141,7 +142,7 @@ function timerOf(thread: Thread): TimerDescription | number {
   return timer === undefined && !isOpen(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EINVAL;
 }
 
-/** Writes after which time a timer rings again, and how long it still runs (`struct itimerspec`, or with microseconds `struct itimerval`). */
+/** Writes a timer's interval and remaining time as a `struct itimerspec`, or as a `struct itimerval` if `unit` is 1,000. */
 export function giveTimer(
   thread: Thread,
   address: number,
@@ -152,10 +153,10 @@ export function giveTimer(
   return 0;
 }
 
-/** A lock of a file that another process has is asked for again after so long. */
+/** The interval at which a contended file lock is retried. */
 const LOCK_RETRY = MILLISECOND;
 
-/** Of a `struct flock`. */
+/** The size of a `struct flock`. */
 const LOCK_BYTES = 32;
 
 function waitForLock(thread: Thread): Outcome {
@@ -168,9 +169,9 @@ function fcntl(thread: Thread): Outcome {
   const description = table.get(fd);
   switch (command) {
     case 0: // F_DUPFD
-      return copied(thread, thread.native(), false);
+      return onDuplicated(thread, thread.native(), false);
     case 1030: // F_DUPFD_CLOEXEC
-      return copied(thread, thread.native(), true);
+      return onDuplicated(thread, thread.native(), true);
     case 2: // F_SETFD
       table.closeOnExec(fd, (argument & 1) !== 0);
       return PASS_THROUGH;
@@ -185,12 +186,12 @@ function fcntl(thread: Thread): Outcome {
       setAsync(thread, fd, (argument & O_ASYNC) !== 0);
       return PASS_THROUGH;
     case 5: // F_GETLK
-      return whoLocks(thread);
+      return getLock(thread);
     case 1031: // F_SETPIPE_SZ
       return description instanceof ChannelEnd ? resizePipe(thread, description) : PASS_THROUGH;
     case 7: // F_SETLKW
     case 38: {
-      // F_OFD_SETLKW: the same without waiting
+      // F_OFD_SETLKW. For both commands, `command - 1` is the non-blocking variant.
       const { process } = thread;
       const result = thread.native({ 1: command - 1 });
       const isTaken = result === ERRNO.EAGAIN || result === ERRNO.EACCES;
@@ -211,7 +212,7 @@ function fcntl(thread: Thread): Outcome {
   }
 }
 
-/** The process that has a lock for which a thread waits. */
+/** The process that holds the lock for which a thread waits. */
 function holderOf(thread: Thread): Process | null {
   const F_GETLK = 5;
   const lock = thread.copy(thread.argument(2), LOCK_BYTES);
@@ -222,10 +223,10 @@ function holderOf(thread: Thread): Process | null {
 
 const PAGE_SIZE = 4096;
 
-/** A pipe never gets smaller than what is in it. */
+/** F_SETPIPE_SZ. A pipe cannot shrink below the data that it holds. */
 function resizePipe(thread: Thread, { incoming, outgoing }: ChannelEnd): number {
   const channel = (incoming ?? outgoing)!;
-  // It has a power of two of pages.
+  // The capacity is rounded up to a power of two of pages.
   const pages = Math.max(1, thread.argument(2) / PAGE_SIZE);
   if (PAGE_SIZE * 2 ** (32 - Math.clz32(Math.ceil(pages) - 1)) < channel.bytes.size) return ERRNO.EBUSY;
   const size = thread.native();
@@ -233,16 +234,16 @@ function resizePipe(thread: Thread, { incoming, outgoing }: ChannelEnd): number 
   return size;
 }
 
-/** Which process is in the way of a lock, in a `struct flock`. */
-function whoLocks(thread: Thread): number {
-  const PROCESS = 24;
+/** F_GETLK, with the lock holder's PID translated to its virtual PID. */
+function getLock(thread: Thread): number {
+  const PID_OFFSET = 24;
   const F_UNLCK = 2;
   const result = thread.native();
   if (result !== 0) return result;
   const lock = thread.copy(thread.argument(2), LOCK_BYTES);
-  const id = lock.readInt32LE(PROCESS);
+  const id = lock.readInt32LE(PID_OFFSET);
   if (lock.readInt16LE(0) !== F_UNLCK && id > 0)
-    thread.putInt(thread.argument(2) + PROCESS, thread.process.machine.idOf(id));
+    thread.putInt(thread.argument(2) + PID_OFFSET, thread.process.machine.idOf(id));
   return result;
 }
 

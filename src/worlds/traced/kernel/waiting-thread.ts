@@ -15,27 +15,27 @@ import { endOversleeping } from './time/short-sleeps.ts';
 import { TracedThread } from './traced-thread.ts';
 import { ONLY_USER } from './users/credentials.ts';
 
-/** From the cause until a thread that waits runs again (ns): at least, and at most so much more. */
+/** The minimum latency of waking a blocked thread, and the maximum random addition (ns). */
 const WAKE = 2_000;
 const WAKE_JITTER = 6_000;
 
-/** Timers expire so much later (ns), since the kernel deals with several at once (PR_SET_TIMERSLACK in prctl(2)). */
+/** Timers expire this much late (ns), as with Linux's default timer slack (PR_SET_TIMERSLACK in prctl(2)). */
 const TIMER_SLACK = 50_000;
 
 /** These calls stop only for the sake of stalls. The real kernel completes them without another stop, so they always stall first. */
 const PASSING = numbersOf('lseek', 'munmap');
 
-/** Bytes of a mask of signals. */
+/** The size of a signal mask. */
 export const MASK_BYTES = 8;
 
-/** An action of a thread that is postponed while the thread may not run. `stepOf` makes one. */
+/** An action that is deferred while the thread's machine is paused or its process is stopped. Created by `stepOf`. */
 export interface Step {
   readonly run: () => void;
 }
 
 const NO_DESCRIPTIONS: readonly Description[] = [];
 
-/** A thread that may wait in its call: for what, until when, and which signals may end that. */
+/** The blocking state of a thread: which descriptions it waits for, until when, and which signals may interrupt it. */
 export abstract class WaitingThread extends TracedThread {
   readonly process: Process;
   readonly id: number;
@@ -52,18 +52,18 @@ export abstract class WaitingThread extends TracedThread {
   isLate = false;
   isWaiting = false;
   requested: Deadline | null = null;
-  /** It is stopped at a system call that has no result yet. */
+  /** Whether the thread is stopped at a system call that has no result yet. */
   protected isInCall = true;
   protected deadline: Deadline | null = null;
-  /** Signals that it blocks while it waits, and where the program has that mask. */
+  /** The temporary signal mask of the current wait, and its address in the program. */
   protected meanwhile: { readonly mask: bigint; readonly at: number } | null = null;
   private alarm: Alarm | null = null;
   private waking: Alarm | null = null;
   private watched: readonly Description[] = [];
-  /** Descriptions for which its call waits. They stay open meanwhile, and one of them is that of its first argument. */
+  /** The descriptions that the call holds open while it waits. `target` is the description of its first argument. */
   private kept: readonly Description[] = [];
   private target: Description | undefined;
-  /** How long it will stall when its call is over. */
+  /** The stall to apply after the current call. */
   private stall: Nanos = 0;
   protected readonly goStep = this.stepOf(() => this.go());
   protected readonly performStep = this.stepOf(() => this.perform());
@@ -74,15 +74,15 @@ export abstract class WaitingThread extends TracedThread {
     this.id = id;
   }
 
-  /** Makes the call at which it stands, or goes on with one that waited. */
+  /** Runs the handler of the current system call, or runs it again for a blocked call. */
   protected abstract perform(): void;
 
   abstract native(): number;
 
-  /** Lets it go on until its next call, and makes that once its time has come. */
+  /** Resumes the thread until its next system call, and schedules that call. */
   abstract go(): void;
 
-  /** Lets it go on behind a call that is over, unless a thread of a higher priority comes first, such as one that the call has woken. */
+  /** Resumes the thread after a call, unless it must stall or yield to a higher-priority thread, such as one that the call woke. */
   protected goOnInTurn(): void {
     const { machine, stretch } = this.process;
     if (this.stall > 0 || machine.scheduler.priorities?.isOutranked(this)) {
@@ -92,7 +92,7 @@ export abstract class WaitingThread extends TracedThread {
     } else this.go();
   }
 
-  /** Draws whether it stalls at the call where it has stopped. Returns the delay before the call. */
+  /** Draws whether the thread stalls at the current call. Returns the delay before the call. */
   protected drawStall(): Nanos {
     const { scheduler, runState } = this.process.machine;
     if (scheduler.stalls === null || runState.isBooting) return 0;
@@ -110,7 +110,7 @@ export abstract class WaitingThread extends TracedThread {
     return stall;
   }
 
-  /** Sets the answer of its call, for when it goes on. */
+  /** Sets the result that the thread sees when it resumes. */
   protected answer(outcome: Outcome): void {
     if (this.process.job.isStopping) this.stall = Math.max(this.stall, pauseInShutdown(this.call, outcome));
     if (typeof outcome === 'number') this.result(outcome);
@@ -146,12 +146,12 @@ export abstract class WaitingThread extends TracedThread {
     }
   }
 
-  /** A signal interrupts the call in which it waits. `restarts`: the handler has SA_RESTART. */
+  /** Interrupts the blocked call with a signal. `restarts` means that the handler has SA_RESTART. */
   protected interrupt(restarts: boolean): void {
     const { call, deadline, done, meanwhile } = this;
     this.process.machine.futexes.remove(this);
     const kind = interruptionOf(this, deadline !== null);
-    const hasRoom = this.writeRest();
+    const isRestWritten = this.writeRest();
     const partial = this.onInterrupt?.() ?? (DONE_PARTLY.has(call) && done > 0 ? done : null);
     this.settle();
     if (meanwhile !== null) {
@@ -159,10 +159,10 @@ export abstract class WaitingThread extends TracedThread {
       this.after(this.wakeTime(), this.goStep);
     } else if (partial !== null) this.finish(partial);
     else if (kind === 'restarts' || (restarts && kind === 'restartable')) this.again(WAKE);
-    else this.finish(hasRoom ? ERRNO.EINTR : ERRNO.EFAULT);
+    else this.finish(isRestWritten ? ERRNO.EINTR : ERRNO.EFAULT);
   }
 
-  /** Writes the remaining timeout where the call wants it. False: the address is invalid. */
+  /** Stores the remaining timeout at `restAt`. Returns false if that address is invalid. */
   private writeRest(): boolean {
     const { deadline, restAt, restUnit } = this;
     if (restAt === 0 || deadline === null) return true;
@@ -189,7 +189,7 @@ export abstract class WaitingThread extends TracedThread {
     return this.deadline;
   }
 
-  /** The clocks of the machine have changed. */
+  /** Reschedules the deadline after the machine's clocks have changed. */
   retime(): void {
     if (this.isWaiting && this.deadline !== null) this.until(this.deadline);
   }
@@ -201,11 +201,11 @@ export abstract class WaitingThread extends TracedThread {
     this.retime();
   }
 
-  /** Something has changed that it may wait for. */
+  /** Schedules the blocked call's handler to run again, because something that it waits for may have changed. */
   readonly wake = (): void => {
     if (!this.isWaiting || this.waking !== null) return;
     invariant(this.isInCall, 'a blocked thread is stopped in a system call');
-    // The next event is for another thread, where one is enough (EPOLLEXCLUSIVE).
+    // Stop watching now, so that the next exclusive event (EPOLLEXCLUSIVE) wakes another thread.
     this.unwatch();
     this.waking = this.after(this.wakeTime(), this.performStep);
   };
@@ -222,7 +222,7 @@ export abstract class WaitingThread extends TracedThread {
     return this.wanted === 0n ? 0n : this.wanted & blockedBy(this.tracee);
   }
 
-  /** Ends its waiting, with all that belongs to the call in which it waited. */
+  /** Ends the wait and resets all per-call state. */
   settle(): void {
     this.unwatch();
     if (this.alarm !== null) this.alarm.wake = null;
@@ -244,17 +244,17 @@ export abstract class WaitingThread extends TracedThread {
     if (this.kept.length > 0) this.keep(NO_DESCRIPTIONS);
   }
 
-  /** Takes a step after a `delay` in which it leaves the CPU to others. */
+  /** Schedules a step after `delay`, during which the thread gives up the CPU. */
   protected sleep(delay: Nanos, step: Step): Alarm {
     return this.after(delay, step, true);
   }
 
-  /** Takes a step after `delay`, when it is its turn. */
+  /** Schedules a step after `delay`, subject to the scheduler's priorities. */
   protected after(delay: Nanos, { run }: Step, sleeps = false): Alarm {
     return this.process.machine.scheduler.after(this, delay, sleeps, run);
   }
 
-  /** The step that calls `act` once its machine is resumed and its process continued. */
+  /** Wraps `act` so that it is deferred until the machine is resumed and the process is continued. */
   protected stepOf(act: () => void): Step {
     const run = (): void => {
       if (this.hasEnded) return;

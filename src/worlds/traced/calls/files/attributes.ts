@@ -19,15 +19,15 @@ import { askAccess, changeMode, changeOwner, noteMaker } from './owners.ts';
 import { ownershipOf } from './permissions.ts';
 import { change, meantFile, noteAnswer, realPaths, seenPath } from './real-paths.ts';
 
-/** A call that the real kernel makes, with real paths. `places`: the arguments that are paths. */
+/** Builds a handler that passes a call to the real kernel with translated paths. `pathArgs` are the indexes of the path arguments. */
 const withPaths =
-  (...places: readonly number[]): Handler =>
+  (...pathArgs: readonly number[]): Handler =>
   (thread) => {
-    const changed = realPaths(thread, ...places);
+    const changed = realPaths(thread, ...pathArgs);
     return Object.keys(changed).length === 0 ? PASS_THROUGH : thread.native(changed);
   };
 
-/** A call that changes the working directory. */
+/** Wraps the handler of a call that changes the working directory. */
 const changingDirectory =
   (handler: Handler): Handler =>
   (thread) => {
@@ -36,24 +36,24 @@ const changingDirectory =
     return outcome;
   };
 
-/** A call that makes or changes a file at a path. */
+/** Builds the handler of a call that creates or changes the file at a path. */
 const changing =
-  (place: number, how?: ChangeOfFile): Handler =>
+  (pathArg: number, how?: ChangeOfFile): Handler =>
   (thread) => {
-    outside(() => change(thread, place, how));
-    const result = thread.native(realPaths(thread, place));
-    if (result === 0) noteChange(thread, pathOf(thread, place));
-    if (result === 0 && how === 'made') noteMaker(thread, pathOf(thread, place));
+    outside(() => change(thread, pathArg, how));
+    const result = thread.native(realPaths(thread, pathArg));
+    if (result === 0) noteChange(thread, pathOf(thread, pathArg));
+    if (result === 0 && how === 'made') noteMaker(thread, pathOf(thread, pathArg));
     return result;
   };
 
-/** Notes when something about a file has changed that is not its content. */
+/** Updates a file's ctime after a change of metadata. */
 function noteChange(thread: Thread, path: string): void {
-  const about = outside(() => lookBehind(path));
-  if (about !== null) thread.process.machine.files.times.changed(about);
+  const stats = outside(() => lookBehind(path));
+  if (stats !== null) thread.process.machine.files.times.changed(stats);
 }
 
-/** Whether an open file is one of the real machine, which the programs of a simulated one only read. */
+/** Whether an open file belongs to the real machine, so that programs may only read it. */
 export function isForeign(thread: Thread, fd: number): boolean {
   const { folder } = thread.process.machine.files;
   try {
@@ -64,17 +64,17 @@ export function isForeign(thread: Thread, fd: number): boolean {
   }
 }
 
-/** Where there is one user, all files are its own, whatever programs say. */
-const owning =
-  (place: number): Handler =>
+/** chown(2) on a single-user machine: succeeds without effect if the file exists. */
+const ignoreChown =
+  (pathArg: number): Handler =>
   (thread) =>
-    outside(() => lookAt(pathOf(thread, place))) === null ? ERRNO.ENOENT : 0;
+    outside(() => lookAt(pathOf(thread, pathArg))) === null ? ERRNO.ENOENT : 0;
 
-/** Chooses between two handlers: for machines with one user, and with many. */
+/** Chooses between a handler for single-user machines and a handler for multi-user machines. */
 const byUsers =
-  (one: Handler, many: Handler): Handler =>
+  (singleUser: Handler, multiUser: Handler): Handler =>
   (thread) =>
-    (thread.process.machine.files.owners === null ? one : many)(thread);
+    (thread.process.machine.files.owners === null ? singleUser : multiUser)(thread);
 
 const STAT = PROCESSOR.layout.stat;
 
@@ -82,50 +82,50 @@ const AT_EMPTY_PATH = 0x1000;
 /** AT_EMPTY_PATH | AT_NO_AUTOMOUNT | AT_SYMLINK_NOFOLLOW. */
 const KNOWN_FLAGS = 0x1900;
 
-/** A call that fills a `struct stat`, with values that are the same in each run. */
+/** Builds a handler of the stat(2) family, with deterministic values. */
 const attributes =
-  (into: number, place?: number): Handler =>
+  (output: number, pathArg?: number): Handler =>
   (thread) => {
-    const address = thread.argument(into);
+    const address = thread.argument(output);
     const stat = Buffer.allocUnsafe(STAT.bytes);
-    const found = lookFor(thread, place, stat);
-    const isAsked = found !== null && thread.call === CALL.newfstatat;
+    const found = statDirectly(thread, pathArg, stat);
+    const isCacheable = found !== null && thread.call === CALL.newfstatat;
     if (found !== null && found < 0) {
-      if (isAsked) noteAnswer(thread, { call: CALL.newfstatat, result: found }, 3);
+      if (isCacheable) noteAnswer(thread, { call: CALL.newfstatat, result: found }, 3);
       return found;
     }
     if (found === null) {
-      const result = thread.native(realPaths(thread, ...(place === undefined ? [] : [place])));
+      const result = thread.native(realPaths(thread, ...(pathArg === undefined ? [] : [pathArg])));
       if (result !== 0) return result;
       thread.copy(address, STAT.bytes).copy(stat);
     }
-    maskAttributes(thread, stat, pathAt(thread, place));
+    maskAttributes(thread, stat, pathAt(thread, pathArg));
     thread.put(address, stat);
-    if (isAsked) noteAnswer(thread, { call: CALL.newfstatat, result: 0, attributes: stat }, 3);
+    if (isCacheable) noteAnswer(thread, { call: CALL.newfstatat, result: 0, attributes: stat }, 3);
     return 0;
   };
 
-/** Reads the attributes of a file in place of the program, which takes a fraction of the time. Null where the real kernel must answer the program itself. */
-function lookFor(thread: Thread, place: number | undefined, into: Buffer): number | null {
+/** Stats the file from Momus's own process, which is much faster. Returns null if the tracee must make the call itself. */
+function statDirectly(thread: Thread, pathArg: number | undefined, output: Buffer): number | null {
   const flags = thread.call === CALL.newfstatat ? thread.int(3) : 0;
   if ((flags & ~KNOWN_FLAGS) !== 0) return null;
-  const file = place === undefined ? null : meantFile(thread, place);
-  if (file !== null) return attributesOf(file.real, !file.isLink, into);
-  if (place !== undefined && (flags & AT_EMPTY_PATH) === 0) return null;
-  const found = attributesOf(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`, true, into);
+  const file = pathArg === undefined ? null : meantFile(thread, pathArg);
+  if (file !== null) return attributesOf(file.real, !file.isLink, output);
+  if (pathArg !== undefined && (flags & AT_EMPTY_PATH) === 0) return null;
+  const found = attributesOf(`/proc/${thread.tracee.tid}/fd/${thread.int(0)}`, true, output);
   return found === 0 ? 0 : null;
 }
 
-/** The path of a file of which an argument has the path; absent: the first is its descriptor. */
-function pathAt(thread: Thread, place: number | undefined): string {
+/** The virtual path of the file named by `pathArg`, or else by the descriptor in the first argument. */
+function pathAt(thread: Thread, pathArg: number | undefined): string {
   const { id, machine, table } = thread.process;
-  if (place !== undefined) return outside(() => seenPath(thread, place));
+  if (pathArg !== undefined) return outside(() => seenPath(thread, pathArg));
   const fd = thread.int(0);
   if (machine.files.owners !== null && table.get(fd) !== undefined) return `/proc/${id}/fd/${fd}`;
   return outside(() => machine.files.seen(readlinkSync(`/proc/${thread.tracee.tid}/fd/${fd}`)));
 }
 
-/** Calls about extended attributes, which simulated disks don't have. */
+/** Calls on extended attributes, which simulated disks do not support. */
 const EXTENDED_ATTRIBUTES = [
   ...(['setxattr', 'lsetxattr', 'fsetxattr', 'getxattr', 'lgetxattr', 'fgetxattr'] as const),
   ...(['listxattr', 'llistxattr', 'flistxattr', 'removexattr', 'lremovexattr', 'fremovexattr'] as const),
@@ -149,10 +149,10 @@ export const ATTRIBUTE_CALLS: Answers = {
     },
     changeMode(null, 1),
   ),
-  chown: byUsers(owning(0), changeOwner(0, 1)),
-  lchown: byUsers(owning(0), changeOwner(0, 1)),
+  chown: byUsers(ignoreChown(0), changeOwner(0, 1)),
+  lchown: byUsers(ignoreChown(0), changeOwner(0, 1)),
   fchown: byUsers((thread) => (isUsable(thread, thread.int(0)) ? 0 : ERRNO.EBADF), changeOwner(null, 1)),
-  fchownat: byUsers(owning(1), changeOwner(1, 2)),
+  fchownat: byUsers(ignoreChown(1), changeOwner(1, 2)),
   mknod: changing(0, 'made'),
   mknodat: changing(1, 'made'),
   ...Object.fromEntries(
@@ -171,7 +171,7 @@ export const ATTRIBUTE_CALLS: Answers = {
   fstatfs: (thread) => fileSystem(thread, {}),
 };
 
-/** How much room there is on the disk. */
+/** statfs(2), with fixed block counts, inode counts and file system ID. */
 function fileSystem(thread: Thread, changed: Record<number, number>): number {
   const result = thread.native(changed);
   if (result !== 0) return result;
@@ -189,23 +189,23 @@ function fileSystem(thread: Thread, changed: Record<number, number>): number {
   return 0;
 }
 
-/** The size of a folder: on a real disk it depends on how many names it ever had. */
+/** The reported size of every directory. The real size depends on how many entries it has ever had. */
 const FOLDER_SIZE = 4096n;
-/** A time after the beginning of any run, s since 1970. */
+/** A time after the start of any run, in seconds since 1970. */
 const LATE = 1n << 40n;
-/** Devices below are the kernel's own (major number 0). */
-const OF_NO_DISK = 1n << 8n;
+/** Lower device numbers have major number 0, and belong to pseudo file systems. */
+const FIRST_DISK_DEVICE = 1n << 8n;
 
 /** Replaces the values of a `struct stat` that would differ from run to run. */
 function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
   const { machine } = thread.process;
-  const on = stat.readBigUInt64LE(0);
+  const device = stat.readBigUInt64LE(0);
   const type = stat.readUInt32LE(STAT.mode) & TYPE_MASK;
-  const isSocket = type === SOCKET && on < OF_NO_DISK;
+  const isSocket = type === SOCKET && device < FIRST_DISK_DEVICE;
   if (type === DIRECTORY) stat.writeBigInt64LE(FOLDER_SIZE, 48);
-  // Links in /proc show a socket with the same number, as socket:[92].
+  // Links in /proc must show the same inode for a socket, as in socket:[92].
   const inode = stat.readBigUInt64LE(8);
-  const id = machine.files.inode(isSocket ? 0n : on, inode);
+  const id = machine.files.inode(isSocket ? 0n : device, inode);
   stat.writeBigUInt64LE(BigInt(machine.files.deviceOf(path)), 0);
   stat.writeBigUInt64LE(BigInt(id), 8);
   const [mode, uid, gid] = [STAT.mode, STAT.user, STAT.group].map((at) => stat.readUInt32LE(at)) as [
@@ -214,7 +214,7 @@ function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
     number,
   ];
   if (machine.files.owners !== null) {
-    const owner = ownershipOf(machine, path, { dev: on, ino: inode, mode, uid, gid });
+    const owner = ownershipOf(machine, path, { dev: device, ino: inode, mode, uid, gid });
     stat.writeUInt32LE((mode & TYPE_MASK) | owner.mode, STAT.mode);
     stat.writeUInt32LE(owner.user, STAT.user);
     stat.writeUInt32LE(owner.group, STAT.group);
@@ -223,10 +223,10 @@ function maskAttributes(thread: Thread, stat: Buffer, path: string): void {
     stat.writeUInt32LE(USER, STAT.group);
   }
   stat.writeBigInt64LE((stat.readBigInt64LE(48) + 511n) / 512n, 64);
-  stat.writeUInt32LE(stat.readUInt32LE(STAT.links) - machine.disk.removedNames(on, inode), STAT.links);
-  // Devices are those of the real machine, which has made them when it began.
+  stat.writeUInt32LE(stat.readUInt32LE(STAT.links) - machine.disk.removedNames(device, inode), STAT.links);
+  // The real machine created its devices at boot, so report the run's start date instead.
   const isDevice = machine.files.hasRoot && type === CHARACTER_DEVICE;
-  const times = machine.files.timesOf(on, inode, isDevice ? LATE : stat.readBigInt64LE(88));
+  const times = machine.files.timesOf(device, inode, isDevice ? LATE : stat.readBigInt64LE(88));
   for (const [at, { seconds, nanos }] of [
     [72, times.accessed],
     [88, times.modified],

@@ -6,12 +6,12 @@ import { SIGPIPE, signalFrom } from '../../kernel/signals.ts';
 import { identityOf } from '../../kernel/users/credentials.ts';
 import { gather, type Piece, roomOf, scatter } from './pieces.ts';
 
-/** Waits until there is something to read, as long as the program is willing to (SO_RCVTIMEO). */
+/** Blocks until the description is readable or its SO_RCVTIMEO expires. */
 export function waitToRead(thread: Thread, description: Description): Outcome {
   return waitAtMost(thread, description, description.readTimeout);
 }
 
-/** Waits until there is room for more, as long as the program is willing to (SO_SNDTIMEO). */
+/** Blocks until the description is writable or its SO_SNDTIMEO expires. */
 export function waitToWrite(thread: Thread, description: Description): Outcome {
   return waitAtMost(thread, description, description.writeTimeout);
 }
@@ -25,7 +25,7 @@ function waitAtMost(thread: Thread, description: Description, timeout: Nanos): O
   );
 }
 
-/** Takes what there is, or waits for it. */
+/** Reads the available bytes, or blocks if there are none and the description is blocking. */
 export function readFrom(thread: Thread, description: Description, into: readonly Piece[]): Outcome {
   const bytes = description.read(roomOf(into));
   if (typeof bytes === 'number')
@@ -35,7 +35,7 @@ export function readFrom(thread: Thread, description: Description, into: readonl
   return bytes.length;
 }
 
-/** Writes as much as there is room for; where the program waits, all of it. */
+/** Writes as many bytes as fit, or all of them if the description is blocking. `quiet` suppresses SIGPIPE. */
 export function writeTo(
   thread: Thread,
   description: Description,

@@ -11,67 +11,71 @@ import { roomBelowLimit } from './file-writes.ts';
 import { noteMaker } from './owners.ts';
 import { change, isContent, realPaths, seenPath } from './real-paths.ts';
 
-/** An argument that is a path, as it is on the real disk. */
-export function pathOf(thread: Thread, place: number): string {
-  return thread.process.machine.files.real(seenPath(thread, place));
+/** The real path for the path argument with index `pathArg`. */
+export function pathOf(thread: Thread, pathArg: number): string {
+  return thread.process.machine.files.real(seenPath(thread, pathArg));
 }
 
-/** Whether an argument leads to something in /proc, besides links to open files. */
-function isOfKernel(thread: Thread, place: number): boolean {
-  if (isContent(thread, place)) return false;
-  const path = seenPath(thread, place);
-  return path.startsWith('/proc/') && !/\/fd\/\d+$/.test(path) && lookAt(pathOf(thread, place)) !== null;
+/** Whether a path argument names an existing file in /proc, other than a link to an open file. */
+function isInProc(thread: Thread, pathArg: number): boolean {
+  if (isContent(thread, pathArg)) return false;
+  const path = seenPath(thread, pathArg);
+  return path.startsWith('/proc/') && !/\/fd\/\d+$/.test(path) && lookAt(pathOf(thread, pathArg)) !== null;
 }
 
 type Change = (disk: VolatileFiles, ...paths: readonly string[]) => Made;
 
-/** The real kernel changes names, and the disk knows how to undo it. `places`: the paths. */
+/** Builds the handler of a call that changes directory entries. The real kernel makes the change, and the disk journals it for undo. */
 const changing =
-  (what: Change, ...places: readonly number[]): Handler =>
+  (operation: Change, ...pathArgs: readonly number[]): Handler =>
   (thread) => {
     const { disk, files } = thread.process.machine;
-    // Made-up files in /proc lie on the real disk, but programs must find them on another one.
-    if (places.length > 1 && outside(() => isOfKernel(thread, places[0]!))) return ERRNO.EXDEV;
+    // Synthetic /proc files are on the real disk, but must appear to be on another device.
+    if (pathArgs.length > 1 && outside(() => isInProc(thread, pathArgs[0]!))) return ERRNO.EXDEV;
     if (files.hasRoot) {
-      const named = places.filter((place) => !isContent(thread, place));
+      const named = pathArgs.filter((pathArg) => !isContent(thread, pathArg));
       const refusal = files.refusal(
-        named.map((place) => seenPath(thread, place)),
-        what !== create,
+        named.map((pathArg) => seenPath(thread, pathArg)),
+        operation !== create,
       );
       if (refusal !== null) return refusal;
     }
     const paths = outside(() => {
-      for (const place of places) {
-        const isNew = what === create && place === places.at(-1);
-        change(thread, place, what === rename || what === exchange ? 'moved' : isNew ? 'made' : 'changed');
+      for (const pathArg of pathArgs) {
+        const isNew = operation === create && pathArg === pathArgs.at(-1);
+        change(
+          thread,
+          pathArg,
+          operation === rename || operation === exchange ? 'moved' : isNew ? 'made' : 'changed',
+        );
       }
-      return places.map((place) => pathOf(thread, place));
+      return pathArgs.map((pathArg) => pathOf(thread, pathArg));
     });
-    if (disk.policy.full && outside(() => lacksSpace(thread, what, paths))) return ERRNO.ENOSPC;
-    const made = outside(() => what(disk, ...paths));
-    const seen = places.map((place) => seenPath(thread, place));
-    const result = thread.native(realPaths(thread, ...places));
+    if (disk.policy.full && outside(() => lacksSpace(thread, operation, paths))) return ERRNO.ENOSPC;
+    const finish = outside(() => operation(disk, ...paths));
+    const seen = pathArgs.map((pathArg) => seenPath(thread, pathArg));
+    const result = thread.native(realPaths(thread, ...pathArgs));
     outside(() => {
-      made(result >= 0);
+      finish(result >= 0);
       if (result >= 0) files.renamed(...seen);
-      if (result >= 0) noteTimes(files, paths, what === create);
+      if (result >= 0) noteTimes(files, paths, operation === create);
       if (result >= 0 && makesFile(thread)) noteMaker(thread, paths.at(-1)!);
     });
     return result;
   };
 
-/** Whether a call makes a file, and not another name of one. */
+/** Whether a call creates a file, as opposed to a hard link. */
 const makesFile = ({ call }: Thread): boolean => MAKING.has(call);
 const MAKING = numbersOf('mkdir', 'mkdirat', 'symlink', 'symlinkat');
 const MKDIR = numbersOf('mkdir', 'mkdirat');
 
-/** Whether a full disk fails a change of names. */
-function lacksSpace(thread: Thread, what: Change, paths: readonly string[]): boolean {
+/** Whether the change fails because the disk is full. */
+function lacksSpace(thread: Thread, operation: Change, paths: readonly string[]): boolean {
   const { disk } = thread.process.machine;
   const target = paths.at(-1)!;
-  if (what === remove) return false;
+  if (operation === remove) return false;
   if (makesFile(thread)) return disk.refusesName(MKDIR.has(thread.call) ? 'mkdir' : 'create', target);
-  return disk.refusesName(what === create ? 'link' : 'rename', target, paths[0]);
+  return disk.refusesName(operation === create ? 'link' : 'rename', target, paths[0]);
 }
 
 const create: Change = (disk, ...paths) => disk.creating(paths.at(-1)!);
@@ -81,15 +85,15 @@ const exchange: Change = (disk, one = '', other = '') => disk.exchanging(one, ot
 
 const RENAME_EXCHANGE = 2;
 
-/** Notes the times of a file that was made, renamed or removed, and of the folders with its names. */
+/** Updates the timestamps of a created, renamed or removed file and of its parent directories. */
 export function noteTimes(files: MachineFiles, paths: readonly string[], isNew: boolean): void {
   const { times } = files;
   const last = lookAt(paths.at(-1)!);
   if (last !== null && isNew && (last.isDirectory() || last.nlink === 1)) files.created(last);
   else if (last !== null) times.changed(last);
   for (const folder of new Set(paths.map(dirname))) {
-    const about = lookAt(folder);
-    if (about !== null) times.modified(about);
+    const stats = lookAt(folder);
+    if (stats !== null) times.modified(stats);
   }
 }
 
@@ -111,15 +115,15 @@ export const FILE_NAME_CALLS: Answers = {
     return outside(() => {
       change(thread, 0);
       const path = pathOf(thread, 0);
-      const about = lookAt(path);
+      const stats = lookAt(path);
       if (thread.long(1) < 0) return ERRNO.EINVAL;
-      if (!disk.holds(path) || !about?.isFile()) return thread.native(realPaths(thread, 0));
+      if (!disk.holds(path) || !stats?.isFile()) return thread.native(realPaths(thread, 0));
       if (!isWritable(path)) return ERRNO.EACCES;
       const size = thread.argument(1);
-      if (size > about.size && roomBelowLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
-      if (size > about.size && disk.space.refuses('grow')) return ERRNO.ENOSPC;
+      if (size > stats.size && roomBelowLimit(thread, size - 1) === 0) return ERRNO.EFBIG;
+      if (size > stats.size && disk.space.refuses('grow')) return ERRNO.ENOSPC;
       disk.resize(path, size);
-      files.times.modified(about);
+      files.times.modified(stats);
       return 0;
     });
   },

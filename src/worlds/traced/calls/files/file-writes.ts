@@ -17,18 +17,18 @@ import { drawIoError } from './io-errors.ts';
 import { gather, inOnePiece, type Piece, pieces, roomOf } from './pieces.ts';
 import { beginSync, finishSync, type SyncTarget } from './sync.ts';
 
-/** A file of the machine's disk that a program has open, by a path that leads to it whatever its name is now. */
+/** An open file on the simulated disk. `path` is its `/proc/PID/fd` link, which survives renames. */
 interface OpenFile {
   readonly path: string;
   readonly size: number;
   readonly position: number;
   readonly appends: boolean;
-  /** Which part of a write is safe when the call is over: its bytes, or all about it (O_DSYNC and O_SYNC in open(2)). */
+  /** The durability of each write: data only (O_DSYNC), data and metadata (O_SYNC), or none. */
   readonly syncs: 'data' | 'all' | null;
   readonly about: Stats;
 }
 
-/** Null where the descriptor is no such file, or may not be written. */
+/** Returns null unless the descriptor is a regular file on the simulated disk that is open for writing. */
 function openFile(thread: Thread, fd: number): OpenFile | null {
   const { tid } = thread.tracee;
   const path = `/proc/${tid}/fd/${fd}`;
@@ -55,48 +55,48 @@ function stillOpen({ process }: Thread, fd: number, { about }: OpenFile): () => 
   };
 }
 
-/** How a file is to be written. */
+/** Options of a write. */
 interface Write {
-  /** Null for where the program is in the file, which moves on. */
+  /** The offset, or null to use and advance the file position. */
   readonly at: number | null;
-  /** Behind all that is there. */
+  /** Whether to write at the end of the file. */
   readonly appends?: boolean;
   readonly syncs?: 'data' | 'all' | null;
 }
 
-/** The longest file of ext4, with its usual blocks. */
-const LONGEST_FILE = 2 ** 44;
+/** The maximum file size of ext4 with 4 KiB blocks. */
+const MAX_FILE_SIZE = 2 ** 44;
 
-/** How much a process may write from a place in a file on (RLIMIT_FSIZE); where that is nothing it gets SIGXFSZ. */
+/** The number of bytes that RLIMIT_FSIZE allows from offset `begin`. Sends SIGXFSZ if the limit is already reached. */
 export function roomBelowLimit({ process }: Thread, begin: number): number {
   const { soft } = process.limits.get(RLIMIT_FSIZE)!;
-  const limit = soft === RLIM_INFINITY ? LONGEST_FILE : Number(soft);
+  const limit = soft === RLIM_INFINITY ? MAX_FILE_SIZE : Number(soft);
   if (begin >= limit && soft !== RLIM_INFINITY)
     process.signals.receive(signalFrom(identityOf(process), SIGXFSZ));
-  return Math.max(0, Math.min(limit, LONGEST_FILE) - begin);
+  return Math.max(0, Math.min(limit, MAX_FILE_SIZE) - begin);
 }
 
 /** For each thread, the range of its latest write with O_SYNC or O_DSYNC. */
 const synchronousWrites = new WeakMap<Thread, SyncTarget>();
 
-/** A file is written here and not by the real kernel, so that a power loss can undo it. */
-export function writeFile(thread: Thread, from: readonly Piece[], how: Write): Outcome {
+/** Writes to a file through the disk's undo journal instead of the real kernel, so that a power loss can undo the write. */
+export function writeFile(thread: Thread, from: readonly Piece[], options: Write): Outcome {
   const fd = thread.int(0);
   const { disk, files } = thread.process.machine;
   const { policy } = disk;
   const file = outside(() => openFile(thread, fd));
   if (file === null) return PASS_THROUGH;
-  const syncs = how.syncs ?? file.syncs;
+  const syncs = options.syncs ?? file.syncs;
   if (thread.isLate)
     return finishSync(thread, [{ ...synchronousWrites.get(thread)!, about: file.about }]) || thread.done;
   // The bytes are written already.
   if (thread.isSyncing) return WAITS;
-  const begin = file.appends || how.appends ? file.size : (how.at ?? file.position);
+  const begin = file.appends || options.appends ? file.size : (options.at ?? file.position);
   const wanted = roomOf(from);
   const fitting = disk.admit(file.about, begin, wanted);
   if (disk.space.fails(wanted, fitting)) return ERRNO.ENOSPC;
   if (policy.eioShare === undefined && drawIoError(thread, fd)) return ERRNO.EIO;
-  if (how.at !== null && how.at < 0) return ERRNO.EINVAL;
+  if (options.at !== null && options.at < 0) return ERRNO.EINVAL;
   const total = wanted === 0 ? 0 : Math.min(fitting, roomBelowLimit(thread, begin));
   if (total === 0 && wanted > 0) return ERRNO.EFBIG;
   const isOpen = stillOpen(thread, fd, file);
@@ -110,7 +110,7 @@ export function writeFile(thread: Thread, from: readonly Piece[], how: Write): O
   if (done === 0 && total > 0) return ERRNO.EFAULT;
   if (done > 0) files.times.modified(file.about);
   const SEEK_SET = 0;
-  if (how.at === null) thread.native({ 1: begin + done, 2: SEEK_SET }, CALL.lseek);
+  if (options.at === null) thread.native({ 1: begin + done, 2: SEEK_SET }, CALL.lseek);
   if (syncs === null || done === 0) return done;
   thread.done = done;
   const target: SyncTarget = {
@@ -124,11 +124,11 @@ export function writeFile(thread: Thread, from: readonly Piece[], how: Write): O
   return beginSync(thread, [target]);
 }
 
-/** Puts bytes into a file that a program has open, where it says; gives how many, or the error. */
+/** Writes bytes to a program's open file at an offset. Returns the byte count or an errno. */
 export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number): number {
   const { disk, files } = thread.process.machine;
   const file = outside(() => openFile(thread, fd));
-  if (file === null) return outside(() => putElsewhere(thread, fd, bytes, at));
+  if (file === null) return outside(() => writeUnjournaled(thread, fd, bytes, at));
   const begin = file.appends ? file.size : at;
   const fitting = disk.admit(file.about, begin, bytes.length);
   if (disk.space.fails(bytes.length, fitting)) return ERRNO.ENOSPC;
@@ -141,8 +141,8 @@ export function putInFile(thread: Thread, fd: number, bytes: Buffer, at: number)
   return room;
 }
 
-/** Writes to files in memory, as in /tmp, and to devices: a power loss undoes nothing there. */
-function putElsewhere(thread: Thread, fd: number, bytes: Buffer, at: number): number {
+/** Writes to devices and to in-memory files, as in /tmp. These writes are not journaled. */
+function writeUnjournaled(thread: Thread, fd: number, bytes: Buffer, at: number): number {
   try {
     const { flags } = openState(thread, fd);
     if ((flags & O_ACCMODE) === 0) return ERRNO.EBADF;
@@ -186,7 +186,7 @@ export const FILE_WRITE_CALLS: Answers = {
     if (begin < 0 || length <= 0) return ERRNO.EINVAL;
     if ((mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE)) !== 0)
       return thread.process.unsupported.add(thread, `fallocate mode ${mode}`, ERRNO.EOPNOTSUPP, false);
-    if (begin + length > LONGEST_FILE) return ERRNO.EFBIG;
+    if (begin + length > MAX_FILE_SIZE) return ERRNO.EFBIG;
     const file = outside(() => openFile(thread, thread.int(0)));
     if (file === null) return PASS_THROUGH;
     const { disk } = thread.process.machine;

@@ -6,35 +6,35 @@ import { realPaths, seenPath } from './real-paths.ts';
 
 const PATH_MAX = 4096;
 
-/** Links in /proc that lead each program to itself. */
-const OF_ITSELF: ReadonlyMap<string, (thread: Thread) => string> = new Map([
+/** Links in /proc whose target depends on the calling thread. */
+const SELF_LINKS: ReadonlyMap<string, (thread: Thread) => string> = new Map([
   ['/proc/self', ({ process }) => String(process.id)],
   ['/proc/thread-self', ({ process, id }) => `${process.id}/task/${id}`],
 ]);
 
 const readLink =
-  (place: number): Handler =>
+  (pathArg: number): Handler =>
   (thread) => {
     const { files } = thread.process.machine;
-    if (thread.int(place + 2) <= 0) return ERRNO.EINVAL;
-    const own = OF_ITSELF.get(thread.text(thread.argument(place)))?.(thread);
+    if (thread.int(pathArg + 2) <= 0) return ERRNO.EINVAL;
+    const own = SELF_LINKS.get(thread.text(thread.argument(pathArg)))?.(thread);
     if (own !== undefined) {
-      const part = Buffer.from(own).subarray(0, thread.argument(place + 2));
-      thread.put(thread.argument(place + 1), part);
+      const part = Buffer.from(own).subarray(0, thread.argument(pathArg + 2));
+      thread.put(thread.argument(pathArg + 1), part);
       return part.length;
     }
     const length = thread.native({
-      ...realPaths(thread, place),
-      [place + 1]: ROOM_AT,
-      [place + 2]: PATH_MAX,
+      ...realPaths(thread, pathArg),
+      [pathArg + 1]: ROOM_AT,
+      [pathArg + 2]: PATH_MAX,
     });
     if (length < 0) return length;
     const real = thread.read(ROOM_AT, length).toString();
-    // Pipes and sockets have numbers, too: pipe:[4026]
+    // Translate the inodes of pipes and sockets, as in pipe:[4026].
     const named = real.replace(/^(\w+:\[)(\d+)(?=\]$)/, (_, kind, id) => kind + files.inode(0n, BigInt(id)));
-    const path = Buffer.from(files.textOfLink(seenPath(thread, place), named));
-    const part = path.subarray(0, thread.argument(place + 2));
-    thread.put(thread.argument(place + 1), part);
+    const path = Buffer.from(files.textOfLink(seenPath(thread, pathArg), named));
+    const part = path.subarray(0, thread.argument(pathArg + 2));
+    thread.put(thread.argument(pathArg + 1), part);
     return part.length;
   };
 

@@ -19,35 +19,35 @@ import { CALL, type CallName, numbersOf } from '../../trace/calls.ts';
 import { Permissions, type Target } from './permissions.ts';
 import { UTIME_NOW } from './set-times.ts';
 
-/** Fails a call that its user may not make. */
+/** Checks the permissions for a call, and throws a `CallError` if they are insufficient. */
 type Guard = (permissions: Permissions, thread: Thread) => unknown;
 
 const follow =
-  (place: number): Guard =>
+  (pathArg: number): Guard =>
   (permissions) =>
-    permissions.follow(place);
+    permissions.follow(pathArg);
 
 const readLink =
-  (place: number): Guard =>
+  (pathArg: number): Guard =>
   (permissions) =>
-    permissions.inspect(permissions.follow(place).path);
+    permissions.inspect(permissions.follow(pathArg).path);
 
 const access =
-  (place: number, how: number): Guard =>
+  (pathArg: number, how: number): Guard =>
   (permissions) =>
-    permissions.access(permissions.reach(place), how);
+    permissions.access(permissions.reach(pathArg), how);
 
 const make =
-  (...places: readonly number[]): Guard =>
+  (...pathArgs: readonly number[]): Guard =>
   (permissions) => {
-    const targets = places.map((place) => permissions.reach(place));
+    const targets = pathArgs.map((pathArg) => permissions.reach(pathArg));
     permissions.make(targets.at(-1)!);
   };
 
 const remove =
-  (place: number): Guard =>
+  (pathArg: number): Guard =>
   (permissions) =>
-    permissions.remove(permissions.reach(place));
+    permissions.remove(permissions.reach(pathArg));
 
 const rename =
   (from: number, to: number): Guard =>
@@ -57,21 +57,21 @@ const rename =
     permissions.remove(before);
     if (after.about === null) permissions.make(after);
     else permissions.remove(after);
-    // A folder knows the one above it.
+    // Moving a directory rewrites its `..` entry.
     if (before.about.isDirectory() && dirname(before.path) !== dirname(after.path))
       permissions.access(before, W_OK);
   };
 
-/** Others than the owner may only say that a file was changed now, if they may change it. */
+/** Only the owner may set arbitrary timestamps. Anyone with write access may set them to the current time. */
 const touch =
-  (place: number, times: number): Guard =>
+  (pathArg: number, times: number): Guard =>
   (permissions, thread) => {
-    const file = thread.argument(place) === 0 ? permissions.opened(0) : permissions.reach(place);
+    const file = thread.argument(pathArg) === 0 ? permissions.opened(0) : permissions.reach(pathArg);
     if (!isNow(thread, times)) permissions.own(file);
     else if (!permissions.owns(file)) permissions.access(file, W_OK);
   };
 
-/** Whether the times that a call sets are those of the clock. */
+/** Whether the call sets both timestamps to the current time. */
 function isNow(thread: Thread, times: number): boolean {
   const at = thread.argument(times);
   if (at === 0) return true;
@@ -81,17 +81,17 @@ function isNow(thread: Thread, times: number): boolean {
 }
 
 const open =
-  (place: number, flags: number | null): Guard =>
+  (pathArg: number, flags: number | null): Guard =>
   (permissions, thread) => {
     const how = flags === null ? O_CREAT | O_TRUNC | O_WRONLY : thread.int(flags);
-    const file = permissions.reach(place);
+    const file = permissions.reach(pathArg);
     if ((how & O_PATH) !== 0) return;
     const isNew = (how & O_CREAT) !== 0;
     if (isNew) permissions.make(file);
     if (isNew && (how & O_EXCL) !== 0) return;
-    const way = how & O_ACCMODE;
-    const writes = way === O_WRONLY || way === O_RDWR || (how & O_TRUNC) !== 0;
-    const needed = (way === O_WRONLY ? 0 : R_OK) | (writes ? W_OK : 0);
+    const accessMode = how & O_ACCMODE;
+    const writes = accessMode === O_WRONLY || accessMode === O_RDWR || (how & O_TRUNC) !== 0;
+    const needed = (accessMode === O_WRONLY ? 0 : R_OK) | (writes ? W_OK : 0);
     permissions.access(file, (how & O_TMPFILE) === O_TMPFILE ? W_OK | X_OK : needed);
     if ((how & O_NOATIME) !== 0) permissions.own(file);
   };
@@ -113,20 +113,20 @@ const BY_NUMBER = new Map(
   Object.entries(GUARDS).map(([name, guard]) => [CALL[name as CallName] as number, guard]),
 );
 
-/** Calls that not even root may make with each file. */
-const FOR_ALL = numbersOf('execve', 'execveat');
+/** Calls that are checked even for root. */
+const CHECKED_FOR_ROOT = numbersOf('execve', 'execveat');
 
-/** Fails the call of a thread on a machine with users where its own may not make it. Before its first program a process has paths of the real disk, which say nothing here. */
+/** On a multi-user machine, fails a call that the thread's credentials do not permit. Skips a process before its first exec, whose paths are real. */
 export function checkPermissions(thread: Thread): void {
   const { credentials, process } = thread;
   if (process.machine.files.owners === null || process.isNew) return;
-  const mayAll = has(credentials, CAP_DAC_OVERRIDE) && has(credentials, CAP_FOWNER);
-  if (mayAll && !FOR_ALL.has(thread.call)) return;
+  const isPrivileged = has(credentials, CAP_DAC_OVERRIDE) && has(credentials, CAP_FOWNER);
+  if (isPrivileged && !CHECKED_FOR_ROOT.has(thread.call)) return;
   const guard = BY_NUMBER.get(thread.call);
   if (guard !== undefined) outside(() => guard(new Permissions(thread), thread));
 }
 
-/** As `checkPermissions`, for a path from the root that is no argument of its own. */
+/** Like `checkPermissions`, for an absolute path that is not itself a system call argument. */
 export function checkPath(
   thread: Thread,
   path: string,

@@ -3,7 +3,7 @@ import { outside } from '../../../../core/determinism/thread-state.ts';
 import type { DiskPolicy } from '../../../../core/faults/disk.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 
-/** For each fault, whether it affects the files that have been used since it began. They are known by path, since real inodes are reused at random. */
+/** For each disk fault, whether it affects each file used so far. Files are keyed by path, because real inodes are reused unpredictably. */
 const affected = new WeakMap<DiskPolicy, Map<string, boolean>>();
 
 /** The file that a descriptor of the thread refers to. Another thread may have closed it during a sync. An O_TMPFILE is named after its real inode. */
@@ -15,7 +15,7 @@ function pathOf({ tracee }: Thread, fd: number): string {
   }
 }
 
-/** Draws whether a write or a sync fails with EIO. `file`: a descriptor of the thread, or a real path. */
+/** Draws whether a write or a sync fails with EIO. `file` is a descriptor of the thread, or a real path. */
 export function drawIoError(thread: Thread, file: number | string): boolean {
   const { disk, schedule } = thread.process.machine;
   const { policy } = disk;

@@ -5,33 +5,33 @@ import type { Kernel, Thread } from '../../kernel/kernel.ts';
 import { CALL } from '../../trace/calls.ts';
 import { SHARED_AT, SHARED_BYTES } from '../../trace/shared-place.ts';
 
-/** Memory in which the real kernel writes what the program then gets as it is to see it. */
+/** Scratch space in the shared page. The real kernel writes results there, and Momus translates them for the program. */
 const ROOM_AT_OFFSET = 32_768;
 export const ROOM_AT = SHARED_AT + ROOM_AT_OFFSET;
 const ROOM = SHARED_BYTES - ROOM_AT_OFFSET;
 
 /**
- * The entries of a folder, sorted by name: the real kernel gives them in another order from run to run. Each has a place, an offset at which no disk has an entry: to the next
- * one the open folder is moved, so that all its descriptors go on there, and programs can come back (telldir(3)).
+ * A snapshot of a directory's entries, sorted by name, because the real order differs between runs. Each entry gets a virtual offset of at least
+ * `FIRST_OFFSET`. The cursor is stored as the real file position, so that duplicated descriptors share it and telldir(3) works.
  */
 interface Listing {
   readonly begin: number;
   readonly entries: readonly Entry[];
-  /** A program has read all of it. */
+  /** Whether a program has read the listing to its end. */
   isRead: boolean;
 }
 
 interface Entry {
-  /** As a `struct linux_dirent64` has it. */
+  /** The `d_type` of `struct linux_dirent64`. */
   readonly type: number;
-  /** One character for each byte. */
+  /** Decoded as Latin-1, so that each character is one byte. */
   readonly name: string;
 }
 
-const FIRST_PLACE = 2 ** 30;
+const FIRST_OFFSET = 2 ** 30;
 
-/** Listings that were read to their end and are kept nevertheless. */
-const MAX_READ = 100;
+/** Fully read listings are evicted once there are more listings than this. */
+const MAX_LISTINGS = 100;
 
 const LISTINGS = new WeakMap<Kernel, Listing[]>();
 
@@ -46,12 +46,12 @@ export function list(thread: Thread): number {
   const { machine } = thread.process;
   const [into, room] = [thread.argument(1), thread.int(2)];
   const [SEEK_SET, SEEK_CUR] = [0, 1];
-  const place = thread.native({ 1: 0, 2: SEEK_CUR }, CALL.lseek);
-  const listing = place < FIRST_PLACE ? makeListing(thread) : listingAt(machine, place);
+  const offset = thread.native({ 1: 0, 2: SEEK_CUR }, CALL.lseek);
+  const listing = offset < FIRST_OFFSET ? makeListing(thread) : listingAt(machine, offset);
   if (typeof listing === 'number') return listing;
   if (listing === undefined) return 0;
   if (room < 0) return ERRNO.EINVAL;
-  const first = place < FIRST_PLACE ? 0 : place - listing.begin;
+  const first = offset < FIRST_OFFSET ? 0 : offset - listing.begin;
   const ends = entryEnds(listing, first, room);
   const bytes = encodeEntries(thread, listing, first, ends);
   // Linux returns the entries that precede a bad address.
@@ -59,17 +59,19 @@ export function list(thread: Thread): number {
     ? ends.length
     : ends.findIndex((end, i) => !thread.write(into + (ends[i - 1] ?? 0), bytes.subarray(ends[i - 1], end)));
   const next = first + count;
-  if (listing.begin + next !== place) thread.native({ 1: listing.begin + next, 2: SEEK_SET }, CALL.lseek);
+  if (listing.begin + next !== offset) thread.native({ 1: listing.begin + next, 2: SEEK_SET }, CALL.lseek);
   if (count === 0 && first < listing.entries.length) return ends.length === 0 ? ERRNO.EINVAL : ERRNO.EFAULT;
   if (next === listing.entries.length) end(machine, listing);
   return ends[count - 1] ?? 0;
 }
 
-function listingAt(machine: Kernel, place: number): Listing | undefined {
-  return listingsOf(machine).find(({ begin, entries }) => place >= begin && place <= begin + entries.length);
+function listingAt(machine: Kernel, offset: number): Listing | undefined {
+  return listingsOf(machine).find(
+    ({ begin, entries }) => offset >= begin && offset <= begin + entries.length,
+  );
 }
 
-/** Has the real kernel list the folder; a number: why it can't. */
+/** Reads the whole directory through the real kernel. Returns an errno on failure. */
 function makeListing(thread: Thread): Listing | number {
   const { machine } = thread.process;
   const listings = listingsOf(machine);
@@ -84,7 +86,7 @@ function makeListing(thread: Thread): Listing | number {
   const hidden = machine.files.hiddenIn(folder);
   const entries = all.filter(({ name }) => name !== hidden).sort((a, b) => (a.name < b.name ? -1 : 1));
   const last = listings.at(-1);
-  const begin = last === undefined ? FIRST_PLACE : last.begin + last.entries.length + 1;
+  const begin = last === undefined ? FIRST_OFFSET : last.begin + last.entries.length + 1;
   const listing = { begin, entries, isRead: false };
   listings.push(listing);
   return listing;
@@ -109,7 +111,7 @@ function entryEnds({ entries }: Listing, first: number, room: number): number[] 
   return ends;
 }
 
-/** Entries as an array of `struct linux_dirent` or `linux_dirent64`; the older one has its type at the end. */
+/** Encodes entries as `struct linux_dirent64`, or as the older `linux_dirent`, which has its type at the end. */
 function encodeEntries(
   { call }: Thread,
   { begin, entries }: Listing,
@@ -129,11 +131,11 @@ function encodeEntries(
   return bytes;
 }
 
-/** Forgets a listing that was read long ago, but not the last one, which says where the next begins. */
+/** Marks a listing as read, and evicts the oldest read listing. The newest always stays, because it determines the next offset. */
 function end(machine: Kernel, listing: Listing): void {
   listing.isRead = true;
   const listings = listingsOf(machine);
-  if (listings.length <= MAX_READ) return;
+  if (listings.length <= MAX_LISTINGS) return;
   const oldest = listings.findIndex(({ isRead }) => isRead);
   if (oldest < listings.length - 1) listings.splice(oldest, 1);
 }

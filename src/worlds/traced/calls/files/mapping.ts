@@ -7,7 +7,7 @@ const PROT_WRITE = 2;
 const PROT_EXEC = 4;
 const MAP_SHARED = 1;
 
-/** Mappings of code, which Momus patches, and writable shared mappings, which the disk watches. Others do not stop (`filter.ts`). */
+/** mmap(2) of code, which Momus patches, and of writable shared memory, which the disk tracks. Other mappings do not stop (`filter.ts`). */
 export const MAPPING_CALLS: Answers = {
   mmap(thread) {
     const address = thread.native();
@@ -17,8 +17,8 @@ export const MAPPING_CALLS: Answers = {
     const { disk } = thread.process.machine;
     if (!disk.isForgiving && (thread.int(2) & PROT_WRITE) !== 0 && (thread.int(3) & MAP_SHARED) !== 0)
       outside(() => {
-        const about = statSync(path);
-        if (about.isFile() && disk.holds(readlinkSync(path))) disk.mapped(path, about);
+        const stats = statSync(path);
+        if (stats.isFile() && disk.holds(readlinkSync(path))) disk.mapped(path, stats);
       });
     if ((thread.int(2) & PROT_EXEC) === 0) return address;
     const code = { address, length: thread.argument(1), offset: thread.argument(5) };
@@ -26,7 +26,7 @@ export const MAPPING_CALLS: Answers = {
     const map: MapCode = (at, length, flags) =>
       thread.native({ 0: at, 1: length, 2: EXECUTABLE, 3: flags, 4: -1, 5: 0 });
     outside(() => {
-      // Compilers that work while a program runs, as Erlang's, write to a file without a name what they then run.
+      // Skip unlinked files, which JIT compilers such as Erlang's use for generated code.
       if (statSync(path).nlink > 0) thread.process.onCode({ path: readlinkSync(path), ...code }, map);
     });
     return address;

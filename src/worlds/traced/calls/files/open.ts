@@ -15,56 +15,57 @@ import { openSpecial } from './special-files.ts';
 
 const ATTRIBUTES = Buffer.allocUnsafeSlow(PROCESSOR.layout.stat.bytes);
 
-/** A call that opens a file. `place`: the argument with its path; `flags`: that with the flags, null for creat(2). */
+/** Builds a handler of the open(2) family from the indexes of its path and flags arguments. `flagsArg` is null for creat(2). */
 const open =
-  (place: number, flags: number | null): Handler =>
+  (pathArg: number, flagsArg: number | null): Handler =>
   (thread) => {
     const { disk, files } = thread.process.machine;
-    const how = flags === null ? O_CREAT | O_TRUNC : thread.int(flags);
-    const special = openSpecial(thread, place, how);
+    const flags = flagsArg === null ? O_CREAT | O_TRUNC : thread.int(flagsArg);
+    const special = openSpecial(thread, pathArg, flags);
     if (special !== null) return special;
-    if ((how & (O_CREAT | O_TRUNC | O_ACCMODE)) !== 0) outside(() => change(thread, place));
-    const changed = realPaths(thread, place);
-    const isUnnamed = (how & O_TMPFILE) === O_TMPFILE && files.owners !== null;
-    const isPlain = (how & (O_CREAT | O_TRUNC)) === 0 && !isUnnamed;
+    if ((flags & (O_CREAT | O_TRUNC | O_ACCMODE)) !== 0) outside(() => change(thread, pathArg));
+    const changed = realPaths(thread, pathArg);
+    const isUnnamed = (flags & O_TMPFILE) === O_TMPFILE && files.owners !== null;
+    const isPlain = (flags & (O_CREAT | O_TRUNC)) === 0 && !isUnnamed;
     if (isPlain && Object.keys(changed).length === 0) return PASS_THROUGH;
     if (isPlain && thread.restoresPath) {
-      const missing = missingAt(thread, place);
+      const missing = missingAt(thread, pathArg);
       if (missing === null) return thread.passWith(changed);
       noteAnswer(thread, { call: CALL.openat, result: missing }, 2);
       return missing;
     }
-    const path = (how & (O_CREAT | O_TRUNC)) === 0 ? null : outside(() => pathOf(thread, place));
-    const isNew = path !== null && (how & O_CREAT) !== 0 && outside(() => lookAt(path)) === null;
+    const path = (flags & (O_CREAT | O_TRUNC)) === 0 ? null : outside(() => pathOf(thread, pathArg));
+    const isNew = path !== null && (flags & O_CREAT) !== 0 && outside(() => lookAt(path)) === null;
     if (isNew && outside(() => disk.refusesName('create', path))) return ERRNO.ENOSPC;
-    const made = path === null || (how & O_CREAT) === 0 ? null : outside(() => disk.creating(path));
-    // The disk empties it by itself, so that it can be undone.
-    const empties =
-      path !== null && (how & O_TRUNC) !== 0 && disk.holds(path) && outside(() => mayBeEmptied(path));
+    const finish = path === null || (flags & O_CREAT) === 0 ? null : outside(() => disk.creating(path));
+    // The disk truncates the file itself, so that a power loss can undo the truncation.
+    const truncates =
+      path !== null && (flags & O_TRUNC) !== 0 && disk.holds(path) && outside(() => mayTruncate(path));
     const fd =
-      flags === null
+      flagsArg === null
         ? thread.native({ ...changed, 1: O_CREAT | O_WRONLY, 2: thread.argument(1) }, CALL.open)
-        : thread.native({ ...changed, [flags]: empties ? how & ~O_TRUNC : how });
-    if (empties && fd >= 0) outside(() => disk.resize(`/proc/${thread.tracee.tid}/fd/${fd}`, 0));
-    if (made !== null) outside(() => made(fd >= 0));
+        : thread.native({ ...changed, [flagsArg]: truncates ? flags & ~O_TRUNC : flags });
+    if (truncates && fd >= 0) outside(() => disk.resize(`/proc/${thread.tracee.tid}/fd/${fd}`, 0));
+    if (finish !== null) outside(() => finish(fd >= 0));
     if (fd >= 0 && isNew) noteMaker(thread, path);
-    if (fd >= 0 && isUnnamed) noteMaker(thread, `/proc/${thread.tracee.tid}/fd/${fd}`, pathOf(thread, place));
+    if (fd >= 0 && isUnnamed)
+      noteMaker(thread, `/proc/${thread.tracee.tid}/fd/${fd}`, pathOf(thread, pathArg));
     if (fd >= 0 && isNew) outside(() => noteTimes(files, [path!], true));
-    else if (fd >= 0 && empties) files.times.modified(outside(() => statSync(path)));
+    else if (fd >= 0 && truncates) files.times.modified(outside(() => statSync(path)));
     return fd;
   };
 
-/** The error for a path that leads nowhere; null: there is something. */
-function missingAt(thread: Thread, place: number): number | null {
-  const file = meantFile(thread, place);
+/** Returns ENOENT or ENOTDIR if the path does not resolve, and otherwise null. */
+function missingAt(thread: Thread, pathArg: number): number | null {
+  const file = meantFile(thread, pathArg);
   const error = file === null || file.isFile ? 0 : attributesOf(file.real, !file.isLink, ATTRIBUTES);
   return error === ERRNO.ENOENT || error === ERRNO.ENOTDIR ? error : null;
 }
 
-/** Whether a path leads to a file that the program may write, or to none; for all others the real kernel knows the error. */
-function mayBeEmptied(path: string): boolean {
-  const about = lookBehind(path);
-  return about === null || (about.isFile() && isWritable(path));
+/** Whether the path is a writable regular file or does not exist. In other cases the real kernel reports the error. */
+function mayTruncate(path: string): boolean {
+  const stats = lookBehind(path);
+  return stats === null || (stats.isFile() && isWritable(path));
 }
 
 export const OPEN_CALLS: Answers = {
