@@ -1,8 +1,8 @@
 import type { Outcome, Thread } from '../kernel/kernel.ts';
 import type { TracedCall } from '../trace/filter.ts';
 
-/** Answers a call: returns its result, or an error as a negative number. */
+/** Handles a system call. A numeric outcome is the call's result, or a negative errno. */
 export type Handler = (thread: Thread) => Outcome;
 
-/** Handlers by the names of their calls. `answer.ts` lists all such tables. */
+/** Handlers by system call name. `answer.ts` collects all such tables. */
 export type Answers = Readonly<Partial<Record<TracedCall, Handler>>>;

@@ -21,11 +21,11 @@ import { SIGIO, SIGRTMAX, signalFrom } from '../kernel/signals.ts';
 // Kinds of owners (F_SETOWN_EX in fcntl(2)).
 const [F_OWNER_TID, F_OWNER_PID, F_OWNER_PGRP] = [0, 1, 2];
 
-/** The signals by which a descriptor reports input, or changes in a folder: who gets them, and which one. */
+/** The state of signal-driven I/O (O_ASYNC) and directory notification (F_NOTIFY) for a descriptor: which signal goes to which owner. */
 class IoSignals {
   owner = { kind: F_OWNER_PID, id: 0 };
   signal = 0;
-  /** The descriptor by which it was asked for, which the signals name. */
+  /** The descriptor to report in `si_fd`. */
   fd: number;
   private readonly machine: Kernel;
   private description: Description | null = null;
@@ -36,14 +36,14 @@ class IoSignals {
     this.fd = fd;
   }
 
-  /** Reports input from now on; null: no more (O_ASYNC in open(2)). */
+  /** Starts signalling input on a description, or stops if it is null (O_ASYNC in open(2)). */
   watch(description: Description | null): void {
     this.description?.unwatch(this.onChange);
     this.description = description;
     description?.watch(this.onChange);
   }
 
-  /** Reports changes in a folder from now on; null: no more (F_NOTIFY in fcntl(2)). */
+  /** Starts signalling changes in a directory, or stops if it is null (F_NOTIFY in fcntl(2)). */
   watchFolder(folder: FileWatcher | null): void {
     const { watchers } = this.machine;
     if (this.folder !== null) watchers.delete(this.folder);
@@ -58,7 +58,8 @@ class IoSignals {
     signal.info.writeInt32LE(this.fd, 24);
     const { kind, id } = this.owner;
     for (const process of [...this.machine.processes.values()]) {
-      const thread = kind === F_OWNER_TID ? [...process.threads].find((one) => one.id === id) : undefined;
+      const thread =
+        kind === F_OWNER_TID ? [...process.threads].find((candidate) => candidate.id === id) : undefined;
       const isOwner =
         kind === F_OWNER_PGRP ? process.group === id : kind === F_OWNER_PID && process.id === id;
       if (thread !== undefined || isOwner) process.signals.receive(signal, thread);
@@ -70,9 +71,9 @@ class IoSignals {
   };
 }
 
-/** By what is open, which all its descriptors share; those of folders by process and descriptor. */
+/** The state is per description, so duplicated descriptors share it. Directories have no emulated description, so theirs is per process and descriptor. */
 const SIGNALS = new WeakMap<Description, IoSignals>();
-const OF_FOLDERS = new WeakMap<Process, Map<number, IoSignals>>();
+const DIRECTORY_SIGNALS = new WeakMap<Process, Map<number, IoSignals>>();
 
 function signalsOf({ process }: Thread, fd: number): IoSignals {
   const description = process.table.get(fd);
@@ -81,16 +82,16 @@ function signalsOf({ process }: Thread, fd: number): IoSignals {
     SIGNALS.set(description, signals);
     return signals;
   }
-  const all = OF_FOLDERS.get(process) ?? new Map<number, IoSignals>();
-  OF_FOLDERS.set(process, all);
+  const all = DIRECTORY_SIGNALS.get(process) ?? new Map<number, IoSignals>();
+  DIRECTORY_SIGNALS.set(process, all);
   const signals = all.get(fd) ?? new IoSignals(process.machine, fd);
   all.set(fd, signals);
   return signals;
 }
 
-/** A descriptor is closed: if it was that of a folder, its signals end. */
+/** Ends directory notification when a descriptor is closed. */
 export function stopIoSignals(process: Process, fd: number): void {
-  const signals = OF_FOLDERS.get(process);
+  const signals = DIRECTORY_SIGNALS.get(process);
   signals?.get(fd)?.watchFolder(null);
   signals?.delete(fd);
 }
@@ -100,7 +101,7 @@ export const O_ASYNC = 0o20000;
 /** Turns signal-driven I/O on or off for a descriptor (`F_SETFL` in fcntl(2), or `FIOASYNC`). */
 export function setAsync(thread: Thread, fd: number, isOn: boolean): void {
   const description = thread.process.table.get(fd);
-  // Counters, timers and the like send no signals.
+  // Other descriptions, such as eventfd and timerfd, send no signals.
   if (
     !(description instanceof ChannelEnd || description instanceof Watcher) &&
     !(description && isSocket(description))
@@ -112,14 +113,14 @@ export function setAsync(thread: Thread, fd: number, isOn: boolean): void {
   signals.watch(isOn ? description : null);
 }
 
-/** Commands of fcntl(2) about such signals; null: it is another one. */
+/** Handles the fcntl(2) commands for signal-driven I/O and directory notification. Returns null for any other command. */
 export function ioSignalCommand(thread: Thread): number | null {
   const [fd, command, argument] = [thread.int(0), thread.int(1), thread.int(2)];
   const [F_SETOWN, F_GETOWN, F_SETSIG, F_GETSIG, F_SETOWN_EX, F_GETOWN_EX] = [8, 9, 10, 11, 15, 16];
   const F_NOTIFY = 1026;
   const isKnown = command === F_NOTIFY || (command >= F_SETOWN && command <= F_GETSIG);
   if (!isKnown && command !== F_SETOWN_EX && command !== F_GETOWN_EX) return null;
-  // The real kernel knows whether there is such a descriptor.
+  // Let the real kernel validate the descriptor.
   const F_GETFL = 3;
   const flags = thread.native({ 1: F_GETFL });
   if (flags < 0) return flags;
@@ -153,7 +154,7 @@ export function ioSignalCommand(thread: Thread): number | null {
   }
 }
 
-/** Changes in a folder that fcntl(2) reports, by their bits there. */
+/** The inotify events for each `DN_*` flag of F_NOTIFY, indexed by bit position. */
 const CHANGES = [IN_ACCESS, IN_MODIFY, IN_CREATE | IN_MOVED_TO, IN_DELETE | IN_MOVED_FROM, 0, IN_ATTRIB];
 const DN_RENAME = 1 << 4;
 
@@ -165,14 +166,15 @@ function watchFolder(thread: Thread, signals: IoSignals, wanted: number): number
   if (path === null) return ERRNO.ENOTDIR;
   const folder = process.machine.files.seen(path);
   const mask = CHANGES.reduce((all, change, bit) => ((wanted & (1 << bit)) === 0 ? all : all | change), 0);
-  let left = 0;
+  let movedFromCookie = 0;
   const watcher: FileWatcher = {
-    report(where, what, _, cookie = 0) {
+    report(where, event, _, cookie = 0) {
       if (process.hasEnded) signals.watchFolder(null);
       if (where !== folder || process.hasEnded) return;
-      const isRename = (wanted & DN_RENAME) !== 0 && (what & IN_MOVED_TO) !== 0 && cookie === left;
-      if ((what & IN_MOVED_FROM) !== 0) left = cookie;
-      if ((what & mask) === 0 && !isRename) return;
+      const isRename =
+        (wanted & DN_RENAME) !== 0 && (event & IN_MOVED_TO) !== 0 && cookie === movedFromCookie;
+      if ((event & IN_MOVED_FROM) !== 0) movedFromCookie = cookie;
+      if ((event & mask) === 0 && !isRename) return;
       signals.send();
       if ((wanted & DN_MULTISHOT) === 0) signals.watchFolder(null);
     },

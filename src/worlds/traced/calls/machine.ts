@@ -5,8 +5,8 @@ import { forbidden, missed, missedAsForbidden, unknown } from './refusals.ts';
 
 const NAME_BYTES = 65;
 
-const done: Handler = () => 0;
-/** Calls that change the machine, or look into what belongs to others: nobody but root may. */
+const succeed: Handler = () => 0;
+/** Calls that require root, because they change the machine or inspect other processes. */
 const PRIVILEGED = [
   ...(['ptrace', 'process_vm_readv', 'process_vm_writev', 'kcmp', 'pidfd_getfd', 'syslog', 'acct'] as const),
   ...(['mount', 'umount2', 'pivot_root', 'setns', 'swapon', 'swapoff', 'reboot'] as const),
@@ -23,7 +23,7 @@ const PRIVILEGED = [
   ...(['vhangup', 'fanotify_init', 'open_by_handle_at', 'migrate_pages', 'move_pages'] as const),
 ] as const satisfies readonly TracedCall[];
 
-/** Calls whose answers would depend on the real machine, on chance, or on the user who runs Momus. */
+/** Calls whose results would depend on the real machine, on randomness, or on the user who runs Momus. */
 export const MACHINE_CALLS: Answers = {
   getrandom(thread) {
     const [RANDOM, INSECURE, KNOWN_FLAGS] = [2, 4, 7];
@@ -62,7 +62,7 @@ export const MACHINE_CALLS: Answers = {
     thread.put(thread.argument(2), mask);
     return mask.length;
   },
-  sched_setaffinity: done,
+  sched_setaffinity: succeed,
   sched_yield(thread) {
     thread.process.machine.scheduler.priorities?.lower(thread);
     return 0;
@@ -72,16 +72,16 @@ export const MACHINE_CALLS: Answers = {
     const [PRIO_PROCESS, PRIO_PGRP, PRIO_USER] = [0, 1, 2];
     if (kind < PRIO_PROCESS || kind > PRIO_USER) return ERRNO.EINVAL;
     const all = [...thread.process.machine.processes.values()];
-    const isThere =
+    const exists =
       id === 0 ||
-      all.some((one) => {
-        if (kind === PRIO_USER) return one.credentials.user.real === id;
-        return (kind === PRIO_PGRP ? one.group : one.id) === id;
+      all.some((candidate) => {
+        if (kind === PRIO_USER) return candidate.credentials.user.real === id;
+        return (kind === PRIO_PGRP ? candidate.group : candidate.id) === id;
       });
     // The default priority: the call returns 20 minus the nice value.
-    return isThere ? 20 : ERRNO.ESRCH;
+    return exists ? 20 : ERRNO.ESRCH;
   },
-  setpriority: done,
+  setpriority: succeed,
   unshare: missedAsForbidden,
   rseq: unknown,
   semget: missed,
@@ -106,9 +106,9 @@ export const MACHINE_CALLS: Answers = {
   mbind: unknown,
   landlock_create_ruleset: unknown,
   keyctl: unknown,
-  sched_setscheduler: done,
-  sched_setparam: done,
-  sched_setattr: done,
-  ioprio_set: done,
+  sched_setscheduler: succeed,
+  sched_setparam: succeed,
+  sched_setattr: succeed,
+  ioprio_set: succeed,
   ...Object.fromEntries(PRIVILEGED.map((name) => [name, forbidden])),
 };

@@ -5,13 +5,13 @@ import { O_ACCMODE, O_PATH } from '../kernel/files/open-flags.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { AT_FDCWD, CALL } from '../trace/calls.ts';
 
-/** Whether a descriptor that is not simulated is one of the real kernel's. */
+/** Whether a descriptor is open in the real kernel. */
 export function isOpen(thread: Thread, fd: number): boolean {
   const path = `/proc/${thread.tracee.tid}/fd/${fd}`;
   return outside(() => lookAt(path)) !== null;
 }
 
-/** Whether an open file is read, written or both, as it was opened; null: there is none, or it only stands for its path (O_PATH in open(2)). */
+/** The access mode of a descriptor, or null if it is closed or was opened with O_PATH (open(2)). */
 export function accessOf(thread: Thread, fd: number): number | null {
   try {
     const { flags } = outside(() => openState(thread, fd));
@@ -21,12 +21,12 @@ export function accessOf(thread: Thread, fd: number): number | null {
   }
 }
 
-/** Whether something can be done with what is there. */
+/** Whether a descriptor is open, and not with O_PATH. */
 export function isUsable(thread: Thread, fd: number): boolean {
   return accessOf(thread, fd) !== null;
 }
 
-/** Has the real kernel open a file of the real disk for a program. Gives the descriptor, or an error. */
+/** Opens a real path in the tracee. Returns the descriptor or an errno. */
 export function openReal(thread: Thread, path: string, flags: number): number {
   const text = thread.process.machine.page.say(path);
   return thread.native({ 0: AT_FDCWD, 1: text, 2: flags, 3: 0 }, CALL.openat);

@@ -12,22 +12,22 @@ import type { RealFile } from '../../kernel/users/file-owners.ts';
 import { mayAccess, mayRemove, type Ownership, owns, W_OK, X_OK } from '../../kernel/users/permissions.ts';
 import { depthOfBase, foundPath } from './real-paths.ts';
 
-/** A file to which a path leads; `about`: null where there is none. */
+/** The result of a path lookup. `about` is null if the file does not exist. */
 export interface Target {
-  /** Without links, as programs see it. */
+  /** The resolved virtual path. */
   readonly path: string;
   readonly about: Stats | null;
 }
 
-/** Paths below the folder of a process, and of its descriptors. */
+/** Matches paths in `/proc/PID`, and captures the PID and any descriptor number. */
 const IN_PROCESS = /^\/proc\/(\d+)(?:\/fd\/(\d+)$|\/|$)/;
 
-/** Attributes of a file: a descriptor in /proc stands for what is open. */
-function look(path: string, real: string): Stats | null {
+/** Like lstat(2), except that it follows descriptor links in /proc. */
+function statOf(path: string, real: string): Stats | null {
   return /^\/proc\/.*\/fd\/\d+$/.test(path) ? lookBehind(real) : lookAt(real);
 }
 
-/** To whom a file belongs, and what others may do with it. */
+/** The virtual owner and mode of a file, including files in `/proc/PID`. */
 export function ownershipOf({ files, processes }: Kernel, path: string, about: RealFile): Ownership {
   const [, id, fd] = IN_PROCESS.exec(path) ?? [];
   if (id === undefined) return files.ownershipOf(path, about);
@@ -39,7 +39,7 @@ export function ownershipOf({ files, processes }: Kernel, path: string, about: R
   return { user: who?.user.effective ?? 0, group: who?.group.effective ?? 0, mode: about.mode & 0o7777 };
 }
 
-/** The path of an open file; nothing where there is none. */
+/** The target of a descriptor link in /proc, or an empty string if the descriptor is not open. */
 function linkAt(descriptor: string): string {
   try {
     return readlinkSync(descriptor);
@@ -49,7 +49,8 @@ function linkAt(descriptor: string): string {
 }
 
 /**
- * Decides what the user of a thread may do with files (path_resolution(7)), and fails its call otherwise. The real kernel doesn't know: there all files belong to the user of Momus.
+ * Checks a thread's file permissions (path_resolution(7)), and throws a `CallError` on denial. The real kernel cannot do this, because all real
+ * files belong to the user who runs Momus.
  */
 export class Permissions {
   private readonly thread: Thread;
@@ -60,40 +61,40 @@ export class Permissions {
     this.machine = thread.process.machine;
   }
 
-  /** Follows an argument that is a path: all folders on its way must be open to the program. */
-  follow(place: number): FoundPath {
-    const found = foundPath(this.thread, place);
-    this.search(found.searched.slice(depthOfBase(this.thread, place)));
+  /** Resolves a path argument, and requires search permission on each directory. */
+  follow(argIndex: number): FoundPath {
+    const found = foundPath(this.thread, argIndex);
+    this.search(found.searched.slice(depthOfBase(this.thread, argIndex)));
     return found;
   }
 
-  /** As `follow`, with the file at the end. */
-  reach(place: number): Target {
-    const { path, real } = this.follow(place);
-    return { path, about: look(path, real) };
+  /** Like `follow`, but also returns the file's attributes. */
+  reach(argIndex: number): Target {
+    const { path, real } = this.follow(argIndex);
+    return { path, about: statOf(path, real) };
   }
 
-  /** As `reach`, for a path from the root. */
+  /** Like `reach`, for an absolute path. */
   reachPath(given: string): Target {
     const { path, real, searched } = this.machine.files.find(given, {
       last: true,
       by: this.thread.process.id,
     });
     this.search(searched);
-    return { path, about: look(path, real) };
+    return { path, about: statOf(path, real) };
   }
 
-  /** The file behind an argument that is a descriptor. */
-  opened(place: number): Target {
+  /** The file that a descriptor argument refers to. */
+  opened(argIndex: number): Target {
     const { process, tracee } = this.thread;
-    const fd = this.thread.int(place);
+    const fd = this.thread.int(argIndex);
     const file = `/proc/${tracee.tid}/fd/${fd}`;
     const isSimulated = process.table.get(fd) !== undefined;
     const path = isSimulated ? `/proc/${process.id}/fd/${fd}` : this.machine.files.seen(linkAt(file));
     return { path, about: lookBehind(file) };
   }
 
-  /** The links of a process in /proc show what it does: only its own user may read them (ptrace(2), "Ptrace access mode checking"). */
+  /** Requires the right to read another process's links in /proc (ptrace(2), "Ptrace access mode checking"). */
   inspect(path: string): void {
     const [, id] = /^\/proc\/(\d+)\/(?:cwd|exe|root|fd\/\d+)$/.exec(path) ?? [];
     const other = id === undefined ? undefined : this.machine.processes.get(Number(id));
@@ -101,12 +102,12 @@ export class Permissions {
     const { credentials: who } = this.thread;
     const isSame = (['user', 'group'] as const).every((kind) => {
       const { real, effective, saved } = other.credentials[kind];
-      return [real, effective, saved].every((one) => one === who[kind].files);
+      return [real, effective, saved].every((otherId) => otherId === who[kind].files);
     });
     if (!isSame && !has(who, CAP_SYS_PTRACE)) throw new CallError(ERRNO.EACCES);
   }
 
-  /** `how`: bits such as `R_OK`. */
+  /** Requires the access modes in `how`, such as `R_OK`. */
   access({ path, about }: Target, how: number): void {
     if (about === null || about.isSymbolicLink()) return;
     const ownership = ownershipOf(this.machine, path, about);
@@ -114,22 +115,22 @@ export class Permissions {
       throw new CallError(ERRNO.EACCES);
   }
 
-  /** A file is about to be made there, unless there is one. */
+  /** Requires permission to create the file, unless it exists. */
   make({ path, about }: Target): void {
     if (about === null) this.access(this.folderOf(path), W_OK | X_OK);
   }
 
-  /** A file is about to lose its name. */
+  /** Requires permission to unlink the file. */
   remove({ path, about }: Target): void {
     const folder = this.folderOf(path);
     if (about === null || folder.about === null) return;
     this.access(folder, W_OK | X_OK);
-    const above = ownershipOf(this.machine, folder.path, folder.about);
-    if (!mayRemove(this.thread.credentials, above, ownershipOf(this.machine, path, about)))
+    const parent = ownershipOf(this.machine, folder.path, folder.about);
+    if (!mayRemove(this.thread.credentials, parent, ownershipOf(this.machine, path, about)))
       throw new CallError(ERRNO.EPERM);
   }
 
-  /** Only its owner may do this. */
+  /** Requires ownership of the file. */
   own(file: Target): void {
     if (!this.owns(file)) throw new CallError(ERRNO.EPERM);
   }
@@ -146,7 +147,7 @@ export class Permissions {
     }
   }
 
-  /** Null for folders that are open to all, and where there is none: the real kernel will say so. */
+  /** Returns null if no check is needed: the directory is open to all, or is missing, which the real kernel will report. */
   private ownerOfFolder(path: string): Ownership | null {
     if (/^\/proc(\/\d+)?$/.test(path)) return null;
     const { files } = this.machine;

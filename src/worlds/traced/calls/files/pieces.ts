@@ -2,7 +2,7 @@ import { CallError } from '../../kernel/call-error.ts';
 import { ERRNO } from '../../kernel/errno.ts';
 import type { Thread } from '../../kernel/kernel.ts';
 
-/** A piece of a program's memory. */
+/** A buffer in a program's memory, as in a `struct iovec`. */
 export interface Piece {
   readonly address: number;
   readonly length: number;
@@ -21,11 +21,12 @@ export function pieces(thread: Thread, address: number, count: number): Piece[] 
   });
 }
 
+/** The total length of the buffers. */
 export function roomOf(into: readonly Piece[]): number {
   return into.reduce((sum, { length }) => sum + length, 0);
 }
 
-/** The pieces without their first `done` bytes. */
+/** The buffers without their first `done` bytes. */
 export function after(pieces: readonly Piece[], done: number): Piece[] {
   let skip = done;
   return pieces.flatMap(({ address, length }) => {
@@ -35,7 +36,7 @@ export function after(pieces: readonly Piece[], done: number): Piece[] {
   });
 }
 
-/** Writes bytes to pieces of memory, one after the other. */
+/** Writes bytes to the buffers, in order. */
 export function scatter(thread: Thread, into: readonly Piece[], bytes: Uint8Array): void {
   let at = 0;
   for (const { address, length } of into) {
@@ -45,16 +46,16 @@ export function scatter(thread: Thread, into: readonly Piece[], bytes: Uint8Arra
   }
 }
 
-/** A copy of what stands in pieces of memory, from the byte `from` on, up to the first that the program doesn't have. */
+/** Copies up to 1 MiB from the buffers, starting at byte `from`. Stops at the first unmapped address. */
 export function gather(thread: Thread, pieces: readonly Piece[], from = 0): Buffer {
-  const MOST = 1 << 20;
+  const MAX_BYTES = 1 << 20;
   const parts: Buffer[] = [];
   let skip = from;
   let size = 0;
   for (const { address, length } of pieces) {
     const skipped = Math.min(skip, length);
     skip -= skipped;
-    const wanted = Math.min(length - skipped, MOST - size);
+    const wanted = Math.min(length - skipped, MAX_BYTES - size);
     if (wanted === 0) continue;
     const bytes = Buffer.from(thread.read(address + skipped, wanted));
     parts.push(bytes);
@@ -64,7 +65,7 @@ export function gather(thread: Thread, pieces: readonly Piece[], from = 0): Buff
   return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
 }
 
-/** The arguments of `read`, `write` and their kin. */
+/** The single buffer of a call such as `read` or `write`. */
 export function inOnePiece(thread: Thread): Piece[] {
   return [{ address: thread.argument(1), length: thread.argument(2) }];
 }

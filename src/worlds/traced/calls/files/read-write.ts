@@ -10,18 +10,18 @@ import { readFrom, writeTo } from './bytes.ts';
 import { writeFile } from './file-writes.ts';
 import { inOnePiece, type Piece, pieces, roomOf } from './pieces.ts';
 
-/** The arguments of `readv` and `writev`. */
+/** The buffers of a call such as `readv` or `writev`. */
 const inPieces = (thread: Thread): Piece[] => pieces(thread, thread.argument(1), thread.int(2));
 
-/** The real kernel reads a real file, unless the read includes a bad block. `at`: null for the descriptor's position. */
+/** Passes a file read to the real kernel, unless it includes a bad block. `at` is the offset, or null for the file position. */
 function readFile(thread: Thread, into: (thread: Thread) => readonly Piece[], at: number | null): Outcome {
   const { disk } = thread.process.machine;
   if (!disk.hasBadBlocks) return PASS_THROUGH;
   const fd = thread.int(0);
-  const about = outside(() => lookBehind(`/proc/${thread.tracee.tid}/fd/${fd}`));
-  if (!about?.isFile()) return PASS_THROUGH;
+  const stats = outside(() => lookBehind(`/proc/${thread.tracee.tid}/fd/${fd}`));
+  if (!stats?.isFile()) return PASS_THROUGH;
   const from = at ?? outside(() => openState(thread, fd)).position;
-  const bad = disk.firstUnreadable(about, from, roomOf(into(thread)));
+  const bad = disk.firstUnreadable(stats, from, roomOf(into(thread)));
   if (bad === null) return PASS_THROUGH;
   // Linux returns the bytes before the bad block, and fails the next read.
   return bad > from && into === inOnePiece ? thread.native({ 2: bad - from }) : ERRNO.EIO;
@@ -56,10 +56,10 @@ export const READ_CALLS: Answers = {
   },
   preadv2(thread) {
     const { description } = thread;
-    const HERE = -1;
+    const CURRENT_POSITION = -1;
     if (description === undefined)
-      return readFile(thread, inPieces, thread.long(3) === HERE ? null : thread.long(3));
-    if (thread.long(3) !== HERE) return ERRNO.ESPIPE;
+      return readFile(thread, inPieces, thread.long(3) === CURRENT_POSITION ? null : thread.long(3));
+    if (thread.long(3) !== CURRENT_POSITION) return ERRNO.ESPIPE;
     return readFrom(thread, description, inPieces(thread));
   },
 };

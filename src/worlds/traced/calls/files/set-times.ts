@@ -8,31 +8,31 @@ import { pathOf } from './file-names.ts';
 import { change, realPaths } from './real-paths.ts';
 
 /**
- * A call that sets when a file was read and written. The real kernel sets them too, but programs see those kept here, which go by the
- * virtual clock. `path`: the argument with its path; `place`: that with the two times, 0 for now; `unit`: as for `timesAt`.
+ * Builds a handler of the utimes(2) family from the indexes of its path and times arguments. The real kernel sets the timestamps too, but programs
+ * see the virtual timestamps recorded here. For `unit`, see `timesAt`.
  */
 const settingTimes =
-  (path: number | null, place: number, unit: 1 | 1_000 | null): Handler =>
+  (pathArg: number | null, timesArg: number, unit: 1 | 1_000 | null): Handler =>
   (thread) => {
     const { files } = thread.process.machine;
-    const at = thread.argument(place);
-    const isByDescriptor = path === null || thread.argument(path) === 0;
-    if (!isByDescriptor) outside(() => change(thread, path));
+    const at = thread.argument(timesArg);
+    const isByDescriptor = pathArg === null || thread.argument(pathArg) === 0;
+    if (!isByDescriptor) outside(() => change(thread, pathArg));
     const file = outside(() =>
-      isByDescriptor ? `/proc/${thread.tracee.tid}/fd/${thread.int(0)}` : pathOf(thread, path),
+      isByDescriptor ? `/proc/${thread.tracee.tid}/fd/${thread.int(0)}` : pathOf(thread, pathArg),
     );
     const [accessed, modified] = at === 0 ? (['now', 'now'] as const) : timesAt(thread, at, unit);
     if (isByDescriptor && isForeign(thread, thread.int(0))) return 0;
-    const result = thread.native(isByDescriptor ? {} : realPaths(thread, path));
-    const about = result === 0 ? outside(() => lookBehind(file)) : null;
-    if (about !== null) files.times.set(about, accessed, modified);
+    const result = thread.native(isByDescriptor ? {} : realPaths(thread, pathArg));
+    const stats = result === 0 ? outside(() => lookBehind(file)) : null;
+    if (stats !== null) files.times.set(stats, accessed, modified);
     return result;
   };
 
 export const UTIME_NOW = 0x3fff_ffffn;
 export const UTIME_OMIT = 0x3fff_fffen;
 
-/** Two times (utime(2), utimes(2), utimensat(2)). `unit`: in ns, that of the second word; null: there is only one word. */
+/** Reads the access and modification times. `unit` is the resolution of the fractional part in ns, or null for utime(2), which has only seconds. */
 function timesAt(
   thread: Thread,
   at: number,

@@ -24,28 +24,28 @@ import { Permissions } from './permissions.ts';
 import { foundPath } from './real-paths.ts';
 import { openVoidstar } from './voidstar.ts';
 
-const CHANCE = ['/dev/random', '/dev/urandom'];
-/** Devices that the real kernel may serve, since no program waits for them. All others belong to the real machine: terminals, for instance. */
+const RANDOM_DEVICES = ['/dev/random', '/dev/urandom'];
+/** Devices that the real kernel may serve, because they never block. Other devices, such as terminals, are not supported. */
 const DEVICES = ['/dev/null', '/dev/zero', '/dev/full'];
 
-/** Opens what has a name and is no file: a descriptor (`/dev/stdout`), a named pipe, a device. Null where the path leads to a file, or nowhere. */
-export function openSpecial(thread: Thread, place: number, how: number): Outcome | null {
-  if (thread.done > 0) return meetOther(thread, thread.done - 1);
+/** Opens a special file: a descriptor link such as `/dev/stdout`, a FIFO or a device. Returns null for an ordinary or missing file. */
+export function openSpecial(thread: Thread, pathArg: number, how: number): Outcome | null {
+  if (thread.done > 0) return waitForOtherEnd(thread, thread.done - 1);
   if ((how & (O_PATH | O_DIRECTORY)) !== 0) return null;
-  const { path, about: known } = foundPath(thread, place);
+  const { path, about: known } = foundPath(thread, pathArg);
   const { machine } = thread.process;
   if (machine.files.owners !== null) new Permissions(thread).inspect(path);
   const [, process, descriptor] = /^\/proc\/(\d+)\/fd\/(\d+)$/.exec(path) ?? [];
   if (descriptor !== undefined) {
     const description = machine.processes.get(Number(process))?.table.get(Number(descriptor));
     if (description === undefined) return null;
-    return isSocket(description) ? ERRNO.ENXIO : standFor(thread, description, how);
+    return isSocket(description) ? ERRNO.ENXIO : openEmulated(thread, description, how);
   }
   if (path === LINES_FILE) {
     const { process } = thread;
-    return standFor(thread, new LineSink((line) => process.says(line)), how, machine.files.real(path));
+    return openEmulated(thread, new LineSink((line) => process.says(line)), how, machine.files.real(path));
   }
-  if (CHANCE.includes(path)) return standFor(thread, new Chance(machine.random), how);
+  if (RANDOM_DEVICES.includes(path)) return openEmulated(thread, new Chance(machine.random), how);
   const library = openVoidstar(thread, path, how);
   if (library !== null) return library;
   const about = path.startsWith('/proc/')
@@ -54,15 +54,15 @@ export function openSpecial(thread: Thread, place: number, how: number): Outcome
       ? known
       : outside(() => lookAt(machine.files.real(path)));
   if (about?.isFIFO()) return openPipe(thread, machine.files.real(path), `${about.dev}/${about.ino}`, how);
-  // Where root runs Momus, the real disks would open.
+  // Reject other devices: if Momus runs as root, programs could open the real disks.
   const isDevice = about?.isCharacterDevice() || about?.isBlockDevice();
   if (!isDevice || DEVICES.includes(path)) return null;
-  // Linux answers the same to a process without a controlling terminal.
+  // Linux also returns ENXIO to a process without a controlling terminal.
   return path === '/dev/tty' ? ERRNO.ENXIO : unsupported(thread, `the device ${path}`, ERRNO.ENXIO);
 }
 
-/** A descriptor more for it; the real kernel has a stand-in, of which programs may ask what it is. */
-function standFor(thread: Thread, description: Description, how: number, path = '/dev/null'): number {
+/** Opens a new descriptor for an emulated description. The real file at `path` backs it, so that calls such as fstat(2) work. */
+function openEmulated(thread: Thread, description: Description, how: number, path = '/dev/null'): number {
   const { process } = thread;
   const flags = O_RDWR | O_NONBLOCK | (how & O_CLOEXEC);
   const fd = openReal(thread, path, flags);
@@ -77,23 +77,23 @@ function openPipe(thread: Thread, path: string, inode: string, how: number): Out
   const pipe = pipes.get(inode) ?? new NamedPipe();
   pipes.set(inode, pipe);
   const access = how & O_ACCMODE;
-  const isPatient = (how & O_NONBLOCK) === 0;
-  if (access === O_WRONLY && !isPatient && !pipe.isRead) return ERRNO.ENXIO;
+  const isBlocking = (how & O_NONBLOCK) === 0;
+  if (access === O_WRONLY && !isBlocking && !pipe.isRead) return ERRNO.ENXIO;
   const end = pipe.open(access !== O_WRONLY, access !== 0);
-  end.blocks = isPatient;
-  const fd = standFor(thread, end, how, path);
-  if (fd < 0 || !isPatient) return fd;
+  end.blocks = isBlocking;
+  const fd = openEmulated(thread, end, how, path);
+  if (fd < 0 || !isBlocking) return fd;
   thread.done = fd + 1;
   thread.onInterrupt = () => {
     thread.process.table.close(fd);
     thread.native({ 0: fd }, CALL.close);
     return null;
   };
-  return meetOther(thread, fd);
+  return waitForOtherEnd(thread, fd);
 }
 
-/** A program that opens one side of a named pipe waits until the other side is open, too. */
-function meetOther(thread: Thread, fd: number): Outcome {
+/** Blocks the open(2) of a FIFO until its other end is open too. */
+function waitForOtherEnd(thread: Thread, fd: number): Outcome {
   const end = thread.process.table.get(fd);
   return end instanceof NamedEnd && !end.isMet ? thread.waitFor([end]) : fd;
 }

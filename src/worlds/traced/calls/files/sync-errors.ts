@@ -5,14 +5,14 @@ import type { Thread } from '../../kernel/kernel.ts';
 
 /**
  * Linux reports a failed write-back once to every descriptor that had the file open (`errseq_t`, since 4.13). Without that, a second
- * process would see its fsync succeed for data that the first one's fsync dropped. For each process: the descriptors that have yet to
- * report it, each with its file.
+ * process would see its fsync succeed for data that the first process's fsync dropped. For each process, this maps the descriptors that have yet
+ * to report an error to their file IDs.
  */
 const unreported = new WeakMap<Thread['process'], Map<number, string>>();
 
 /** Marks all descriptors of a file whose sync has failed. */
-export function recordSyncError(thread: Thread, about: Stats): void {
-  const id = idOf(about);
+export function recordSyncError(thread: Thread, stats: Stats): void {
+  const id = idOf(stats);
   for (const process of thread.process.machine.processes.values()) {
     const [first] = process.threads;
     const folder = `/proc/${first?.tracee.tid}/fd`;
@@ -29,13 +29,13 @@ export function hasSyncErrors(process: Thread['process']): boolean {
   return (unreported.get(process)?.size ?? 0) > 0;
 }
 
-/** Whether a descriptor has an error to report; for a mapping (null), any descriptor of its file. Each reports an error once. */
-export function takeSyncError({ process }: Thread, fd: number | null, about?: Stats): boolean {
+/** Returns and clears a descriptor's pending error. If `fd` is null, as for a mapping, checks all descriptors of the file. */
+export function takeSyncError({ process }: Thread, fd: number | null, stats?: Stats): boolean {
   const pending = unreported.get(process);
   if (pending === undefined) return false;
-  const id = about && idOf(about);
-  const taken = [...pending].filter(([one, file]) => (fd === null ? file === id : one === fd));
-  for (const [one] of taken) pending.delete(one);
+  const id = stats && idOf(stats);
+  const taken = [...pending].filter(([descriptor, file]) => (fd === null ? file === id : descriptor === fd));
+  for (const [descriptor] of taken) pending.delete(descriptor);
   return taken.some(([, file]) => file === id);
 }
 

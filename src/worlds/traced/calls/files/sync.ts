@@ -35,7 +35,7 @@ export function beginSync(thread: Thread, targets: readonly SyncTarget[]): Outco
   );
 }
 
-/** Completes a sync when its time has come. Returns 0 or EIO. */
+/** Completes a sync after its duration has passed. Returns 0 or EIO. */
 export function finishSync(thread: Thread, targets: readonly SyncTarget[]): number {
   const { disk } = thread.process.machine;
   const fails = !disk.isForgiving && drawIoError(thread, targets[0]!.fd ?? targets[0]!.path);

@@ -16,22 +16,22 @@ import { readFrom, waitToRead, waitToWrite } from './bytes.ts';
 import { putInFile } from './file-writes.ts';
 import { gather, pieces } from './pieces.ts';
 
-/** Bytes that go from one descriptor to another at once. */
-const MOST = 1 << 18;
+/** The maximum number of bytes per transfer. */
+const MAX_BYTES = 1 << 18;
 
-/** Up to where files can be read and written. */
-const LAST_PLACE = 2 ** 63 - 1_024;
+/** The largest file offset that a double can represent below 2^63. */
+const MAX_OFFSET = 2 ** 63 - 1_024;
 
-/** The descriptor from which a call moves bytes, or to which it does. */
+/** The source or the destination of a transfer. */
 interface End {
   readonly fd: number;
   /** Undefined for a file. */
   readonly description: Description | undefined;
-  /** Address of the offset in the file that the call gives; 0: it uses the file's own, which moves on. */
+  /** The address of an explicit file offset, or 0 to use and advance the file position. */
   readonly offsetAt: number;
 }
 
-/** Fails the call where the program has no such descriptor, or may not use it so. */
+/** Validates one end of a transfer. Fails the call if the descriptor is not open in the required direction. */
 function endOf(thread: Thread, fd: number, offsetAt: number, use: 'reads' | 'writes'): End {
   const description = thread.process.table.get(fd);
   const end = { fd, description, offsetAt };
@@ -41,51 +41,51 @@ function endOf(thread: Thread, fd: number, offsetAt: number, use: 'reads' | 'wri
   } else if (description === undefined) {
     const access = accessOf(thread, fd);
     if (access === null || access === (use === 'reads' ? O_WRONLY : 0)) throw new CallError(ERRNO.EBADF);
-    if (offsetAt !== 0 && placeIn(thread, end) < 0) throw new CallError(ERRNO.EINVAL);
+    if (offsetAt !== 0 && offsetOf(thread, end) < 0) throw new CallError(ERRNO.EINVAL);
   }
   return end;
 }
 
-function placeIn(thread: Thread, { fd, offsetAt }: End): number {
+function offsetOf(thread: Thread, { fd, offsetAt }: End): number {
   if (offsetAt !== 0) return Number(thread.copy(offsetAt, 8).readBigInt64LE(0));
   return outside(() => openState(thread, fd)).position;
 }
 
-/** The call has dealt with so many bytes of a file. */
-function moveOn(thread: Thread, { fd, description, offsetAt }: End, place: number): void {
+/** Stores a file's new offset after a transfer. */
+function setOffset(thread: Thread, { fd, description, offsetAt }: End, offset: number): void {
   const SEEK_SET = 0;
   if (description !== undefined) return;
-  if (offsetAt === 0) thread.native({ 0: fd, 1: place, 2: SEEK_SET }, CALL.lseek);
+  if (offsetAt === 0) thread.native({ 0: fd, 1: offset, 2: SEEK_SET }, CALL.lseek);
   else {
     const bytes = Buffer.alloc(8);
-    bytes.writeBigInt64LE(BigInt(place));
+    bytes.writeBigInt64LE(BigInt(offset));
     thread.put(offsetAt, bytes);
   }
 }
 
-/** Reads what is there now, and leaves it there; a number: why there is nothing. */
-function lookInto(thread: Thread, from: End, length: number): Uint8Array | number {
+/** Reads the available bytes without consuming them, or returns an errno. */
+function peekSource(thread: Thread, from: End, length: number): Uint8Array | number {
   const { description, fd } = from;
-  if (description instanceof ChannelEnd) return peekAt(description, length);
+  if (description instanceof ChannelEnd) return peekChannel(description, length);
   if (description !== undefined) return isSocket(description) ? description.peek(length) : ERRNO.EINVAL;
   return outside(() => {
-    const bytes = Buffer.alloc(Math.min(length, MOST));
+    const bytes = Buffer.alloc(Math.min(length, MAX_BYTES));
     const file = openAnyway(`/proc/${thread.tracee.tid}/fd/${fd}`, 'r');
     try {
-      return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, placeIn(thread, from)));
+      return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, offsetOf(thread, from)));
     } finally {
       closeSync(file);
     }
   });
 }
 
-function peekAt(end: ChannelEnd, length: number): Uint8Array | number {
+function peekChannel(end: ChannelEnd, length: number): Uint8Array | number {
   const { incoming } = end;
   if (incoming === null) return ERRNO.EBADF;
   return incoming.isEmpty ? end.read(length) : incoming.peek(length);
 }
 
-/** Bytes go from one descriptor to another without passing through the program. `keeps`: they also stay where they were. */
+/** Moves bytes between descriptors without passing them through the program. With `keeps`, as in tee(2), the source keeps them. */
 function transfer(
   thread: Thread,
   from: End,
@@ -93,15 +93,17 @@ function transfer(
   length: number,
   { waits = true, keeps = false } = {},
 ): Outcome {
-  const [begin, end] = [from, to].map((one) => (one.description === undefined ? placeIn(thread, one) : 0));
-  if (begin! + length > LAST_PLACE || end! + length > LAST_PLACE) return ERRNO.EINVAL;
+  const [begin, end] = [from, to].map((side) =>
+    side.description === undefined ? offsetOf(thread, side) : 0,
+  );
+  if (begin! + length > MAX_OFFSET || end! + length > MAX_OFFSET) return ERRNO.EINVAL;
   if (length === 0) return 0;
-  const bytes = lookInto(thread, from, Math.min(length, MOST));
+  const bytes = peekSource(thread, from, Math.min(length, MAX_BYTES));
   if (bytes === ERRNO.EAGAIN && waits && from.description?.blocks)
     return waitToRead(thread, from.description);
   if (typeof bytes === 'number') return bytes;
   if (bytes.length === 0) {
-    if (from.offsetAt !== 0) moveOn(thread, from, placeIn(thread, from));
+    if (from.offsetAt !== 0) setOffset(thread, from, offsetOf(thread, from));
     return 0;
   }
   const written =
@@ -111,8 +113,8 @@ function transfer(
   if (written === ERRNO.EAGAIN && waits && to.description?.blocks) return waitToWrite(thread, to.description);
   if (written <= 0) return written;
   if (!keeps) from.description?.read(written);
-  moveOn(thread, from, begin! + written);
-  moveOn(thread, to, end! + written);
+  setOffset(thread, from, begin! + written);
+  setOffset(thread, to, end! + written);
   return written;
 }
 

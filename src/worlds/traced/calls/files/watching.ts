@@ -33,27 +33,27 @@ import { isOpen } from '../open-descriptor.ts';
 import { seenPath } from './real-paths.ts';
 import { UTIME_OMIT } from './set-times.ts';
 
-const begin =
+const initHandler =
   (flags: number | null): Handler =>
   (thread) => {
     const { watchers } = thread.process.machine;
-    const watcher = new Watcher((one) => watchers.delete(one));
+    const watcher = new Watcher((closed) => watchers.delete(closed));
     watchers.add(watcher);
     return standIn(thread, thread.native(), watcher, flags === null ? 0 : thread.int(flags));
   };
 
 export const WATCHING_CALLS: Answers = {
-  inotify_init: begin(null),
-  inotify_init1: begin(0),
+  inotify_init: initHandler(null),
+  inotify_init1: initHandler(0),
   inotify_add_watch(thread) {
     const watcher = watcherOf(thread);
     if (typeof watcher === 'number') return watcher;
     thread.copy(thread.argument(1), 1);
     const mask = thread.int(2);
     if ((mask & IN_ALL_EVENTS) === 0) return ERRNO.EINVAL;
-    const path = outside(() => settled(thread, seenPath(thread, 1), (mask & IN_DONT_FOLLOW) !== 0));
+    const path = outside(() => resolvePath(thread, seenPath(thread, 1), (mask & IN_DONT_FOLLOW) !== 0));
     if (path === null) return ERRNO.ENOENT;
-    const isFolder = outside(() => about(thread, path))?.isDirectory() ?? false;
+    const isFolder = outside(() => statOf(thread, path))?.isDirectory() ?? false;
     return (mask & IN_ONLYDIR) !== 0 && !isFolder ? ERRNO.ENOTDIR : watcher.add(path, mask);
   },
   inotify_rm_watch(thread) {
@@ -68,48 +68,48 @@ function watcherOf(thread: Thread): Watcher | number {
   return watcher === undefined && !isOpen(thread, thread.int(0)) ? ERRNO.EBADF : ERRNO.EINVAL;
 }
 
-/** A path without symbolic links, or with none but the last part, as programs see it; null where nothing is there. */
-function settled(thread: Thread, path: string, keepsLink = false): string | null {
+/** Resolves symlinks in a virtual path, except a final one if `keepsLink` is set. Returns null if the file does not exist. */
+function resolvePath(thread: Thread, path: string, keepsLink = false): string | null {
   const { files } = thread.process.machine;
   try {
-    if (keepsLink && about(thread, path)?.isSymbolicLink())
-      return join(settled(thread, dirname(path)) ?? '/', basename(path));
+    if (keepsLink && statOf(thread, path)?.isSymbolicLink())
+      return join(resolvePath(thread, dirname(path)) ?? '/', basename(path));
     return files.seen(realpathSync(files.real(path)));
   } catch {
     return null;
   }
 }
 
-/** A path whose last part may not be there, or be a link itself. */
-function named(thread: Thread, place: number): string {
-  const path = seenPath(thread, place);
-  return join(settled(thread, dirname(path)) ?? dirname(path), basename(path));
+/** Resolves the directory of a path argument. Its last component may be missing or be a symlink. */
+function resolveEntry(thread: Thread, argIndex: number): string {
+  const path = seenPath(thread, argIndex);
+  return join(resolvePath(thread, dirname(path)) ?? dirname(path), basename(path));
 }
 
-type Report = (path: string, what: number, cookie?: number) => void;
+type Report = (path: string, event: number, cookie?: number) => void;
 
-/** Looks at a file before a call changes it; gives a function that reports afterwards what has happened. */
+/** Inspects a file before a call changes it. Returns a function that reports the events after the call succeeds. */
 type Change = (thread: Thread, report: Report) => () => void;
 
 const create =
-  (place: number, isFolder = false): Change =>
+  (argIndex: number, isFolder = false): Change =>
   (thread, report) => {
-    const path = named(thread, place);
+    const path = resolveEntry(thread, argIndex);
     return () => report(path, IN_CREATE | (isFolder ? IN_ISDIR : 0));
   };
 
 const remove =
-  (place: number): Change =>
+  (argIndex: number): Change =>
   (thread, report) => {
-    const path = named(thread, place);
-    const file = about(thread, path);
+    const path = resolveEntry(thread, argIndex);
+    const file = statOf(thread, path);
     const isFolder = file?.isDirectory() ?? false;
     const { machine } = thread.process;
-    const reportItself = (what: number) => {
-      for (const watcher of machine.watchers) watcher.report(path, what);
+    const reportItself = (event: number) => {
+      for (const watcher of machine.watchers) watcher.report(path, event);
     };
     return () => {
-      // One name less, or no folder any more.
+      // A directory is now gone, whereas a file only has a lower link count.
       reportItself(isFolder ? IN_DELETE_SELF : IN_ATTRIB);
       report(path, IN_DELETE | (isFolder ? IN_ISDIR : 0));
       const isLast = file?.nlink === (file && machine.disk.pinned.has(idOf(file)) ? 2 : 1);
@@ -120,8 +120,8 @@ const remove =
 const rename =
   (from: number, to: number): Change =>
   (thread, report) => {
-    const [before, after] = [named(thread, from), named(thread, to)];
-    const kind = about(thread, before)?.isDirectory() ? IN_ISDIR : 0;
+    const [before, after] = [resolveEntry(thread, from), resolveEntry(thread, to)];
+    const kind = statOf(thread, before)?.isDirectory() ? IN_ISDIR : 0;
     return () => {
       const cookie = ++thread.process.machine.lastMove;
       report(before, IN_MOVED_FROM | kind, cookie);
@@ -131,56 +131,56 @@ const rename =
   };
 
 const open =
-  (place: number, flags: number | null): Change =>
+  (argIndex: number, flags: number | null): Change =>
   (thread, report) => {
-    const how = flags === null ? O_CREAT | O_TRUNC : thread.int(flags);
-    if ((how & O_PATH) !== 0) return () => {};
-    const path = settled(thread, seenPath(thread, place)) ?? named(thread, place);
-    const before = about(thread, path);
+    const openFlags = flags === null ? O_CREAT | O_TRUNC : thread.int(flags);
+    if ((openFlags & O_PATH) !== 0) return () => {};
+    const path = resolvePath(thread, seenPath(thread, argIndex)) ?? resolveEntry(thread, argIndex);
+    const before = statOf(thread, path);
     return () => {
       if (before === null) report(path, IN_CREATE);
-      else if ((how & O_TRUNC) !== 0) report(path, IN_MODIFY);
+      else if ((openFlags & O_TRUNC) !== 0) report(path, IN_MODIFY);
       report(path, IN_OPEN | (before?.isDirectory() ? IN_ISDIR : 0));
     };
   };
 
 const byPath =
-  (place: number, what: number): Change =>
+  (argIndex: number, event: number): Change =>
   (thread, report) => {
-    const path = named(thread, place);
-    const kind = about(thread, path)?.isDirectory() ? IN_ISDIR : 0;
-    return () => report(path, what | kind);
+    const path = resolveEntry(thread, argIndex);
+    const kind = statOf(thread, path)?.isDirectory() ? IN_ISDIR : 0;
+    return () => report(path, event | kind);
   };
 
-/** A change through an open file; `unwritten`: what happens instead where it was opened only to be read; `place`: the argument with its descriptor. */
+/** A change through the descriptor in argument `argIndex`. `readOnlyEvent` is reported instead if it was opened read-only. */
 const byDescriptor =
-  (what: number, unwritten = what, place = 0): Change =>
+  (event: number, readOnlyEvent = event, argIndex = 0): Change =>
   (thread, report) => {
     const { process, tracee } = thread;
-    const fd = thread.int(place);
+    const fd = thread.int(argIndex);
     if (process.table.get(fd) !== undefined) return () => {};
     const link = `/proc/${tracee.tid}/fd/${fd}`;
     const { machine } = process;
-    const [path, isDeleted] = withoutMark(machine.files.seen(readlinkSync(link)));
+    const [path, isDeleted] = withoutDeletedSuffix(machine.files.seen(readlinkSync(link)));
     const { flags } = openState(thread, fd);
     if ((flags & O_PATH) !== 0) return () => {};
     const file = statSync(link);
     const kind = file.isDirectory() ? IN_ISDIR : 0;
     return () => {
-      report(path, ((flags & O_ACCMODE) !== 0 ? what : unwritten) | kind);
-      // The last that had a file open without a name.
-      if (isDeleted && what === IN_CLOSE_WRITE && !isOpenSomewhere(machine, file, thread))
+      report(path, ((flags & O_ACCMODE) !== 0 ? event : readOnlyEvent) | kind);
+      // Closing the last descriptor of an unlinked file deletes it.
+      if (isDeleted && event === IN_CLOSE_WRITE && !isOpenSomewhere(machine, file, thread))
         for (const watcher of machine.watchers) watcher.report(path, IN_DELETE_SELF);
     };
   };
 
-/** The path of an open file, and whether that has lost this name. */
-function withoutMark(path: string): readonly [string, boolean] {
+/** Strips " (deleted)" from the target of a descriptor link, and returns whether it was there. */
+function withoutDeletedSuffix(path: string): readonly [string, boolean] {
   const [, name] = /^(.*) \(deleted\)$/s.exec(path) ?? [];
   return [name ?? path, name !== undefined];
 }
 
-/** Whether a process has a file open; `closing`: a thread that is about to close its descriptor. */
+/** Whether any process has the file open, ignoring the descriptor that the thread `closing` is about to close. */
 function isOpenSomewhere(
   { processes }: Kernel,
   { dev, ino }: Pick<Stats, 'dev' | 'ino'>,
@@ -188,42 +188,42 @@ function isOpenSomewhere(
 ): boolean {
   return outside(() =>
     [...processes.values()].some((process) => {
-      // Its first thread may have ended, and then shows nothing any more.
+      // Use a live thread: /proc shows no descriptors for a main thread that has exited.
       const [thread] = process.threads;
       const open = `/proc/${thread?.tracee.tid ?? process.realId}/fd`;
       return readdirSync(open).some((fd) => {
         if (closing?.process === process && Number(fd) === closing.int(0)) return false;
-        const there = lookBehind(`${open}/${fd}`);
-        return there?.ino === ino && there.dev === dev;
+        const stats = lookBehind(`${open}/${fd}`);
+        return stats?.ino === ino && stats.dev === dev;
       });
     }),
   );
 }
 
-/** Bytes go from one open file to another. The arguments with both descriptors. */
+/** A transfer between the descriptors in the arguments `from` and `to`. */
 const transfer =
   (from: number, to: number): Change =>
   (thread, report) => {
     const changes = [byDescriptor(IN_ACCESS, IN_ACCESS, from), byDescriptor(IN_MODIFY, IN_MODIFY, to)];
-    const happened = changes.map((change) => change(thread, report));
+    const reportEvents = changes.map((change) => change(thread, report));
     return () => {
-      for (const act of happened) act();
+      for (const act of reportEvents) act();
     };
   };
 
-/** The times of a file are set, by its path or its descriptor: that it was read, written or both. */
+/** A change of timestamps. The event depends on whether the access time, the modification time or both are set. */
 const setTimes =
-  (path: number, place: number): Change =>
+  (path: number, argIndex: number): Change =>
   (thread, report) => {
-    const times = thread.argument(place) === 0 ? null : thread.copy(thread.argument(place), 32);
+    const times = thread.argument(argIndex) === 0 ? null : thread.copy(thread.argument(argIndex), 32);
     const isSet = [8, 24].map((at) => times?.readBigInt64LE(at) !== UTIME_OMIT);
-    const what = isSet[0] && isSet[1] ? IN_ATTRIB : isSet[0] ? IN_ACCESS : IN_MODIFY;
+    const event = isSet[0] && isSet[1] ? IN_ATTRIB : isSet[0] ? IN_ACCESS : IN_MODIFY;
     return thread.argument(path) === 0
-      ? byDescriptor(what)(thread, report)
-      : byPath(path, what)(thread, report);
+      ? byDescriptor(event)(thread, report)
+      : byPath(path, event)(thread, report);
   };
 
-/** All that the process has open is closed. */
+/** Process exit, which closes all descriptors. */
 const closeAll: Change = ({ process, tracee }, report) => {
   const folder = `/proc/${tracee.tid}/fd`;
   const open = readdirSync(folder)
@@ -266,46 +266,47 @@ const BY_NUMBER = new Map(
   Object.entries(CHANGES).map(([name, change]) => [CALL[name as CallName] as number, change]),
 );
 
-/** Reports to watchers what has happened to the file at a path. */
+/** Reports an event to the watches on a file and on its parent directory. */
 export function reportChange(
   watchers: Iterable<FileWatcher>,
   path: string,
-  what: number,
+  event: number,
   cookie?: number,
 ): void {
-  const concernsName = (what & (IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO)) !== 0;
+  const concernsName = (event & (IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO)) !== 0;
   for (const watcher of watchers) {
-    watcher.report(dirname(path), what, basename(path), cookie);
-    if (!concernsName) watcher.report(path, what);
+    watcher.report(dirname(path), event, basename(path), cookie);
+    if (!concernsName) watcher.report(path, event);
   }
 }
 
-/** Makes a call and reports its changes to programs that watch files. */
-export function withWatchers(thread: Thread, make: Handler): Outcome {
+/** Runs a handler, and reports the call's effects to inotify and dnotify watchers. */
+export function withWatchers(thread: Thread, handler: Handler): Outcome {
   const { watchers } = thread.process.machine;
   const change = watchers.size === 0 ? undefined : BY_NUMBER.get(thread.call);
-  if (change === undefined) return make(thread);
-  const report: Report = (path, what, cookie) => reportChange(watchers, path, what, cookie);
-  let happened: () => void = () => {};
+  if (change === undefined) return handler(thread);
+  const report: Report = (path, event, cookie) => reportChange(watchers, path, event, cookie);
+  let reportEvents: () => void = () => {};
   try {
-    happened = outside(() => change(thread, report));
+    reportEvents = outside(() => change(thread, report));
   } catch {
-    // The descriptor is none, or the path leads nowhere: the call will say so.
+    // A bad descriptor or a missing path. The call itself will report the error.
   }
-  const made = make(thread);
-  const isMove = MOVING_BYTES.has(thread.call);
-  const outcome = made === PASS_THROUGH && isMove ? thread.native() : made;
-  const isDone = typeof outcome === 'number' ? outcome > 0 || (outcome === 0 && !isMove) : outcome !== WAITS;
-  if (isDone) happened();
+  const result = handler(thread);
+  const isTransfer = MOVING_BYTES.has(thread.call);
+  const outcome = result === PASS_THROUGH && isTransfer ? thread.native() : result;
+  const isDone =
+    typeof outcome === 'number' ? outcome > 0 || (outcome === 0 && !isTransfer) : outcome !== WAITS;
+  if (isDone) reportEvents();
   return outcome;
 }
 
-/** Calls that do nothing to a file where they read or write no byte. */
+/** Calls that cause no event if they transfer no bytes. */
 const MOVING_BYTES = numbersOf(
   ...(['read', 'readv', 'preadv2', 'write', 'writev', 'pwrite64', 'pwritev', 'pwritev2'] as const),
   ...(['getdents64', 'sendfile', 'splice', 'copy_file_range'] as const),
 );
 
-function about(thread: Thread, path: string) {
+function statOf(thread: Thread, path: string) {
   return lookAt(thread.process.machine.files.real(path));
 }
