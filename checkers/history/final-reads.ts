@@ -2,19 +2,19 @@ import type { History } from '../../histories/history.ts';
 import { INVOKE, type Nanos, NEMESIS } from '../../histories/op.ts';
 import type { Operation } from './operations.ts';
 
-/** When the faults were over. */
+/** The point at which all faults were healed. */
 export interface Healing {
-  /** Index of the event that ended the last healing; -1 when there were no faults. */
+  /** Index of the completion of the last `heal`, or -1 if there is none. */
   readonly index: number;
-  /** undefined when there were no faults. */
+  /** Time of that event, if any. */
   readonly time: Nanos | undefined;
-  /** Faults were injected and not healed afterwards: nothing can be demanded of the system. */
+  /** Whether a fault was injected after the last heal, in which case liveness is not required. */
   readonly faulty: boolean;
 }
 
 /**
- * Reads the nemesis's operations: `heal` undoes every fault, anything else may be one. A world also records what it
- * notices itself, such as its own lag, but without an invocation: that is no fault.
+ * Finds the last `heal`. Any other nemesis invocation counts as a fault. Nemesis events without an
+ * invocation, such as a world's reports of its own lag, do not.
  */
 export function healingOf(history: History): Healing {
   const healCode = history.fCode('heal');
@@ -35,11 +35,11 @@ export function healingOf(history: History): Healing {
 
 /** The final reads of one object. */
 export interface FinalReads {
-  /** Every successful read that began long enough after the healing and after the last update had its answer. */
+  /** Successful reads that began at least `within` after the heal and the completion of the last update. */
   readonly all: readonly Operation[];
-  /** How many came after all that, but not long enough after it. */
+  /** Number of reads that began after both, but too soon to count. */
   readonly early: number;
-  /** The last of them on each node. */
+  /** The last final read on each node. */
   readonly byNode: ReadonlyMap<string, Operation>;
   /** Index of the event after which reads are final. */
   readonly after: number;
@@ -64,7 +64,7 @@ export function finalReadsOf(
   return { all, byNode, after, early: quiet.length - all.length };
 }
 
-/** The successful reads that the tool that recorded them calls final; undefined where it calls none so. */
+/** Returns the successful reads that the history marks as final, or undefined if it marks none. */
 export function markedFinalReads(history: History, ops: readonly Operation[]): Operation[] | undefined {
   const marked = ops.filter(
     (op) => op.f === 'read' && (history.marks(op.begin)?.final ?? history.marks(op.event)?.final) === true,

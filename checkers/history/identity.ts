@@ -1,6 +1,6 @@
 /**
- * A `Map` key for a value out of a history: two values have the same identity when their JSON is the
- * same. Numbers and strings stay themselves; undefined counts as null.
+ * Returns a `Map` key for a history value. Values with equal JSON get the same key. Primitives are their own
+ * keys, and undefined counts as null.
  */
 export function identity(value: unknown): unknown {
   if (value === undefined) return null;

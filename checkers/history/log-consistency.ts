@@ -8,32 +8,39 @@ import type { LastLog } from './node-logs.ts';
 import { groupBy, type Operation } from './operations.ts';
 import { phrase } from './phrase.ts';
 
-/** Nemesis events after which every node still knows all that it did. */
+/** Nemesis events that cannot make a node lose state. */
 const HARMLESS = /^(network\/|clock\/|(process\/(pause|resume)|disk\/(slow|heal)|heal|note|promise)$)/;
 
 /** Nemesis events that end a process, and have no effect on its later runs. */
 const MOMENTARY = /^(process\/|(disk\/lose-unsynced|maintenance\/(restart|upgrade))$)/;
 
-/** Whether a node surely kept its memory between two events: nothing killed it, damaged its disk or made it lie. */
+/**
+ * Whether a node definitely kept its state between two events: it was not killed, had no disk damage, and was
+ * not Byzantine.
+ */
 export type IsSteady = (node: string, from: number, to: number) => boolean;
 
-/** Reads the nemesis events of a history. Any event of an unknown kind may have erased the memory of its node, or of all if it names none. */
+/**
+ * Builds `IsSteady` from the nemesis events. An event of an unknown kind may have erased the state of its
+ * node, or of all nodes if it names none.
+ */
 export function steadiness(history: History): IsSteady {
-  const upsets: { readonly at: number; readonly node: unknown; readonly lasts: boolean }[] = [];
+  const disruptions: { readonly at: number; readonly node: unknown; readonly lasts: boolean }[] = [];
   for (let at = 0; at < history.length; at++) {
     if (history.process[at] !== NEMESIS || HARMLESS.test(history.fName(at))) continue;
     const named = (history.value(at) as { readonly node?: unknown } | null)?.node;
-    upsets.push({ at, node: named ?? history.node(at), lasts: !MOMENTARY.test(history.fName(at)) });
+    disruptions.push({ at, node: named ?? history.node(at), lasts: !MOMENTARY.test(history.fName(at)) });
   }
   const concerns = (named: unknown, node: string) =>
     named === undefined || named === node || node.startsWith('process ');
   return (node, from, to) =>
-    !upsets.some(
-      (upset) => concerns(upset.node, node) && upset.at <= to && (upset.lasts || upset.at >= from),
+    !disruptions.some(
+      (disruption) =>
+        concerns(disruption.node, node) && disruption.at <= to && (disruption.lasts || disruption.at >= from),
     );
 }
 
-/** The successful `log` operations that are no prefix of the last log of their node, and so show something that it does not. */
+/** Finds the successful `log` operations whose result is not a prefix of their node's last log. */
 export function supersededLogs(ops: readonly Operation[], logs: readonly LastLog[]): [Operation, LastLog][] {
   const reads = groupBy(
     ops.filter(({ f, outcome }) => f === 'log' && outcome === 'ok'),
@@ -47,7 +54,7 @@ export function supersededLogs(ops: readonly Operation[], logs: readonly LastLog
   );
 }
 
-/** The first position at which `later` does not continue the log `earlier`; -1 if there is none. */
+/** The first index at which `later` differs from the log `earlier`, or -1 if it extends it. */
 function firstDifference({ result: earlier }: Operation, { result: later }: Operation): number {
   if (!Array.isArray(earlier) || !Array.isArray(later)) return 0;
   return earlier.findIndex((entry, i) => !isSame(entry, later[i]));
@@ -60,7 +67,7 @@ function isSame(a: unknown, b: unknown): boolean {
   return identity(a) === identity(b);
 }
 
-/** *inconsistent-log*: a node that kept its memory returned a log that does not continue one that it had returned before. */
+/** *inconsistent-log*: a node that kept its state returned a log that does not extend an earlier one. */
 export function checkLogsGrow(
   findings: Findings,
   superseded: readonly (readonly [Operation, LastLog])[],
@@ -83,7 +90,7 @@ export function checkLogsGrow(
   }
 }
 
-/** *inconsistent-log*: the log of a node that kept its memory lacks an operation that the node had acknowledged before. */
+/** *inconsistent-log*: a node that kept its state omitted an acknowledged operation from its log. */
 export function checkLogged(
   history: History,
   findings: Findings,

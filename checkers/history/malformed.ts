@@ -1,7 +1,7 @@
 import type { History } from '../../histories/history.ts';
 import { formatValue } from './describe.ts';
 
-/** An operation isn't of the shape that the checker reads. The message is all that a user needs. */
+/** An operation does not have the format that the checker expects. The message is meant for users. */
 export class MalformedOp extends Error {
   override readonly name = 'MalformedOp';
 }

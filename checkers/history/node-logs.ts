@@ -4,18 +4,18 @@ import type { LogEntry } from '../checker.ts';
 import { healingOf, placeOf } from './final-reads.ts';
 import type { Operation } from './operations.ts';
 
-/** The last log that was read from a node: its own account of all that it did. */
+/** The last log read from a node, which lists everything that the node did. */
 export interface LastLog {
   readonly node: string;
-  /** The successful `log` operation, whose completion holds the account. */
+  /** The successful `log` operation that returned it. */
   readonly read: Operation;
-  /** Read when every other operation and every fault had been over for long enough: what is not in it was never done. */
+  /** Whether it was read long enough after all other operations and faults to count as complete. */
   readonly final: boolean;
-  /** Read when all was over, but not for long enough. */
+  /** Whether it was read after them, but too soon to count as complete. */
   readonly early: boolean;
 }
 
-/** The entries of the logs among these operations that are about something, each once, as evidence. */
+/** Returns references to the entries that match `isAbout` in the `log` operations among `ops`. */
 export function entriesAbout(
   ops: readonly Operation[],
   isAbout: (entry: readonly unknown[]) => boolean,
@@ -29,18 +29,21 @@ export function entriesAbout(
   );
 }
 
-/** The last successful `log` from each node, among operations that are all about one thing; final ones come `within` after the rest. */
+/**
+ * Returns each node's last successful `log`. A log is final if it was read at least `within` after the heal
+ * and all other `ops`.
+ */
 export function lastLogs(history: History, ops: readonly Operation[], within: Nanos = 0): LastLog[] {
   const healing = healingOf(history);
-  let over = healing.faulty ? Number.POSITIVE_INFINITY : healing.index;
+  let quietFrom = healing.faulty ? Number.POSITIVE_INFINITY : healing.index;
   const last = new Map<string, Operation>();
   for (const op of ops) {
-    if (op.f !== 'log') over = Math.max(over, op.begin, history.pair[op.begin]!);
+    if (op.f !== 'log') quietFrom = Math.max(quietFrom, op.begin, history.pair[op.begin]!);
     else if (op.outcome === 'ok') last.set(placeOf(op), op);
   }
-  const due = (Number.isFinite(over) && over >= 0 ? history.time[over]! : 0) + within;
+  const due = (Number.isFinite(quietFrom) && quietFrom >= 0 ? history.time[quietFrom]! : 0) + within;
   return [...last].map(([node, read]) => {
     const late = read.startTime >= due;
-    return { node, read, final: read.begin > over && late, early: read.begin > over && !late };
+    return { node, read, final: read.begin > quietFrom && late, early: read.begin > quietFrom && !late };
   });
 }

@@ -17,7 +17,7 @@ export interface Operation<A = unknown, R = unknown> {
   readonly node: string | undefined;
   /** `info` also when no completion was recorded. */
   readonly outcome: 'ok' | 'fail' | 'info';
-  /** Index of the invocation, so that one order compares every two events. */
+  /** Event index of the invocation. Unlike times, indices never tie. */
   readonly begin: number;
   /** Index of the completion; infinite when the outcome is unknown, as it may still take effect. */
   readonly end: number;
@@ -29,8 +29,8 @@ export interface Operation<A = unknown, R = unknown> {
 }
 
 /**
- * Every operation of the clients, in the order of invocation. A convenience of about 150 bytes an operation; checkers
- * that must be fast read the columns. Completions without an invocation are left out.
+ * Returns all client operations in invocation order, omitting completions without an invocation. Each takes
+ * about 150 bytes, so performance-critical checkers read the columns instead.
  */
 export function operationsOf(history: History): Operation[] {
   const out: Operation[] = [];
@@ -61,8 +61,8 @@ export function operationAt(history: History, begin: number): Operation {
 }
 
 /**
- * The operations with these functions, key after key and in order within each; those without a key together under
- * undefined. Only one key's are in memory at a time, beside 8 bytes for each event.
+ * Yields the operations with these functions for one key at a time, in invocation order. Operations without a
+ * key are grouped under undefined. Memory use is one key's operations plus 8 bytes per event.
  */
 export function* operationsByKey(
   history: History,
@@ -79,17 +79,17 @@ export function* operationsByKey(
   }
 }
 
-/** Why `from` comes before `to`, for the cycle of an anomaly. */
+/** Creates an edge for an anomaly's cycle. */
 export function edge(from: Operation, to: Operation, kind: Edge['kind'], text: Words): Edge<Words> {
   return { from: from.event, to: to.event, kind, text };
 }
 
-/** The operations of each key, in order; those without a key together under undefined. */
+/** Groups operations by key, in order. Operations without a key are grouped under undefined. */
 export function byKey(operations: readonly Operation[]): Map<Key | undefined, Operation[]> {
   return groupBy(operations, (op) => op.key);
 }
 
-/** Groups in the order of each group's first member. */
+/** Groups items by key. Groups are in order of first appearance. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {

@@ -1,7 +1,7 @@
 import { identity } from './identity.ts';
 import { groupBy, type Operation } from './operations.ts';
 
-/** `to` was written by the process that had just learnt of `from` on the same node, by the operation `via`. */
+/** A causal step: a process observed the write `from` through `via`, and then wrote `to` on the same node. */
 export interface CausalStep {
   readonly from: Operation;
   /** A read that returned what `from` wrote, or `from` itself. */
@@ -15,10 +15,12 @@ export function written(op: Operation): unknown {
 }
 
 /**
- * The shortest chain of causal steps from the write `start` to an acknowledged write, or undefined when there is none.
- * `ops` are the operations on one register; a read is evidence only of a value that was written once. A step needs one process
- * that stays with one node: there any replica, however lazy, has seen the first write when it takes the second. So a store
- * in which the write at the beginning of such a chain wins over the one at its end has lost an acknowledged update.
+ * Finds the shortest chain of causal steps from the write `start` to an acknowledged write, if any. `ops` are
+ * the operations on one register. A read counts only if its value was written once.
+ *
+ * Each step stays within one process and one node, so even a lazily replicated store has seen the first write
+ * when it accepts the second. If `start` still wins over the end of the chain, an acknowledged update was
+ * lost.
  */
 export function overwrittenBy(start: Operation, ops: readonly Operation[]): CausalStep[] | undefined {
   const sessions = sessionsOf(ops);
@@ -44,7 +46,7 @@ export function overwrittenBy(start: Operation, ops: readonly Operation[]): Caus
   return undefined;
 }
 
-/** Takes away what follows `op` in its session; whatever followed an earlier operation is gone, as it was reached then. */
+/** Removes and returns the operations after `op` in its session, so that the search visits each only once. */
 function cutAfter(session: Operation[], op: Operation): Operation[] {
   const later: Operation[] = [];
   while (session.length > 0 && session[session.length - 1]!.begin > op.begin) later.push(session.pop()!);
@@ -61,7 +63,7 @@ function sessionOf(op: Operation): string {
   return `${op.process} ${op.node}`;
 }
 
-/** Operations of each process on each node, in order; those of unknown node left out. */
+/** Groups the operations by process and node, omitting those whose node is unknown. */
 function sessionsOf(ops: readonly Operation[]): Map<string, Operation[]> {
   const sessions = new Map<string, Operation[]>();
   for (const op of ops) {
@@ -78,7 +80,7 @@ function readsByValue(ops: readonly Operation[]): Map<unknown, Operation[]> {
   for (const op of ops) {
     if (op.f !== 'read' || op.outcome !== 'ok') continue;
     const id = identity(op.result);
-    // Nothing there: deleted, or not yet written.
+    // Null means deleted or not yet written, so it identifies no write.
     if (id === null) continue;
     const same = reads.get(id);
     if (same === undefined) reads.set(id, [op]);

@@ -1,15 +1,15 @@
 import type { Nanos } from '../../histories/op.ts';
 import type { FaultSpan } from './fault-spans.ts';
 
-/** A stretch of time in which the same kinds of faults were at work. */
+/** An interval during which the same kinds of faults were active. */
 export interface Phase {
-  /** Sorted; empty when all was well. */
+  /** Sorted. Empty if no fault was active. */
   readonly faults: readonly string[];
   readonly begin: Nanos;
   readonly end: Nanos;
 }
 
-/** The phases of a run from `begin` to `end`, one after another without gaps; none is empty of time but a last one. */
+/** Splits the time from `begin` to `end` into contiguous phases. Only the last phase can have zero length. */
 export function phasesOf(spans: readonly FaultSpan[], begin: Nanos, end: Nanos): Phase[] {
   const changes: { readonly time: Nanos; readonly kind: string; readonly by: 1 | -1 }[] = [];
   for (const span of spans) {
@@ -34,7 +34,7 @@ export function phasesOf(spans: readonly FaultSpan[], begin: Nanos, end: Nanos):
   return phases;
 }
 
-/** Finds the phase of a time; a time before the first is in the first, one after the last in the last. */
+/** Returns the index of the phase that contains `time`, clamped to the first and the last phase. */
 export function phaseAt(phases: readonly Phase[], time: Nanos): number {
   let low = 0;
   let high = phases.length - 1;

@@ -1,9 +1,12 @@
-/** An operation within a phrase, by one of its events in the whole history, so that reports can link the words to it. */
+/**
+ * A reference to an operation in a message, by an event index in the whole history. Reports render it as a
+ * link.
+ */
 export interface Mention {
   readonly event: number;
-  /** `process 3's`; absent, as are place and time, where the operation is only named. */
+  /** Such as `process 3's`. Absent, like `node` and `time`, if the operation is referred to only by name. */
   readonly by?: string;
-  /** `write("x", 7)`; of a transaction its name: `T14`. */
+  /** Such as `write("x", 7)`, or a transaction's name such as `T14`. */
   readonly text: string;
   readonly node?: string;
   /** `1.2 s to 1.3 s` */
@@ -13,7 +16,7 @@ export interface Mention {
 /** A part of a phrase: plain text, or an operation. */
 export type Part = string | Mention;
 
-/** Words for a person, in parts, so that no report has to find the operations among them again. */
+/** A message that keeps its references to operations as separate parts, so that reports need not parse it. */
 export class Phrase {
   readonly parts: readonly Part[];
 
@@ -35,7 +38,10 @@ export function partText(part: Part): string {
   return `${who}${text}${node === undefined ? '' : ` at ${node}`}${time === undefined ? '' : ` (${time})`}`;
 }
 
-/** The phrase of a template, in which operations among the values stay parts. A line break in the template is a space. */
+/**
+ * Template tag that builds a `Phrase`, preserving the parts of interpolated phrases. Line breaks become
+ * spaces.
+ */
 export function phrase(
   strings: TemplateStringsArray,
   ...values: readonly (Words | number | undefined)[]
@@ -43,11 +49,11 @@ export function phrase(
   return joined(strings.flatMap((text, i) => [text.replace(/\s*\n\s*/g, ' '), ...values.slice(i, i + 1)]));
 }
 
-/** One phrase of several, with text between them. */
+/** Concatenates phrases with a separator. */
 export function joined(all: readonly (Words | number | undefined)[], between = ''): Phrase {
   const parts: Part[] = [];
-  for (const [i, one] of all.entries())
-    for (const part of [i === 0 ? '' : between, ...(one instanceof Phrase ? one.parts : [String(one)])]) {
+  for (const [i, item] of all.entries())
+    for (const part of [i === 0 ? '' : between, ...(item instanceof Phrase ? item.parts : [String(item)])]) {
       const last = parts.at(-1);
       if (typeof part === 'string' && typeof last === 'string') parts[parts.length - 1] = last + part;
       else if (part !== '') parts.push(part);
@@ -60,7 +66,10 @@ export function listed(all: readonly Words[]): Phrase {
   return joined(all.length < 2 ? all : [joined(all.slice(0, -1), ', '), all.at(-1)!], ' and ');
 }
 
-/** A message as sentences: each that begins with an operation begins with a capital letter. Plain text has no parts. */
+/**
+ * Converts a phrase to an anomaly's `message` and `parts`, capitalizing operations that start a sentence.
+ * Omits `parts` for plain text.
+ */
 export function sentences(words: Words): { readonly message: string; readonly parts?: readonly Part[] } {
   if (typeof words === 'string') return { message: words };
   const parts = words.parts.map((part, i): Part => {

@@ -1,5 +1,5 @@
-/** Clock entries that are read for each operation to find what every session knows. */
-const LOOKS = 4;
+/** Amortized number of clock entries read per operation. It determines how often the frontier is recomputed. */
+const READS_PER_OPERATION = 4;
 
 /** Operations in sessions: those of session `s` are `start[s]` to `start[s + 1] - 1`. */
 export interface InSessions {
@@ -12,20 +12,23 @@ export interface Causality {
   /** How many operations of session `s` happened before an operation, or are that operation. */
   known(op: number, s: number): number;
   writes(op: number): boolean;
-  /** Where an operation stands in a sequence that keeps the order. */
+  /** An operation's index in a topological order. */
   placeOf(op: number): number;
 }
 
 /**
- * Finds, while all operations pass in a causal order, the place before which every session with operations left
- * knows every write. What one operation knows and another doesn't are then writes from that place on, so only these
- * need a look.
+ * Tracks the stable frontier during a pass over all operations in topological order: the position before
+ * which every write is in the causal past of every unfinished session. Causal pasts can differ only in writes
+ * from that position on.
  */
 export class Settled {
   private readonly sessions: InSessions;
   private readonly causality: Causality;
   private readonly interval: number;
-  /** By session: the operation that it did last, or -1, and its first write that somebody may not know. */
+  /**
+   * For each session, its last processed operation (or -1), and its first write that some session may not
+   * have seen.
+   */
   private readonly last: Int32Array;
   private readonly pending: Int32Array;
   private before = 0;
@@ -34,19 +37,22 @@ export class Settled {
     const { count, start } = sessions;
     this.sessions = sessions;
     this.causality = causality;
-    this.interval = Math.max(1, Math.ceil((count * count) / LOOKS));
+    this.interval = Math.max(1, Math.ceil((count * count) / READS_PER_OPERATION));
     this.last = new Int32Array(count).fill(-1);
     this.pending = start.slice(0, count);
   }
 
-  /** Takes the next operation, of session `s`; returns the place before which it knows every write. */
+  /**
+   * Processes the next operation, of session `s`. Returns a position before which all writes are in its
+   * causal past.
+   */
   pass(place: number, op: number, s: number): number {
-    if (place % this.interval === 0) this.look();
+    if (place % this.interval === 0) this.updateFrontier();
     this.last[s] = op;
     return this.before;
   }
 
-  private look(): void {
+  private updateFrontier(): void {
     const { count, start } = this.sessions;
     const { causality, pending } = this;
     let before = Number.POSITIVE_INFINITY;
@@ -60,7 +66,7 @@ export class Settled {
     this.before = before;
   }
 
-  /** How many operations of session `s` are known to every session that goes on. */
+  /** Number of operations of session `s` that every unfinished session has seen. */
   private knownToAll(s: number): number {
     const { count, start } = this.sessions;
     let least = start[s + 1]! - start[s]!;

@@ -10,7 +10,7 @@ interface Description {
 
 const MAX_SUBJECTS = 8;
 
-/** A value that more operations have, such as a constant amount, identifies none of them. */
+/** A value shared by more operations than this, such as a constant amount, identifies none of them. */
 const MAX_SHARING = 3;
 
 const QUOTED = /'((?:[^'\\\n]|\\.)+)'|"((?:[^"\\\n]|\\.)+)"(?!:)/g;

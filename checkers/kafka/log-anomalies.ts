@@ -21,7 +21,7 @@ export function reportInconsistentOffsets(
   }
 }
 
-/** *duplicate*: one value stands at two offsets, though it was sent once. */
+/** *duplicate*: a value appears at more offsets than it was sent. */
 export function reportDuplicates(
   history: History,
   findings: Findings,
@@ -52,7 +52,7 @@ export function reportDuplicates(
   }
 }
 
-/** *lost-write*: an acknowledged message that nobody polled, though somebody polled a later one. */
+/** *lost-write*: an acknowledged message was never polled, although a later one was. */
 export function reportLostWrites(history: History, findings: Findings, partition: Partition): void {
   const { name, sends, polled, perhapsPolled, highest } = partition;
   if (highest === undefined) return;
@@ -69,7 +69,7 @@ export function reportLostWrites(history: History, findings: Findings, partition
   }
 }
 
-/** How many acknowledged messages nobody polled, lost or not. */
+/** Counts the acknowledged messages that were never polled, whether or not they are lost. */
 export function countUnseen({ sends, polled, perhapsPolled }: Partition): number {
   let unseen = 0;
   for (const [id, messages] of sends) {
@@ -78,7 +78,10 @@ export function countUnseen({ sends, polled, perhapsPolled }: Partition): number
   return unseen;
 }
 
-/** *aborted-read*: a polled value whose send surely failed; *unexpected*: one that nobody sent, or only later. */
+/**
+ * *aborted-read*: a poll returned a value whose send failed. *unexpected*: it returned a value that had not
+ * been sent.
+ */
 export function reportWrongReads(
   history: History,
   findings: Findings,
@@ -90,17 +93,17 @@ export function reportWrongReads(
     const aborted = sent === undefined ? failed.get(id) : undefined;
     const sender = sent ?? aborted;
     const say = () => {
-      const sight = phrase`${describeOp(history, message.op.event)} polled ${formatValue(message.value)} from log ${name}, `;
-      if (sender === undefined) return phrase`${sight}which nobody sent.`;
+      const observation = phrase`${describeOp(history, message.op.event)} polled ${formatValue(message.value)} from log ${name}, `;
+      if (sender === undefined) return phrase`${observation}which nobody sent.`;
       const why = aborted === undefined ? 'began only later' : 'surely had no effect';
-      return phrase`${sight}though ${describeOp(history, sender.op.event)} ${why}.`;
+      return phrase`${observation}though ${describeOp(history, sender.op.event)} ${why}.`;
     };
     const ops = sender === undefined ? [message.op.event] : [sender.op.event, message.op.event];
     findings.add(aborted === undefined ? 'unexpected' : 'aborted-read', ops, say, name);
   }
 }
 
-/** *precommitted-read*: a transaction polls what it has sent itself, and not committed yet. */
+/** *precommitted-read*: a transaction polled its own uncommitted send. */
 export function reportPrecommittedReads(history: History, findings: Findings, operation: LogOperation): void {
   const { op, sends, polls } = operation;
   if (op.outcome !== 'ok') return;

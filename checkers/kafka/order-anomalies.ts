@@ -12,9 +12,10 @@ interface Context {
 }
 
 /**
- * Polls of one process from a log go on where the last one ended: *nonmonotonic-poll* when one goes back, *poll-skip* when it
- * leaves out a message that is known to stand between; `int-` when both polls are of one operation. Starts anew after an
- * `assign`; while subscribed, any poll may follow a rebalance, so only polls of one operation are compared.
+ * Checks that each of a process's polls of a log continues where the previous one ended. *nonmonotonic-poll*:
+ * it goes backwards. *poll-skip*: it skips a known message. The prefix `int-` means that both polls are in
+ * one operation. An `assign` resets the position. While subscribed, a rebalance can happen at any time, so
+ * only polls within one operation are compared.
  */
 export function reportPollOrder(context: Context, operations: readonly LogOperation[]): void {
   for (const own of groupBy(operations, ({ op }) => op.process).values()) {
@@ -23,7 +24,7 @@ export function reportPollOrder(context: Context, operations: readonly LogOperat
     for (const { op, polls } of own) {
       if (op.f === 'assign' || op.f === 'subscribe') {
         last = new Map();
-        // Even one of unknown outcome may have begun a subscription.
+        // Even an indeterminate `subscribe` may have taken effect.
         if (op.outcome !== 'fail') subscribed = op.f === 'subscribe';
       }
       if (op.outcome !== 'ok') continue;
@@ -42,31 +43,31 @@ function comparePolls({ history, findings, partitions }: Context, before: Messag
   const from = partition.rank.get(before.offset!)!;
   const to = partition.rank.get(after.offset!)!;
   if (to === from + 1) return;
-  const inside = before.op === after.op ? 'int-' : '';
+  const prefix = before.op === after.op ? 'int-' : '';
   const { name } = partition;
   const polled = () =>
     phrase`${describeOp(history, before.op.event)} polled offset ${before.offset} of log ${name}`;
   if (to <= from) {
     const say = () =>
-      phrase`${polled()}, and then ${again(history, before, after)} polled offset ${after.offset}: it went back.`;
-    findings.add(`${inside}nonmonotonic-poll`, [before.op.event, after.op.event], say, name);
+      phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}: it went back.`;
+    findings.add(`${prefix}nonmonotonic-poll`, [before.op.event, after.op.event], say, name);
     return;
   }
   const skipped = partition.log.get(partition.offsets[from + 1]!)![0]!;
   const say = () =>
-    phrase`${polled()}, and then ${again(history, before, after)} polled offset ${after.offset}, leaving out
+    phrase`${polled()}, and then ${describeSecond(history, before, after)} polled offset ${after.offset}, leaving out
       ${count(to - from - 1, 'message')}: ${describeOp(history, skipped.op.event)} knows ${formatValue(skipped.value)}
       at offset ${skipped.offset}.`;
-  findings.add(`${inside}poll-skip`, [before.op.event, skipped.op.event, after.op.event], say, name);
+  findings.add(`${prefix}poll-skip`, [before.op.event, skipped.op.event, after.op.event], say, name);
 }
 
-function again(history: History, before: Message, after: Message): Words {
+function describeSecond(history: History, before: Message, after: Message): Words {
   return before.op === after.op ? 'the same operation' : describeOp(history, after.op.event);
 }
 
 /**
- * Sends of one process to a log get ever higher offsets: *nonmonotonic-send* when one doesn't; `int-` when both sends
- * are of one operation. Other sends may come between.
+ * Checks that a process's sends to a log get increasing offsets (*nonmonotonic-send*). The prefix `int-`
+ * means that both sends are in one operation. Gaps are allowed.
  */
 export function reportSendOrder({ history, findings }: Context, operations: readonly LogOperation[]): void {
   for (const own of groupBy(operations, ({ op }) => op.process).values()) {
@@ -78,11 +79,11 @@ export function reportSendOrder({ history, findings }: Context, operations: read
         const before = last.get(message.partition);
         last.set(message.partition, message);
         if (before === undefined || before.offset! < message.offset) continue;
-        const inside = before.op === op ? 'int-' : '';
+        const prefix = before.op === op ? 'int-' : '';
         const say = () =>
           phrase`${describeOp(history, before.op.event)} sent ${formatValue(before.value)} to offset ${before.offset} of log
-            ${message.partition}, and then ${again(history, before, message)} sent ${formatValue(message.value)} to offset ${message.offset}.`;
-        findings.add(`${inside}nonmonotonic-send`, [before.op.event, op.event], say, message.partition);
+            ${message.partition}, and then ${describeSecond(history, before, message)} sent ${formatValue(message.value)} to offset ${message.offset}.`;
+        findings.add(`${prefix}nonmonotonic-send`, [before.op.event, op.event], say, message.partition);
       }
     }
   }

@@ -8,32 +8,35 @@ export interface Message {
   readonly op: Operation;
   readonly partition: string;
   readonly value: unknown;
-  /** Its place in the log; undefined where the answer to a send did not give it. */
+  /** Its offset in the log, or undefined if the response to the send did not include it. */
   readonly offset: number | undefined;
 }
 
-/** An operation on the logs: what it sent and what it polled, in order; each poll is a list of its own. */
+/** An operation with the messages that it sent, and one list of messages for each of its polls. */
 export interface LogOperation {
   readonly op: Operation;
   readonly sends: readonly Message[];
   readonly polls: readonly (readonly Message[])[];
 }
 
-/** One log: everything that is known about it. */
+/** The sends and polls of one log. */
 export interface Partition {
   readonly name: string;
-  /** Sends that may have taken effect, and those that surely failed, by value. */
+  /** Sends that may have taken effect, and sends that failed, by value. */
   readonly sends: Map<unknown, Message[]>;
   readonly failed: Map<unknown, Message>;
   /** The first poll of each value by an operation that succeeded. */
   readonly polled: Map<unknown, Message>;
-  /** Values that only an operation of unknown outcome says that it polled. */
+  /** Values that only indeterminate operations polled. */
   readonly perhapsPolled: Set<unknown>;
   /** Acknowledged sends and polls at each offset: one message for each value. */
   readonly log: Map<number, Message[]>;
   /** The poll of the highest offset. */
   highest: Message | undefined;
-  /** Offsets that hold a message, ascending, and the place of each: gaps between offsets mean nothing. */
+  /**
+   * The offsets that hold a message, ascending, and each offset's index in that list. Gaps between offsets
+   * are allowed.
+   */
   offsets: readonly number[];
   readonly rank: Map<number, number>;
 }
@@ -66,7 +69,7 @@ export function readLogs(history: History): Logs {
 
 function readOperation(history: History, op: Operation): LogOperation {
   const expected = 'a list of ["send", key, value] and ["poll", { key: [[offset, value], ...] }]';
-  // What an operation of unknown outcome answered is in its completion, if there is one.
+  // An indeterminate operation may still have results in its completion.
   const value = op.outcome === 'fail' ? op.argument : (op.result ?? op.argument);
   if (!Array.isArray(value)) throw malformed(history, op.begin, expected);
   const sends: Message[] = [];
@@ -91,7 +94,7 @@ function polledMessages(op: Operation, answer: unknown): Message[] {
   if (typeof answer !== 'object' || answer === null) return [];
   const out: Message[] = [];
   for (const [partition, messages] of Object.entries(answer)) {
-    // Of an operation without an answer it is the offset that the poll was to begin at, where clients name one.
+    // In a poll without a response, this is the requested start offset rather than a list of messages.
     if (!Array.isArray(messages)) continue;
     for (const [offset, value] of messages as [number, unknown][]) out.push({ op, partition, offset, value });
   }

@@ -7,7 +7,7 @@ import { joined, type Phrase, phrase } from '../history/phrase.ts';
 import { cyclicComponents, Edges, shortCycle } from '../structures/digraph.ts';
 import type { Logs, Message, Partition } from './partitions.ts';
 
-/** `to` polled what `from` sent, or sent a message that stands right after one of `from`. */
+/** `wr`: `to` polled the message that `from` sent. `ww`: `to` sent the message directly after that of `from`. */
 interface Dependency {
   readonly kind: 'wr' | 'ww';
   readonly from: Message;
@@ -15,8 +15,8 @@ interface Dependency {
 }
 
 /**
- * Cycles among transactions: *G1c*, each polled what another sent, around; with `isolatedWrites` also *G0*, each sent right
- * after another, and G1c through both kinds of dependency. Kafka itself does not isolate writes.
+ * Reports dependency cycles among transactions. A cycle of wr edges is *G1c*. With `isolatedWrites`, ww edges
+ * count too, and a cycle of only ww edges is *G0*. Kafka itself does not isolate writes.
  */
 export function reportCycles(
   history: History,

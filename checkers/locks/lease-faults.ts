@@ -17,7 +17,7 @@ export interface Extension {
 
 /** The faults of a history, with the effects that each kind can have on a lease. */
 export class LeaseFaults {
-  /** In the order of their beginning. */
+  /** Sorted by start time. */
   readonly extensions: readonly Extension[];
   private readonly history: History;
   private readonly faults: readonly Disturbance[];
@@ -71,8 +71,8 @@ export class LeaseFaults {
     }
     if (!kills) return [{ begin, end: until }];
     // A grant shows that the other nodes have a leader again. The restart may cause another election.
-    const struck = this.history.pair[from]! < 0 ? this.history.length : this.history.pair[from]!;
-    const recovered = grants.find((grant) => grant.begin > struck)?.endTime ?? until;
+    const injected = this.history.pair[from]! < 0 ? this.history.length : this.history.pair[from]!;
+    const recovered = grants.find((grant) => grant.begin > injected)?.endTime ?? until;
     const isAimed =
       (this.history.value(from) as { readonly afterCalls?: number } | null)?.afterCalls !== undefined;
     return [

@@ -14,7 +14,7 @@ export const EXPIRY_GRACE: Nanos = 10e9;
 
 /** Options of `lease`. */
 export interface LeaseOptions {
-  /** For how long a lease may outlive its time to live, in ns. Default: 10 s. */
+  /** How long a lease may outlive its time to live, in ns. Default: 10 s. */
   readonly grace?: Nanos | undefined;
   /**
    * Whether a renewal may succeed within `grace` after the lease was revoked. With `FastLeaseKeepAlive`, the default since etcd 3.7, the
@@ -125,7 +125,10 @@ function checkRevival(checks: Checks, { grant, later }: Lease, end: Operation, i
   );
 }
 
-/** A renewal that fails proves nothing: a new leader may still extend a lease that has expired but is not yet revoked. */
+/**
+ * Whether an operation shows that the lease has ended. A failed renewal does not: a new leader may still
+ * extend an expired lease that is not yet revoked.
+ */
 function showsEnd(history: History, { f, outcome, result, event }: Operation): boolean {
   if (f === 'exists') return outcome === 'ok' && result === false;
   return (

@@ -5,16 +5,16 @@ import { malformed } from '../history/malformed.ts';
 import type { Operation } from '../history/operations.ts';
 import { phrase } from '../history/phrase.ts';
 
-/** An operation and the fencing token that it got or showed. */
-interface Tokened {
+/** An operation and the fencing token that it received or presented. */
+interface TokenUse {
   readonly op: Operation;
   readonly token: number;
 }
 
 /**
- * The fencing tokens of one lock: each grant has its own, later grants have higher ones, and the resource lets no write
- * pass after one with a higher token, by its answers or by the order of the operations. A write of unknown
- * outcome proves nothing.
+ * Checks the fencing tokens of one lock. Tokens must be unique and increase from grant to grant. The resource
+ * must not accept a write after one with a higher token, judged both by its responses and by real-time order.
+ * Indeterminate writes are ignored.
  */
 export function checkTokens(history: History, findings: Findings, ops: readonly Operation[]): void {
   const acknowledged = ops.filter((op) => op.outcome === 'ok');
@@ -43,8 +43,8 @@ export function checkTokens(history: History, findings: Findings, ops: readonly 
 }
 
 /**
- * The fences of grants, as far as they have any: none is less than that of a grant that was over before, nor the same, unless the process has held the lock
- * since then.
+ * Checks the grants that carry a fence. A fence must be greater than that of any grant that completed
+ * earlier. It may be equal only if the same process has held the lock since then.
  */
 export function checkFences(
   history: History,
@@ -52,9 +52,9 @@ export function checkFences(
   ops: readonly Operation[],
   reentrant: boolean,
 ): void {
-  const grants: Tokened[] = [];
-  /** Of grants for one time of holding, the first with each fence. */
-  const first = new Map<string, Tokened>();
+  const grants: TokenUse[] = [];
+  /** The first grant for each process, holding period and fence. */
+  const first = new Map<string, TokenUse>();
   const holdings = holdingsOf(ops, reentrant);
   for (const op of ops) {
     const token = op.f === 'acquire' && op.outcome === 'ok' ? numberIn(op.result, 'fence') : undefined;
@@ -73,7 +73,10 @@ export function checkFences(
   });
 }
 
-/** For each acquire, how often its process had surely given the lock back by then: all that it had got, or may have got. */
+/**
+ * Numbers each process's holding periods: for each acquire, how often the process had fully released the lock
+ * before.
+ */
 function holdingsOf(ops: readonly Operation[], reentrant: boolean): ReadonlyMap<Operation, number> {
   const holdings = new Map<Operation, number>();
   const processes = new Map<number, { depth: number; ended: number }>();
@@ -105,8 +108,8 @@ function numberIn(value: unknown, name: string): number | undefined {
   return typeof found === 'number' ? found : undefined;
 }
 
-/** The writes that the resource itself says it let pass after one with a higher token. */
-function reportByAnswers(history: History, findings: Findings, writes: readonly Tokened[]): Set<Operation> {
+/** Reports the writes whose response says that they were accepted after a write with a higher token. */
+function reportByAnswers(history: History, findings: Findings, writes: readonly TokenUse[]): Set<Operation> {
   const reported = new Set<Operation>();
   for (const { op, token } of writes) {
     const after = numberIn(op.result, 'after');
@@ -123,7 +126,7 @@ function reportByAnswers(history: History, findings: Findings, writes: readonly 
   return reported;
 }
 
-function reportRepeated(history: History, findings: Findings, grants: readonly Tokened[]): void {
+function reportRepeated(history: History, findings: Findings, grants: readonly TokenUse[]): void {
   const first = new Map<number, Operation>();
   for (const { op, token } of grants) {
     const other = first.get(token);
@@ -138,11 +141,14 @@ function reportRepeated(history: History, findings: Findings, grants: readonly T
   }
 }
 
-/** For each of these (in order of invocation): the one with the highest token that ended before it began, if that is higher. */
-function eachOvertaken(all: readonly Tokened[], report: (higher: Tokened, lower: Tokened) => void): void {
+/**
+ * Calls `report` for each operation that began after one with a higher token had completed. `all` must be in
+ * invocation order.
+ */
+function eachOvertaken(all: readonly TokenUse[], report: (higher: TokenUse, lower: TokenUse) => void): void {
   const byEnd = all.slice().sort((a, b) => a.op.end - b.op.end);
   let done = 0;
-  let highest: Tokened | undefined;
+  let highest: TokenUse | undefined;
   for (const each of all) {
     for (; byEnd[done]!.op.end < each.op.begin; done++)
       if (highest === undefined || byEnd[done]!.token > highest.token) highest = byEnd[done];
