@@ -3,7 +3,7 @@ import type { System } from '../../../core/world/system.ts';
 import { requestClient } from '../shared/request-client.ts';
 import { AbdCasNode } from './program.ts';
 
-/** The atomic register with compare-and-set, which quorums alone can't give: each change is a decision. */
+/** An atomic register with compare-and-set. Quorums alone cannot provide it, so each change uses consensus. */
 export const abdCas: System = {
   name: 'abd-cas',
   about: 'atomic register with compare-and-set: reads by majorities, every next version decided by consensus',

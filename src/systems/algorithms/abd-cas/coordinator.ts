@@ -18,24 +18,24 @@ export type Message =
 
 export interface AbdCasOptions {
   readonly bugs: ReadonlySet<string>;
-  /** Time after which unanswered messages are sent again, ns. */
+  /** Retransmission interval for unanswered messages, in ns. */
   readonly resend: Nanos;
 }
 
-/** The decision for a version: a value, and the operation that put it there. */
+/** The consensus result for a version: the value and the id of the operation that proposed it. */
 interface Decision {
   readonly value: unknown;
   readonly by: string;
 }
 
-/** An operation that finds no majority is given up after so many resends; its client has gone long before. */
+/** Retransmissions before an operation without a majority is abandoned. Its client has timed out by then. */
 const MAX_RETRIES = 50;
 
 /**
- * A node's part as the coordinator of its clients' operations. A read is ABD's (Attiya, Bar-Noy and Dolev 1995): it asks
- * a majority for the latest version and has a majority store it. Whatever changes the register goes on from the version
- * n that it has found: the nodes decide by consensus what version n + 1 is (Herlihy 1991, §4: a chain of decisions makes
- * any object), and who isn't chosen tries again from there.
+ * Coordinates the operations of a node's clients. A read follows ABD (Attiya, Bar-Noy and Dolev 1995): it queries a
+ * majority for the latest version and writes that version back to a majority. An update that finds version n proposes
+ * version n + 1 by consensus, and retries from the decided version if another proposal wins (Herlihy 1991, §4: a
+ * sequence of consensus instances implements any object).
  */
 export class Coordinator {
   private readonly context: NodeContext<Message>;
@@ -61,19 +61,19 @@ export class Coordinator {
   begin(request: RequestId, query: Query): void {
     const operation = newOperation(request, query);
     this.operations.set(operation.id, operation);
-    this.ask(operation);
+    this.sendRequests(operation);
   }
 
-  /** A node told its version. */
+  /** Handles a node's response in the query phase. */
   onState(from: NodeId, op: string, version: Version): void {
     const operation = this.operations.get(op);
     if (operation?.phase !== 'query') return;
     operation.answered.add(from);
     if (isLater(version.ts, operation.version.ts)) operation.version = version;
-    if (operation.answered.size === this.majority) this.goOn(operation);
+    if (operation.answered.size === this.majority) this.applyToLatest(operation);
   }
 
-  /** A node has the version, or a later one, on its disk. */
+  /** Handles a node's acknowledgement that the version, or a later one, is on its disk. */
   onStored(from: NodeId, op: string): void {
     const operation = this.operations.get(op);
     if (operation?.phase !== 'store') return;
@@ -81,15 +81,15 @@ export class Coordinator {
     if (operation.answered.size === this.majority) this.finish(operation);
   }
 
-  /** A version is decided: whoever proposed it has succeeded, the others go on from there. */
+  /** Handles a decided version: the winning operation succeeds, and the others retry from that version. */
   onDecided(decision: string, decided: unknown): void {
     const { value, by } = decided as Decision;
     for (const operation of [...this.operations.values()]) {
       const n = operation.version.ts.n + 1;
       if (operation.phase !== 'decide' || decisionOf(operation.key, n) !== decision) continue;
       operation.version = { ts: { n, writer: by }, value };
-      if (by === operation.id) this.changed(operation);
-      else this.goOn(operation);
+      if (by === operation.id) this.onUpdated(operation);
+      else this.applyToLatest(operation);
     }
   }
 
@@ -97,23 +97,23 @@ export class Coordinator {
     const operation = this.operations.get(op);
     if (operation === undefined) return;
     if (operation.retries++ === MAX_RETRIES) this.operations.delete(op);
-    else this.ask(operation);
+    else this.sendRequests(operation);
   }
 
-  /** Does what the operation does to the latest version. */
-  private goOn(operation: Operation): void {
+  /** Applies the operation to the latest known version. */
+  private applyToLatest(operation: Operation): void {
     const { version, key, id } = operation;
     const step = stepFrom(operation, version.value);
     const n = version.ts.n + 1;
     if ('outcome' in step) {
       operation.outcome = step.outcome;
-      // The version may be at a minority only: a later read by another coordinator may miss it.
+      // The bug: if only a minority stores the version, a later read by another coordinator may miss it.
       if (this.options.bugs.has('no-write-back')) this.finish(operation);
       else this.store(operation);
     } else if (this.options.bugs.has('cas-without-consensus')) {
-      // Between the comparison and the storing another one may have compared with the same version.
+      // The bug: a concurrent operation may compare against the same version before this one is stored.
       operation.version = { ts: { n, writer: id }, value: step.next };
-      this.changed(operation);
+      this.onUpdated(operation);
     } else {
       operation.phase = 'decide';
       this.context.cancelTimer(id);
@@ -121,10 +121,10 @@ export class Coordinator {
     }
   }
 
-  private changed(operation: Operation): void {
+  private onUpdated(operation: Operation): void {
     operation.outcome = { type: 'ok' };
-    // A decision that no majority has stored yet is one that no read need find.
-    if (this.options.bugs.has('acknowledged-before-stored')) this.answer(operation);
+    // The bug: until a majority stores the decided version, a read may miss it.
+    if (this.options.bugs.has('acknowledged-before-stored')) this.reply(operation);
     this.store(operation);
   }
 
@@ -132,17 +132,17 @@ export class Coordinator {
     operation.phase = 'store';
     operation.answered = new Set();
     operation.retries = 0;
-    this.ask(operation);
+    this.sendRequests(operation);
   }
 
-  /** Puts the present phase's question to every node that has not answered it, itself among them. */
-  private ask({ id, key, phase, version, answered }: Operation): void {
+  /** Sends the current phase's request to every node that has not responded, including this node. */
+  private sendRequests({ id, key, phase, version, answered }: Operation): void {
     this.context.setTimer(id, this.options.resend);
     const message: Message =
       phase === 'query'
         ? { type: 'query', op: id, key }
         : { type: 'store', op: id, version: { key, ...version } };
-    // Itself last: it may write to its disk thereupon, and then nothing leaves before that is safe.
+    // This node comes last, because it may write to disk, which holds back all later messages until the sync.
     for (const node of [...this.context.peers, this.context.id])
       if (!answered.has(node)) this.output.send(node, message);
   }
@@ -150,15 +150,15 @@ export class Coordinator {
   private finish(operation: Operation): void {
     this.operations.delete(operation.id);
     this.context.cancelTimer(operation.id);
-    this.answer(operation);
+    this.reply(operation);
   }
 
-  private answer({ request, outcome }: Operation): void {
+  private reply({ request, outcome }: Operation): void {
     this.output.reply(request, outcome);
   }
 }
 
-/** The name of the decision what version `n` of a register is. */
+/** The name of the consensus instance that decides version `n` of a register. */
 function decisionOf(key: string, n: number): string {
   return `${key}/${n}`;
 }

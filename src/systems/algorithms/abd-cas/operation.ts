@@ -4,18 +4,18 @@ import type { RequestId } from '../../../core/world/node-program.ts';
 import type { Query } from '../shared/request-client.ts';
 import { NO_VERSION, type Version } from '../shared/versions.ts';
 
-/** A client's operation under way. */
+/** A client operation in progress. */
 export interface Operation {
-  /** Unique: also the name that its value goes by in decisions. */
+  /** Unique id, which also identifies the operation's proposal in consensus. */
   readonly id: string;
   readonly request: RequestId;
   readonly key: string;
   readonly query: Query;
-  /** `query`: a majority is asked for the latest version; `decide`: the next one is decided; `store`: a majority stores. */
+  /** `query`: read the latest version from a majority. `decide`: agree on the next one. `store`: write to a majority. */
   phase: 'query' | 'decide' | 'store';
   /** Nodes that have answered in this phase. */
   answered: Set<NodeId>;
-  /** The latest version that it knows of. */
+  /** The latest version seen so far. */
   version: Version;
   /** The answer to the client once a majority has stored that version. */
   outcome: Completion | null;
@@ -36,7 +36,7 @@ export function newOperation(request: RequestId, query: Query): Operation {
   };
 }
 
-/** The next step of an operation, given the version that it has found: it answers, or wants a value to be the next version. */
+/** The next step of an operation, given the current value: complete with `outcome`, or propose the value `next`. */
 export type Step = { readonly outcome: Completion } | { readonly next: unknown };
 
 export function stepFrom({ query: { f, value } }: Operation, found: unknown): Step {

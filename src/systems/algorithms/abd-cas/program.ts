@@ -59,7 +59,7 @@ export class AbdCasNode implements NodeProgram<Message, Query> {
     }
   }
 
-  /** Timers have the names of operations, which have a dot, or of decisions, which have a slash. */
+  /** A timer is named after an operation (contains a dot) or a consensus instance (contains a slash). */
   onTimer(name: string): void {
     this.coordinator.onTimer(name);
     this.synod.onTimer(name);

@@ -16,7 +16,7 @@ type Message =
   | { readonly type: 'store'; readonly op: string; readonly key: string; readonly version: Version }
   | { readonly type: 'stored'; readonly op: string };
 
-/** One read or write under way, in one of its two phases (Attiya, Bar-Noy and Dolev 1995; Lynch and Shvartsman 1997). */
+/** A read or write in progress, in one of its two phases (Attiya, Bar-Noy and Dolev 1995; Lynch and Shvartsman 1997). */
 interface Operation {
   readonly id: string;
   readonly request: RequestId;
@@ -39,13 +39,13 @@ interface Unacknowledged {
 
 export interface AbdOptions {
   readonly bugs: ReadonlySet<string>;
-  /** Time after which unanswered messages are sent again, ns. */
+  /** Retransmission interval for unanswered messages, in ns. */
   readonly resend: number;
 }
 
 const FILE = 'versions';
 const NO_VERSION: Version = { ts: NEVER, value: null };
-/** An operation that finds no majority is given up after so many resends; its client has gone long before. */
+/** Retransmissions before an operation without a majority is abandoned. Its client has timed out by then. */
 const MAX_RETRIES = 50;
 
 /** A replica, and the coordinator of the operations of its clients. */
@@ -55,10 +55,10 @@ export class AbdNode implements NodeProgram<Message, Query> {
   private readonly majority: number;
   private readonly versions = new Map<string, Version>();
   private readonly operations = new Map<string, Operation>();
-  /** Counts the starts of this node, so that answers to an earlier life's operations are recognised. */
+  /** Incarnation number. Operation ids include it, so responses from before a restart match no current operation. */
   private boot = 0;
   private begun = 0;
-  /** Whether what was read from the disk at the start is safe, since it may have been unsynced: until then no word to anybody. */
+  /** Whether the recovered state has been synced. It may not be durable before, so the node sends no messages. */
   private ready = false;
   private unacknowledged: Unacknowledged[] = [];
   private syncing: Unacknowledged[] | null = null;
@@ -98,7 +98,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
       retries: 0,
     };
     this.operations.set(operation.id, operation);
-    this.ask(operation);
+    this.sendRequests(operation);
   }
 
   onMessage(from: NodeId, message: Message): void {
@@ -106,7 +106,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
     switch (message.type) {
       case 'query': {
         const version = this.versions.get(message.key) ?? NO_VERSION;
-        this.tell(from, { type: 'state', op: message.op, version });
+        this.send(from, { type: 'state', op: message.op, version });
         break;
       }
       case 'store':
@@ -131,24 +131,24 @@ export class AbdNode implements NodeProgram<Message, Query> {
     const operation = this.operations.get(id);
     if (operation === undefined) return;
     if (operation.retries++ === MAX_RETRIES) this.operations.delete(id);
-    else this.ask(operation);
+    else this.sendRequests(operation);
   }
 
   onSynced(tag: string, error?: DiskError): void {
-    // After a failed sync nobody knows what is on the disk: start anew from what can be read.
+    // After a failed sync the disk's contents are unknown, so crash and recover from whatever is readable.
     if (error !== undefined) throw error;
     if (tag === 'start') {
       this.ready = true;
       return;
     }
-    const safe = this.syncing ?? [];
+    const durable = this.syncing ?? [];
     this.syncing = null;
     this.syncNext();
-    for (const { to, op } of safe) this.tell(to, { type: 'stored', op });
+    for (const { to, op } of durable) this.send(to, { type: 'stored', op });
   }
 
-  /** Sends the present phase's question to every node that has not answered, itself among them. */
-  private ask(operation: Operation): void {
+  /** Sends the current phase's request to every node that has not responded, including this node. */
+  private sendRequests(operation: Operation): void {
     const { id, key, phase, version } = operation;
     this.context.setTimer(id, this.options.resend);
     const message: Message =
@@ -159,23 +159,23 @@ export class AbdNode implements NodeProgram<Message, Query> {
     if (!operation.answered.has(this.context.id)) this.onMessage(this.context.id, message);
   }
 
-  /** Notes an answer; true when the phase has just reached its majority. */
+  /** Counts a response. Returns true if the phase now has exactly a majority. */
   private hasMajority(operation: Operation, from: NodeId): boolean {
-    const news = !operation.answered.has(from);
+    const isFirstResponse = !operation.answered.has(from);
     operation.answered.add(from);
-    // A resent or duplicated message brings the same node's answer again, which is no second vote.
-    if (news || this.options.bugs.has('acks-counted-twice')) operation.answers++;
+    // Retransmission or duplication repeats a node's response, which must count only once.
+    if (isFirstResponse || this.options.bugs.has('acks-counted-twice')) operation.answers++;
     return operation.answers === this.majority;
   }
 
   private queried(operation: Operation): void {
     if (operation.write !== null) {
       const n = operation.version.ts.n + 1;
-      // Two clients may both find n: the writer's name tells their values apart.
+      // Two clients may both find n, so the writer's name breaks the tie.
       const writer = this.options.bugs.has('timestamp-without-client') ? '' : operation.request.client;
       operation.version = { ts: { n, writer }, value: operation.write.value };
     } else if (this.options.bugs.has('no-write-back')) {
-      // The value may be at a minority only: a later read by another coordinator may miss it.
+      // The bug: if only a minority stores the value, a later read by another coordinator may miss it.
       this.finish(operation);
       return;
     }
@@ -183,7 +183,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
     operation.answered = new Set();
     operation.answers = 0;
     operation.retries = 0;
-    this.ask(operation);
+    this.sendRequests(operation);
   }
 
   private finish(operation: Operation): void {
@@ -193,7 +193,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
     this.context.reply(operation.request, { type: 'ok', ...value });
   }
 
-  /** Keeps the version if it is later than the present one; acknowledges either way, once it is safe. */
+  /** Keeps the version if it is later than the current one. Acknowledges in either case, after a sync. */
   private store(from: NodeId, op: string, key: string, version: Version): void {
     if (this.keep(key, version))
       appendRecord(this.context.disk, FILE, { key, ts: version.ts, value: version.value });
@@ -214,7 +214,7 @@ export class AbdNode implements NodeProgram<Message, Query> {
     return true;
   }
 
-  private tell(to: NodeId, message: Message): void {
+  private send(to: NodeId, message: Message): void {
     if (to === this.context.id) this.onMessage(to, message);
     else this.context.send(to, message);
   }

@@ -3,7 +3,7 @@ import { floodingDeployment } from '../shared/broadcast/deployment.ts';
 import { UNORDERED } from '../shared/broadcast/order.ts';
 import { FLOODING_PARAMETERS } from '../shared/broadcast/parameters.ts';
 
-/** The weakest broadcast: the sender, and nobody else, sees to it that all have its message. */
+/** The weakest broadcast: only the sender retransmits its message, and no other node relays it. */
 export const bestEffortBroadcast: System = {
   name: 'best-effort-broadcast',
   about: 'the sender sends its message to each node until that acknowledges it',

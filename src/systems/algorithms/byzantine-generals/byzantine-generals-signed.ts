@@ -5,7 +5,7 @@ import { PARAMETERS, relays } from './parameters.ts';
 import { General } from './program.ts';
 import { signedMessages } from './signed.ts';
 
-/** Agreement among generals some of whom are traitors, in writing. */
+/** Byzantine agreement with signed messages. */
 export const byzantineGeneralsSigned: System = {
   name: 'byzantine-generals-signed',
   about: 'the Byzantine generals with signed messages, SM(m): three of them are enough, one a traitor',
@@ -47,7 +47,7 @@ export const byzantineGeneralsSigned: System = {
     const traitors = parameters.traitors as number;
     const algorithm = signedMessages(relays(traitors, bugs), bugs);
     return {
-      // With a traitor less than all but one the problem is none: there must be two loyal ones to agree.
+      // Agreement is trivial with fewer than two loyal generals.
       nodes: { default: traitors + 2, min: 3, max: 10 },
       bears: (nodes) => Math.min(traitors, nodes - 2),
       program: (context) => new General(context, algorithm, parameters.round as Nanos),

@@ -5,13 +5,13 @@ import { oralMessages } from './oral.ts';
 import { PARAMETERS, relays } from './parameters.ts';
 import { General } from './program.ts';
 
-/** The generals that it takes to bear so many traitors with oral messages. */
+/** The number of generals needed to tolerate `traitors` traitors with oral messages. */
 function generalsFor(traitors: number, bugs: ReadonlySet<string>): number {
-  // With 3f a loyal general can't tell a lying commander from a lying lieutenant (section 2).
+  // With 3f generals, a loyal one cannot distinguish a lying commander from a lying lieutenant (section 2).
   return bugs.has('n-is-3f') ? 3 * traitors : 3 * traitors + 1;
 }
 
-/** Agreement among generals some of whom are traitors, by word of mouth. */
+/** Byzantine agreement with oral (unsigned) messages. */
 export const byzantineGenerals: System = {
   name: 'byzantine-generals',
   about:
@@ -61,9 +61,9 @@ export const byzantineGenerals: System = {
     return {
       nodes: { default: generalsFor(traitors, bugs), min: 3, max: 10 },
       bears(nodes) {
-        let bearable = traitors;
-        while (generalsFor(bearable, bugs) > nodes) bearable--;
-        return bearable;
+        let tolerated = traitors;
+        while (generalsFor(tolerated, bugs) > nodes) tolerated--;
+        return tolerated;
       },
       program: (context) => new General(context, algorithm, parameters.round as Nanos),
       client: requestClient,

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Order } from './order.ts';
 
-/** One decision: a commander gives an order, the lieutenants tell each other what they heard, and each decides. */
+/** One instance of agreement: a commander gives an order, the lieutenants relay it, and each one decides. */
 export interface Council {
   readonly number: number;
   readonly commander: NodeId;
@@ -9,16 +9,16 @@ export interface Council {
   readonly generals: readonly NodeId[];
 }
 
-/** How one lieutenant goes about a council. Messages come from anybody and may be anything. */
+/** One lieutenant's state in a council. Messages are untrusted: any general may send anything. */
 export interface Deliberation<M> {
-  /** A message that came in this round of the council, counted from 0. False if it is not worth a look. */
+  /** Handles a message received in `round` (counted from 0). Returns false if the message is ignored. */
   hear(from: NodeId, message: M, round: number): boolean;
   /** Messages to send at the beginning of a round after the first. */
   tell(round: number): readonly (readonly [to: NodeId, message: M])[];
   decide(): Order;
 }
 
-/** An algorithm for generals some of whom are traitors. */
+/** A round-based algorithm for Byzantine agreement. */
 export interface Algorithm<M> {
   /** Rounds of messages. */
   readonly rounds: number;

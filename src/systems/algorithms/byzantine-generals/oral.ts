@@ -2,14 +2,14 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Algorithm, Council, Deliberation } from './council.ts';
 import { isOrder, type Order, RETREAT } from './order.ts';
 
-/** "The last of these told me that the one before him told him that ... the first, the commander, ordered this." */
+/** A relayed order. The path [c, a, b] means: b says that a says that the commander c gave this order. */
 export interface OralMessage {
   readonly council: number;
   readonly path: readonly NodeId[];
   readonly order: Order;
 }
 
-/** OM(m), which bears m traitors among 3m + 1 generals or more (Lamport, Shostak and Pease 1982, section 3). */
+/** OM(m), which tolerates m traitors among at least 3m + 1 generals (Lamport, Shostak and Pease 1982, section 3). */
 export function oralMessages(m: number): Algorithm<OralMessage> {
   return {
     rounds: m + 1,
@@ -23,7 +23,7 @@ class OralDeliberation implements Deliberation<OralMessage> {
   private readonly council: Council;
   private readonly me: NodeId;
   private readonly m: number;
-  /** Messages received, by the text of their paths. */
+  /** Received messages, keyed by comma-joined path. */
   private readonly heard = new Map<string, OralMessage>();
 
   constructor(council: Council, me: NodeId, m: number) {
@@ -41,7 +41,7 @@ class OralDeliberation implements Deliberation<OralMessage> {
     return true;
   }
 
-  /** OM(m), step 2: each acts as the commander of OM(m - 1) and sends what it has heard to all others. */
+  /** OM(m), step 2: each lieutenant acts as the commander of OM(m - 1) and relays the orders that it received. */
   tell(round: number): (readonly [NodeId, OralMessage])[] {
     const { council, me } = this;
     return [...this.heard.values()]
@@ -56,7 +56,7 @@ class OralDeliberation implements Deliberation<OralMessage> {
     return this.valueOf([this.council.commander]);
   }
 
-  /** The order that a path results in: OM(0), step 2, at its end; before, OM(m), step 3. */
+  /** The value of a path: the received order if the path is complete (OM(0), step 2), else the majority (step 3). */
   private valueOf(path: readonly NodeId[]): Order {
     const own = this.heard.get(path.join())?.order ?? RETREAT;
     if (path.length === this.m + 1) return own;
@@ -68,7 +68,7 @@ class OralDeliberation implements Deliberation<OralMessage> {
     return this.council.generals.filter((general) => general !== this.me && !path.includes(general));
   }
 
-  /** From the commander over different generals, but not over this one. */
+  /** Whether the path starts at the commander, repeats no general and excludes this lieutenant. */
   private isPath(path: readonly NodeId[]): boolean {
     const { commander, generals } = this.council;
     const others = path.every((general) => generals.includes(general) && general !== this.me);
@@ -76,7 +76,7 @@ class OralDeliberation implements Deliberation<OralMessage> {
   }
 }
 
-/** The order of more than half of them; RETREAT if there is none. */
+/** The order with a strict majority, or RETREAT in a tie. */
 export function majority(orders: readonly Order[]): Order {
   const attacks = orders.filter((order) => order === 'attack').length;
   return 2 * attacks > orders.length ? 'attack' : RETREAT;

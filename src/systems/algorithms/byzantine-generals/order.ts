@@ -1,6 +1,6 @@
 export type Order = 'attack' | 'retreat';
 
-/** The default of a general who hears nothing, or nothing that he could rely on. */
+/** The default order, for a general who receives no valid order. */
 export const RETREAT: Order = 'retreat';
 
 export function isOrder(value: unknown): value is Order {

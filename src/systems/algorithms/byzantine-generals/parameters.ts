@@ -19,6 +19,6 @@ export const PARAMETERS = {
 
 /** Rounds after the first in which lieutenants pass on what they heard. */
 export function relays(traitors: number, bugs: ReadonlySet<string>): number {
-  // A traitor may lie in the last round to some and not to others, so there must be one round for each and one more.
+  // A traitor can equivocate in the last round, so m traitors require m + 1 rounds in total.
   return bugs.has('one-round-too-few') ? traitors - 1 : traitors;
 }

@@ -11,15 +11,15 @@ interface Waiting {
 }
 
 /**
- * A general. Time is cut into rounds by the clock, which all generals share in a synchronous system, and so many rounds
- * make a council; the generals take turns to command one. What arrives in a round was sent in it.
+ * A general. The system is synchronous: a shared clock divides time into rounds, and a message arrives in the round in
+ * which it was sent. A council lasts `algorithm.rounds` rounds, and the generals take turns as its commander.
  */
 export class General<M> implements NodeProgram<M, Query> {
   private readonly context: NodeContext<M>;
   private readonly algorithm: Algorithm<M>;
   private readonly roundLength: Nanos;
   private readonly generals: readonly NodeId[];
-  /** Orders of clients that wait for this general's turn. */
+  /** Client orders that wait for this general's turn as commander. */
   private readonly orders: Waiting[] = [];
   private readonly decisions: (readonly [council: number, decision: Order])[] = [];
   private council!: Council;
@@ -40,7 +40,7 @@ export class General<M> implements NodeProgram<M, Query> {
     this.awaitNextRound();
   }
 
-  /** `command`: an order → the council and the decision, once it is over. `log`: → the decisions so far. */
+  /** `command` takes an order and returns the council and its decision. `log` returns the decisions so far. */
   onRequest(request: RequestId, { f, value }: Query): void {
     if (f === 'log') this.context.reply(request, { type: 'ok', value: this.decisions.slice() });
     else if (isOrder(value)) this.orders.push({ request, order: value });
@@ -49,7 +49,7 @@ export class General<M> implements NodeProgram<M, Query> {
 
   onMessage(from: NodeId, message: M): void {
     const { council, round } = this.now();
-    // What comes too late counts as not sent (A3: the absence of a message can be detected).
+    // A late message counts as not sent (A3: the absence of a message can be detected).
     if (council !== this.council.number || this.algorithm.councilOf(message) !== council) return;
     if (this.deliberation.hear(from, message, round)) this.heard = true;
   }

@@ -8,10 +8,10 @@ interface Statement {
   readonly order: Order;
 }
 
-/** An order signed by the commander, and then by each who passed it on: v:0:j1:...:jk. */
+/** An order signed by the commander and then by each lieutenant who relayed it: v:0:j1:...:jk. */
 export type SignedMessage = Signed<Statement | SignedMessage>;
 
-/** SM(m), which bears m traitors among m + 2 generals or more (Lamport, Shostak and Pease 1982, section 4). */
+/** SM(m), which tolerates m traitors among at least m + 2 generals (Lamport, Shostak and Pease 1982, section 4). */
 export function signedMessages(m: number, bugs: ReadonlySet<string>): Algorithm<SignedMessage> {
   return {
     rounds: m + 1,
@@ -35,20 +35,20 @@ class SignedDeliberation implements Deliberation<SignedMessage> {
     this.bugs = bugs;
   }
 
-  /** SM(m), step 2: a properly signed order that is not in V yet goes into it. */
+  /** SM(m), step 2: adds a properly signed order to V, unless V already contains it. */
   hear(_from: NodeId, message: SignedMessage, round: number): boolean {
     const { signers, authentic, statement } = unwrap(message);
     // A4: a signature can't be forged, and anyone can verify it.
     if (!authentic && !this.bugs.has('unsigned-relay-believed')) return false;
     if (!isOrder(statement?.order) || !this.isChain(signers)) return false;
-    // So many have passed it on as there were rounds, or a traitor has held it back (Dolev and Strong 1983, section 3).
+    // A message needs one signature per round, or else a traitor has delayed it (Dolev and Strong 1983, section 3).
     if (signers.length <= round || this.orders.has(statement.order)) return false;
     this.orders.add(statement.order);
     this.news.push(message);
     return true;
   }
 
-  /** SM(m), step 2 (B) (ii): it adds its signature and sends it to all who have not signed. */
+  /** SM(m), step 2 (B) (ii): signs each new order and sends it to every general who has not signed it. */
   tell(): (readonly [NodeId, SignedMessage])[] {
     const { news, council, me } = this;
     this.news = [];
@@ -60,7 +60,7 @@ class SignedDeliberation implements Deliberation<SignedMessage> {
     });
   }
 
-  /** SM(m), step 3: choice(V) is the one order in it, and RETREAT if there are two or none. */
+  /** SM(m), step 3: choice(V) is the only order in V, or RETREAT if V has two orders or none. */
   decide(): Order {
     const [order] = this.orders;
     return this.orders.size === 1 ? order! : RETREAT;
@@ -73,7 +73,7 @@ class SignedDeliberation implements Deliberation<SignedMessage> {
   }
 }
 
-/** The statement, who signed it, the commander first, and whether all of these signatures are theirs. */
+/** Returns the statement, its signers (commander first) and whether all signatures are authentic. */
 function unwrap(message: unknown): {
   readonly signers: readonly NodeId[];
   readonly authentic: boolean;

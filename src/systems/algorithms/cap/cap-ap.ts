@@ -2,7 +2,7 @@ import type { System } from '../../../core/world/system.ts';
 import { capRegister } from './deployment.ts';
 import { PARAMETERS } from './parameters.ts';
 
-/** The register that stays available under partition, and whose sides part until they can hear each other again. */
+/** A register that stays available under partition. The two sides diverge until the partition heals. */
 export const capAp: System = {
   name: 'cap-ap',
   about: 'one register, available under partition: a node without a majority continues alone (CAP without C)',

@@ -2,7 +2,7 @@ import type { System } from '../../../core/world/system.ts';
 import { capRegister } from './deployment.ts';
 import { PARAMETERS } from './parameters.ts';
 
-/** The register that stays consistent under partition, and refuses where it finds no majority. */
+/** A register that stays consistent under partition. A node without a majority rejects requests. */
 export const capCp: System = {
   name: 'cap-cp',
   about:

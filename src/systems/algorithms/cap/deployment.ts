@@ -6,8 +6,8 @@ import { requestClient } from '../shared/request-client.ts';
 import type { PARAMETERS } from './parameters.ts';
 
 /**
- * A register on every node, read and written at majorities, reads writing back (Attiya, Bar-Noy and Dolev 1995). Only
- * `tooFew` tells its two views apart: what a node does that can't reach a majority.
+ * A register replicated on every node, with majority quorums and read write-back (Attiya, Bar-Noy and Dolev 1995). The
+ * AP and CP variants differ only in `tooFew`, the behaviour of a node that cannot reach a majority.
  */
 export function capRegister(
   { bugs, parameters }: DeployOptions,

@@ -4,15 +4,15 @@ import type { Order } from '../shared/broadcast/order.ts';
 import type { Vector } from '../shared/vector.ts';
 
 export interface CausalPayload extends Payload {
-  /** Of each node, how many of its messages the sender had delivered when it broadcast this one. */
+  /** For each node, the number of its messages that the sender had delivered before this broadcast. */
   readonly after: Vector;
 }
 
-/** A message waits for all that its sender had delivered before (Birman, Schiper and Stephenson 1991, §5.1). */
+/** Holds a message back until its causal predecessors are delivered (Birman, Schiper and Stephenson 1991, §5.1). */
 export class CausalOrder implements Order<CausalPayload> {
   private readonly self: NodeId;
   private readonly bugs: ReadonlySet<string>;
-  /** Of each node, how many of its messages were delivered here. */
+  /** For each node, the number of its messages delivered here. */
   private readonly delivered: Record<NodeId, number> = {};
   private heldBack: Message<CausalPayload>[] = [];
 
@@ -22,10 +22,10 @@ export class CausalOrder implements Order<CausalPayload> {
     this.bugs = bugs;
   }
 
-  /** Its own messages are delivered here as they are sent, so they are among the dependencies too. */
+  /** A node delivers its own messages as it sends them, so the dependencies include them. */
   payload(value: unknown): CausalPayload {
     const { delivered, self } = this;
-    // Depends only on what it has sent itself: first in, first out, and no more.
+    // The bug: depending only on the sender's own messages gives FIFO order, not causal order.
     if (this.bugs.has('deliveries-left-out')) return { value, after: { [self]: delivered[self] ?? 0 } };
     return { value, after: { ...delivered } };
   }
@@ -46,7 +46,7 @@ export class CausalOrder implements Order<CausalPayload> {
     return this.heldBack.findIndex(({ payload }) =>
       Object.entries(payload.after).every(([node, count]) => {
         const here = this.delivered[node] ?? 0;
-        // Waits for more than there was.
+        // The bug: waits for one more message than the sender had delivered.
         return this.bugs.has('strict-comparison') ? count < here : count <= here;
       }),
     );

@@ -18,7 +18,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The strongest consistency that a system can have which answers on both sides of a partition. */
+/** Causal consistency, the strongest model that stays available on both sides of a partition. */
 export const causalKv: System = {
   name: 'causal-kv',
   about:

@@ -10,11 +10,11 @@ import type { ClientContext } from '../../../core/world/system.ts';
 import { merge, NOTHING, type Vector } from '../shared/vector.ts';
 import type { Query, Reply } from './messages.ts';
 
-/** A process's session: it outlives the connections that the process makes one after another. */
+/** The session of a client process. It survives reconnections. */
 export interface Session {
-  /** Versions that the session has read and written, and that these depend on. */
+  /** The versions that the session has read or written, with their dependencies. */
   seen: Vector;
-  /** Of that, what it has written. */
+  /** The subset of `seen` that the session wrote. */
   wrote: Vector;
   /** The replica that answered last. */
   node: NodeId | null;
@@ -22,16 +22,16 @@ export interface Session {
 
 export interface SessionOptions {
   readonly bugs: ReadonlySet<string>;
-  /** How often an operation goes to another replica than the session's own. */
+  /** Probability that an operation goes to a replica other than the session's home replica. */
   readonly roam: number;
 }
 
-/** Replicas asked for one operation, at most. */
-const TRIES = 10;
-/** Pause after a replica that is behind: it may hear of the rest meanwhile. */
+/** Maximum number of attempts per operation. */
+const MAX_ATTEMPTS = 10;
+/** Pause after a replica responds `behind`, to give it time to catch up. */
 const PAUSE: Nanos = 20 * MILLISECOND;
 
-/** A client that keeps to one replica where it can, and takes along what it has seen where it can't (Terry et al. 1994, §4). */
+/** A client that prefers its home replica and sends its version vector with each request (Terry et al. 1994, §4). */
 export class SessionClient implements Client {
   private readonly context: ClientContext;
   private readonly session: Session;
@@ -57,7 +57,7 @@ export class SessionClient implements Client {
     const { context } = this;
     let error = '';
     const nodes = this.nodesInTurn();
-    for (let i = 0; i < TRIES && !this.closed; i++) {
+    for (let i = 0; i < MAX_ATTEMPTS && !this.closed; i++) {
       const node = nodes[i % nodes.length]!;
       try {
         const reply = (await context.request(node, this.query(f, String(key), value, node))) as Reply;
@@ -76,7 +76,7 @@ export class SessionClient implements Client {
     return { type: 'fail', error };
   }
 
-  /** Its own replica and then the others; now and then another one first. */
+  /** The order in which to try replicas: the home replica first or, with probability `roam`, last. */
   private nodesInTurn(): NodeId[] {
     const { nodes, random } = this.context;
     const others = random.shuffle(nodes.filter((node) => node !== this.home));
@@ -87,9 +87,9 @@ export class SessionClient implements Client {
     const { session } = this;
     const { bugs } = this.options;
     const moves = session.node !== null && session.node !== node;
-    // A session that comes with nothing finds itself in the past.
+    // The bug: without its vector, the session may read state older than its earlier reads.
     const seen = moves && bugs.has('moves-without-vector') ? NOTHING : session.seen;
-    // What a session has read may be why it writes: who sees the one must see the other.
+    // A write may be caused by an earlier read, so it must depend on the versions that the session read.
     const dependencies = bugs.has('read-dependencies-dropped') ? session.wrote : seen;
     return { f, key, value, seen, dependencies };
   }

@@ -2,22 +2,22 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Timestamp } from '../shared/timestamp.ts';
 import type { Vector } from '../shared/vector.ts';
 
-/** A write, on its way to all replicas. */
+/** A write, as it is replicated. */
 export interface Write {
   readonly key: string;
   readonly value: unknown;
-  /** Orders the writes of one key: Lamport's clock at the node that took the write, and the name of that node. */
+  /** Orders the writes of one key: the origin's Lamport clock, with its name as tie-breaker. */
   readonly ts: Timestamp;
-  /** The node that took it, and how many it had taken then. */
+  /** The node that accepted the write. `number` is the write's sequence number there, from 1. */
   readonly origin: NodeId;
   readonly number: number;
-  /** Versions that its client had seen and written before: no replica shows it without them. */
+  /** Versions that the client had read or written before. A replica applies them before this write. */
   readonly dependencies: Vector;
 }
 
 export type Message =
   | { readonly type: 'writes'; readonly writes: readonly Write[] }
-  /** The sender's digest; the receiver answers with what is missing, and with its own digest if `answer`. */
+  /** The sender's digest. The receiver responds with the missing writes, and with its own digest if `answer`. */
   | { readonly type: 'digest'; readonly applied: Vector; readonly answer: boolean };
 
 export interface Query {
@@ -26,12 +26,12 @@ export interface Query {
   readonly value: unknown;
   /** Versions that the session has read and written: a replica that lacks any must not serve it. */
   readonly seen: Vector;
-  /** Of a write: what nobody must see it without. */
+  /** For a write: the versions that must be visible before it is. */
   readonly dependencies: Vector;
 }
 
 export type Reply =
-  /** `seen`: what the session has now seen or written besides. */
+  /** `seen`: the versions that this operation adds to the session's vector. */
   | { readonly type: 'ok'; readonly value: unknown; readonly seen: Vector }
-  /** This replica lacks some of what the session has seen; nothing was done. */
+  /** This replica lacks versions that the session has seen. The request had no effect. */
   | { readonly type: 'behind' };

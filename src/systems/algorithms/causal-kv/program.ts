@@ -14,7 +14,7 @@ export interface CausalOptions {
 
 const FILE = 'writes';
 
-/** A replica of all keys that serves sessions which it is not behind (Terry et al. 1994; Lloyd et al. 2011). */
+/** A full replica. It serves a session only if it has all that session's versions (Terry et al. 1994; Lloyd et al. 2011). */
 export class CausalNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly options: CausalOptions;

@@ -3,16 +3,16 @@ import { isLater, NEVER } from '../shared/timestamp.ts';
 import { covers, type Vector } from '../shared/vector.ts';
 import type { Write } from './messages.ts';
 
-/** Writes for one node in one message, at most, of each origin. */
+/** Maximum number of writes per origin in one message. */
 const BATCH = 100;
 
-/** The state of a replica: plain data and what can be done with it, without any effect outside. */
+/** The state of a replica. It performs no I/O. */
 export class Replica {
-  /** Of each origin, the writes that were applied, in their order. */
+  /** The applied writes of each origin, in order. */
   private readonly logs = new Map<NodeId, Write[]>();
-  /** Of each key the write that wins. */
+  /** The winning write of each key. */
   private readonly latest = new Map<string, Write>();
-  /** Received, but something that they depend on is missing. In memory only: they are sent again. */
+  /** Received writes with missing dependencies. They are not persisted, because gossip sends them again. */
   private held = new Map<string, Write>();
   /** Lamport's clock (1978): no applied write has a later time. */
   private clock = 0;
@@ -32,8 +32,8 @@ export class Replica {
   }
 
   /**
-   * Takes a write in and returns all that can be applied now, in order: a write waits for those of its origin before it
-   * and for its dependencies (Lloyd et al. 2011, §4.3, where the replica asks others; here it has all keys itself).
+   * Receives a write, then applies and returns every write that is now ready. A write waits for its origin's earlier
+   * writes and for its dependencies (Lloyd et al. 2011, §4.3; the check is local here, as every replica has all keys).
    */
   receive(write: Write): Write[] {
     this.held.set(`${write.origin}.${write.number}`, write);
@@ -46,20 +46,20 @@ export class Replica {
     return out;
   }
 
-  /** Shows the write to readers. What it depends on must be applied. */
+  /** Makes the write visible. Its dependencies must already be applied. */
   apply(write: Write): void {
     this.logOf(write.origin).push(write);
     this.clock = Math.max(this.clock, write.ts.n);
-    // The later one wins, on every replica the same, and causality agrees with the clock.
+    // Last writer wins. All replicas pick the same winner, and Lamport timestamps respect causality.
     if (isLater(write.ts, this.latest.get(write.key)?.ts ?? NEVER)) this.latest.set(write.key, write);
   }
 
-  /** Every applied write, those of one origin in order. */
+  /** All applied writes, in order within each origin. */
   all(): Write[] {
     return [...this.logs.values()].flat();
   }
 
-  /** Some of what a replica lacks that has applied so much; the first first. */
+  /** The oldest writes that a replica with the vector `applied` lacks, up to BATCH per origin. */
   missing(applied: Vector): Write[] {
     return [...this.logs].flatMap(([origin, log]) => {
       const from = applied[origin] ?? 0;
@@ -71,9 +71,9 @@ export class Replica {
     const { applied } = this;
     for (const write of this.held.values()) {
       const { origin, number, dependencies } = write;
-      const turn = (applied[origin] ?? 0) + 1;
-      if (number < turn) this.held.delete(`${origin}.${number}`);
-      else if (number === turn && covers(applied, dependencies)) return write;
+      const expected = (applied[origin] ?? 0) + 1;
+      if (number < expected) this.held.delete(`${origin}.${number}`);
+      else if (number === expected && covers(applied, dependencies)) return write;
     }
     return undefined;
   }

@@ -8,12 +8,12 @@ import { type NamedEdit, Replica, Server } from './replica.ts';
 import type { Edit } from './transform.ts';
 
 export type Message =
-  /** To the server: what has come since this revision, and here is an edit as of it, if any. */
+  /** To the server: requests the edits after `revision`, and optionally submits an edit based on that revision. */
   | { readonly type: 'sync'; readonly revision: number; readonly edit: NamedEdit | null }
-  /** From the server: its history from this revision on. */
+  /** From the server: its history, starting at revision `from`. */
   | { readonly type: 'history'; readonly from: number; readonly edits: readonly NamedEdit[] };
 
-/** Records that a node must not forget, in the order in which they were made. */
+/** A record of the durable log, which is replayed on restart. */
 type Logged =
   | { readonly type: 'made'; readonly edit: Edit }
   | { readonly type: 'received'; readonly edit: NamedEdit }
@@ -21,15 +21,15 @@ type Logged =
 
 export interface CollabOptions {
   readonly bugs: ReadonlySet<string>;
-  /** How often a replica asks the server, ns. */
+  /** Mean interval at which a replica polls the server, in ns. */
   readonly sync: Nanos;
 }
 
 const FILE = 'edits';
-/** Edits in one message, at most. */
+/** Maximum number of edits in one message. */
 const BATCH = 100;
 
-/** A replica of a text that clients edit at once; the first node is the server besides. */
+/** A replica of a collaboratively edited text. The first node is also the server. */
 export class CollabNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly sync: Nanos;
@@ -79,7 +79,7 @@ export class CollabNode implements NodeProgram<Message, Query> {
     this.record({ type: 'made', edit });
     const update = `${author}:${number}`;
     this.output.reply(request, { type: 'ok', value: { update, saw, state: this.replica.text, ...deleted } });
-    if (this.replica.pending.length === 1) this.ask();
+    if (this.replica.pending.length === 1) this.syncWithServer();
   }
 
   onMessage(from: NodeId, message: Message): void {
@@ -89,15 +89,15 @@ export class CollabNode implements NodeProgram<Message, Query> {
 
   onTimer(): void {
     this.context.setTimer('sync', this.sync / 2 + this.context.random.int(this.sync));
-    this.ask();
+    this.syncWithServer();
   }
 
   onSynced(_tag: string, error?: DiskError): void {
     this.output.onSynced(error);
   }
 
-  /** One edit at a time: the next one counts from after this one, which the server must have placed first. */
-  private ask(): void {
+  /** Submits only the oldest pending edit: the positions in the next one assume that the server has ordered it. */
+  private syncWithServer(): void {
     const { revision, pending } = this.replica;
     this.output.send(this.serverId, { type: 'sync', revision, edit: pending[0] ?? null });
   }
@@ -117,7 +117,7 @@ export class CollabNode implements NodeProgram<Message, Query> {
       replica.receive(edit);
       this.record({ type: 'received', edit });
     }
-    if (replica.pending.length > 0) this.ask();
+    if (replica.pending.length > 0) this.syncWithServer();
   }
 
   private record(record: Logged): void {

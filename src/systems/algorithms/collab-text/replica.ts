@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import { type Edit, perform, transform } from './transform.ts';
 
-/** An edit and its name: the `number`th of its author. */
+/** An edit with its id: the author and the author's sequence number. */
 export interface NamedEdit {
   readonly author: NodeId;
   readonly number: number;
@@ -9,19 +9,19 @@ export interface NamedEdit {
 }
 
 /**
- * A replica's side of Jupiter (Nichols, Curtis, Dixon and Lamping 1995, §6): the text is what the server's history makes,
- * up to a revision, and then its own edits that are not in that history yet. Plain data that follows from what it was
- * given, in order.
+ * The client side of Jupiter (Nichols, Curtis, Dixon and Lamping 1995, §6). The text results from the server's history
+ * up to `revision`, followed by the pending local edits. The state is a deterministic function of the calls made, so
+ * replaying them restores it.
  */
 export class Replica {
   readonly id: NodeId;
   private readonly bugs: ReadonlySet<string>;
   text: readonly unknown[] = [];
-  /** How much of the server's history it has. */
+  /** The number of edits received from the server's history. */
   revision = 0;
-  /** Its own edits that it has not seen in that history, each as of after the one before. */
+  /** Local edits not yet seen in the server's history. Each is based on the result of the previous one. */
   pending: NamedEdit[] = [];
-  /** Of each author, how many edits are in the text. */
+  /** For each author, the number of edits applied to the text. */
   readonly applied: Record<NodeId, number> = {};
 
   constructor(id: NodeId, bugs: ReadonlySet<string>) {
@@ -29,7 +29,7 @@ export class Replica {
     this.bugs = bugs;
   }
 
-  /** An edit made here takes effect at once. */
+  /** Applies a local edit immediately and queues it for the server. */
   make(edit: Edit): NamedEdit {
     const number = (this.applied[this.id] ?? 0) + 1;
     const made = { author: this.id, number, edit };
@@ -39,7 +39,7 @@ export class Replica {
     return made;
   }
 
-  /** The next edit of the server's history. */
+  /** Applies the next edit of the server's history. */
   receive({ author, number, edit }: NamedEdit): void {
     this.revision++;
     const [first] = this.pending;
@@ -58,7 +58,7 @@ export class Replica {
   }
 }
 
-/** The server's side: one order of all edits, each transformed past those that its author had not seen. */
+/** The server side: orders all edits, and transforms each against the edits that its author had not seen. */
 export class Server {
   readonly history: NamedEdit[] = [];
   private readonly bugs: ReadonlySet<string>;
@@ -68,10 +68,10 @@ export class Server {
     this.bugs = bugs;
   }
 
-  /** Takes in an edit as of a revision and returns it as it stands in the history; null if it is there already. */
+  /** Transforms an edit based on `revision`, appends it to the history and returns it. Returns null for a duplicate. */
   order(revision: number, { author, number, edit }: NamedEdit): NamedEdit | null {
     const isKnown = number <= (this.latest.get(author) ?? 0);
-    // What was sent twice, because the answer was lost, is done twice.
+    // The bug: an edit that is retransmitted after a lost response is applied twice.
     if (isKnown && !this.bugs.has('no-dedupe')) return null;
     const unseen = this.history.slice(revision);
     const moved = unseen.reduce((moving, other) => transform(moving, other.edit, this.bugs), edit);
