@@ -1,16 +1,16 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 
-/** One change of a text, by place. It counts from the text that its author saw. */
+/** A change to a text. `at` is a position in the text that the author saw. */
 export type Edit =
   | { readonly kind: 'insert'; readonly at: number; readonly element: unknown; readonly author: NodeId }
   | { readonly kind: 'delete'; readonly at: number }
-  /** The rest of a deletion when another has deleted a part of it. */
+  /** A no-op: the result of transforming a deletion against a deletion of the same element. */
   | { readonly kind: 'nothing' };
 
 /**
- * The edit that does after `other` what `edit` would have done instead of it, both having been made on the same text. So
- * that both replicas come to the same text, whichever edit they did first: `edit` then `transform(other, edit)` is the
- * same as `other` then `transform(edit, other)` (Ellis and Gibbs 1989, §4; the first transformation property).
+ * Transforms `edit` so that it applies after `other`, a concurrent edit of the same text. For example, "delete at 3"
+ * becomes "delete at 4" after "insert at 0". Replicas converge because `edit` then `transform(other, edit)` has the
+ * same result as `other` then `transform(edit, other)` (Ellis and Gibbs 1989, §4; the first transformation property).
  */
 export function transform(edit: Edit, other: Edit, bugs: ReadonlySet<string>): Edit {
   if (edit.kind === 'nothing' || other.kind === 'nothing') return edit;
@@ -25,10 +25,10 @@ export function transform(edit: Edit, other: Edit, bugs: ReadonlySet<string>): E
 
 type Insert = Edit & { readonly kind: 'insert' };
 
-/** Of two inserts, the one at the earlier place; at the same place that of the lesser author, as both sides must agree. */
+/** Orders two inserts by position, and then by author, so that both sides break a tie the same way. */
 function goesFirst(edit: Insert, other: Insert, bugs: ReadonlySet<string>): boolean {
   if (edit.at !== other.at) return edit.at < other.at;
-  // Each side believes that its own comes first.
+  // The bug: each side puts its own insert first.
   return bugs.has('insert-ties') || edit.author < other.author;
 }
 

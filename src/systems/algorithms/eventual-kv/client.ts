@@ -8,7 +8,7 @@ import {
 import type { ClientContext } from '../../../core/world/system.ts';
 import type { Query } from '../shared/request-client.ts';
 
-/** A client that now and then asks another replica than its own, as behind a load balancer, and carries nothing along. */
+/** A client without session state that sometimes uses a random replica, as if behind a load balancer. */
 export class RoamingClient implements Client {
   private readonly context: ClientContext;
   private readonly roam: number;
@@ -33,8 +33,8 @@ export class RoamingClient implements Client {
       return { ...answer, node };
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
-      const harmless = error.code === 'refused' || f === 'read';
-      return { type: harmless ? 'fail' : 'info', error: error.code, node };
+      const hadNoEffect = error.code === 'refused' || f === 'read';
+      return { type: hadNoEffect ? 'fail' : 'info', error: error.code, node };
     }
   }
 }

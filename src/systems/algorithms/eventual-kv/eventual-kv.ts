@@ -24,7 +24,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The weakest promise that is of use: once all is quiet, all replicas are alike. */
+/** Eventual consistency, the weakest useful guarantee: replicas converge once writes stop. */
 export const eventualKv: System = {
   name: 'eventual-kv',
   about: 'replicated registers spread by gossip: rumors make it fast, anti-entropy makes it reliable',

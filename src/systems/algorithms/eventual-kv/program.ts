@@ -8,28 +8,28 @@ import { type KeyedVersion, type Stamps, Versions } from '../shared/versions.ts'
 
 export type Message =
   | { readonly type: 'rumor'; readonly version: KeyedVersion }
-  /** Versions that a comparison has found to be lacking. */
+  /** Versions that the receiver's digest lacked. */
   | { readonly type: 'versions'; readonly versions: readonly KeyedVersion[] }
-  /** The sender's digest; the receiver answers with what is later, and with its own digest if `answer`. */
+  /** The sender's digest. The receiver responds with its newer versions, and with its own digest if `answer`. */
   | { readonly type: 'digest'; readonly stamps: Stamps; readonly answer: boolean };
 
 export interface EventualOptions {
   readonly bugs: ReadonlySet<string>;
-  /** Peers that are told a rumor. */
+  /** The number of peers that a rumor is forwarded to. */
   readonly fanout: number;
-  /** Mean time between two comparisons, ns. */
+  /** Mean time between anti-entropy rounds, in ns. */
   readonly antiEntropy: Nanos;
 }
 
 const FILE = 'versions';
 
-/** A replica of all registers, kept like the others by rumors and anti-entropy (Demers et al. 1987, §1.3 and 1.4). */
+/** A full replica, synchronized by rumor mongering and anti-entropy (Demers et al. 1987, §1.3 and 1.4). */
 export class EventualNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly options: EventualOptions;
   private readonly versions = new Versions();
   private readonly output: OutputCommit<Message>;
-  /** The hybrid logical clock (Kulkarni et al. 2014, figure 5), both of its parts in one number: no version here is later. */
+  /** A hybrid logical clock (Kulkarni et al. 2014, figure 5) in one number: the latest timestamp seen here. */
   private clock = 0;
 
   constructor(context: NodeContext<Message>, options: EventualOptions) {
@@ -41,7 +41,7 @@ export class EventualNode implements NodeProgram<Message, Query> {
   onStart(): void {
     for (const version of readRecords<KeyedVersion>(this.context, FILE)) this.keep(version);
     this.output.restart(this.versions.all());
-    this.compareLater();
+    this.scheduleAntiEntropy();
   }
 
   onRequest(request: RequestId, { f, key, value }: Query): void {
@@ -53,14 +53,14 @@ export class EventualNode implements NodeProgram<Message, Query> {
     const version = { key: name, value, ts: { n: this.tick(), writer: this.context.id } };
     this.store(version);
     this.output.reply(request, { type: 'ok' });
-    this.tell(version);
+    this.spreadRumor(version);
   }
 
   onMessage(from: NodeId, message: Message): void {
     switch (message.type) {
       case 'rumor':
-        // Who knew it already lets the rumor die (Demers et al. 1987, §1.4, with feedback and k = 1).
-        if (this.store(message.version)) this.tell(message.version);
+        // A node does not forward a rumor that it already knew (Demers et al. 1987, §1.4, with feedback and k = 1).
+        if (this.store(message.version)) this.spreadRumor(message.version);
         break;
       case 'versions':
         for (const version of message.versions) this.store(version);
@@ -74,9 +74,9 @@ export class EventualNode implements NodeProgram<Message, Query> {
     }
   }
 
-  /** Compares with a random peer, push and pull (Demers et al. 1987, §1.3). */
+  /** Starts push-pull anti-entropy with a random peer (Demers et al. 1987, §1.3). */
   onTimer(): void {
-    this.compareLater();
+    this.scheduleAntiEntropy();
     const { peers, random } = this.context;
     if (peers.length > 0) this.output.send(random.pick(peers), this.digest(true));
   }
@@ -85,30 +85,30 @@ export class EventualNode implements NodeProgram<Message, Query> {
     this.output.onSynced(error);
   }
 
-  /** The time of a new write: later than all that this replica has seen. */
+  /** The timestamp for a new write, later than every timestamp that this replica has seen. */
   private tick(): number {
     const wall = this.context.wallClock();
-    // The wall clock may have been set back since the write that this one follows.
+    // The bug: the wall clock may have been set back since the previous write.
     if (this.options.bugs.has('wall-clock')) return wall;
     return Math.max(wall, this.clock + 1);
   }
 
-  private tell(version: KeyedVersion): void {
+  private spreadRumor(version: KeyedVersion): void {
     const { peers, random } = this.context;
     for (const peer of random.shuffle(peers).slice(0, this.options.fanout))
       this.output.send(peer, { type: 'rumor', version });
   }
 
-  /** Takes a version in if it is later than the present one; tells whether it was. */
+  /** Keeps and logs a version if it is later than the current one. Returns whether it was. */
   private store(version: KeyedVersion): boolean {
-    const isNews = this.keep(version);
-    if (isNews) this.output.record(version);
-    return isNews;
+    const isNew = this.keep(version);
+    if (isNew) this.output.record(version);
+    return isNew;
   }
 
   private keep(version: KeyedVersion): boolean {
     this.clock = Math.max(this.clock, version.ts.n);
-    // Merging must not depend on who merges, nor on the order: the later wins, wherever it comes from.
+    // The bug: preferring local writes makes the merge depend on the replica. The later version must always win.
     const own = this.versions.get(version.key).ts.writer === this.context.id;
     const foreign = version.ts.writer !== this.context.id;
     if (this.options.bugs.has('merge-not-commutative') && own && foreign) return false;
@@ -119,8 +119,8 @@ export class EventualNode implements NodeProgram<Message, Query> {
     return { type: 'digest', stamps: this.versions.stamps(), answer };
   }
 
-  private compareLater(): void {
-    // Rumors alone reach everybody with high probability, and that is not always.
+  private scheduleAntiEntropy(): void {
+    // The bug: rumors reach every node only with high probability, not with certainty.
     if (this.options.bugs.has('no-anti-entropy')) return;
     const { antiEntropy } = this.options;
     this.context.setTimer('anti-entropy', antiEntropy / 2 + this.context.random.int(antiEntropy));

@@ -14,7 +14,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** Atomic commitment that outlives its coordinator, because nobody decides alone. */
+/** Atomic commitment that survives a crash of the coordinator, because no single node makes the decision. */
 export const faultTolerant2pc: System = {
   name: 'fault-tolerant-2pc',
   about:

@@ -11,7 +11,7 @@ import { count, newTally, type Tally, type Vote } from './votes.ts';
 type Message =
   | TotalOrderMessage<Vote>
   | { readonly type: 'vote-request'; readonly work: Work }
-  /** Of the mistake `votes-without-order`. */
+  /** Sent only with the bug `votes-without-order`. */
   | { readonly type: 'bare-vote'; readonly vote: Vote };
 
 export interface VotingOptions {
@@ -21,7 +21,7 @@ export interface VotingOptions {
   readonly voteTimeout: Nanos;
 }
 
-/** A node: asks for votes on what its clients want, votes on what touches its accounts, and counts all votes. */
+/** A node that requests votes for its clients' transactions, votes for its own shard, and counts all votes. */
 export class VotingNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly options: VotingOptions;
@@ -61,7 +61,7 @@ export class VotingNode implements NodeProgram<Message, Query> {
     else this.broadcast.onMessage(from, message);
   }
 
-  /** The other timers have the names of transactions: somebody's vote is missing. */
+  /** Every timer except the broadcast's is named after a transaction, and fires when its votes are overdue. */
   onTimer(name: string): void {
     if (name === TOTAL_ORDER_TIMER) {
       this.broadcast.onTimer();
@@ -75,13 +75,13 @@ export class VotingNode implements NodeProgram<Message, Query> {
       this.waitForVotes(work);
       return;
     }
-    // The silent node's yes may have been delivered elsewhere before.
+    // The bug: other nodes may already have delivered the silent node's yes, and committed.
     if (this.options.bugs.has('aborts-after-yes') && this.isParticipant(work)) {
       tally.decision = 'abort';
       this.decided(work, 'abort');
       return;
     }
-    // Suspected of a crash, rightly or wrongly: the order of the broadcast says whose vote came first.
+    // Vote no on behalf of each silent node. If that node also voted, the broadcast order decides which vote counts.
     for (const node of work.participants) {
       if (node === this.context.id || tally.yes.has(node) || tally.suspected.has(node)) continue;
       tally.suspected.add(node);
@@ -94,7 +94,7 @@ export class VotingNode implements NodeProgram<Message, Query> {
     return this.broadcast.leads;
   }
 
-  /** Over fair-loss links a request may get lost: then the time-out says no in the name of who never got it. */
+  /** Requests are not retransmitted. If one is lost, the timeout votes no on behalf of its recipient. */
   private askForVotes(work: Work): void {
     for (const node of work.participants)
       if (node !== this.context.id) this.context.send(node, { type: 'vote-request', work });
@@ -105,7 +105,7 @@ export class VotingNode implements NodeProgram<Message, Query> {
   private onVoteRequest(work: Work): void {
     const txn = String(work.txn);
     const tally = this.tallyOf(work);
-    // Somebody has said no in this node's name before it was asked: that is decided.
+    // The transaction is already decided if another node voted no on this node's behalf before the request arrived.
     if (tally.decision !== null || tally.voted) return;
     tally.voted = true;
     this.works.set(txn, work);
@@ -125,7 +125,7 @@ export class VotingNode implements NodeProgram<Message, Query> {
     this.deliver(payload);
   }
 
-  /** Counts a vote, as every other node does at this place of the order. */
+  /** Counts a delivered vote. Every node does so in the same order. */
   private deliver(vote: Vote): void {
     const tally = this.tallyOf(vote);
     const decision = count(tally, vote);

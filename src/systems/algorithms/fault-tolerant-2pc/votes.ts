@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Decision, Work } from '../shared/shards/transfers.ts';
 
-/** A broadcast vote: that of `node` itself, or somebody's no in its name. */
+/** A broadcast vote: either `node`'s own vote, or a no that another node cast on its behalf. */
 export interface Vote {
   readonly txn: Work['txn'];
   readonly participants: readonly NodeId[];
@@ -9,13 +9,13 @@ export interface Vote {
   readonly vote: 'yes' | 'no';
 }
 
-/** The votes on one transaction, as far as they are delivered here. */
+/** The votes on one transaction that have been delivered to this node. */
 export interface Tally {
   readonly yes: Set<NodeId>;
   decision: Decision | null;
   /** Whether this node itself has voted. */
   voted: boolean;
-  /** In whose name this node has said no. */
+  /** The nodes on whose behalf this node has voted no. */
   readonly suspected: Set<NodeId>;
 }
 
@@ -24,8 +24,8 @@ export function newTally(): Tally {
 }
 
 /**
- * Counts a vote and returns the decision if it makes it. Of a node the first vote counts: a no after its yes is a
- * suspicion that came too late (Kleppmann 2020, §7.1). Every node counts the same votes in the same order.
+ * Counts a vote, and returns the decision if this vote settles it. Only the first vote for each node counts: a no after
+ * that node's yes is a late suspicion (Kleppmann 2020, §7.1). Every node counts the same votes in the same order.
  */
 export function count(tally: Tally, { participants, node, vote }: Vote): Decision | null {
   if (tally.decision !== null || tally.yes.has(node)) return null;

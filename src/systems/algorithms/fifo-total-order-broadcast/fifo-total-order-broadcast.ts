@@ -5,7 +5,7 @@ import { requestClient } from '../shared/request-client.ts';
 import { TotalOrderNode } from '../shared/total-order/broadcast-node.ts';
 import { TOTAL_ORDER_PARAMETERS } from '../shared/total-order/parameters.ts';
 
-/** The strongest of the broadcasts: FIFO order laid over total order. */
+/** The strongest broadcast: FIFO order layered on top of total order. */
 export const fifoTotalOrderBroadcast: System = {
   name: 'fifo-total-order-broadcast',
   about: "total-order broadcast in which each sender's messages keep their order, and so causal too",

@@ -2,7 +2,7 @@ import type { System } from '../../../core/world/system.ts';
 import { type StateBased, stateBasedSystem } from '../shared/crdt/state-based.ts';
 import { merge, type Vector } from '../shared/vector.ts';
 
-/** A counter that only grows: of each replica, what has been added there. */
+/** A grow-only counter. Its state is the sum of the additions made at each replica. */
 export const gCounter: System = stateBasedSystem({
   name: 'g-counter',
   about:
@@ -29,7 +29,7 @@ export const gCounter: System = stateBasedSystem({
   object: (bugs) => counter(bugs),
 });
 
-/** Specification 6 of the comprehensive study. */
+/** The G-Counter (Shapiro et al. 2011, specification 6). */
 export function counter(bugs: ReadonlySet<string>): StateBased<Vector> {
   return {
     empty: {},
@@ -46,7 +46,7 @@ export function totalOf(counts: Vector): number {
   return Object.values(counts).reduce((total, count) => total + count, 0);
 }
 
-/** The mistake: what both have had from a third one counts twice. */
+/** The faulty merge: it adds differing counts, so additions that both replicas already know count twice. */
 function sum(mine: Vector, theirs: Vector): Vector {
   const out: Record<string, number> = { ...mine };
   for (const [node, count] of Object.entries(theirs))

@@ -20,13 +20,13 @@ export const gSet: System = stateBasedSystem({
   object,
 });
 
-/** Specification 11 of the comprehensive study; sorted, so that equal sets look alike. */
+/** The G-Set (Shapiro et al. 2011, specification 11). Elements are sorted, so equal sets are equal arrays. */
 function object(bugs: ReadonlySet<string>): StateBased<Elements> {
   return {
     empty: [],
     update: (elements, { value }) => union(elements, [value as number]),
     merge(mine, theirs) {
-      // Two sets of one size, or a smaller one, are not therefore the same or a part.
+      // The bug: the discarded set need not be a subset of the kept one.
       if (bugs.has('larger-wins')) return theirs.length > mine.length ? theirs : mine;
       return union(mine, theirs);
     },

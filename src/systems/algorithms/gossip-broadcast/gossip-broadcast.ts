@@ -22,7 +22,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** Reliable broadcast that spreads as a disease does. */
+/** Reliable broadcast by epidemic dissemination. */
 export const gossipBroadcast: System = {
   name: 'gossip-broadcast',
   about:

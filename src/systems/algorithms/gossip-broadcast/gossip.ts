@@ -4,38 +4,38 @@ import type { Spread, SpreadContext } from '../shared/broadcast/spread.ts';
 
 export type GossipPacket<P> =
   | { readonly type: 'messages'; readonly messages: readonly Message<P>[] }
-  /** The sender's digest; the receiver answers with the rest, and with its own digest if `answer`. */
+  /** The sender's digest. The receiver responds with the missing messages, and with its own digest if `answer`. */
   | { readonly type: 'digest'; readonly have: Digest; readonly answer: boolean };
 
 /**
- * Of each origin, which of its messages are known: all up to `complete`, and these beyond. A gap may last for ever: of a
- * message that only its origin had, and that is gone with it.
+ * The known sequence numbers of each origin: 1 to `complete`, plus those in `beyond`. A gap is permanent if the origin
+ * crashed while it had the only copy of a message.
  */
 export type Digest = Readonly<
   Record<NodeId, { readonly complete: number; readonly beyond: readonly number[] }>
 >;
 
 export interface GossipOptions {
-  /** Mistakes: `no-anti-entropy`, `no-relay`, `no-dedupe`. */
+  /** Supported bugs: `no-anti-entropy`, `no-relay`, `no-dedupe`. */
   readonly bugs: ReadonlySet<string>;
-  /** Nodes that each node tells of a new message. */
+  /** The number of peers that a new message is forwarded to. */
   readonly fanout: number;
 }
 
-/** Messages of one origin in one packet, at most. */
+/** Maximum number of messages per origin in one packet. */
 const BATCH = 200;
 
-/** The messages of one origin that are here. */
+/** The messages received from one origin. */
 interface Known<P> {
   readonly messages: Map<number, Message<P>>;
-  /** The first so many are all here. */
+  /** Messages 1 to `complete` are all present. */
   complete: number;
 }
 
 /**
- * Epidemic broadcast (Demers et al. 1987): a node tells a rumour that is new to it to a few others, drawn at random (§1.4).
- * That reaches most nodes fast, but all only with luck; so each node now and then compares what it has with one other,
- * and both make up for what they lack (anti-entropy, §1.3).
+ * Epidemic broadcast (Demers et al. 1987). A node forwards each new message to a few random peers (rumour mongering,
+ * §1.4), which reaches most nodes quickly but may miss some. So each node also periodically compares digests with one
+ * peer, and the two exchange their missing messages (anti-entropy, §1.3).
  */
 export class Gossip<P> implements Spread<P, GossipPacket<P>> {
   private readonly host: SpreadContext<P, GossipPacket<P>>;
@@ -48,12 +48,12 @@ export class Gossip<P> implements Spread<P, GossipPacket<P>> {
   }
 
   broadcast(message: Message<P>): void {
-    this.note(message);
-    this.tell(message);
+    this.remember(message);
+    this.forward(message);
   }
 
   restore(message: Message<P>): void {
-    this.note(message);
+    this.remember(message);
   }
 
   onPacket(from: NodeId, packet: GossipPacket<P>): void {
@@ -68,24 +68,24 @@ export class Gossip<P> implements Spread<P, GossipPacket<P>> {
 
   onTick(): void {
     const { peers, random } = this.host.context;
-    // Whom every rumour passes by never hears of it.
+    // The bug: a node that every rumour misses never receives the message.
     if (peers.length === 0 || this.options.bugs.has('no-anti-entropy')) return;
     this.host.output.send(random.pick(peers), this.digest(true));
   }
 
   private receive(message: Message<P>): void {
     const { bugs } = this.options;
-    if (!this.note(message)) {
-      // What came twice counts twice.
+    if (!this.remember(message)) {
+      // The bug: a duplicate is delivered again.
       if (bugs.has('no-dedupe') && message.origin !== this.host.context.id) this.host.accept(message);
       return;
     }
     this.host.accept(message);
-    // Each tells only what it has itself made.
-    if (!bugs.has('no-relay')) this.tell(message);
+    // The bug: each node spreads only its own broadcasts.
+    if (!bugs.has('no-relay')) this.forward(message);
   }
 
-  private tell(message: Message<P>): void {
+  private forward(message: Message<P>): void {
     const { context, output } = this.host;
     const others = context.peers.filter((peer) => peer !== message.origin);
     for (const peer of context.random.shuffle(others).slice(0, this.options.fanout))
@@ -100,7 +100,7 @@ export class Gossip<P> implements Spread<P, GossipPacket<P>> {
     return { type: 'digest', have: Object.fromEntries(have), answer };
   }
 
-  /** Some of what is here and beyond what a node has. */
+  /** The known messages that the digest `have` lacks, up to BATCH per origin. */
   private missing(have: Digest): Message<P>[] {
     const out: Message<P>[] = [];
     for (const [origin, known] of this.known) {
@@ -110,8 +110,8 @@ export class Gossip<P> implements Spread<P, GossipPacket<P>> {
     return out;
   }
 
-  /** False when it was here before. */
-  private note(message: Message<P>): boolean {
+  /** Records a message. Returns false if it was already known. */
+  private remember(message: Message<P>): boolean {
     const { origin, n } = message;
     let known = this.known.get(origin);
     if (known === undefined) this.known.set(origin, (known = { messages: new Map(), complete: 0 }));

@@ -17,7 +17,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** Retries make a call happen at least once, a table of what was done at most once; both together, once. */
+/** Exactly-once RPC: retries give at-least-once execution, and a deduplication table gives at-most-once. */
 export const idempotentRpc: System = {
   name: 'idempotent-rpc',
   about:

@@ -5,7 +5,7 @@ export type RpcMessage =
   | { readonly type: 'calls'; readonly calls: readonly Query[] }
   | { readonly type: 'result'; readonly id: string; readonly answer: Answer };
 
-/** The request's id: the same for each try of one request, whichever node it comes through, and for no other request. */
+/** The unique id of a request. Every retry has the same id, even through another node. */
 export function idOf({ client, sequence }: Query): string {
   return `${client}.${sequence}`;
 }

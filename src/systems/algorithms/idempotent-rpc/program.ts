@@ -10,14 +10,14 @@ import { Stub } from './stub.ts';
 
 export interface RpcOptions {
   readonly bugs: ReadonlySet<string>;
-  /** After which time a call is sent again, ns. */
+  /** Retry interval for calls, in ns. */
   readonly retry: Nanos;
 }
 
 const FILE = 'performed';
 const TICK = 'retry';
 
-/** A node on which clients call; the first of all nodes is also the server. */
+/** A node that forwards its clients' calls. The first node is also the server. */
 export class RpcNode implements NodeProgram<RpcMessage, Query> {
   private readonly context: NodeContext<RpcMessage>;
   private readonly retry: Nanos;
@@ -63,7 +63,7 @@ export class RpcNode implements NodeProgram<RpcMessage, Query> {
     return this.server !== null;
   }
 
-  /** The answer leaves when what was done is on the disk. */
+  /** Performs a call. Output commit holds the response back until the call's record is on disk. */
   private serve(from: NodeId, query: Query): void {
     const answer = this.server?.serve(query, (performed) => this.output.record(performed));
     if (answer !== undefined) this.output.send(from, { type: 'result', id: idOf(query), answer });

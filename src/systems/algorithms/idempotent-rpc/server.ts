@@ -2,12 +2,12 @@ import type { Query } from '../shared/log-client.ts';
 import { performOnce, type Sessions } from '../shared/sessions.ts';
 import { type Answer, emptyStateMachine, isReadOnly, perform } from '../shared/state-machine.ts';
 
-/** Of a request that its client has long gone on from, and so waits for no longer. */
+/** The response to an old request whose client has since sent a newer one and no longer waits. */
 const SUPERSEDED: Answer = { type: 'fail', error: 'superseded' };
 
 /**
- * The state, and the table of what was done already: whoever asks again is given the answer that it had. The table changes
- * together with the state and is on the disk together with it: so each request takes effect once.
+ * The state machine and its deduplication table, which answers a retry with the original response. Both are rebuilt
+ * from the same log records, so each request takes effect once, even across a crash.
  */
 export class Server {
   private readonly bugs: ReadonlySet<string>;
@@ -20,31 +20,31 @@ export class Server {
     this.bugs = bugs;
   }
 
-  /** Requests performed before a crash. */
+  /** Replays a request that was performed before a crash. */
   restore(query: Query): void {
-    // The state comes back, and nobody knows any more what it is made of.
+    // The bug: the state is restored, but the deduplication table is not.
     if (this.bugs.has('dedupe-lost-at-crash')) this.apply(query);
     else this.performOnce(query, () => this.apply(query));
   }
 
-  /** `record` is called before a request is performed that was not performed before. */
+  /** Serves a request. Calls `record` before it performs an update for the first time. */
   serve(query: Query, record: (query: Query) => void): Answer {
-    // What changes nothing may be done as often as one likes.
+    // Reads are safe to repeat.
     if (isReadOnly(query.operation)) return perform(this.machine, query.operation);
-    const first = () => {
+    const execute = () => {
       record(query);
       return this.apply(query);
     };
-    // At least once: each copy that arrives is performed.
-    if (this.bugs.has('no-dedupe')) return first();
-    return this.performOnce(query, first) ?? SUPERSEDED;
+    // The bug: every copy that arrives is performed.
+    if (this.bugs.has('no-dedupe')) return execute();
+    return this.performOnce(query, execute) ?? SUPERSEDED;
   }
 
-  private performOnce({ client, sequence, operation }: Query, first: () => Answer): Answer | null {
-    // Who asks for the same as before is taken for one who asks again.
+  private performOnce({ client, sequence, operation }: Query, execute: () => Answer): Answer | null {
+    // The bug: a new request that equals an earlier one is mistaken for a retry.
     if (this.bugs.has('dedupe-by-value'))
-      return performOnce(this.sessions, `${client} ${JSON.stringify(operation)}`, 0, first);
-    return performOnce(this.sessions, client, sequence, first);
+      return performOnce(this.sessions, `${client} ${JSON.stringify(operation)}`, 0, execute);
+    return performOnce(this.sessions, client, sequence, execute);
   }
 
   private apply(query: Query): Answer {

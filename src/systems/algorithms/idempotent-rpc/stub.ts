@@ -9,14 +9,11 @@ import { idOf, type RpcMessage } from './messages.ts';
 /** A call that has no result yet. */
 interface Pending {
   readonly request: RequestId;
-  /** It has been sent for a whole round of retries. */
+  /** Whether the call was already pending at the previous tick. */
   old: boolean;
 }
 
-/**
- * The caller's side (Birrell and Nelson 1984): sends a call to the server again and again, always with the same id,
- * until the result comes.
- */
+/** The caller's side of RPC (Birrell and Nelson 1984): retransmits a call with the same id until its result arrives. */
 export class Stub {
   private readonly output: OutputCommit<RpcMessage>;
   private readonly server: NodeId;
@@ -43,9 +40,9 @@ export class Stub {
     if (pending !== undefined) this.output.reply(pending.request, answer);
   }
 
-  /** Called every so often. */
+  /** Called once per retry interval. */
   onTick(): void {
-    // At most once: what got no answer is given up, and said to have failed; but it may have been performed.
+    // The bug: an unanswered call is reported as failed, although it may have been performed.
     if (this.bugs.has('no-retry')) this.giveUpOld();
     else this.links.resend();
   }

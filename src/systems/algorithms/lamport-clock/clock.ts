@@ -1,6 +1,6 @@
 import type { LogicalClock } from '../shared/event-log.ts';
 
-/** One counter (Lamport 1978). */
+/** A Lamport clock: a single counter (Lamport 1978). IR1 and IR2 are the paper's implementation rules. */
 export class LamportClock implements LogicalClock<number> {
   private time = 0;
   private readonly bugs: ReadonlySet<string>;
@@ -14,12 +14,12 @@ export class LamportClock implements LogicalClock<number> {
     return ++this.time;
   }
 
-  /** IR2 (a): the message carries the timestamp of its sending. */
+  /** IR2 (a): the message carries the timestamp of its send event. */
   send(): number {
     return ++this.time;
   }
 
-  /** IR2 (b): the receipt comes after all that its node has seen, and after the sending. */
+  /** IR2 (b): a receive event is later than the node's earlier events and than the send event. */
   receive(stamp: number): number {
     const seen = this.bugs.has('missing-max') ? this.time : Math.max(this.time, stamp);
     this.time = this.bugs.has('no-increment-on-receive') ? seen : seen + 1;

@@ -3,26 +3,26 @@ import { FifoOrder } from '../shared/broadcast/fifo-order.ts';
 import type { Message, Payload } from '../shared/broadcast/message.ts';
 import type { Order } from '../shared/broadcast/order.ts';
 
-/** Without a value it only tells the sender's time. */
+/** A payload with a timestamp. One without a value only announces the sender's time. */
 export interface TimedPayload extends Payload {
-  /** By the sender's Lamport clock. */
+  /** The sender's Lamport time. */
   readonly time: number;
 }
 
 /**
- * Delivers messages in the order of their Lamport timestamps, each when nothing earlier can come any more: every node has
- * been heard with that time or a later one, and is heard in its own order (Lamport 1978, "Ordering the Events Totally",
- * rule 5).
+ * Delivers messages in Lamport timestamp order. A message is stable, and is delivered, once every node has sent a
+ * timestamp at least as large: links are FIFO, so no earlier message can still arrive (Lamport 1978, "Ordering the
+ * Events Totally", rule 5).
  */
 export class LamportOrder implements Order<TimedPayload> {
   private readonly nodes: readonly NodeId[];
   private readonly bugs: ReadonlySet<string>;
   private readonly fifo = new FifoOrder<TimedPayload>(new Set());
   private clock = 0;
-  /** The last time that was heard from each node, this one too. */
+  /** The latest timestamp received from each node, including this one. */
   private readonly heard = new Map<NodeId, number>();
   private readonly self: NodeId;
-  /** Not delivered yet, in order. */
+  /** Undelivered messages, in delivery order. */
   private readonly queue: Message<TimedPayload>[] = [];
 
   /** `bugs`: `ties-not-broken`, `does-not-wait`. */
@@ -48,16 +48,16 @@ export class LamportOrder implements Order<TimedPayload> {
     return this.queue.splice(0, ready);
   }
 
-  /** Tells the time when somebody may wait for it. */
+  /** Announces this node's time if a queued message cannot become stable without it. */
   announcement(): TimedPayload | undefined {
     const last = this.queue.at(-1);
     if (last === undefined || this.heardFrom(this.self) >= last.payload.time) return undefined;
     return { time: ++this.clock };
   }
 
-  /** Nothing that comes before it can arrive any more. */
+  /** Whether no message with an earlier timestamp can still arrive. */
   private isStable({ payload }: Message<TimedPayload>): boolean {
-    // The first of those that have come: an earlier one may be on its way.
+    // The bug: an earlier message may still be in flight.
     if (this.bugs.has('does-not-wait')) return true;
     return this.nodes.every((node) => this.heardFrom(node) >= payload.time);
   }
@@ -74,7 +74,7 @@ export class LamportOrder implements Order<TimedPayload> {
 
   private isBefore(a: Message<TimedPayload>, b: Message<TimedPayload>): boolean {
     if (a.payload.time !== b.payload.time) return a.payload.time < b.payload.time;
-    // Of the same time, the first to arrive comes first: here one, there the other.
+    // The bug: ties are delivered in arrival order, which differs between nodes.
     return this.bugs.has('ties-not-broken') ? false : a.origin < b.origin;
   }
 }

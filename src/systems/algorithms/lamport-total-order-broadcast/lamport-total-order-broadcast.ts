@@ -3,7 +3,7 @@ import { floodingDeployment } from '../shared/broadcast/deployment.ts';
 import { FLOODING_PARAMETERS } from '../shared/broadcast/parameters.ts';
 import { LamportOrder } from './lamport-order.ts';
 
-/** Total order without a leader, and without tolerance of a node that is gone. */
+/** Total-order broadcast without a leader. It blocks while any node is down. */
 export const lamportTotalOrderBroadcast: System = {
   name: 'lamport-total-order-broadcast',
   about: 'total-order broadcast by Lamport clocks: delivered once every node has passed its timestamp',

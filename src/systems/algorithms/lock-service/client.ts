@@ -5,26 +5,25 @@ import type { ClientContext } from '../../../core/world/system.ts';
 import { LogClient } from '../shared/log-client.ts';
 import type { Settings } from './settings.ts';
 
-/** A lock that this client has got. */
+/** A lock that this client has acquired. `over` is set when the client stops trusting the lease. */
 interface Claim {
   over: boolean;
 }
 
 /**
- * A client that relies on a lock for half its lease, counted from before it asked for it: the service's clocks may run
- * up to twice as fast. It writes only as long as it holds the lock by that; what happens to a write on its way is
- * nothing that it could know.
+ * A client that trusts a lock for half its lease, measured from before the request, which allows the service's clocks
+ * to run up to twice as fast. It sends writes only within that time, but a write may still be delayed in transit.
  */
 export class LockClient implements Client {
   private readonly context: ClientContext;
   private readonly log: LogClient;
-  private readonly reliable: Nanos;
+  private readonly trustedFor: Nanos;
   private readonly claims = new Map<Invocation['key'], Claim>();
 
   constructor(context: ClientContext, settings: Settings) {
     this.context = context;
     this.log = new LogClient(context, settings['try-timeout'], 'lock');
-    this.reliable = Math.floor(settings['lock-lease'] / 2);
+    this.trustedFor = Math.floor(settings['lock-lease'] / 2);
   }
 
   open(node: NodeId): Promise<void> {
@@ -45,12 +44,12 @@ export class LockClient implements Client {
 
   private async acquire(operation: Invocation): Promise<Completion> {
     const claim: Claim = { over: false };
-    void this.context.sleep(this.reliable).then(() => {
+    void this.context.sleep(this.trustedFor).then(() => {
       claim.over = true;
     });
     const completion = await this.log.invoke(operation);
     if (completion.type !== 'ok') return completion;
     this.claims.set(operation.key, claim);
-    return { type: 'ok', value: { token: completion.value, lease: this.reliable } };
+    return { type: 'ok', value: { token: completion.value, lease: this.trustedFor } };
   }
 }

@@ -3,7 +3,7 @@ import { LockClient } from './client.ts';
 import { LockServiceProgram } from './program.ts';
 import { PARAMETERS, type Settings } from './settings.ts';
 
-/** Locks that don't stay locked when their holder is gone (Burrows 2006; Kleppmann, How to do distributed locking, 2016). */
+/** Locks that expire when their holder fails (Burrows 2006; Kleppmann, How to do distributed locking, 2016). */
 export const lockService: System = {
   name: 'lock-service',
   about: 'locks with leases and fencing tokens, kept in a log that is replicated by Multi-Paxos',

@@ -4,16 +4,16 @@ import type { Answer, Operation } from '../shared/state-machine.ts';
 
 /** A lock, and the resource that it guards. */
 interface Lock {
-  /** The fencing token of the latest acquisition: each gets one more than the one before. */
+  /** The fencing token of the latest acquisition. Each acquisition increments it. */
   token: number;
   held: boolean;
-  /** When this replica learnt of the acquisition, by its clock: never before it happened. Not replicated. */
+  /** Local time at which this replica applied the acquisition, so never earlier than the grant. Not replicated. */
   since: Nanos;
   /** The token of the write that the resource accepted last. */
   written: number;
 }
 
-/** A lock whose holder has had it for as long as its lease. */
+/** A lock whose lease has expired. */
 export interface Overdue {
   readonly key: string;
   readonly token: number;
@@ -36,7 +36,7 @@ export class Locks implements StateMachine {
       case 'acquire':
         return this.acquire(lock);
       case 'release':
-        // Whose lease is over holds nothing any more: it must not take the lock away from the next one.
+        // The token check stops a client with an expired lease from releasing the next holder's lock.
         return free(lock, this.bugs.has('release-without-token') ? lock.token : (value as number));
       case 'expire':
         return free(lock, value as number);
@@ -47,7 +47,7 @@ export class Locks implements StateMachine {
     }
   }
 
-  /** Locks that this replica knows to have been held for so long. */
+  /** The locks that have been held for at least `lease`, by this replica's clock. */
   overdue(lease: Nanos): Overdue[] {
     const now = this.clock();
     return [...this.locks]
@@ -63,10 +63,10 @@ export class Locks implements StateMachine {
     return { type: 'ok', value: lock.token };
   }
 
-  /** A write to the resource, which knows nothing of leases: it only never goes back to an older token. */
+  /** Writes to the resource. The resource ignores leases, and only rejects tokens older than the last accepted one. */
   private write(lock: Lock, token: number): Answer {
     const after = lock.written;
-    // A holder may believe in its lease when that is over, or its request may have been on its way for long.
+    // Fencing is needed because a holder may not notice that its lease expired, or its write may be delayed.
     if (token < after && !this.bugs.has('no-fencing')) return { type: 'fail', error: 'fenced' };
     lock.written = token;
     return { type: 'ok', value: { after } };

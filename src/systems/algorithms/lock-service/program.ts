@@ -6,16 +6,16 @@ import { MultiPaxosProgram } from '../shared/multi-paxos/program.ts';
 import { Locks } from './locks.ts';
 import type { Settings } from './settings.ts';
 
-/** Leases are looked at so many times while one lasts. */
-const LOOKS = 8;
+/** The number of expiry checks per lease duration. */
+const CHECKS_PER_LEASE = 8;
 
-/** A replica of the locks. Whichever leads ends leases, by commands in the log, so that all replicas do it alike. */
+/** A replica of the locks. The leader expires leases through commands in the log, so that all replicas agree. */
 export class LockServiceProgram extends MultiPaxosProgram {
   private readonly locks: Locks;
   private readonly lease: Nanos;
 
   constructor(context: NodeContext<Message>, settings: Settings, bugs: ReadonlySet<string>) {
-    // How long a lease has lasted is for the monotonic clock to say: a wall clock that is set forward ends it early.
+    // Leases need the monotonic clock: a wall clock that jumps forward ends them early.
     const clock = () => (bugs.has('lease-by-wall-clock') ? context.wallClock() : context.monotonic());
     const machine = new Locks(clock, bugs);
     super(context, { settings, bugs: new Set(), machine });
@@ -25,7 +25,7 @@ export class LockServiceProgram extends MultiPaxosProgram {
 
   override onStart(): void {
     super.onStart();
-    this.lookLater();
+    this.scheduleExpiryCheck();
   }
 
   override onTimer(name: string): void {
@@ -33,16 +33,16 @@ export class LockServiceProgram extends MultiPaxosProgram {
       super.onTimer(name);
       return;
     }
-    this.lookLater();
+    this.scheduleExpiryCheck();
     if (!this.leads()) return;
     for (const { key, token } of this.locks.overdue(this.lease)) {
-      // The token is the sequence number: proposed twice, it ends that acquisition and no later one.
+      // The token serves as the sequence number, so a duplicate proposal cannot expire a later acquisition.
       const operation = { f: 'expire', key, value: token };
       propose(this.node, { type: 'command', client: `lease of ${key}`, sequence: token, operation }, null);
     }
   }
 
-  private lookLater(): void {
-    this.node.context.setTimer('leases', Math.floor(this.lease / LOOKS));
+  private scheduleExpiryCheck(): void {
+    this.node.context.setTimer('leases', Math.floor(this.lease / CHECKS_PER_LEASE));
   }
 }

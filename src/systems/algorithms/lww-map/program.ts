@@ -3,7 +3,7 @@ import type { DiskError, NodeContext, NodeProgram, RequestId } from '../../../co
 import { appendRecord, readRecords, replaceRecords } from '../shared/record-file.ts';
 import type { Query } from '../shared/request-client.ts';
 
-/** When and where a value was written; of two values for one key the later wins, on equal times the greater node. */
+/** The time and node of a write. The later time wins, and the greater node id breaks ties. */
 interface Stamp {
   readonly time: number;
   readonly node: NodeId;
@@ -16,12 +16,12 @@ interface Entry {
 }
 
 type Message =
-  /** New entries: of a write just made, or those that a digest lacked. */
+  /** Entries that were just written, or that the receiver's digest lacked. */
   | { readonly type: 'entries'; readonly entries: readonly Entry[] }
-  /** The sender's digest; the receiver answers with what is later, and with its own digest if `answer`. */
+  /** The sender's digest. The receiver responds with its newer entries, and with its own digest if `answer`. */
   | { readonly type: 'digest'; readonly stamps: Readonly<Record<string, Stamp>>; readonly answer: boolean };
 
-/** An entry on its way to the disk. It is shown to nobody before it is safe, or a crash could take it back. */
+/** An entry that awaits a sync. It stays invisible until it is durable, because a crash could otherwise undo it. */
 interface Incoming {
   readonly entry: Entry;
   /** The client that wrote it here; null when it came from a peer. */
@@ -36,12 +36,12 @@ export interface LwwMapOptions {
 
 const FILE = 'entries';
 
-/** A replica of a map in which the last writer wins, kept alike by gossip (Demers et al. 1987, anti-entropy). */
+/** A replica of a last-writer-wins map, synchronized by anti-entropy (Demers et al. 1987). */
 export class LwwMapNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly options: LwwMapOptions;
   private readonly entries = new Map<string, Entry>();
-  /** Lamport's logical clock (1978): greater than any time this node has seen. */
+  /** Lamport's logical clock (1978): at least as large as any time that this node has seen. */
   private clock = 0;
   private ready = false;
   private incoming: Incoming[] = [];
@@ -95,19 +95,19 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
   }
 
   onSynced(tag: string, error?: DiskError): void {
-    // After a failed sync nobody knows what is on the disk: start anew from what can be read.
+    // After a failed sync the disk's contents are unknown, so crash and recover from whatever is readable.
     if (error !== undefined) throw error;
     if (tag === 'start') {
       this.ready = true;
-      // Without anti-entropy a replica hears of a write once, or never.
+      // The bug: each write is sent only once, so a replica that misses it never gets it.
       if (!this.options.bugs.has('no-anti-entropy')) this.gossipLater();
       return;
     }
-    const safe = this.syncing ?? [];
+    const durable = this.syncing ?? [];
     this.syncing = null;
     this.syncNext();
     const written: Entry[] = [];
-    for (const { entry, request } of safe) {
+    for (const { entry, request } of durable) {
       this.merge(entry);
       if (request === null) continue;
       this.context.reply(request, { type: 'ok' });
@@ -118,7 +118,7 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
   }
 
   private nextTime(): number {
-    // A wall clock that is set back makes the later write the older one, and it is lost.
+    // The bug: if the wall clock is set back, a later write gets an older timestamp and is lost.
     if (this.options.bugs.has('wall-clock')) return this.context.wallClock();
     return ++this.clock;
   }
@@ -130,7 +130,7 @@ export class LwwMapNode implements NodeProgram<Message, Query> {
 
   private isLater(a: Stamp, b: Stamp): boolean {
     if (a.time !== b.time) return a.time > b.time;
-    // With ties unbroken each node keeps what it heard first, which differs from node to node.
+    // The bug: without a tie-breaker each node keeps the write that arrived first, which differs between nodes.
     return !this.options.bugs.has('merge-not-commutative') && a.node > b.node;
   }
 

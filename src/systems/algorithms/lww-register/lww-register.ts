@@ -8,10 +8,10 @@ interface Version {
   readonly ts: Timestamp;
 }
 
-/** By the name of the register. */
+/** The current version of each register, by key. */
 type Registers = Readonly<Record<string, Version>>;
 
-/** Registers each of which keeps the write with the latest timestamp. */
+/** Last-writer-wins registers: each keeps the write with the latest timestamp. */
 export const lwwRegister: System = stateBasedSystem({
   name: 'lww-register',
   about: 'last-writer-wins registers: every write has a timestamp, the merge keeps the later',
@@ -41,13 +41,13 @@ export const lwwRegister: System = stateBasedSystem({
   object,
 });
 
-/** Specification 8 of the comprehensive study, for each key. */
+/** One LWW-Register per key (Shapiro et al. 2011, specification 8). */
 function object(bugs: ReadonlySet<string>): StateBased<Registers> {
   return {
     empty: {},
     update(registers, { key, value, origin, number }) {
       const { ts } = registers[key] ?? { ts: NEVER };
-      // A time that is not after the one that was seen may lose against it.
+      // The bug: the local update count may not exceed the current timestamp, and then the write is lost.
       const n = bugs.has('clock-not-merged') ? number : ts.n + 1;
       const version = { value, ts: { n, writer: bugs.has('ties-unbroken') ? '' : origin } };
       return isLater(version.ts, ts) ? { ...registers, [key]: version } : registers;

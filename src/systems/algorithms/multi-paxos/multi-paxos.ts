@@ -20,7 +20,7 @@ export const multiPaxos: System = {
     'van Renesse and Altinbuken, Paxos Made Moderately Complex, ACM Computing Surveys 2015',
   ],
   assumes: { network: 'fair-loss', nodes: 'crash-recovery', timing: 'asynchronous' },
-  // A lease trusts that clocks run about equally fast, as sound ones do.
+  // Leases assume that clocks run at about the same rate.
   assumesWith: ({ reads }) => ({
     network: 'fair-loss',
     nodes: 'crash-recovery',
