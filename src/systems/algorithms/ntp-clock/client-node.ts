@@ -10,7 +10,7 @@ import { type Sample, sampleOf } from './sample.ts';
 import type { Settings } from './settings.ts';
 import { Stopwatches } from './stopwatches.ts';
 
-/** A node that asks the server for the time, corrects its own clock by it, and knows how wrong that may be. */
+/** An NTP client: it polls the server, corrects its own clock and tracks an error bound. */
 export class TimeClient implements NodeProgram<TimeMessage, Query> {
   private readonly context: NodeContext<TimeMessage>;
   private readonly settings: Settings;
@@ -19,7 +19,7 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
   private readonly clock: DisciplinedClock;
   private readonly life: number;
   private readonly stopwatches: Stopwatches;
-  /** How far the clock might be from true time, its remaining offset aside, when the oscillator stood at `at`. */
+  /** The clock's error bound at monotonic time `at`, excluding the offset that remains to be slewed. */
   private bound: { readonly error: Nanos; readonly at: Nanos } | null = null;
   private panicked = false;
 
@@ -33,10 +33,10 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
     this.server = server;
     this.settings = settings;
     this.bugs = bugs;
-    const wrongBy = bootOffset(settings['boot-offset'], context.random);
-    this.clock = new DisciplinedClock(() => context.monotonic(), context.wallClock() + wrongBy);
+    const initialOffset = bootOffset(settings['boot-offset'], context.random);
+    this.clock = new DisciplinedClock(() => context.monotonic(), context.wallClock() + initialOffset);
     this.life = context.random.uint32();
-    // How long something takes is for the oscillator to say: the time of day may be corrected meanwhile.
+    // Durations need the monotonic clock, because the time of day may be corrected during a measurement.
     const elapsed = () => (bugs.has('elapsed-by-wall-clock') ? this.clock.read() : context.monotonic());
     this.stopwatches = new Stopwatches(context, elapsed);
   }
@@ -45,7 +45,7 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
     this.poll();
   }
 
-  /** `read`: → the time, with its error bound, null while there is none. `elapsed`: a time to wait → how long it took. */
+  /** `read` returns the time and its error bound (null until synchronized). `elapsed` waits and measures the wait. */
   onRequest(request: RequestId, { f, value }: Query): void {
     const { clock, life, context } = this;
     if (f === 'elapsed') {
@@ -59,11 +59,11 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
   }
 
   onMessage(_from: NodeId, message: TimeMessage): void {
-    // An answer to a question that was asked by another clock, before a step or a restart, tells nothing about this one.
+    // Ignore responses to requests from before a step or restart: their t1 is on a different time scale.
     if (message.type !== 'response' || message.clock !== this.clockName() || this.panicked) return;
     const sample = sampleOf(message, this.clock.read(), this.bugs);
     const current = this.error();
-    // A sample that took long is worth less than what is known already (RFC 5905, section 10: the clock filter).
+    // Discard a sample whose error is no smaller than the current bound (RFC 5905, section 10: the clock filter).
     if (current === null || sample.error < current) this.correct(sample);
   }
 
@@ -83,7 +83,7 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
       return;
     }
     this.bound = { error, at: this.context.monotonic() };
-    // Who measures time by this clock bears that it goes a little fast or slow, but not that it goes back.
+    // Slew small offsets: applications tolerate a slightly fast or slow clock, but not one that goes back.
     if (size >= STEP || this.bugs.has('steps-small-offsets')) this.clock.step(offset);
     else this.clock.slew(offset);
   }
@@ -100,13 +100,10 @@ export class TimeClient implements NodeProgram<TimeMessage, Query> {
   }
 }
 
-/** How wrong the clock of a machine is that has just been switched on: from 1 ms up, small ones as likely as large. */
-function bootOffset(most: Nanos, random: RandomStream): Nanos {
+/** A random initial clock offset of either sign. Its size is roughly log-uniform between 1 ms and `max`. */
+function bootOffset(max: Nanos, random: RandomStream): Nanos {
   let doublings = 0;
-  while (MILLISECOND * 2 ** (doublings + 1) <= most) doublings++;
-  const size = Math.min(
-    most,
-    Math.floor(MILLISECOND * 2 ** random.int(doublings + 1) * (1 + random.float())),
-  );
+  while (MILLISECOND * 2 ** (doublings + 1) <= max) doublings++;
+  const size = Math.min(max, Math.floor(MILLISECOND * 2 ** random.int(doublings + 1) * (1 + random.float())));
   return random.chance(0.5) ? size : -size;
 }

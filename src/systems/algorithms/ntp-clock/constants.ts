@@ -1,13 +1,13 @@
 import { MILLISECOND, type Nanos, SECOND } from '../../../core/world/nanos.ts';
 
-/** The worst that a sound oscillator does, parts in a million (Corbett et al. 2012, section 3; NTP: 500, of which 15 are typical). */
+/** Maximum drift of a healthy oscillator, in ppm (Corbett et al. 2012, section 3; NTP allows 500, and 15 is typical). */
 export const DRIFT_PPM = 200;
 
-/** How fast an offset is slewed away, parts in a million (Mills 2010; the limit of Unix kernels). */
+/** The slew rate, in ppm (Mills 2010; the limit of Unix kernels). */
 export const SLEW_PPM = 500;
 
-/** Offsets from here on are stepped away at once (RFC 5905, section 11.3: STEPT, there 128 ms). */
+/** Offsets of at least this size are stepped instead of slewed (RFC 5905, section 11.3: STEPT, there 128 ms). */
 export const STEP: Nanos = 125 * MILLISECOND;
 
-/** An offset beyond this is somebody else's affair: the client gives up (RFC 5905, section 11.3: PANICT). */
+/** The client gives up on an offset larger than this (RFC 5905, section 11.3: PANICT). */
 export const PANIC: Nanos = 1000 * SECOND;

@@ -1,12 +1,12 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import { SLEW_PPM } from './constants.ts';
 
-/** A time of day made of an oscillator that only counts, and of corrections. Between steps it never goes back. */
+/** A time-of-day clock: a free-running oscillator plus corrections. It is monotonic between steps. */
 export class DisciplinedClock {
-  /** How often it was stepped. */
+  /** The number of steps so far. */
   steps = 0;
   private readonly oscillator: () => Nanos;
-  /** Its reading when the oscillator stood at `since`, and the offset that was to be slewed away from then on. */
+  /** The clock's reading at oscillator time `since`. `offset` is the amount to slew from then on. */
   private time: Nanos;
   private since: Nanos;
   private offset: Nanos = 0;
@@ -21,18 +21,18 @@ export class DisciplinedClock {
     return this.time + (this.oscillator() - this.since) + this.slewed();
   }
 
-  /** The rest of the offset to be slewed away, ns: positive where the clock is behind. */
+  /** The offset that remains to be slewed, in ns. Positive if the clock is behind. */
   remaining(): Nanos {
     return this.offset - this.slewed();
   }
 
-  /** Goes a little faster, or slower, until the offset is gone. */
+  /** Runs the clock SLEW_PPM faster or slower until the offset is corrected. */
   slew(offset: Nanos): void {
     this.rebase();
     this.offset = offset;
   }
 
-  /** Corrects the offset at once, though it may go back. */
+  /** Corrects the offset immediately. The clock may jump back. */
   step(offset: Nanos): void {
     this.rebase();
     this.time += offset;

@@ -2,9 +2,9 @@ import type { Nanos } from '../../../core/world/nanos.ts';
 
 export interface TimeRequest {
   readonly type: 'request';
-  /** The client's clock at the time of the question: of which life, after how many steps. */
+  /** Identifies the client's time scale: its incarnation and the number of steps so far. */
   readonly clock: string;
-  /** When it asked, by that clock. */
+  /** The send time, by the client's clock. */
   readonly t1: Nanos;
 }
 

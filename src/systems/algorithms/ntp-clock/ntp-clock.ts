@@ -4,7 +4,7 @@ import { TimeClient } from './client-node.ts';
 import { TimeServer } from './server.ts';
 import { PARAMETERS, type Settings } from './settings.ts';
 
-/** Physical time, from a server. */
+/** Physical clock synchronization with a time server, as in NTP. */
 export const ntpClock: System = {
   name: 'ntp-clock',
   about:

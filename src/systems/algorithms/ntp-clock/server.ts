@@ -7,7 +7,7 @@ import type { TimeMessage } from './messages.ts';
 import type { Settings } from './settings.ts';
 import { Stopwatches } from './stopwatches.ts';
 
-/** The time server. Its machine's wall clock has a good reference; the server follows it without jumping with it. */
+/** The time server. Its clock tracks the machine's wall clock, an accurate reference, and slews out small jumps. */
 export class TimeServer implements NodeProgram<TimeMessage, Query> {
   private readonly context: NodeContext<TimeMessage>;
   private readonly settings: Settings;

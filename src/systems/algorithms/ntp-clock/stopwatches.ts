@@ -1,14 +1,13 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NodeContext, RequestId } from '../../../core/world/node-program.ts';
 
-/** Measures how long waiting takes. */
+/** Serves `elapsed` requests: waits for a given time and reports the duration that `clock` measured. */
 export class Stopwatches {
   private readonly context: NodeContext<never>;
   private readonly clock: () => Nanos;
   private readonly running = new Map<string, { readonly request: RequestId; readonly since: Nanos }>();
   private started = 0;
 
-  /** `clock` is what it measures by. */
   constructor(context: NodeContext<never>, clock: () => Nanos) {
     this.context = context;
     this.clock = clock;
@@ -21,7 +20,7 @@ export class Stopwatches {
     this.context.setTimer(name, wait);
   }
 
-  /** False if the timer is none of its own. */
+  /** Handles a timer. Returns false if it does not belong to a stopwatch. */
   onTimer(name: string): boolean {
     const watch = this.running.get(name);
     if (watch === undefined) return false;

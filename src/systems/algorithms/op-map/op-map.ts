@@ -2,18 +2,18 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { System } from '../../../core/world/system.ts';
 import { type OperationBased, operationBasedSystem } from '../shared/crdt/operation-based.ts';
 
-/** Names one put, as no other is named. */
+/** The unique id of a put. */
 type Tag = `${NodeId}:${number}`;
 
 interface Effect {
   readonly key: string;
-  /** The puts of the key that the source had seen: it replaces these. */
+  /** The puts of this key that the source had seen, which this operation replaces. */
   readonly replaces: readonly Tag[];
-  /** Of a put. */
+  /** The value of a put. Absent for a delete. */
   readonly value?: unknown;
 }
 
-/** A map whose concurrent values stand side by side, until somebody who has seen them puts another. */
+/** A map that keeps concurrent values side by side, until a put that has seen them replaces them. */
 export const opMap: System = operationBasedSystem({
   name: 'op-map',
   about:
@@ -50,7 +50,7 @@ export const opMap: System = operationBasedSystem({
   object: (bugs) => new MultiValueMap(bugs),
 });
 
-/** Multi-value registers by key (Shapiro et al., A comprehensive study of CRDTs, 2011, specification 10, by operations). */
+/** An operation-based multi-value register per key (Shapiro et al., A comprehensive study of CRDTs, 2011, spec. 10). */
 class MultiValueMap implements OperationBased<Effect> {
   private readonly bugs: ReadonlySet<string>;
   private readonly puts = new Map<string, Map<Tag, unknown>>();
@@ -69,7 +69,7 @@ class MultiValueMap implements OperationBased<Effect> {
     { origin, number }: { readonly origin: NodeId; readonly number: number },
   ): void {
     const puts = this.putsOf(key);
-    // What the source had not seen is concurrent, and none of its business.
+    // Puts that the source had not seen are concurrent with this operation, and must survive it.
     for (const tag of this.bugs.has('replaces-all') ? [...puts.keys()] : replaces) puts.delete(tag);
     if (value !== undefined) puts.set(`${origin}:${number}`, value);
   }

@@ -1,20 +1,20 @@
 import type { System } from '../../../core/world/system.ts';
 import { type StateBased, stateBasedSystem } from '../shared/crdt/state-based.ts';
 
-/** Names one add, as no other is named. */
+/** The unique id of an add. */
 type Tag = string;
 
 interface Tags {
-  /** Of each element, the adds of it that nobody has removed. */
+  /** For each element, the tags of its adds that have not been removed. */
   readonly live: Readonly<Record<string, readonly Tag[]>>;
-  /** The adds that were removed, in the order in which that was heard. */
+  /** The tags of removed adds, in the order in which this replica learned of them. */
   readonly tombstones: readonly Tag[];
 }
 
-/** The tombstones that are left when they are collected. */
-const FEW_TOMBSTONES = 5;
+/** The number of tombstones that the bug `tombstones-collected` keeps. */
+const KEPT_TOMBSTONES = 5;
 
-/** A set of which one may also take out: an add that the remover did not know stays. */
+/** An observed-remove set: a remove affects only the adds that its replica has seen. */
 export const orSet: System = stateBasedSystem({
   name: 'or-set',
   about: 'observed-remove set: a remove takes out the adds that it has seen, so a concurrent add wins',
@@ -50,10 +50,10 @@ export const orSet: System = stateBasedSystem({
   object,
 });
 
-/** Specification 15 of the comprehensive study, by states. */
+/** A state-based OR-Set (Shapiro et al. 2011, specification 15). */
 function object(bugs: ReadonlySet<string>): StateBased<Tags> {
-  /** Of this process. */
-  let made = 0;
+  /** The number of adds since this process started. */
+  let addCount = 0;
   return {
     empty: { live: {}, tombstones: [] },
     update({ live, tombstones }, { f, value, origin, number }) {
@@ -63,15 +63,15 @@ function object(bugs: ReadonlySet<string>): StateBased<Tags> {
         const dead = bugs.has('remove-wins') ? [...seen, `all of ${element}`] : seen;
         return collected({ live: { ...live, [element]: [] }, tombstones: union(tombstones, dead) });
       }
-      // Counted in memory, a tag comes back after a crash.
-      const tag = `${origin}:${bugs.has('tags-not-unique') ? ++made : number}`;
-      return without({ live: { ...live, [element]: union(seen, [tag]) }, tombstones });
+      // The bug: an in-memory counter restarts after a crash, so tags are reused.
+      const tag = `${origin}:${bugs.has('tags-not-unique') ? ++addCount : number}`;
+      return withoutRemoved({ live: { ...live, [element]: union(seen, [tag]) }, tombstones });
     },
     merge(mine, theirs) {
       const live: Record<string, readonly Tag[]> = { ...mine.live };
       for (const [element, tags] of Object.entries(theirs.live))
         live[element] = union(live[element] ?? [], tags);
-      return collected(without({ live, tombstones: union(mine.tombstones, theirs.tombstones) }));
+      return collected(withoutRemoved({ live, tombstones: union(mine.tombstones, theirs.tombstones) }));
     },
     query: ({ live }) =>
       Object.keys(live)
@@ -80,8 +80,8 @@ function object(bugs: ReadonlySet<string>): StateBased<Tags> {
         .sort((a, b) => a - b),
   };
 
-  /** Takes the dead out of the living. */
-  function without({ live, tombstones }: Tags): Tags {
+  /** Removes the tombstoned tags from `live`. */
+  function withoutRemoved({ live, tombstones }: Tags): Tags {
     const dead = new Set(tombstones);
     const left = Object.entries(live).map(([element, tags]) => [
       element,
@@ -91,9 +91,9 @@ function object(bugs: ReadonlySet<string>): StateBased<Tags> {
   }
 
   function collected(tags: Tags): Tags {
-    // Who has not met them yet still has the adds that they were to kill.
+    // The bug: a replica that missed a dropped tombstone still has the add, and brings it back.
     return bugs.has('tombstones-collected')
-      ? { ...tags, tombstones: tags.tombstones.slice(-FEW_TOMBSTONES) }
+      ? { ...tags, tombstones: tags.tombstones.slice(-KEPT_TOMBSTONES) }
       : tags;
   }
 }

@@ -8,7 +8,7 @@ import { Synod, type SynodMessage, type SynodRecord } from '../shared/synod/syno
 
 export interface PaxosOptions {
   readonly bugs: ReadonlySet<string>;
-  /** Time after which unanswered messages are sent again, ns. */
+  /** Retransmission interval for unanswered messages, in ns. */
   readonly resend: Nanos;
 }
 

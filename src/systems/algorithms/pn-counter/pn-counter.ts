@@ -3,13 +3,13 @@ import { totalOf } from '../g-counter/g-counter.ts';
 import { type StateBased, stateBasedSystem } from '../shared/crdt/state-based.ts';
 import { merge, type Vector } from '../shared/vector.ts';
 
-/** The sums that were added and taken off at each replica: each only grows. */
+/** The total increments and decrements at each replica. Both only grow. */
 interface Counts {
   readonly up: Vector;
   readonly down: Vector;
 }
 
-/** A counter that goes up and down: two that only grow, one taken from the other. */
+/** A counter that goes up and down, as the difference of two grow-only counters. */
 export const pnCounter: System = stateBasedSystem({
   name: 'pn-counter',
   about: 'counter that goes up and down: two grow-only counters, one for each direction',
@@ -29,12 +29,12 @@ export const pnCounter: System = stateBasedSystem({
   object,
 });
 
-/** Specification 7 of the comprehensive study. */
+/** The PN-Counter (Shapiro et al. 2011, specification 7). */
 function object(bugs: ReadonlySet<string>): StateBased<Counts> {
   return {
     empty: { up: {}, down: {} },
     update(counts, { f, origin, value }) {
-      // A count that is lowered is older than itself in the order that the merge goes by.
+      // The bug: the merge takes the maximum, so it undoes a lowered count.
       const inPlace = f === 'decrement' && bugs.has('decrements-in-place');
       const direction = f === 'decrement' && !inPlace ? 'down' : 'up';
       const by = inPlace ? -(value as number) : (value as number);

@@ -14,7 +14,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** Passive replication: one does the work, the others keep its outcome. */
+/** Passive replication: the primary executes operations, and the backups store the results. */
 export const primaryBackup: System = {
   name: 'primary-backup',
   about: 'a primary performs the operations and answers when a majority of backups has the updates',

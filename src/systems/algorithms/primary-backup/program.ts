@@ -7,7 +7,7 @@ import type { TotalOrderMessage } from '../shared/total-order/state.ts';
 import { TOTAL_ORDER_TIMER, TotalOrder } from '../shared/total-order/total-order.ts';
 import { type Change, execute } from './registers.ts';
 
-/** An update that a primary has performed for a client: backups take the outcome, they don't perform the operation. */
+/** The result of an operation that the primary executed. Backups apply it without executing the operation. */
 interface Update {
   readonly change: Change;
   readonly client: string;
@@ -32,20 +32,20 @@ export interface PrimaryBackupOptions {
 }
 
 /**
- * Primary or backup (Alsberg and Day 1976; Budhiraja et al. 1993). The primary performs one operation after another and
- * answers when a majority has the update; who is primary follows from the broadcast's leader, and an update takes the
- * place in its order that it was made for, or none.
+ * A primary or a backup (Alsberg and Day 1976; Budhiraja et al. 1993). The primary is the leader of the total-order
+ * broadcast. It executes one operation at a time and responds once a majority has the update. An update is either
+ * delivered at the log position for which it was computed, or not delivered at all.
  */
 export class PrimaryBackupNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly bugs: ReadonlySet<string>;
   private readonly broadcast: TotalOrder<Update>;
   private readonly registers = new Map<string, unknown>();
-  /** The last answer to each client: a request may come again, to another primary. */
+  /** The last response to each client, for requests that are retried, possibly at a new primary. */
   private readonly answered = new Map<string, { sequence: number; answer: Answer }>();
-  /** As primary: not begun yet. */
+  /** On the primary: the requests that have not started. */
   private tasks: Task[] = [];
-  /** As primary: performed, and not known to be at a majority. */
+  /** On the primary: the executed request whose update is not yet known to be on a majority. */
   private underWay: RequestId | null = null;
 
   constructor(context: NodeContext<Message>, options: PrimaryBackupOptions) {
@@ -60,28 +60,28 @@ export class PrimaryBackupNode implements NodeProgram<Message, Query> {
 
   onRequest(request: RequestId, query: Query): void {
     this.tasks.push({ request, query });
-    this.work();
+    this.processQueue();
   }
 
   onMessage(from: NodeId, message: Message): void {
     this.broadcast.onMessage(from, message);
-    this.work();
+    this.processQueue();
   }
 
   onTimer(name: string): void {
     if (name === TOTAL_ORDER_TIMER) this.broadcast.onTimer();
-    this.work();
+    this.processQueue();
   }
 
   leads(): boolean {
     return this.broadcast.leads;
   }
 
-  /** As primary performs what waits, one operation at a time, each on the state that all before it have made. */
-  private work(): void {
+  /** On the primary, executes queued requests one at a time, each after the previous update is applied. */
+  private processQueue(): void {
     const { broadcast, bugs } = this;
     if (!broadcast.leads) {
-      this.sendAway();
+      this.redirectClients();
       return;
     }
     while (this.tasks.length > 0 && (broadcast.settled || bugs.has('answers-before-backups')))
@@ -97,7 +97,7 @@ export class PrimaryBackupNode implements NodeProgram<Message, Query> {
     }
     const { answer, change } = execute(this.registers, operation);
     const update: Update = { change, client, sequence, answer, node: this.context.id, request };
-    // An answer that only the primary knows of is lost with it.
+    // The bug: an update that only the primary has is lost if the primary fails.
     if (this.bugs.has('answers-before-backups')) this.apply(update);
     this.underWay = request;
     this.broadcast.order(update);
@@ -105,7 +105,7 @@ export class PrimaryBackupNode implements NodeProgram<Message, Query> {
 
   private deliver(update: Update): void {
     if (update.node !== this.context.id || !this.bugs.has('answers-before-backups')) this.apply(update);
-    this.work();
+    this.processQueue();
   }
 
   private apply({ change, client, sequence, answer, node, request }: Update): void {
@@ -116,8 +116,8 @@ export class PrimaryBackupNode implements NodeProgram<Message, Query> {
     this.context.reply(request, answer satisfies Reply);
   }
 
-  /** Not primary, or not any more: what was begun may yet be in the next primary's log, the rest surely is not. */
-  private sendAway(): void {
+  /** On a backup, redirects queued requests. An in-flight request is unknown: the next primary may have its update. */
+  private redirectClients(): void {
     const { context, broadcast, tasks, underWay } = this;
     if (underWay !== null) context.reply(underWay, { type: 'unknown' } satisfies Reply);
     this.underWay = null;

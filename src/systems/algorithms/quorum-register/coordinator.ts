@@ -9,7 +9,7 @@ import { newOperation, type Operation } from './operation.ts';
 import type { QuorumOptions } from './options.ts';
 import { ringFrom } from './ring.ts';
 
-/** A node's part as the coordinator of its clients' operations (Gifford 1979; DeCandia et al. 2007, §4.5). */
+/** Coordinates the operations of a node's clients (Gifford 1979; DeCandia et al. 2007, §4.5). */
 export class Coordinator {
   private readonly context: NodeContext<Message>;
   private readonly options: QuorumOptions;
@@ -28,7 +28,7 @@ export class Coordinator {
     this.replicas = Math.min(options.replicas || this.nodes.length, this.nodes.length);
     const majority = Math.floor(this.replicas / 2) + 1;
     this.r = Math.min(options.r || majority, this.replicas);
-    // With r + w = n a read's quorum may be just those replicas that a write has not reached.
+    // The bug: with r + w = n, a read quorum may consist of exactly the replicas that a write missed.
     this.w = options.bugs.has('small-quorums')
       ? this.replicas - this.r
       : Math.min(options.w || majority, this.replicas);
@@ -42,55 +42,55 @@ export class Coordinator {
   begin(request: RequestId, query: Query): void {
     const operation = newOperation(request, query, this.homeOf(String(query.key)), this.context.monotonic());
     this.operations.set(operation.id, operation);
-    // A wall clock saves the query phase; set back, it makes a later write the older one.
+    // The bug: a wall-clock timestamp skips the query phase, but a clock that is set back makes a later write lose.
     if (operation.write !== null && this.options.bugs.has('wall-clock'))
       this.beginStore(operation, this.context.wallClock());
-    else this.ask(operation);
+    else this.sendRequests(operation);
   }
 
-  /** A replica told its version. */
+  /** Handles a replica's response in the query phase. */
   onState(from: NodeId, op: string, { ts, value }: Version): void {
     const operation = this.operations.get(op);
     if (operation?.phase !== 'query') return;
     operation.answered.set(from, ts);
     if (isLater(ts, operation.version.ts)) operation.version = { key: operation.key, ts, value };
-    if (this.isAnswered(operation, this.r)) this.queried(operation);
+    if (this.hasQuorum(operation, this.r)) this.queried(operation);
   }
 
-  /** A replica has a version, or a later one, on its disk. */
+  /** Handles a replica's acknowledgement that the version, or a later one, is on its disk. */
   onStored(from: NodeId, op: string): void {
     const operation = this.operations.get(op);
     if (operation?.phase !== 'store') return;
     operation.answered.set(from, operation.version.ts);
-    if (this.isAnswered(operation, this.w)) this.finish(operation);
+    if (this.hasQuorum(operation, this.w)) this.finish(operation);
   }
 
   onTimer(op: string): void {
     const operation = this.operations.get(op);
     if (operation === undefined) return;
-    // Any nodes will do when the key's own don't answer: they hold the version until it can be handed over
-    // (DeCandia et al. 2007, §4.6). But then two quorums need not have a node in common.
+    // The bug: if the key's replicas do not respond, other nodes hold the version until it can be handed off
+    // (DeCandia et al. 2007, §4.6). Two such quorums need not intersect.
     if (this.options.bugs.has('sloppy-quorum')) operation.asked = ringFrom(this.nodes, operation.key);
     const late = this.context.monotonic() - operation.began >= this.options.patience;
     if (late) this.onTooFew(operation);
-    else this.ask(operation);
+    else this.sendRequests(operation);
   }
 
-  /** Puts the present phase's question to whoever has not answered it, itself perhaps among them. */
-  private ask(operation: Operation): void {
+  /** Sends the current phase's request to every replica that has not responded, which may include this node. */
+  private sendRequests(operation: Operation): void {
     const { id, key, phase, version } = operation;
     this.context.setTimer(id, this.options.resend);
     const message: Message =
       phase === 'query' ? { type: 'query', op: id, key } : { type: 'store', op: id, version };
-    // Itself last: it may write to its disk thereupon, and then nothing leaves before that is safe.
+    // This node comes last, because it may write to disk, which holds back all later messages until the sync.
     const { answered, asked } = operation;
     const me = this.context.id;
     for (const node of asked) if (node !== me && !answered.has(node)) this.output.send(node, message);
     if (asked.includes(me) && !answered.has(me)) this.output.send(me, message);
   }
 
-  private isAnswered({ answered }: Operation, enough: number): boolean {
-    // Who may have to go on alone must have its own copy: the others may be out of reach the next time.
+  private hasQuorum({ answered }: Operation, enough: number): boolean {
+    // A node that continues without a quorum needs its own copy, as its peers may be unreachable next time.
     return answered.size >= enough && (this.options.tooFew === 'refuse' || answered.has(this.context.id));
   }
 
@@ -103,20 +103,20 @@ export class Coordinator {
 
   private beginStore(operation: Operation, n: number): void {
     const { id, key, write } = operation;
-    // Two writers may both find n: the operation's own name tells their values apart.
+    // Two writers may both find n, so the operation id breaks the tie.
     if (write !== null) operation.version = { key, ts: { n, writer: id }, value: write.value };
     operation.phase = 'store';
     operation.answered = new Map();
-    this.ask(operation);
+    this.sendRequests(operation);
   }
 
-  /** The choice that the CAP theorem leaves: refuse and stay consistent, or go on and stay available (Gilbert and Lynch 2002). */
+  /** The CAP trade-off: reject and stay consistent, or continue and stay available (Gilbert and Lynch 2002). */
   private onTooFew(operation: Operation): void {
     if (this.options.tooFew === 'refuse') {
-      // What was stored at one replica only may still be seen, or spread, at any later time.
-      const harmless = operation.write === null || operation.phase === 'query';
-      this.end(operation, { type: harmless ? 'fail' : 'info', error: 'no-quorum' });
-    } else if (!operation.answered.has(this.context.id)) this.ask(operation);
+      // A write that reached even one replica may become visible later, so its outcome is unknown.
+      const hadNoEffect = operation.write === null || operation.phase === 'query';
+      this.end(operation, { type: hadNoEffect ? 'fail' : 'info', error: 'no-quorum' });
+    } else if (!operation.answered.has(this.context.id)) this.sendRequests(operation);
     else if (operation.phase === 'query') this.queried(operation);
     else this.finish(operation);
   }
@@ -133,7 +133,7 @@ export class Coordinator {
     this.output.reply(operation.request, answer);
   }
 
-  /** Read repair: whoever answered with less gets the version that the read returned (DeCandia et al. 2007, §5). */
+  /** Read repair: sends the version that the read returned to each stale replica (DeCandia et al. 2007, §5). */
   private repair({ answered, version }: Operation): void {
     for (const [node, ts] of answered)
       if (isLater(version.ts, ts)) this.output.send(node, { type: 'versions', versions: [version] });

@@ -6,7 +6,7 @@ export type Message =
   | { readonly type: 'state'; readonly op: string; readonly version: Version }
   | { readonly type: 'store'; readonly op: string; readonly version: KeyedVersion }
   | { readonly type: 'stored'; readonly op: string }
-  /** Later versions, which nobody waits for: read repair and anti-entropy. */
+  /** Newer versions from read repair or anti-entropy. They are not acknowledged. */
   | { readonly type: 'versions'; readonly versions: readonly KeyedVersion[] }
-  /** The sender's digest; the receiver answers with what is later, and with its own digest if `answer`. */
+  /** The sender's digest. The receiver responds with its newer versions, and with its own digest if `answer`. */
   | { readonly type: 'digest'; readonly stamps: Stamps; readonly answer: boolean };

@@ -5,18 +5,18 @@ import type { Query } from '../shared/request-client.ts';
 import type { Timestamp } from '../shared/timestamp.ts';
 import { type KeyedVersion, NO_VERSION } from '../shared/versions.ts';
 
-/** One read, write or deletion under way at its coordinator. */
+/** A read, write or deletion in progress at its coordinator. */
 export interface Operation {
   readonly id: string;
   readonly request: RequestId;
   readonly key: string;
-  /** The value to write; null: this is a read. */
+  /** The value to write, or null for a read. */
   readonly write: { readonly value: unknown } | null;
-  /** By the coordinator's monotonic clock. */
+  /** The start time, by the coordinator's monotonic clock. */
   readonly began: Nanos;
-  /** First the latest version is asked for, then a version is stored. */
+  /** `query` finds the latest version, and `store` then writes a version. */
   phase: 'query' | 'store';
-  /** Replicas that the present phase asks. */
+  /** The replicas that the current phase contacts. */
   asked: readonly NodeId[];
   /** Replicas that have answered in this phase, in the query phase with their timestamps. */
   answered: Map<NodeId, Timestamp>;
@@ -24,7 +24,7 @@ export interface Operation {
   version: KeyedVersion;
 }
 
-/** A request names its operation: no node meets the same one twice, not even after a restart. */
+/** Creates an operation. Its id comes from the request id, so it is unique even across restarts. */
 export function newOperation(
   request: RequestId,
   query: Query,
@@ -36,7 +36,7 @@ export function newOperation(
     id: `${request.client}.${request.id}`,
     request,
     key,
-    // A deletion is a write of nothing, with a timestamp like any other: a tombstone.
+    // A deletion writes a tombstone: a null value with an ordinary timestamp.
     write: query.f === 'read' ? null : { value: query.f === 'delete' ? null : query.value },
     began,
     phase: 'query',

@@ -5,16 +5,16 @@ export interface QuorumOptions {
   readonly bugs: ReadonlySet<string>;
   /** Replicas of a key (n); 0: every node. */
   readonly replicas: number;
-  /** Replicas that a read asks, and that a write is stored at, before it ends; 0: a majority of them. */
+  /** The sizes of the read quorum (r) and the write quorum (w). 0 means a majority of the replicas. */
   readonly r: number;
   readonly w: number;
-  /** Whether a read stores what it returns at w replicas first, which makes the register atomic. */
+  /** Whether a read first writes its result back to w replicas, which makes the register atomic. */
   readonly writeBack: boolean;
-  /** The choice when too few replicas have answered in time: refuse to go on, or go on with what there is. */
+  /** Whether an operation without a quorum after `patience` is rejected, or continues with the responses so far. */
   readonly tooFew: 'refuse' | 'go-on';
-  /** After how long that is. */
+  /** How long an operation waits for a quorum. */
   readonly patience: Nanos;
-  /** Unanswered messages are sent again after this. */
+  /** Retransmission interval for unanswered messages. */
   readonly resend: Nanos;
   /** Mean time between two gossip rounds of a node. */
   readonly gossip: Nanos;

@@ -9,10 +9,10 @@ import type { Message } from './messages.ts';
 import type { QuorumOptions } from './options.ts';
 
 const FILE = 'versions';
-/** No operation is called so: their names have a dot. */
+/** The gossip timer. It cannot collide with an operation's timer, whose name contains a dot. */
 const GOSSIP = 'gossip';
 
-/** A replica, kept like the others by anti-entropy (Demers et al. 1987), and the coordinator of its clients' operations. */
+/** A replica, synchronized by anti-entropy (Demers et al. 1987), that also coordinates its clients' operations. */
 export class QuorumNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly options: QuorumOptions;

@@ -25,7 +25,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The register of Dynamo and its kin, with quorums that overlap. */
+/** A Dynamo-style register with overlapping read and write quorums. */
 export const quorumRegister: System = {
   name: 'quorum-register',
   about:

@@ -1,8 +1,8 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 
 /**
- * The nodes on a ring, from the place where the key falls: a key's replicas are the first few of them (its preference
- * list; DeCandia et al. 2007, §4.2 and 4.3).
+ * The nodes in ring order, starting at the position that the key hashes to. This is the key's preference list, and its
+ * first n nodes are the key's replicas (DeCandia et al. 2007, §4.2 and 4.3).
  */
 export function ringFrom(nodes: readonly NodeId[], key: string): NodeId[] {
   let hash = 0;

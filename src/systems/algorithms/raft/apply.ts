@@ -6,7 +6,7 @@ import { entryAt, lastIndex } from './log.ts';
 import type { RaftNode } from './node.ts';
 import { takeSnapshot } from './snapshot.ts';
 
-/** Applies what is committed and not applied yet, and answers those who wait for it (figure 3.1, rules for all servers). */
+/** Applies newly committed entries and responds to the waiting clients (figure 3.1, rules for all servers). */
 export function applyCommitted(node: RaftNode): void {
   const eager = node.bugs['apply-before-commit'] && node.role === 'leader';
   const upTo = Math.min(eager ? node.journal.durableIndex : node.commitIndex, lastIndex(node.log));
@@ -27,6 +27,6 @@ function apply(node: RaftNode, { index, body }: Entry): void {
   const request = pending?.get(index);
   if (request === undefined) return;
   pending!.delete(index);
-  // A client that has gone on to its next request expects no answer to this one.
+  // The answer is null if the client has already sent a newer request, and no longer expects a response.
   if (answer !== null) node.context.reply(request, answer satisfies Reply);
 }

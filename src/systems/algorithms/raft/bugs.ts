@@ -1,6 +1,6 @@
 import type { Bug } from '../../../core/world/system.ts';
 
-/** The mistakes that can be switched on, each at the line where people make it. */
+/** Common Raft implementation bugs that can be switched on. The code tests each one where the mistake would be made. */
 export const BUGS = {
   'vote-not-persisted': {
     about: 'term and vote live in memory only: a restarted node votes a second time in the same term',
@@ -67,13 +67,13 @@ export const BUGS = {
   },
 } as const satisfies Record<string, Bug>;
 
-/** `--bug NAME`. */
+/** A name that `--bug` accepts. */
 export type BugName = keyof typeof BUGS;
 
-/** Each bug, on or off: a record, since hot paths ask. */
+/** Whether each bug is on. A record is faster than a set on hot paths. */
 export type Bugs = Readonly<Record<BugName, boolean>>;
 
-/** Which of the bugs are on. */
+/** Converts the set of enabled bugs to a record. */
 export function switches(on: ReadonlySet<string>): Bugs {
   return Object.fromEntries(Object.keys(BUGS).map((name) => [name, on.has(name)])) as Bugs;
 }

@@ -5,7 +5,7 @@ import type { Vote, VoteRequest } from './messages.ts';
 import { quorum, type RaftNode } from './node.ts';
 import { enterTerm, follow, recordVote, waitForLeader } from './role.ts';
 
-/** The election timer went off: stands for election, unless a leader was heard meanwhile. */
+/** Handles the election timer: starts a pre-vote, unless a leader was heard from in the meantime. */
 export function onElectionTimer(node: RaftNode): void {
   if (node.role === 'leader') return;
   const left = node.quietSince + node.electionTimeout - node.context.monotonic();
@@ -14,24 +14,24 @@ export function onElectionTimer(node: RaftNode): void {
     return;
   }
   waitForLeader(node);
-  // One who knows that it was removed keeps quiet; before that commit it may be needed (Ongaro 2014, §4.2.2).
+  // A removed node stays passive, but only once its removal is committed: until then it may be needed (Ongaro 2014, §4.2.2).
   if (!node.voters.includes(node.context.id) && node.votersIndex <= node.commitIndex) return;
   follow(node, null);
   node.role = 'pre-candidate';
   requestVotes(node);
 }
 
-/** Answers a candidate; a granted vote is told once it is on disk (figure 3.1, RequestVote). */
+/** Responds to a candidate. A granted vote is sent only once it is on disk (figure 3.1, RequestVote). */
 export function onVoteRequest(node: RaftNode, from: NodeId, request: VoteRequest): void {
   const { term, pre } = request;
   if (term > node.term && hearsLeader(node)) {
-    refuse(node, from, pre);
+    denyVote(node, from, pre);
     return;
   }
   if (term > node.term && !pre) enterTerm(node, term);
-  const free = pre ? term > node.term : term === node.term && (node.votedFor ?? from) === from;
-  if (!free || !isUpToDate(node, request)) {
-    refuse(node, from, pre);
+  const mayVote = pre ? term > node.term : term === node.term && (node.votedFor ?? from) === from;
+  if (!mayVote || !isUpToDate(node, request)) {
+    denyVote(node, from, pre);
   } else if (pre) {
     node.context.send(from, { type: 'vote', term, pre, granted: true });
   } else {
@@ -53,10 +53,10 @@ export function onVote(node: RaftNode, from: NodeId, { term, pre, granted }: Vot
   const wanted = pre
     ? node.role === 'pre-candidate' && term === node.term + 1
     : node.role === 'candidate' && term === node.term;
-  if (wanted) count(node, from);
+  if (wanted) countVote(node, from);
 }
 
-/** Tells of the votes that have become safe, a candidate's own among them. */
+/** Sends the votes that have become durable. Once a candidate's own vote is durable, it requests the others. */
 export function keepPromises(node: RaftNode): void {
   const { promises, journal, context } = node;
   while (promises.length > 0 && promises[0]!.recorded <= journal.durable) {
@@ -67,25 +67,25 @@ export function keepPromises(node: RaftNode): void {
   }
 }
 
-/** A leader was heard less than the shortest election time-out ago: candidates are refused (§4.2.3). */
+/** Whether a leader was heard within the minimum election timeout. If so, candidates are rejected (§4.2.3). */
 function hearsLeader(node: RaftNode): boolean {
   if (node.role === 'leader') return true;
   return node.context.monotonic() - node.leaderHeardAt < node.settings['election-timeout'];
 }
 
-/** Whether the candidate's log has all that may be committed (§3.6.1). */
+/** Whether the candidate's log is at least as up to date as this node's (§3.6.1). */
 function isUpToDate({ log, bugs }: RaftNode, candidate: VoteRequest): boolean {
   if (bugs['no-up-to-date-check']) return true;
   const ours = lastTerm(log);
   return candidate.lastTerm > ours || (candidate.lastTerm === ours && candidate.lastIndex >= lastIndex(log));
 }
 
-function refuse(node: RaftNode, candidate: NodeId, pre: boolean): void {
+function denyVote(node: RaftNode, candidate: NodeId, pre: boolean): void {
   node.context.send(candidate, { type: 'vote', term: node.term, pre, granted: false });
 }
 
-/** Votes for itself in a new term; nobody is asked before that is on disk. */
-function stand(node: RaftNode): void {
+/** Starts a new term and votes for itself. Vote requests are sent once that vote is on disk. */
+function becomeCandidate(node: RaftNode): void {
   node.term++;
   node.votedFor = node.context.id;
   recordVote(node);
@@ -106,16 +106,16 @@ function requestVotes(node: RaftNode): void {
     lastTerm: lastTerm(log),
   };
   for (const peer of context.peers) context.send(peer, request);
-  count(node, context.id);
+  countVote(node, context.id);
 }
 
-function count(node: RaftNode, voter: NodeId): void {
+function countVote(node: RaftNode, voter: NodeId): void {
   const { votes, voters } = node;
   votes.add(voter);
   if (votes.size < quorum(voters)) return;
   let granted = 0;
   for (const member of voters) if (votes.has(member)) granted++;
   if (granted < quorum(voters)) return;
-  if (node.role === 'pre-candidate') stand(node);
+  if (node.role === 'pre-candidate') becomeCandidate(node);
   else lead(node);
 }

@@ -3,9 +3,9 @@ import type { Operation } from '../shared/state-machine.ts';
 
 /** The content of a log entry. */
 export type Body =
-  /** Nothing: the first entry of a leader's term (Ongaro 2014, §6.4). */
+  /** A no-op: the first entry of a leader's term (Ongaro 2014, §6.4). */
   | { readonly type: 'noop' }
-  /** The members from here on: they count as soon as the entry is in a log, committed or not (§4.1). */
+  /** A new membership. It takes effect as soon as the entry is in a node's log, even if uncommitted (§4.1). */
   | { readonly type: 'members'; readonly voters: readonly NodeId[] }
   /** A client's request; `sequence` counts that client's requests, so that a retried one is recognised (§6.3). */
   | {

@@ -10,13 +10,13 @@ import { appendEntry, cutLog } from './write-log.ts';
 
 /** Figure 3.1, AppendEntries, receiver. New entries are acknowledged once they are on disk. */
 export function onAppend(node: RaftNode, from: NodeId, message: Append): void {
-  if (!hearLeader(node, from, message.term)) return;
+  if (!acceptLeader(node, from, message.term)) return;
   const { log, journal } = node;
   const { prevIndex, prevTerm, entries, commit, round } = message;
   if (round > node.heardRound) node.heardRound = round;
-  // What is before the log's base is committed, so the same everywhere.
+  // Entries before the log's base are committed, so they match on every node.
   if (prevIndex > lastIndex(log) || (prevIndex >= log.baseIndex && termAt(log, prevIndex) !== prevTerm)) {
-    refuse(node, from, message);
+    rejectAppend(node, from, message);
     return;
   }
   const matched = prevIndex + entries.length;
@@ -30,26 +30,26 @@ export function onAppend(node: RaftNode, from: NodeId, message: Append): void {
   if (entries.length === 0 || matched <= journal.durableIndex) acknowledge(node, round);
 }
 
-/** Figure 5.3, InstallSnapshot, receiver: acknowledged once the snapshot has become the node's own. */
+/** Figure 5.3, InstallSnapshot, receiver. The snapshot is acknowledged once it is installed. */
 export function onInstall(node: RaftNode, from: NodeId, { term, snapshot }: Install): void {
-  if (!hearLeader(node, from, term)) return;
+  if (!acceptLeader(node, from, term)) return;
   if (snapshot.index > node.commitIndex) {
     saveSnapshot(node, snapshot);
     return;
   }
-  // What it covers is committed here too, so it is the same.
+  // This node has already committed every entry that the snapshot covers, so its log matches up to there.
   node.matchedIndex = Math.max(node.matchedIndex, snapshot.index);
   acknowledge(node, node.heardRound);
 }
 
-/** Acknowledges what has become safe since the last time. */
+/** Acknowledges the entries that have become durable since the last acknowledgement. */
 export function acknowledgeDurable(node: RaftNode): void {
   if (node.role !== 'follower' || node.leader === null) return;
-  if (safeIndex(node) > node.acknowledgedIndex) acknowledge(node, node.heardRound);
+  if (durableMatchIndex(node) > node.acknowledgedIndex) acknowledge(node, node.heardRound);
 }
 
-/** Takes the sender for the leader of the current term; false if its term is over. */
-function hearLeader(node: RaftNode, from: NodeId, term: number): boolean {
+/** Accepts the sender as the leader of the current term. Returns false if its term is stale. */
+function acceptLeader(node: RaftNode, from: NodeId, term: number): boolean {
   if (term < node.term) {
     node.context.send(from, answerOf(node, false, 0, 0));
     return false;
@@ -61,7 +61,7 @@ function hearLeader(node: RaftNode, from: NodeId, term: number): boolean {
   return true;
 }
 
-/** Adds what the log lacks. Only an entry of another term at the same place is a reason to remove anything. */
+/** Appends missing entries. Truncates the log only at a conflict: an entry with the same index and another term. */
 function writeEntries(node: RaftNode, entries: readonly Entry[]): void {
   const { log } = node;
   for (const entry of entries) {
@@ -73,13 +73,13 @@ function writeEntries(node: RaftNode, entries: readonly Entry[]): void {
   }
 }
 
-/** Up to here the log on this node's disk is the leader's. */
-function safeIndex({ matchedIndex, journal }: RaftNode): number {
+/** The last index up to which the log is durable and known to match the leader's. */
+function durableMatchIndex({ matchedIndex, journal }: RaftNode): number {
   return Math.min(matchedIndex, journal.durableIndex);
 }
 
 function acknowledge(node: RaftNode, round: number): void {
-  const index = safeIndex(node);
+  const index = durableMatchIndex(node);
   node.acknowledgedIndex = index;
   node.context.send(node.leader!, answerOf(node, true, index, round));
 }
@@ -88,8 +88,8 @@ function answerOf({ term }: RaftNode, ok: boolean, index: number, round: number)
   return { type: 'appended', term, ok, index, conflictIndex: 0, conflictTerm: 0, round };
 }
 
-/** Says where the logs may part, so that the leader need not go back entry by entry (§3.5, at its end). */
-function refuse(node: RaftNode, from: NodeId, { prevIndex, round }: Append): void {
+/** Rejects an AppendEntries with a conflict hint, so the leader need not back up one entry at a time (end of §3.5). */
+function rejectAppend(node: RaftNode, from: NodeId, { prevIndex, round }: Append): void {
   const { log, term } = node;
   const last = lastIndex(log);
   const tooShort = prevIndex > last;

@@ -6,20 +6,21 @@ import { propose } from '../write-log.ts';
 import { membersOf, quorumHeardAt } from './majority.ts';
 
 /**
- * As leader: removes a member that has been silent for long, or that an operator has taken out, or adds a node that answers again
- * and has caught up; one server at a time, so that any majorities of the old and the new membership overlap (Ongaro 2014, §4.1).
+ * On the leader: removes a member that has long been silent or that an operator wants removed, or adds a node that is
+ * reachable again and has caught up. It changes one server at a time, so that majorities of the old and the new
+ * membership always overlap (Ongaro 2014, §4.1).
  */
 export function proposeChange(node: RaftNode, now: Nanos): void {
   if (!mayChange(node, node.leadership!)) return;
-  const voters = changed(node, node.leadership!, now);
+  const voters = nextMembership(node, node.leadership!, now);
   if (voters === null) return;
   propose(node, { type: 'members', voters });
   node.context.trace({ members: voters, term: node.term });
 }
 
 /**
- * The previous change must be committed, and so must an entry of the leader's own term, or a change that another leader
- * began may be under way unseen (Ongaro 2015, raft-dev, "bug in single-server membership changes").
+ * The previous change must be committed. So must an entry of the leader's own term, or else an earlier leader's change
+ * may still be pending unseen (Ongaro 2015, raft-dev, "bug in single-server membership changes").
  */
 function mayChange(node: RaftNode, leadership: Leadership): boolean {
   if (node.bugs['two-membership-changes']) return true;
@@ -27,7 +28,7 @@ function mayChange(node: RaftNode, leadership: Leadership): boolean {
 }
 
 /** The next membership, or null when there is nothing to change. */
-function changed(node: RaftNode, { progress }: Leadership, now: Nanos): NodeId[] | null {
+function nextMembership(node: RaftNode, { progress }: Leadership, now: Nanos): NodeId[] | null {
   const { voters, settings, commitIndex } = node;
   const { followers } = membersOf(node);
   for (const other of progress.values()) {
@@ -46,8 +47,8 @@ function changed(node: RaftNode, { progress }: Leadership, now: Nanos): NodeId[]
 }
 
 /**
- * A membership counts as soon as it is written, so one whose majority does not answer could neither be committed nor be
- * left again, even when the removed node comes back.
+ * Whether a majority of `voters` is responsive. A membership takes effect as soon as it is appended, so without such a
+ * majority it could be neither committed nor undone, even if the removed node came back.
  */
 function canCommit(node: RaftNode, voters: readonly NodeId[], now: Nanos): boolean {
   if (node.bugs['two-membership-changes']) return true;

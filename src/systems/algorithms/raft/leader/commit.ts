@@ -2,7 +2,7 @@ import { termAt } from '../log.ts';
 import type { RaftNode } from '../node.ts';
 import { quorumMatch } from './majority.ts';
 
-/** As leader: commits what a majority has on disk, itself included only as far as its own disk goes (§3.5). */
+/** On the leader: commits the entries that a majority has on disk. The leader counts only its durable entries (§3.5). */
 export function advanceCommit(node: RaftNode): void {
   const index = quorumMatch(node);
   if (index <= node.commitIndex) return;

@@ -7,7 +7,7 @@ import { proposeChange } from './autopilot.ts';
 import { quorumHeardAt } from './majority.ts';
 import { sendHeartbeats } from './replication.ts';
 
-/** Takes the lead in the current term (figure 3.1, rules for leaders). */
+/** Becomes the leader of the current term (figure 3.1, rules for leaders). */
 export function lead(node: RaftNode): void {
   const { context, log, bugs } = node;
   node.role = 'leader';
@@ -25,7 +25,7 @@ export function lead(node: RaftNode): void {
       installSentAt: Number.NEGATIVE_INFINITY,
     }),
   );
-  // Whoever believes that counting replicas commits an earlier term's entries sees no need for a no-op.
+  // The bug: a leader that commits entries of earlier terms by counting replicas also skips the no-op.
   const firstIndex = bugs['commit-earlier-term'] ? next - 1 : propose(node, NOOP).index;
   node.leadership = {
     firstIndex,
@@ -41,7 +41,7 @@ export function lead(node: RaftNode): void {
   onHeartbeatTimer(node);
 }
 
-/** Lets itself be heard, looks after the membership, and gives up when it has long heard no majority (§6.2). */
+/** Sends heartbeats and proposes membership changes. Steps down if no majority has responded for too long (§6.2). */
 export function onHeartbeatTimer(node: RaftNode): void {
   if (node.leadership === null) return;
   const { context, settings } = node;

@@ -3,7 +3,7 @@ import type { Nanos } from '../../../../core/world/nanos.ts';
 import { type Members, type Progress, quorum, type RaftNode } from '../node.ts';
 import { Ranking } from './ranking.ts';
 
-/** The members by the leader's latest configuration. */
+/** The members in the leader's latest configuration. */
 export function membersOf(node: RaftNode): Members {
   const leadership = node.leadership!;
   if (leadership.members?.voters !== node.voters) leadership.members = membersAmong(node, node.voters);
@@ -21,21 +21,21 @@ function membersAmong({ context, leadership }: RaftNode, voters: readonly NodeId
   };
 }
 
-/** Notes that more of another node's log is known to equal the leader's. */
+/** Raises a follower's match index. */
 export function raiseMatch(node: RaftNode, progress: Progress, index: number): void {
   const { followers, match } = membersOf(node);
   if (followers.has(progress)) match.raise(progress.match, index);
   progress.match = index;
 }
 
-/** Notes that another node has confirmed a later read round. */
+/** Raises the read round that a follower has confirmed. */
 export function raiseRound(node: RaftNode, progress: Progress, confirmed: number): void {
   const { followers, round } = membersOf(node);
   if (followers.has(progress)) round.raise(progress.round, confirmed);
   progress.round = confirmed;
 }
 
-/** The greatest index that a majority of the members has on disk, the leader included only as far as its own disk goes. */
+/** The greatest index that a majority of the members has on disk. The leader counts only its durable entries. */
 export function quorumMatch(node: RaftNode): number {
   const members = membersOf(node);
   return quorumReached(members, members.match, node.journal.durableIndex);
@@ -47,7 +47,7 @@ export function quorumRound(node: RaftNode): number {
   return quorumReached(members, members.round, node.leadership!.round);
 }
 
-/** When the leader last heard a majority of the members, or of these nodes. */
+/** The latest time by which the leader had heard from a majority of `voters`. */
 export function quorumHeardAt(node: RaftNode, now: Nanos, voters = node.voters): Nanos {
   const { context, leadership } = node;
   // No `Ranking` here: times outgrow V8's small integers, and would turn its log indexes into floats too.
@@ -59,7 +59,7 @@ export function quorumHeardAt(node: RaftNode, now: Nanos, voters = node.voters):
   return times.sort()[voters.length - quorum(voters)] ?? Number.NEGATIVE_INFINITY;
 }
 
-/** The greatest number that a majority has reached: of followers alone, or of the leader, which has `own`, and one follower less. */
+/** The greatest value that a majority has reached, with or without the leader, whose value is `own`. */
 function quorumReached({ voters, isMember }: Members, followers: Ranking, own: number): number {
   const wanted = quorum(voters);
   const withoutLeader = followers.reachedBy(wanted);

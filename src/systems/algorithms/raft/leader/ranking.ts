@@ -1,6 +1,6 @@
 /**
- * How far the followers have come, each as a number that only grows, the greatest first. A leader asks after almost every answer what a
- * majority has reached; to look at all followers each time would cost the square of their number for each entry.
+ * The progress of each follower, as a growing number, kept sorted in descending order. The leader needs the majority's
+ * progress after almost every response, and scanning all n followers each time would cost O(n²) per entry.
  */
 export class Ranking {
   private readonly numbers: number[];
@@ -17,12 +17,12 @@ export class Ranking {
   /** Moves one follower from its number to a greater one. */
   raise(from: number, to: number): void {
     const { numbers } = this;
-    let place = this.firstAt(from);
-    for (; place > 0 && numbers[place - 1]! < to; place--) numbers[place] = numbers[place - 1]!;
-    numbers[place] = to;
+    let index = this.firstAt(from);
+    for (; index > 0 && numbers[index - 1]! < to; index--) numbers[index] = numbers[index - 1]!;
+    numbers[index] = to;
   }
 
-  /** The first place that has this number. */
+  /** The first index that holds this number. */
   private firstAt(number: number): number {
     let low = 0;
     let high = this.numbers.length;

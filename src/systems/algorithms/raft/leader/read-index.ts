@@ -6,9 +6,9 @@ import { quorumRound } from './majority.ts';
 import { sendHeartbeats } from './replication.ts';
 
 /**
- * A read that doesn't go through the log (Ongaro 2014, §6.4): it is answered from the state machine once a majority has
- * confirmed, in a round of heartbeats that began after the read came, that this node still leads. Reads that come
- * during a round share the next one.
+ * Starts a ReadIndex read, which bypasses the log (Ongaro 2014, §6.4). It is answered from the state machine once a
+ * majority has confirmed this node's leadership in a heartbeat round that began after the read arrived. Reads that
+ * arrive during a round share the next one.
  */
 export function beginRead(node: RaftNode, request: RequestId, operation: Operation): void {
   if (node.bugs['stale-leader-read']) {
@@ -20,11 +20,11 @@ export function beginRead(node: RaftNode, request: RequestId, operation: Operati
   const index = Math.max(node.commitIndex, leadership.firstIndex);
   leadership.reads.push({ request, operation, index, round: leadership.round + 1 });
   if (leadership.confirmedRound === leadership.round) beginRound(node);
-  // Alone it is a majority.
+  // A single voter is its own majority.
   if (node.voters.length === 1) confirmRounds(node);
 }
 
-/** As leader: takes note of rounds that a majority has confirmed, and answers the reads that waited for them. */
+/** On the leader: records the rounds that a majority has confirmed, and answers the reads that waited for them. */
 export function confirmRounds(node: RaftNode): void {
   const leadership = node.leadership!;
   if (leadership.reads.length === 0) return;
@@ -35,7 +35,7 @@ export function confirmRounds(node: RaftNode): void {
     beginRound(node);
 }
 
-/** As leader: answers the reads whose round is confirmed and whose state is reached. */
+/** On the leader: answers the reads whose round is confirmed and whose index has been applied. */
 export function answerReads(node: RaftNode): void {
   const { reads, confirmedRound } = node.leadership!;
   let answered = 0;
