@@ -40,7 +40,7 @@ import { twoGenerals } from './two-generals/two-generals.ts';
 import { twoPhaseCommit } from './two-phase-commit/two-phase-commit.ts';
 import { vectorClock } from './vector-clock/vector-clock.ts';
 
-/** Every built-in system of node programs by its name. */
+/** The built-in actor systems, by name. */
 export const simSystems: Readonly<Record<string, System>> = {
   raft,
   abd,

@@ -1,6 +1,6 @@
 import type { Entry } from './entry.ts';
 
-/** The log in memory: the entries after `baseIndex`; those before are in the snapshot. Index 0 is the empty log's. */
+/** The in-memory log: the entries after `baseIndex`. Earlier ones are in the snapshot. Indexes start at 1. */
 export interface Log {
   baseIndex: number;
   /** The term of the entry at `baseIndex`. */
@@ -13,7 +13,7 @@ export function emptyLog(baseIndex = 0, baseTerm = 0): Log {
   return { baseIndex, baseTerm, entries: [] };
 }
 
-/** The index of the last entry; of an empty log, of the one before its first. */
+/** The index of the last entry, or `baseIndex` if the log is empty. */
 export function lastIndex(log: Log): number {
   return log.baseIndex + log.entries.length;
 }
@@ -24,7 +24,7 @@ export function lastTerm(log: Log): number {
   return entries.length === 0 ? log.baseTerm : entries[entries.length - 1]!.term;
 }
 
-/** The term of the entry at `index`, or -1 where the log has none (any more, or yet). */
+/** The term of the entry at `index`, or -1 if that entry is compacted or does not exist yet. */
 export function termAt(log: Log, index: number): number {
   if (index === log.baseIndex) return log.baseTerm;
   return log.entries[index - log.baseIndex - 1]?.term ?? -1;
@@ -46,7 +46,7 @@ export function truncateFrom(log: Log, index: number): void {
   log.entries.length = Math.max(0, index - log.baseIndex - 1);
 }
 
-/** Forgets the entries up to `index`, which the log must have and a snapshot must cover. */
+/** Discards the entries up to `index`, which must be in the log and covered by a snapshot. */
 export function compactTo(log: Log, index: number): void {
   if (index <= log.baseIndex) return;
   log.baseTerm = termAt(log, index);
@@ -54,14 +54,14 @@ export function compactTo(log: Log, index: number): void {
   log.baseIndex = index;
 }
 
-/** Forgets everything: the log begins anew after `index`. */
+/** Discards all entries. The log then starts after `index`. */
 export function restartLog(log: Log, index: number, term: number): void {
   log.baseIndex = index;
   log.baseTerm = term;
   log.entries = [];
 }
 
-/** The first index, after the base, of the run of entries of the same term that `index` lies in. */
+/** The first index after the base whose entry has the same term as the entry at `index`. */
 export function firstOfTerm(log: Log, index: number): number {
   const term = termAt(log, index);
   let first = index;

@@ -3,21 +3,21 @@ import type { Entry } from './entry.ts';
 import { entryAt, lastIndex } from './log.ts';
 import type { RaftNode } from './node.ts';
 
-/** A configuration counts from the moment that it is in the log (Ongaro 2014, §4.1). */
+/** Adopts the configuration in `entry`, if any. It takes effect as soon as it is in the log (Ongaro 2014, §4.1). */
 export function noteMembers(node: RaftNode, { index, body }: Entry): void {
   if (body.type !== 'members') return;
   node.voters = body.voters;
   node.votersIndex = index;
 }
 
-/** Goes back to the latest configuration that is left, when entries were removed or replaced by a snapshot. */
+/** Reverts to the latest remaining configuration, after entries were truncated or replaced by a snapshot. */
 export function findMembers(node: RaftNode): void {
   const { voters, index } = membersAsOf(node, lastIndex(node.log));
   node.voters = voters;
   node.votersIndex = index;
 }
 
-/** The configuration that held at `index`, no earlier than the snapshot, and the entry that made it. */
+/** The configuration in effect at `index` (which must not precede the snapshot), and the index that established it. */
 export function membersAsOf(node: RaftNode, index: number): { voters: readonly NodeId[]; index: number } {
   const { log, snapshot, context } = node;
   for (let i = index; i > log.baseIndex; i--) {

@@ -13,13 +13,13 @@ export interface VoteRequest {
 
 export interface Vote {
   readonly type: 'vote';
-  /** Of a granted vote the term of the request, otherwise the voter's. */
+  /** The request's term if the vote is granted, otherwise the voter's term. */
   readonly term: number;
   readonly pre: boolean;
   readonly granted: boolean;
 }
 
-/** AppendEntries (figure 3.1); also the heartbeat, and the question of a read round. */
+/** AppendEntries (figure 3.1). It also serves as the heartbeat, and to confirm leadership for reads. */
 export interface Append {
   readonly type: 'append';
   readonly term: number;
@@ -27,7 +27,7 @@ export interface Append {
   readonly prevTerm: number;
   readonly entries: readonly Entry[];
   readonly commit: number;
-  /** The leader's latest read round (§6.4): whoever answers confirms that it still led when the round began. */
+  /** The leader's latest read round (§6.4). A response confirms that the sender was still leader when it began. */
   readonly round: number;
 }
 
@@ -35,9 +35,9 @@ export interface Appended {
   readonly type: 'appended';
   readonly term: number;
   readonly ok: boolean;
-  /** If ok, up to where the sender's log on its disk equals the leader's; if not, the `prevIndex` that it refused. */
+  /** If ok, the last index at which the sender's durable log matches the leader's. Otherwise the rejected `prevIndex`. */
   readonly index: number;
-  /** If not ok: where the sender's log may part from the leader's, and the term it has there (0: it ends before). */
+  /** If not ok: where the sender's log may diverge from the leader's, and its term there (0 if the log is too short). */
   readonly conflictIndex: number;
   readonly conflictTerm: number;
   readonly round: number;

@@ -12,7 +12,7 @@ import type { Journal } from './storage/journal.ts';
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** All that a node knows (Ongaro 2014, figure 3.1): plain data, changed by the functions of the other files. */
+/** The state of a Raft node (Ongaro 2014, figure 3.1). It is plain data, changed by the functions in the other files. */
 export interface RaftNode {
   readonly context: NodeContext<Message>;
   readonly settings: Settings;
@@ -24,10 +24,10 @@ export interface RaftNode {
   readonly log: Log;
   /** The latest snapshot that is durable. */
   snapshot: Snapshot | null;
-  /** The members by the latest configuration in the log, and the index of that entry. */
+  /** The members in the log's latest configuration, and the index of that entry. */
   voters: readonly NodeId[];
   votersIndex: number;
-  /** Nodes that an operator has taken out, as far as this process knows. */
+  /** Nodes that an operator has asked this process to remove. */
   readonly unwanted: Set<NodeId>;
 
   commitIndex: number;
@@ -38,18 +38,20 @@ export interface RaftNode {
   leader: NodeId | null;
   /** When a leader was last heard; monotonic time. */
   leaderHeardAt: Nanos;
-  /** Since when there has been neither a leader nor a candidate to vote for; monotonic time. */
+  /** When the current election timeout began: the last contact with a leader, or the last vote. Monotonic time. */
   quietSince: Nanos;
-  /** Drawn anew for each wait. */
+  /** Randomized again for each wait. */
   electionTimeout: Nanos;
   /** Nodes that voted for this candidate or pre-candidate. */
   readonly votes: Set<NodeId>;
   /** Votes that were granted and not yet sent, oldest first: each waits until it is durable. */
   readonly promises: VotePromise[];
 
-  /** As a follower: up to here the log equals the leader's; what of it was acknowledged; the latest round heard of. */
+  /** On a follower: the last index at which the log is known to match the leader's. */
   matchedIndex: number;
+  /** On a follower: the last index acknowledged to the leader. */
   acknowledgedIndex: number;
+  /** On a follower: the leader's latest read round. */
   heardRound: number;
 
   leadership: Leadership | null;
@@ -64,15 +66,15 @@ export interface VotePromise {
 
 /** The state of a leader. */
 export interface Leadership {
-  /** The first entry of its term. Reads wait until it is applied, for only then is all committed before known. */
+  /** The first entry of the leader's term. Reads wait for it, because only then are all earlier commits known. */
   readonly firstIndex: number;
-  /** One for every other node: those that are no members get the log too, and count for nothing. */
+  /** The progress of every other node. Non-members also receive the log, but do not count towards a majority. */
   readonly progress: ReadonlyMap<NodeId, Progress>;
   /** Requests whose entry is in the log and not applied yet, by index. */
   readonly pending: Map<number, RequestId>;
-  /** The other members as of the last look at who answers. */
+  /** A cache that `membersOf` rebuilds when the configuration changes. */
   members: Members | null;
-  /** The last index of the log when no other node could be sent more of it; -1 where one may now get more. */
+  /** The log's last index at the time when no follower could be sent more, or -1 if there may be more to send. */
   replicated: number;
   /** Reads that wait for their round, oldest first. */
   readonly reads: Read[];
@@ -81,28 +83,28 @@ export interface Leadership {
   confirmedRound: number;
 }
 
-/** The nodes whose answers count. */
+/** The nodes that count towards a majority. */
 export interface Members {
   readonly voters: readonly NodeId[];
   /** Whether the leader is one of them. */
   readonly isMember: boolean;
   readonly followers: ReadonlySet<Progress>;
-  /** The numbers of these names that the followers have. `majority.ts` changes both together. */
+  /** The followers' `match` and `round` values, sorted. `majority.ts` keeps them consistent with `Progress`. */
   readonly match: Ranking;
   readonly round: Ranking;
 }
 
-/** How far one other node has come. */
+/** The leader's view of one follower's replication. */
 export interface Progress {
   readonly peer: NodeId;
   /**
-   * `replicate`: entries are sent as they come, without waiting for answers; `probe`: one message at a time, to find
-   * where the logs part; `install`: it lacks entries that are no longer in the log, and was sent the snapshot.
+   * `replicate`: entries are pipelined without waiting for responses. `probe`: one message at a time, to find where the
+   * logs diverge. `install`: the follower needs compacted entries, and was sent the snapshot.
    */
   mode: 'replicate' | 'probe' | 'install';
   /** The next entry to send. */
   next: number;
-  /** Up to here its log on disk is known to equal the leader's. */
+  /** The last index at which the follower's durable log is known to match the leader's. */
   match: number;
   /** The latest read round it confirmed. */
   round: number;
@@ -113,13 +115,13 @@ export interface Progress {
 export interface Read {
   readonly request: RequestId;
   readonly operation: Operation;
-  /** It sees at least the state as of this entry. */
+  /** The read index: the read waits until this entry is applied. */
   readonly index: number;
   /** It may be answered once this round is confirmed. */
   readonly round: number;
 }
 
-/** The least number of members that is a majority. */
+/** The size of the smallest majority. */
 export function quorum(voters: readonly NodeId[]): number {
   return (voters.length >> 1) + 1;
 }

@@ -20,7 +20,7 @@ import { adoptSnapshot } from './snapshot.ts';
 import { startNode } from './start.ts';
 import { beginSync, endSync } from './storage/journal.ts';
 
-/** A Raft server: takes each event to the rule that it concerns, and sees to the disk and the followers after it. */
+/** A Raft server. It dispatches each event to its handler, then flushes new entries to the followers and the disk. */
 export class RaftProgram implements NodeProgram<Message, Query> {
   readonly node: RaftNode;
 
@@ -30,7 +30,7 @@ export class RaftProgram implements NodeProgram<Message, Query> {
 
   onStart(): void {
     waitForLeader(this.node);
-    this.settle();
+    this.flush();
   }
 
   onMessage(from: NodeId, message: Message): void {
@@ -52,31 +52,31 @@ export class RaftProgram implements NodeProgram<Message, Query> {
         onInstall(node, from, message);
         break;
     }
-    this.settle();
+    this.flush();
   }
 
   onRequest(request: RequestId, query: Query): void {
     onQuery(this.node, request, query);
-    this.settle();
+    this.flush();
   }
 
   onTimer(name: string): void {
     if (name === 'heartbeat') onHeartbeatTimer(this.node);
     else onElectionTimer(this.node);
-    this.settle();
+    this.flush();
   }
 
-  /** Changes a member. The leader sees to it with the next heartbeat; a leader itself stays until another one leads. */
+  /** Requests a membership change, which the leader proposes at its next heartbeat. A leader never removes itself. */
   onMember(member: NodeId, isWanted: boolean): void {
     if (isWanted) this.node.unwanted.delete(member);
     else this.node.unwanted.add(member);
   }
 
-  /** After a failed sync nobody knows what is on disk, and a second one may lie (fsyncgate, 2018): start anew. */
+  /** Crashes on a failed sync: the disk's contents are unknown, and a retry may falsely succeed (fsyncgate, 2018). */
   onSynced(_tag: string, error?: DiskError): void {
     if (error !== undefined) throw error;
-    this.lasting();
-    this.settle();
+    this.onDurable();
+    this.flush();
   }
 
   leads(): boolean {
@@ -103,8 +103,8 @@ export class RaftProgram implements NodeProgram<Message, Query> {
     answerReads(this.node);
   }
 
-  /** The sync under way is done: goes on with what waited for it. */
-  private lasting(): void {
+  /** Completes the sync in flight, and continues the work that waited for it. */
+  private onDurable(): void {
     const { node } = this;
     const { saving } = node.journal;
     if (endSync(node.journal) === 'publish') adoptSnapshot(node, saving!);
@@ -112,13 +112,13 @@ export class RaftProgram implements NodeProgram<Message, Query> {
     else acknowledgeDurable(node);
   }
 
-  /** After each event: keeps what promises it may, sends new entries, hands new records to the disk. */
-  private settle(): void {
+  /** Runs after each event: sends durable votes and new entries, and starts syncing new records. */
+  private flush(): void {
     const { node } = this;
     const { journal, log } = node;
     keepPromises(node);
-    // While a sync is under way new entries gather, and go to the followers together.
+    // While a sync is in flight, new entries accumulate and are later replicated as one batch.
     if (node.leadership !== null && journal.inFlight === null) replicate(node);
-    while (beginSync(journal, log)) this.lasting();
+    while (beginSync(journal, log)) this.onDurable();
   }
 }

@@ -26,7 +26,7 @@ export const raft: System = {
       {
         property: 'progress',
         given: 'a majority of the members can communicate within an election timeout',
-        // Who was long silent may be removed though it lives, and the least membership bears the loss of one.
+        // A silent but live node may be removed, so only the fault tolerance of the smallest membership is guaranteed.
         tolerates: (LEAST_MEMBERS - 1) >> 1,
       },
     ],

@@ -2,7 +2,7 @@ import type { Session, Sessions } from '../shared/sessions.ts';
 import { type Answer, emptyStateMachine, type StateMachine } from '../shared/state-machine.ts';
 import { stateMachineData, stateMachineFrom } from '../shared/state-machine-data.ts';
 
-/** All that applying log entries changes. */
+/** The state that log entries are applied to. */
 export interface ReplicatedState {
   readonly machine: StateMachine;
   readonly sessions: Sessions<Answer>;

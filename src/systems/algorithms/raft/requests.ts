@@ -5,7 +5,7 @@ import { beginRead } from './leader/read-index.ts';
 import type { RaftNode } from './node.ts';
 import { propose } from './write-log.ts';
 
-/** A client's request: only a leader serves it, reads beside the log and all else through it. */
+/** Handles a client request. Only the leader serves it: reads use ReadIndex, and updates go through the log. */
 export function onQuery(node: RaftNode, request: RequestId, query: Query): void {
   const { leadership, leader, context } = node;
   const { client, sequence, operation } = query;
@@ -19,7 +19,7 @@ export function onQuery(node: RaftNode, request: RequestId, query: Query): void 
   }
   const done = node.state.sessions.get(client);
   if (done !== undefined && done.sequence >= sequence) {
-    // A retry of what is committed and applied: the answer can't change any more, whoever leads.
+    // A retry of an applied request. Its response is final, even if this node is no longer the real leader.
     if (done.sequence === sequence) context.reply(request, done.answer satisfies Reply);
     return;
   }

@@ -3,13 +3,13 @@ import type { Reply } from '../shared/log-client.ts';
 import type { RaftNode } from './node.ts';
 import { recordTerm } from './storage/journal.ts';
 
-/** Writes down the current term and vote; they last once the journal has come to this change. */
+/** Records the current term and vote in the journal. They are durable only after the next sync. */
 export function recordVote(node: RaftNode): void {
   if (node.bugs['vote-not-persisted']) return;
   recordTerm(node.journal, node.term, node.votedFor);
 }
 
-/** Goes to a term that somebody else began (figure 3.1, rules for all servers). */
+/** Moves to a newer term that another node began (figure 3.1, rules for all servers). */
 export function enterTerm(node: RaftNode, term: number): void {
   node.term = term;
   node.votedFor = null;
@@ -19,7 +19,7 @@ export function enterTerm(node: RaftNode, term: number): void {
 
 /** Becomes a follower in the current term, of `leader` if it is known. */
 export function follow(node: RaftNode, leader: NodeId | null): void {
-  if (node.leadership !== null) abdicate(node);
+  if (node.leadership !== null) stepDown(node);
   if (node.leader !== leader || leader === null) {
     node.matchedIndex = 0;
     node.acknowledgedIndex = 0;
@@ -30,7 +30,7 @@ export function follow(node: RaftNode, leader: NodeId | null): void {
   node.votes.clear();
 }
 
-/** Draws a new election time-out and begins to wait anew. */
+/** Restarts the election timer with a new random timeout. */
 export function waitForLeader(node: RaftNode): void {
   const { context, settings } = node;
   const shortest = settings['election-timeout'];
@@ -39,8 +39,8 @@ export function waitForLeader(node: RaftNode): void {
   context.setTimer('election', node.electionTimeout);
 }
 
-/** Sends the waiting clients away: their writes may yet be committed by a later leader, their reads had no effect. */
-function abdicate(node: RaftNode): void {
+/** Ends leadership and responds to waiting clients. A later leader may still commit their writes; reads just fail. */
+function stepDown(node: RaftNode): void {
   const { context } = node;
   const { pending, reads } = node.leadership!;
   node.leadership = null;

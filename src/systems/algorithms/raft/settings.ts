@@ -32,7 +32,7 @@ export const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The parameters as read. */
+/** The parsed parameter values. */
 export type Settings = ParameterValues<typeof PARAMETERS>;
 
 /** A membership never gets smaller than this. */

@@ -16,14 +16,14 @@ export function takeSnapshot(node: RaftNode): void {
   });
 }
 
-/** Begins to save a snapshot, its own or the leader's; a busy journal lets it pass. */
+/** Starts saving a snapshot, this node's or the leader's. Does nothing while the journal is saving another one. */
 export function saveSnapshot({ journal }: RaftNode, snapshot: Snapshot): void {
   if (journal.next !== 'append') return;
   journal.saving = snapshot;
   journal.next = 'save';
 }
 
-/** Takes over a snapshot that has just become safe: a restart would begin with it (figure 5.3, rules 5 to 8). */
+/** Installs a snapshot that has just become durable, so that a restart would load it (figure 5.3, rules 5 to 8). */
 export function adoptSnapshot(node: RaftNode, snapshot: Snapshot): void {
   const { log, journal } = node;
   const { index, term } = snapshot;
@@ -35,7 +35,7 @@ export function adoptSnapshot(node: RaftNode, snapshot: Snapshot): void {
     node.matchedIndex = Math.max(node.matchedIndex, index);
   }
   if (termAt(log, index) === term) {
-    // A few entries stay, for followers that lag by less than a snapshot.
+    // Keep a few entries, so that a slightly lagging follower does not need the snapshot.
     compactTo(log, index - (node.settings['snapshot-every'] >> 2));
     journal.durableIndex = Math.max(journal.durableIndex, index);
   } else {

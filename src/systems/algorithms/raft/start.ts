@@ -10,7 +10,7 @@ import { newJournal } from './storage/journal.ts';
 import { CorruptionError } from './storage/records.ts';
 import { nothingRecovered, type Recovered, recover } from './storage/recovery.ts';
 
-/** A node as it starts, with what its disk remembers; it stops where that is damaged. */
+/** Creates a node from the state on its disk. Stops the node if that state is corrupt. */
 export function startNode(context: NodeContext<Message>, settings: Settings, bugs: Bugs): RaftNode {
   const journal = newJournal(context.disk, bugs['log-not-fsynced']);
   const recovered = recoverOrStop(context);
@@ -45,8 +45,8 @@ export function startNode(context: NodeContext<Message>, settings: Settings, bug
   };
   findMembers(node);
   if (recovered !== null) {
-    // What was read may be in the page cache only, and a torn tail may follow it: a new log file settles both, and
-    // until it lasts nothing is promised.
+    // The recovered data may be only in the page cache, and may be followed by a torn tail. Rewriting the log fixes
+    // both, and the node acknowledges nothing until the rewrite is durable.
     compactTo(log, applied - (settings['snapshot-every'] >> 2));
     journal.term = term;
     journal.votedFor = votedFor;
@@ -56,7 +56,7 @@ export function startNode(context: NodeContext<Message>, settings: Settings, bug
   return node;
 }
 
-/** Refuses damaged records, which would be a lie to the others: only somebody from outside can mend them. */
+/** Stops on corrupt records: the node may have lost votes or acknowledged entries, and needs an operator's repair. */
 function recoverOrStop({ disk, stop }: NodeContext<Message>): Recovered | null {
   try {
     return recover(disk);

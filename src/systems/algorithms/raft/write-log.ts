@@ -4,21 +4,21 @@ import { findMembers, noteMembers } from './members.ts';
 import type { RaftNode } from './node.ts';
 import { recordCut, recordEntry } from './storage/journal.ts';
 
-/** Adds an entry at the end of the log; it is safe here once `journal.durableIndex` has reached it. */
+/** Appends an entry to the log. It is durable once `journal.durableIndex` reaches its index. */
 export function appendEntry(node: RaftNode, entry: Entry): void {
   node.log.entries.push(entry);
   recordEntry(node.journal, entry);
   noteMembers(node, entry);
 }
 
-/** A leader's own new entry. */
+/** On the leader: appends a new entry in the current term. */
 export function propose(node: RaftNode, body: Body): Entry {
   const entry: Entry = { index: lastIndex(node.log) + 1, term: node.term, body };
   appendEntry(node, entry);
   return entry;
 }
 
-/** Removes the entry at `index` and all that follow. On disk, the next entry written there says the same. */
+/** Truncates the log from `index`. On disk, the next entry written at that index implies the truncation. */
 export function cutLog(node: RaftNode, index: number): void {
   truncateFrom(node.log, index);
   recordCut(node.journal, index);

@@ -3,7 +3,7 @@ import { floodingDeployment } from '../shared/broadcast/deployment.ts';
 import { UNORDERED } from '../shared/broadcast/order.ts';
 import { FLOODING_PARAMETERS } from '../shared/broadcast/parameters.ts';
 
-/** Best effort in which every node does its best. */
+/** Eager reliable broadcast: best-effort broadcast in which every node relays each new message. */
 export const reliableBroadcast: System = {
   name: 'reliable-broadcast',
   about: 'eager reliable broadcast: a node that gets a message for the first time forwards it to all others',
@@ -49,6 +49,6 @@ export const reliableBroadcast: System = {
   serves: { broadcast: ['broadcast', 'log'] },
   parameters: FLOODING_PARAMETERS,
   deploy: (options) =>
-    // Without relaying it is best effort and no more.
+    // Without relaying, this is only best-effort broadcast.
     floodingDeployment(options, { relay: !options.bugs.has('no-relay'), order: () => UNORDERED }),
 };

@@ -3,11 +3,11 @@ import type { OperationBased, Refusal } from '../shared/crdt/operation-based.ts'
 import type { Update } from '../shared/crdt/update.ts';
 import { isLater, type Timestamp } from '../shared/timestamp.ts';
 
-/** An element's name for ever. */
+/** The permanent id of an element. */
 type Id = Timestamp;
 
 export type Edit =
-  /** Puts an element behind another, or at the beginning. */
+  /** Inserts an element after the element `behind`, or at the beginning if that is null. */
   | { readonly kind: 'insert'; readonly behind: Id | null; readonly id: Id; readonly element: unknown }
   | { readonly kind: 'delete'; readonly id: Id };
 
@@ -31,14 +31,14 @@ export class GrowableArray implements OperationBased<Edit> {
   }
 
   prepare({ f, value, origin }: Pick<Update, 'f' | 'value' | 'origin'>): Edit | Refusal {
-    const shown = this.shown();
+    const visible = this.visible();
     const { at, element } = value as { readonly at: number; readonly element?: unknown };
     if (f === 'insert') {
-      const behind = at === 0 || shown.length === 0 ? null : shown[Math.min(at, shown.length) - 1]!.id;
+      const behind = at === 0 || visible.length === 0 ? null : visible[Math.min(at, visible.length) - 1]!.id;
       return { kind: 'insert', behind, id: this.newId(origin), element };
     }
-    if (shown.length === 0) return { refused: 'empty' };
-    return { kind: 'delete', id: shown[Math.min(at, shown.length - 1)]!.id };
+    if (visible.length === 0) return { refused: 'empty' };
+    return { kind: 'delete', id: visible[Math.min(at, visible.length - 1)]!.id };
   }
 
   apply(edit: Edit): void {
@@ -47,7 +47,7 @@ export class GrowableArray implements OperationBased<Edit> {
   }
 
   query(): unknown[] {
-    return this.shown().map(({ element }) => element);
+    return this.visible().map(({ element }) => element);
   }
 
   answer(edit: Edit): Readonly<Record<string, unknown>> {
@@ -56,35 +56,35 @@ export class GrowableArray implements OperationBased<Edit> {
   }
 
   private newId(origin: NodeId): Id {
-    // Two replicas have the same time now and then.
+    // The bug: two replicas can have the same Lamport time, so the id needs the replica's name.
     return { n: this.clock + 1, writer: this.bugs.has('ids-not-unique') ? '' : origin };
   }
 
   private insert({ behind, id, element }: Edit & { readonly kind: 'insert' }): void {
     this.clock = Math.max(this.clock, id.n);
     if (this.find(id) >= 0) return;
-    let place = behind === null ? 0 : this.find(behind) + 1;
-    // Roh et al. 2011, algorithm 8: past what was put there at once by others whose ids are greater.
+    let index = behind === null ? 0 : this.find(behind) + 1;
+    // Skip the concurrent inserts at this position that have greater ids (Roh et al. 2011, algorithm 8).
     if (!this.bugs.has('siblings-unordered'))
-      while (place < this.entries.length && isLater(this.entries[place]!.id, id)) place++;
-    this.entries.splice(place, 0, { id, element, isDeleted: false });
+      while (index < this.entries.length && isLater(this.entries[index]!.id, id)) index++;
+    this.entries.splice(index, 0, { id, element, isDeleted: false });
   }
 
   private delete(id: Id): void {
-    const place = this.find(id);
-    if (place < 0) return;
-    const entry = this.entries[place]!;
+    const index = this.find(id);
+    if (index < 0) return;
+    const entry = this.entries[index]!;
     entry.isDeleted = true;
     this.deleted = entry.element;
-    // Elsewhere something may be put behind it at this moment.
-    if (this.bugs.has('tombstones-collected')) this.entries.splice(place, 1);
+    // The bug: another replica may concurrently insert after this element, and needs its tombstone.
+    if (this.bugs.has('tombstones-collected')) this.entries.splice(index, 1);
   }
 
   private find({ n, writer }: Id): number {
     return this.entries.findIndex(({ id }) => id.n === n && id.writer === writer);
   }
 
-  private shown(): Entry[] {
+  private visible(): Entry[] {
     return this.entries.filter(({ isDeleted }) => !isDeleted);
   }
 }

@@ -6,39 +6,39 @@ import type { Append, Appended } from '../messages.ts';
 import type { Progress, RaftNode } from '../node.ts';
 import { raiseMatch, raiseRound } from './majority.ts';
 
-/** At most so many entries in one message. */
+/** Maximum number of entries in one message. */
 const BATCH = 64;
-/** At most so many entries under way to one follower. */
+/** Maximum number of unacknowledged entries per follower. */
 const WINDOW = 256;
-/** A snapshot that brought no answer is sent again after this. */
-const INSTALL_AGAIN = 500 * MILLISECOND;
+/** Retransmission interval for an unacknowledged snapshot. */
+const INSTALL_RETRY = 500 * MILLISECOND;
 
-/** In the place of an index: somebody may get more at once. */
-const LACKING = -1;
+/** The value of `Leadership.replicated` when a follower may be able to receive more entries now. */
+const MORE_TO_SEND = -1;
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/** Sends every other node what it lacks, if it may get more now. */
+/** Sends missing entries to every follower whose window has room. */
 export function replicate(node: RaftNode): void {
   const leadership = node.leadership!;
-  // Asked after every event; mostly nobody lacks anything.
+  // This runs after every event, and usually there is nothing to send.
   if (leadership.replicated === lastIndex(node.log)) return;
   leadership.replicated = lastIndex(node.log);
   let message: Append | null = null;
   for (const progress of leadership.progress.values()) {
-    if (mayGetMore(node, progress)) message = sendAppend(node, progress, message);
-    if (mayGetMore(node, progress)) leadership.replicated = LACKING;
+    if (canSendMore(node, progress)) message = sendAppend(node, progress, message);
+    if (canSendMore(node, progress)) leadership.replicated = MORE_TO_SEND;
   }
 }
 
-/** Lets every other node hear of the leader, with whatever it lacks (figure 3.1, rules for leaders). */
+/** Sends every follower a heartbeat, which includes any entries that it lacks (figure 3.1, rules for leaders). */
 export function sendHeartbeats(node: RaftNode): void {
   let message: Append | null = null;
   for (const progress of node.leadership!.progress.values()) message = sendAppend(node, progress, message);
-  node.leadership!.replicated = LACKING;
+  node.leadership!.replicated = MORE_TO_SEND;
 }
 
-function mayGetMore(node: RaftNode, progress: Progress): boolean {
+function canSendMore(node: RaftNode, progress: Progress): boolean {
   return progress.mode === 'replicate' && progress.next <= lastIndex(node.log) && hasRoom(progress);
 }
 
@@ -47,23 +47,23 @@ function hasRoom({ next, match }: Progress): boolean {
 }
 
 /**
- * Sends one AppendEntries, or the snapshot. `alike` was sent to another node just now: it is sent again where it says
- * the same. Returns it, or the new one.
+ * Sends one AppendEntries, or the snapshot. `previous` is the message just sent to another follower, and is reused if
+ * this follower is at the same index. Returns the message to reuse for the next follower.
  */
-function sendAppend(node: RaftNode, progress: Progress, alike: Append | null): Append | null {
+function sendAppend(node: RaftNode, progress: Progress, previous: Append | null): Append | null {
   if (progress.next <= node.log.baseIndex) progress.mode = 'install';
   if (progress.mode === 'install') {
     install(node, progress);
-    return alike;
+    return previous;
   }
   const prevIndex = progress.next - 1;
   const room = hasRoom(progress);
   const message =
-    room && alike?.prevIndex === prevIndex ? alike : appendAfter(node, prevIndex, room ? BATCH : 0);
+    room && previous?.prevIndex === prevIndex ? previous : appendAfter(node, prevIndex, room ? BATCH : 0);
   node.context.send(progress.peer, message);
-  // Optimistically: what gets lost is found out by the next consistency check (§10.2.2).
+  // Advance optimistically: the next consistency check detects a lost message (§10.2.2).
   if (progress.mode === 'replicate') progress.next += message.entries.length;
-  return room ? message : alike;
+  return room ? message : previous;
 }
 
 function appendAfter(node: RaftNode, prevIndex: number, limit: number): Append {
@@ -81,11 +81,11 @@ function appendAfter(node: RaftNode, prevIndex: number, limit: number): Append {
   };
 }
 
-/** Sends the snapshot, or a bare heartbeat when it was sent a moment ago (§5.2). */
+/** Sends the snapshot, or only a heartbeat if the snapshot was sent recently (§5.2). */
 function install(node: RaftNode, progress: Progress): void {
   const { context, term, log, snapshot } = node;
   const now = context.monotonic();
-  if (now - progress.installSentAt < INSTALL_AGAIN) {
+  if (now - progress.installSentAt < INSTALL_RETRY) {
     context.send(progress.peer, appendAfter(node, log.baseIndex, 0));
     return;
   }
@@ -94,8 +94,8 @@ function install(node: RaftNode, progress: Progress): void {
 }
 
 /**
- * Takes note of a follower's answer to an AppendEntries or a snapshot, and sends it what it lacks still. True if more
- * of the log is known to be safe there.
+ * Handles a follower's response to an AppendEntries or a snapshot, and sends it the entries that it still lacks.
+ * Returns true if its match index advanced.
  */
 export function noteAnswer(node: RaftNode, from: NodeId, message: Appended): boolean {
   const progress = node.leadership!.progress.get(from)!;
@@ -104,19 +104,19 @@ export function noteAnswer(node: RaftNode, from: NodeId, message: Appended): boo
   const { match } = progress;
   if (message.ok) accepted(node, progress, message.index);
   else if (!node.bugs['never-resends']) refused(node, progress, message);
-  if (mayGetMore(node, progress)) node.leadership!.replicated = LACKING;
+  if (canSendMore(node, progress)) node.leadership!.replicated = MORE_TO_SEND;
   return progress.match > match;
 }
 
 function accepted(node: RaftNode, progress: Progress, index: number): void {
   if (index > progress.match) raiseMatch(node, progress, index);
   if (index >= progress.next) progress.next = index + 1;
-  // What it has on disk may still trail what it was sent, so an answer alone doesn't end a probe or an installation.
+  // The durable log may lag behind the sent entries, so a probe or install ends only once the follower catches up.
   if (progress.mode !== 'replicate' && progress.match + 1 >= progress.next) progress.mode = 'replicate';
-  if (mayGetMore(node, progress)) sendAppend(node, progress, null);
+  if (canSendMore(node, progress)) sendAppend(node, progress, null);
 }
 
-/** The logs part before `prevIndex`: goes back, a whole term at a time (§3.5, the optimization at its end). */
+/** The logs diverge before `prevIndex`: backs up by a whole term at a time (the optimization at the end of §3.5). */
 function refused(node: RaftNode, progress: Progress, message: Appended): void {
   const { index, conflictIndex, conflictTerm } = message;
   if (progress.mode === 'install' || index <= progress.match) return;

@@ -4,15 +4,15 @@ const TABLE = Int32Array.from({ length: 256 }, (_, n) => {
   return c;
 });
 
-/** The two digits of each byte: `toString(16)` takes longer than the checksum of a record. */
+/** Two hex digits per byte value. `toString(16)` is slower than computing a record's checksum. */
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
-/** A text with its checksum before it. */
+/** Prefixes a text with its checksum. */
 export function sealed(text: string): string {
   return `${checksum(text)} ${text}`;
 }
 
-/** The content that `sealed` was given, or null for anything else. */
+/** The inverse of `sealed`. Returns null if the checksum does not match. */
 export function unsealed(sealedText: string): string | null {
   const text = sealedText.slice(9);
   return sealedText.startsWith(`${checksum(text)} `) ? text : null;

@@ -6,19 +6,19 @@ import type { Snapshot } from '../messages.ts';
 import { entryRecord, logFileText, termRecord } from './records.ts';
 import { SNAPSHOT_FILE, snapshotText } from './snapshot-file.ts';
 
-/** See `records.ts` for what is in it. */
+/** The name of the log file. `records.ts` describes its format. */
 export const LOG_FILE = 'log';
 
 /**
- * The next step of the disk. Usually `append`. A new snapshot takes four syncs, each of which must last before the next
- * step: its file is written beside the old one (`save`), takes its place (`publish`); then the same for a log without
- * the entries that the snapshot covers (`rewrite`, `switch`). A power loss between any two leaves a readable disk.
+ * The next disk operation, usually `append`. A new snapshot takes four steps, each synced before the next: write the
+ * new snapshot file (`save`), rename it over the old one (`publish`), write a log without the entries that it covers
+ * (`rewrite`), and rename that over the old log (`switch`). A power loss at any point leaves a recoverable disk.
  */
 export type Step = 'append' | 'save' | 'publish' | 'rewrite' | 'switch';
 
 /**
- * A node's way to its disk: records are collected while a sync is under way, and go together into the next (group
- * commit). A change counts once it is recorded and lasts once `durable` has reached its number.
+ * A node's write-ahead log. Records that arrive during a sync are buffered and written together by the next sync
+ * (group commit). Changes are numbered: one takes effect when recorded, and is durable once `durable` reaches its number.
  */
 export interface Journal {
   readonly disk: Disk;
@@ -30,14 +30,14 @@ export interface Journal {
   /** Records that are not yet in the log file. */
   buffer: string;
   bufferHasTerm: boolean;
-  /** Characters in the log file, and how many of them are known to last. */
+  /** The length of the log file in characters. `synced` is the length of its durable prefix. */
   length: number;
   synced: number;
   /** Changes recorded so far. */
   recorded: number;
-  /** So many of them last. */
+  /** The number of changes that are durable. */
   durable: number;
-  /** Up to here, the log as it now is lasts. */
+  /** The last index of the current log that is durable. */
   durableIndex: number;
   next: Step;
   inFlight: Step | null;
@@ -47,7 +47,7 @@ export interface Journal {
   saving: Snapshot | null;
 }
 
-/** A journal of a disk with nothing on it. */
+/** Creates the journal for an empty disk. */
 export function newJournal(disk: Disk, skipsSync = false): Journal {
   return {
     disk,
@@ -68,7 +68,7 @@ export function newJournal(disk: Disk, skipsSync = false): Journal {
   };
 }
 
-/** The current term and vote have changed. */
+/** Records a change of the current term or vote. */
 export function recordTerm(journal: Journal, term: number, votedFor: NodeId | null): void {
   journal.term = term;
   journal.votedFor = votedFor;
@@ -77,13 +77,13 @@ export function recordTerm(journal: Journal, term: number, votedFor: NodeId | nu
   journal.recorded++;
 }
 
-/** The log in memory has this new last entry. */
+/** Records an entry that was appended to the in-memory log. */
 export function recordEntry(journal: Journal, { index, term, body }: Entry): void {
   journal.buffer += entryRecord(journal.synced, index, term, body);
   journal.recorded++;
 }
 
-/** The log in memory was cut before `index`: what lay there no longer counts as durable. */
+/** Notes that the in-memory log was truncated from `index`. Entries from there on no longer count as durable. */
 export function recordCut(journal: Journal, index: number): void {
   journal.durableIndex = Math.min(journal.durableIndex, index - 1);
   journal.covers.index = Math.min(journal.covers.index, index - 1);
@@ -116,12 +116,12 @@ export function beginSync(journal: Journal, log: Log): boolean {
   return false;
 }
 
-/** The step under way is done: what it covers lasts. Returns the step. */
+/** Completes the step in flight and marks its changes as durable. Returns the step. */
 export function endSync(journal: Journal): Step {
   const step = journal.inFlight!;
   journal.inFlight = null;
-  if (step !== 'append') journal.next = FOLLOWS[step];
-  // The new log lasts, but until it has its name a restart would read the old one.
+  if (step !== 'append') journal.next = NEXT_STEP[step];
+  // The new log is durable, but a restart would read the old one until the rename.
   if (step === 'rewrite') return step;
   journal.durable = journal.covers.recorded;
   journal.durableIndex = journal.covers.index;
@@ -130,7 +130,7 @@ export function endSync(journal: Journal): Step {
   return step;
 }
 
-const FOLLOWS: Readonly<Record<Exclude<Step, 'append'>, Step>> = {
+const NEXT_STEP: Readonly<Record<Exclude<Step, 'append'>, Step>> = {
   save: 'publish',
   publish: 'rewrite',
   rewrite: 'switch',
@@ -150,7 +150,7 @@ function appendBuffer(journal: Journal, log: Log): void {
   covers.length = journal.length;
 }
 
-/** The whole log, with what was still in the buffer; later records wait until the new file has its name. */
+/** Writes the whole log, including buffered changes, to a new file. Later records wait until it is renamed. */
 function writeNewLog(journal: Journal, log: Log): void {
   const text = logFileText({ term: journal.term, votedFor: journal.votedFor, log });
   journal.disk.write(`${LOG_FILE}.new`, text);

@@ -4,10 +4,10 @@ import { emptyLog, type Log, lastIndex, truncateFrom } from '../log.ts';
 import { sealed, unsealed } from './checksum.ts';
 
 /**
- * The log on disk: text lines `checksum synced kind ...`. `synced` says how many characters of the file were known to
- * last when the line was made, so that a reader can tell a torn tail, which was never promised, from damage before it.
+ * The log on disk: text lines `checksum synced kind ...`. `synced` is the file's durable length, in characters, when
+ * the line was created. It lets recovery distinguish a torn tail, which was never acknowledged, from corruption.
  * (Damage to the very last batch looks like a torn tail: see Alagappan et al., Protocol-Aware Recovery, 2018.)
- * - `B index term count`: a rewritten log begins: it follows the entry at `index`, and `count` lines come with it
+ * - `B index term count`: starts a rewritten log that follows the entry at `index` and has `count` more lines
  * - `T term vote`: the current term and vote (`-` for none)
  * - `E index term body`: an entry; it replaces the one at that index and all after it
  */
@@ -17,22 +17,22 @@ export interface LogFile {
   readonly log: Log;
 }
 
-/** The disk holds what no crash can explain: the node's promises may be gone, so it must not take part. */
+/** Damage that no crash can explain. Votes or acknowledged entries may be lost, so the node must not rejoin. */
 export class CorruptionError extends Error {
   override readonly name = 'CorruptionError';
 }
 
-/** A `T` record; `synced`: characters of the file known to last. */
+/** A `T` record. `synced` is the file's durable length in characters. */
 export function termRecord(synced: number, term: number, votedFor: NodeId | null): string {
   return record(synced, `T ${term} ${votedFor ?? '-'}`);
 }
 
-/** An `E` record; `synced`: characters of the file known to last. */
+/** An `E` record. `synced` is the file's durable length in characters. */
 export function entryRecord(synced: number, index: number, term: number, body: Body): string {
   return record(synced, `E ${index} ${term} ${textOf(body)}`);
 }
 
-/** The JSON of bodies. Nodes share them, and each writes a body once more with every new log file. */
+/** Caches the JSON of entry bodies, which nodes share and write again at every log rewrite. */
 const texts = new WeakMap<Body, string>();
 
 function textOf(body: Body): string {
@@ -81,22 +81,22 @@ function record(synced: number, body: string): string {
   return `${sealed(`${synced} ${body}`)}\n`;
 }
 
-/** The fields of a whole record, or null: synced, kind and three more at most, of which the last may contain spaces. */
+/** Splits a record into synced, kind and up to three more fields (the last may contain spaces). Null if damaged. */
 function parseRecord(line: string): string[] | null {
   const fields = unsealed(line)?.split(' ');
   if (fields === undefined) return null;
   return fields.length <= 5 ? fields : [...fields.slice(0, 4), fields.slice(4).join(' ')];
 }
 
-/** Line `bad` at character `at` can't be read: fine if nothing from there on was ever known to be synced. */
+/** Throws unless the unreadable line `bad`, at offset `at`, can be a torn tail: nothing from there on was synced. */
 function requireTornTail(lines: readonly string[], bad: number, at: number, expected: number): void {
-  // A damaged end of line hides the record after it.
+  // A damaged newline joins the next record to this line.
   const hidden = [...lines[bad]!.matchAll(/[0-9a-f]{8} \d+ [BTE] /g)].map(({ index }) =>
     lines[bad]!.slice(index),
   );
   const later = [...hidden, ...lines.slice(bad + 1, -1)].map(parseRecord);
-  const known = later.some((fields) => fields !== null && (Number(fields[0]) > at || bad === 0));
-  if (known || bad < expected)
+  const wasSynced = later.some((fields) => fields !== null && (Number(fields[0]) > at || bad === 0));
+  if (wasSynced || bad < expected)
     throw new CorruptionError(
       `log, line ${bad + 1}: damaged though it was synced; this node lost its promises`,
     );

@@ -15,8 +15,8 @@ export interface Recovered {
 }
 
 /**
- * Reads what an earlier life left on the disk; null if nothing. It may be unsynced still, so nothing that follows from
- * it may be promised before a sync. Throws a `CorruptionError` when synced data are damaged.
+ * Reads the state from before the restart, or returns null if the disk is empty. That state may still be unsynced, so
+ * the node must sync before it acknowledges any of it. Throws a `CorruptionError` if synced data is damaged.
  */
 export function recover(disk: Disk): Recovered | null {
   const logText = disk.read(LOG_FILE);
@@ -28,7 +28,7 @@ export function recover(disk: Disk): Recovered | null {
   const { index: covered, term: coveredTerm } = snapshot ?? { index: 0, term: 0 };
   if (log.baseIndex > covered)
     throw new CorruptionError(`log: begins after ${log.baseIndex}, but the snapshot ends at ${covered}`);
-  // A crash came between a snapshot from the leader and the new log: finish what was begun (figure 5.3, rules 6 and 7).
+  // The node crashed between saving the leader's snapshot and rewriting the log (figure 5.3, rules 6 and 7).
   if (termAt(log, covered) !== coveredTerm) restartLog(log, covered, coveredTerm);
   return { term, votedFor, log, snapshot };
 }

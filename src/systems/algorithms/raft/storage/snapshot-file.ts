@@ -3,7 +3,7 @@ import type { Snapshot } from '../messages.ts';
 import { sealed, unsealed } from './checksum.ts';
 import { CorruptionError } from './records.ts';
 
-/** The file of the latest snapshot; `.new` beside it while one is being saved. */
+/** The file of the latest snapshot. A snapshot that is being saved has the suffix `.new`. */
 export const SNAPSHOT_FILE = 'snapshot';
 
 /** A snapshot as a file: `checksum index term voters`, then the state. */
@@ -11,7 +11,7 @@ export function snapshotText({ index, term, voters, state }: Snapshot): string {
   return sealed(`${index} ${term} ${voters.join(',')}\n${state}`);
 }
 
-/** Throws a `CorruptionError` for anything that `snapshotText` didn't make: the file got its name once it was synced. */
+/** Parses a snapshot file. It is synced before its rename and so cannot be torn: any damage is a `CorruptionError`. */
 export function parseSnapshot(file: string): Snapshot {
   const text = unsealed(file);
   if (text === null) throw new CorruptionError('snapshot: damaged');

@@ -10,13 +10,13 @@ import type { Order } from './order.ts';
 import type { Spread, SpreadContext } from './spread.ts';
 
 export interface BroadcastOptions<P extends Payload, K> {
-  /** Mistakes: `sequence-reset`, and those of the parts. */
+  /** The enabled bugs. This class implements `sequence-reset`. */
   readonly bugs: ReadonlySet<string>;
   readonly order: Order<P>;
   readonly spread: (host: SpreadContext<P, K>) => Spread<P, K>;
-  /** When a client hears that its message is broadcast: at once, or when the node itself has delivered it. */
+  /** When the client gets its response: immediately, or once this node has delivered the message. */
   readonly answer: 'at-once' | 'at-delivery';
-  /** How often what may be lost is sent again. */
+  /** The retransmission interval. */
   readonly tick: Nanos;
 }
 
@@ -24,9 +24,9 @@ const FILE = 'messages';
 const TICK = 'tick';
 
 /**
- * A node that broadcasts and delivers. Every message that has come to it is recorded before it relies on it; after a crash
- * it goes through its records and so delivers the same in the same order, which counts as the same deliveries ("logged"
- * broadcast; Cachin, Guerraoui and Rodrigues 2011, §3.6).
+ * A broadcast node, composed of a `Spread` (dissemination) and an `Order` (delivery order). It logs each message before
+ * acting on it. After a crash it replays the log, which reproduces the same deliveries in the same order; these do not
+ * count as duplicates (logged broadcast; Cachin, Guerraoui and Rodrigues 2011, §3.6).
  */
 export class BroadcastNode<P extends Payload, K> implements NodeProgram<K, Query> {
   private readonly context: NodeContext<K>;
@@ -34,7 +34,7 @@ export class BroadcastNode<P extends Payload, K> implements NodeProgram<K, Query
   private readonly output: OutputCommit<K>;
   private readonly spread: Spread<P, K>;
   private readonly log: DeliveryLog;
-  /** Messages broadcast here. */
+  /** The number of messages that this node has broadcast. */
   private made = 0;
 
   constructor(context: NodeContext<K>, options: BroadcastOptions<P, K>) {
@@ -51,7 +51,7 @@ export class BroadcastNode<P extends Payload, K> implements NodeProgram<K, Query
     for (const message of messages) {
       this.apply(message);
       this.spread.restore(message);
-      // Numbers that were used once are used again.
+      // The bug: the counter is not restored, so sequence numbers are reused.
       if (this.options.bugs.has('sequence-reset')) continue;
       if (message.origin === this.context.id) this.made = message.n;
     }
@@ -59,7 +59,7 @@ export class BroadcastNode<P extends Payload, K> implements NodeProgram<K, Query
     this.tickLater();
   }
 
-  /** `broadcast` of a value, or `log`: all that was broadcast and delivered here so far. */
+  /** `broadcast` broadcasts a value. `log` returns this node's broadcasts and deliveries so far. */
   onRequest(request: RequestId, { f, value }: Query): void {
     if (f === 'log') {
       this.output.reply(request, { type: 'ok', value: this.log.all() });

@@ -2,10 +2,10 @@ import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { RequestId } from '../../../../core/world/node-program.ts';
 import { idOf, type Message, type Payload } from './message.ts';
 
-/** The events of a node, as workload `broadcast` asks for them. */
+/** An event at a node, in the format of the `broadcast` workload. */
 export type LogEvent = readonly ['broadcast' | 'deliver', value: unknown];
 
-/** A node's account of its broadcasts and deliveries, and the clients that wait for the delivery of their own. */
+/** A node's log of broadcasts and deliveries, and the client requests that wait for a delivery. */
 export class DeliveryLog {
   private readonly self: NodeId;
   private readonly events: LogEvent[] = [];
@@ -23,7 +23,7 @@ export class DeliveryLog {
     if (origin === this.self && 'value' in payload) this.events.push(['broadcast', payload.value]);
   }
 
-  /** Returns the request that waits for this. */
+  /** Logs a delivery. Returns the request that was waiting for it, if any. */
   deliver(message: Message<Payload>): RequestId | undefined {
     this.events.push(['deliver', message.payload.value]);
     const id = idOf(message);
@@ -32,7 +32,7 @@ export class DeliveryLog {
     return request;
   }
 
-  /** This client is to hear when the message is delivered here. */
+  /** Registers a request that waits until the message is delivered here. */
   await(message: Message<unknown>, request: RequestId): void {
     this.waiting.set(idOf(message), request);
   }

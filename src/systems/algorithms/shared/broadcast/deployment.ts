@@ -9,9 +9,9 @@ import type { Order } from './order.ts';
 import type { FLOODING_PARAMETERS } from './parameters.ts';
 
 export interface FloodingSystem<P extends Payload> {
-  /** Whether nodes pass on what they receive. */
+  /** Whether nodes relay the messages that they receive. */
   readonly relay: boolean;
-  /** Makes the order in which a node delivers. */
+  /** Creates a node's delivery order. */
   order(self: NodeId, peers: readonly NodeId[]): Order<P>;
   readonly answer?: 'at-once' | 'at-delivery';
 }

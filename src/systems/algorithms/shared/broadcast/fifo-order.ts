@@ -2,7 +2,7 @@ import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { Message, Payload } from './message.ts';
 import type { Order } from './order.ts';
 
-/** A message of one sender that came before its turn is held back (Cachin, Guerraoui and Rodrigues 2011, §3.9.2). */
+/** Holds a message back until its sender's earlier messages are delivered (Cachin, Guerraoui and Rodrigues 2011, §3.9.2). */
 export class FifoOrder<P extends Payload> implements Order<P> {
   private readonly bugs: ReadonlySet<string>;
   private readonly next = new Map<NodeId, number>();
@@ -18,16 +18,16 @@ export class FifoOrder<P extends Payload> implements Order<P> {
   }
 
   receive(message: Message<P>): readonly Message<P>[] {
-    // Its turn or not.
+    // The bug: messages are delivered in arrival order.
     if (this.bugs.has('no-hold-back')) return [message];
     const { origin, n } = message;
     let next = this.next.get(origin) ?? 1;
     if (n < next) return [];
     const held = this.heldBackOf(origin).set(n, message);
     const out: Message<P>[] = [];
-    for (let turn = held.get(next); turn !== undefined; turn = held.get(next)) {
+    for (let ready = held.get(next); ready !== undefined; ready = held.get(next)) {
       held.delete(next++);
-      out.push(turn);
+      out.push(ready);
     }
     this.next.set(origin, next);
     return out;

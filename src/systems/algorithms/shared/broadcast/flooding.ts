@@ -5,26 +5,26 @@ import type { Spread, SpreadContext } from './spread.ts';
 
 export type FloodPacket<P> =
   | { readonly type: 'messages'; readonly messages: readonly Message<P>[] }
-  /** The sender has these. */
+  /** Acknowledges the messages with these ids. */
   | { readonly type: 'acks'; readonly ids: readonly string[] };
 
 export interface FloodingOptions {
-  /** Mistakes: `no-retry`, `no-dedupe`. */
+  /** Supported bugs: `no-retry`, `no-dedupe`. */
   readonly bugs: ReadonlySet<string>;
-  /** Whether a node passes on what it receives: eager reliable broadcast; else it is best effort. */
+  /** Whether nodes relay messages (eager reliable broadcast) or not (best-effort broadcast). */
   readonly relay: boolean;
 }
 
 /**
- * A sender sends its message to every node over links that lose nothing (best effort; Cachin, Guerraoui and Rodrigues
- * 2011, §3.2); with `relay`, whoever receives it for the first time does the same, so that all have it even if the sender
- * crashes halfway (eager reliable broadcast, §3.3.3).
+ * The sender sends its message to every node over reliable links (best-effort broadcast; Cachin, Guerraoui and
+ * Rodrigues 2011, §3.2). With `relay`, each node also forwards a message when it first receives it, so that all nodes
+ * get it even if the sender crashes halfway (eager reliable broadcast, §3.3.3).
  */
 export class Flooding<P> implements Spread<P, FloodPacket<P>> {
   private readonly host: SpreadContext<P, FloodPacket<P>>;
   private readonly options: FloodingOptions;
   private readonly links: StubbornLinks<Message<P>>;
-  /** The ids of all messages that have come here. */
+  /** The ids of all messages seen by this node. */
   private readonly known = new Set<string>();
 
   constructor(host: SpreadContext<P, FloodPacket<P>>, options: FloodingOptions) {
@@ -38,7 +38,7 @@ export class Flooding<P> implements Spread<P, FloodPacket<P>> {
     for (const peer of this.host.context.peers) this.links.send(peer, idOf(message), message);
   }
 
-  /** Begins anew after a crash, which forgot who has which message: all get them again. */
+  /** Restores a message after a crash. The acknowledgements were not persisted, so it is sent to all peers again. */
   restore(message: Message<P>): void {
     const { id, peers } = this.host.context;
     this.known.add(idOf(message));
@@ -56,16 +56,16 @@ export class Flooding<P> implements Spread<P, FloodPacket<P>> {
   }
 
   onTick(): void {
-    // What was lost once is lost.
+    // The bug: a lost message is never retransmitted.
     if (!this.options.bugs.has('no-retry')) this.links.resend();
   }
 
   private receive(from: NodeId, message: Message<P>): void {
     const id = idOf(message);
-    // Who sends it has it.
+    // The sender evidently has this message, so treat it as acknowledged.
     this.links.acknowledge(from, [id]);
     if (this.known.has(id)) {
-      // A second copy counts as a second message.
+      // The bug: a duplicate is delivered again.
       if (this.options.bugs.has('no-dedupe')) this.host.accept(message);
       return;
     }

@@ -1,11 +1,11 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 
-/** The payload of a message. One without a value is no client's: it is for the nodes alone. */
+/** The payload of a message. Without a value it is a protocol message, which clients never see. */
 export interface Payload {
   readonly value?: unknown;
 }
 
-/** A message that is broadcast: the `n`th of its origin, from 1 on, and so unique. */
+/** A broadcast message, identified by its origin and its sequence number `n` (from 1). */
 export interface Message<P> {
   readonly origin: NodeId;
   readonly n: number;

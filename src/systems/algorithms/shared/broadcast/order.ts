@@ -1,19 +1,19 @@
 import type { Message, Payload } from './message.ts';
 
 /**
- * In which order a node delivers what has arrived. Whatever it remembers follows from the messages that it was given, so
- * that they bring it back after a crash.
+ * Decides the order in which a node delivers messages. Its state must depend only on the messages that it received, so
+ * that replaying them after a crash restores it.
  */
 export interface Order<P extends Payload> {
-  /** The header that the node's next message carries besides the client's value. */
+  /** The payload for the node's next message: the client's value and any ordering metadata. */
   payload(value: unknown): P;
-  /** A message arrived, or was broadcast here: which can now be delivered, in order. */
+  /** Handles a message that arrived or was broadcast here. Returns the messages that are now deliverable, in order. */
   receive(message: Message<P>): readonly Message<P>[];
   /** A message that the node should broadcast now though no client asked for it. */
   announcement?(): P | undefined;
 }
 
-/** As it comes. */
+/** Delivers each message as it arrives. */
 export const UNORDERED: Order<Payload> = {
   payload: (value) => ({ value }),
   receive: (message) => [message],

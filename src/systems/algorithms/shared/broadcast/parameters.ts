@@ -1,7 +1,7 @@
 import { MILLISECOND } from '../../../../core/world/nanos.ts';
 import type { Parameters } from '../../../../core/world/parameters.ts';
 
-/** Parameters of systems on flooding. */
+/** Parameters of the systems that use `Flooding`. */
 export const FLOODING_PARAMETERS = {
   resend: {
     type: 'duration',

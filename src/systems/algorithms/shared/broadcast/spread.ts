@@ -3,22 +3,22 @@ import type { NodeContext } from '../../../../core/world/node-program.ts';
 import type { OutputCommit } from '../output-commit.ts';
 import type { Message } from './message.ts';
 
-/** How messages come to all nodes. */
+/** A strategy for disseminating messages with payload `P` to all nodes, in packets of type `K`. */
 export interface Spread<P, K> {
-  /** This node broadcasts a message, which it has itself already. */
+  /** Disseminates a message that this node has just created and accepted. */
   broadcast(message: Message<P>): void;
-  /** The node had this message before it crashed. */
+  /** Restores a message from the log after a crash. */
   restore(message: Message<P>): void;
   onPacket(from: NodeId, packet: K): void;
-  /** Called every so often. */
+  /** Called periodically. */
   onTick(): void;
 }
 
-/** The parts of the node that it uses. */
+/** The parts of the node that a `Spread` uses. */
 export interface SpreadContext<P, K> {
   readonly context: NodeContext<K>;
-  /** Nothing leaves before what was accepted is on the disk. */
+  /** Holds outgoing packets back until the accepted messages are on disk. */
   readonly output: OutputCommit<K>;
-  /** A message has come here for the first time. */
+  /** Called when a message reaches this node for the first time. */
   accept(message: Message<P>): void;
 }

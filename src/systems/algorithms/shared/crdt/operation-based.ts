@@ -13,23 +13,22 @@ import { readRecords } from '../record-file.ts';
 import { type Query, requestClient } from '../request-client.ts';
 import type { Update } from './update.ts';
 
-/** An update that can't be made here and now, and why. */
+/** The reason why an update is rejected. */
 export interface Refusal {
   readonly refused: string;
 }
 
 /**
- * An operation-based object, or commutative replicated data type (Shapiro, Preguiça, Baquero and Zawirski 2011, §2.3). Its
- * effects come to each replica once, each after all that its source had seen; those that don't know of each other
- * commute.
+ * An operation-based CRDT, or commutative replicated data type (Shapiro, Preguiça, Baquero and Zawirski 2011, §2.3).
+ * Each effect is delivered to every replica exactly once, in causal order. Concurrent effects must commute.
  */
 export interface OperationBased<E> {
-  /** At the source: what must be done everywhere, as plain data. Changes nothing. */
+  /** At the source: computes the update's effect as plain data, without changing the state. */
   prepare(update: Update): E | Refusal;
-  /** Everywhere, at the source too. */
+  /** Applies an effect. Runs at every replica, including the source. */
   apply(effect: E, source: Pick<Update, 'origin' | 'number'>): void;
   query(key: string): unknown;
-  /** An addition to the answer to an update, once it is applied. */
+  /** Extra fields for the response to an update, computed after it is applied. */
   answer?(effect: E): Readonly<Record<string, unknown>>;
 }
 
@@ -37,7 +36,7 @@ type Packet = FloodPacket<CausalPayload>;
 
 interface OperationBasedOptions {
   readonly order: Order<CausalPayload>;
-  /** Of the broadcast: `no-retry`. */
+  /** The enabled bugs. The broadcast implements `no-retry`. */
   readonly bugs: ReadonlySet<string>;
   readonly resend: Nanos;
 }
@@ -53,7 +52,7 @@ export class OperationBasedReplica<E extends object> implements NodeProgram<Pack
   private readonly resend: Nanos;
   private readonly output: OutputCommit<Packet>;
   private readonly spread: Flooding<CausalPayload>;
-  /** Of each replica, how many of its updates are applied here. */
+  /** For each replica, the number of its updates applied here. */
   private readonly applied: Record<NodeId, number> = {};
 
   constructor(
@@ -129,21 +128,21 @@ export class OperationBasedReplica<E extends object> implements NodeProgram<Pack
   }
 }
 
-/** The description of an operation-based object, and how it is made; the rest is alike for all. */
+/** The parts of a system's definition that differ between operation-based CRDTs. */
 export interface OperationBasedType<E> {
   readonly name: string;
   readonly about: string;
   readonly how: readonly string[];
   readonly sources: readonly string[];
-  /** Besides strong eventual consistency. */
+  /** Guarantees in addition to strong eventual consistency. */
   readonly safety: readonly Guarantee[];
   readonly bugs: Readonly<Record<string, Bug>>;
   readonly serves: System['serves'];
-  /** Of a process that starts. */
+  /** Creates the empty object for a process that starts. */
   object(bugs: ReadonlySet<string>): OperationBased<E>;
 }
 
-/** A system of replicas of an operation-based object. The bug `fifo-only` takes the causal order from it, `no-retry` the reliability. */
+/** Defines a system for an operation-based CRDT. The bug `fifo-only` drops causal order, and `no-retry` reliability. */
 export function operationBasedSystem<E extends object>({
   how,
   safety,
@@ -170,7 +169,7 @@ export function operationBasedSystem<E extends object>({
       const resend = parameters.resend as Nanos;
       return {
         program(context) {
-          // The order of each sender is not enough: what it had seen of others may come later.
+          // The bug: with FIFO order alone, an update may arrive before its dependencies from other senders.
           const order = bugs.has('fifo-only')
             ? new FifoOrder<CausalPayload>(new Set())
             : new CausalOrder(context.id, new Set());
