@@ -4,11 +4,11 @@ import type { Query } from './request-client.ts';
 
 /** Gives each event of one node its timestamp. */
 export interface LogicalClock<T> {
-  /** For an event that concerns this node alone. */
+  /** Timestamps a local event. */
   local(): T;
-  /** For the sending of a message, which carries the timestamp. */
+  /** Timestamps a send event. The message carries the result. */
   send(): T;
-  /** For the receipt of a message that carries `stamp`. */
+  /** Timestamps the receipt of a message that carries `stamp`. */
   receive(stamp: T): T;
 }
 
@@ -20,7 +20,7 @@ export interface StampedMessage<T> {
   readonly stamp: T;
 }
 
-/** A node that writes down what happens to it, each event with its timestamp by a logical clock. */
+/** A node that logs its events with timestamps from a logical clock. */
 export class EventLogProgram<T> implements NodeProgram<StampedMessage<T>, Query> {
   private readonly context: NodeContext<StampedMessage<T>>;
   private readonly clock: LogicalClock<T>;
@@ -32,7 +32,7 @@ export class EventLogProgram<T> implements NodeProgram<StampedMessage<T>, Query>
     this.clock = clock;
   }
 
-  /** `local` and `send` (value: to whom): the answer is the timestamp. `log`: all events so far. */
+  /** `local` and `send` (whose value is the recipient) return the event's timestamp. `log` returns all events so far. */
   onRequest(request: RequestId, { f, value }: Query): void {
     this.context.reply(request, { type: 'ok', value: this.answer(f, value) });
   }

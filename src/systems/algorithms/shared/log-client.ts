@@ -18,20 +18,20 @@ export interface Query {
 
 export type Reply =
   | Answer
-  /** The request is in no log and will get into none by this try. */
+  /** This attempt did not add the request to any log, and never will. */
   | { readonly type: 'not-leader'; readonly leader: NodeId | null }
   /** The request is in the log of a leader that no longer leads: it may yet be committed. */
   | { readonly type: 'unknown' };
 
-/** Nodes asked for one operation, at most: an election is over long before. */
-const TRIES = 10;
-/** Pause before asking again when nobody knows a leader: half to one and a half of it. */
+/** Maximum number of attempts per operation. An election takes far less time than these do. */
+const MAX_ATTEMPTS = 10;
+/** Mean pause before a retry when no leader is known. The actual pause is 0.5 to 1.5 times this. */
 const PAUSE: Nanos = 60 * MILLISECOND;
 
 /** The result of one try. */
 type Outcome =
   | Reply
-  /** The node surely never got it. */
+  /** The connection was refused, so the node did not receive the request. */
   | { readonly type: 'refused' }
   /** No answer. */
   | { readonly type: 'timeout' | 'reset' };
@@ -39,8 +39,9 @@ type Outcome =
 const TIMEOUT: Outcome = { type: 'timeout' };
 
 /**
- * A client of a replicated log that has one leader. Asks its own node, then whom that names as leader, then any other; stays with a leader as long as it answers. Each try
- * of an operation carries the same sequence number, so that it takes effect at most once (Ongaro 2014, §6.3).
+ * A client of a leader-based replicated log. It tries its home node, follows redirects to the leader, and otherwise
+ * tries a random node. It stays with a leader for as long as that responds. Every attempt of an operation has the same
+ * sequence number, so the operation takes effect at most once (Ongaro 2014, §6.3).
  */
 export class LogClient implements Client {
   private readonly context: ClientContext;
@@ -48,12 +49,12 @@ export class LogClient implements Client {
   private readonly workload: string;
   private home: NodeId = '';
   private node: NodeId = '';
-  /** The last operation met with trouble: the next one begins at the home node again. */
-  private astray = false;
+  /** Set when an attempt had an unknown outcome. The next operation then starts at the home node. */
+  private returnHome = false;
   private sequence = 0;
   private closed = false;
 
-  /** `workload`: whose operations it is asked for. */
+  /** `workload` is the name of the workload whose operations this client performs. */
   constructor(context: ClientContext, tryTimeout: Nanos, workload: string) {
     this.context = context;
     this.tryTimeout = tryTimeout;
@@ -77,10 +78,10 @@ export class LogClient implements Client {
     };
     let mayTakeEffect = false;
     let error = '';
-    if (this.astray) this.node = this.home;
-    this.astray = false;
-    for (let tries = 0; tries < TRIES && !this.closed; tries++) {
-      const outcome = await this.ask(query);
+    if (this.returnHome) this.node = this.home;
+    this.returnHome = false;
+    for (let tries = 0; tries < MAX_ATTEMPTS && !this.closed; tries++) {
+      const outcome = await this.attempt(query);
       switch (outcome.type) {
         case 'ok':
           return { type: 'ok', value: outcome.value };
@@ -93,19 +94,19 @@ export class LogClient implements Client {
         case 'unknown':
         case 'timeout':
         case 'reset':
-          // Some log may have it now: it can be committed at any later time.
+          // The request may now be in some node's log, and could be committed at any later time.
           mayTakeEffect = true;
-          this.astray = true;
+          this.returnHome = true;
           error = outcome.type === 'unknown' ? 'leader-lost' : outcome.type;
           break;
       }
-      await this.moveOn(outcome);
+      await this.chooseNextNode(outcome);
     }
     return { type: mayTakeEffect && !isReadOnly(query.operation) ? 'info' : 'fail', error };
   }
 
-  /** One try. `Promise.race` says the same, but Node takes long over each promise that loses one. */
-  private ask(query: Query): Promise<Outcome> {
+  /** Makes one attempt, with a timeout. Avoids `Promise.race`, whose losing promises are slow in Node.js. */
+  private attempt(query: Query): Promise<Outcome> {
     const { context, tryTimeout } = this;
     return new Promise((resolve, reject) => {
       let isOpen = true;
@@ -120,8 +121,8 @@ export class LogClient implements Client {
     });
   }
 
-  /** Chooses whom to ask next; waits a little where the last node knew no better. */
-  private async moveOn(outcome: Outcome): Promise<void> {
+  /** Chooses the node for the next attempt, and pauses first if no leader is known. */
+  private async chooseNextNode(outcome: Outcome): Promise<void> {
     const { nodes, random } = this.context;
     const leader = outcome.type === 'not-leader' ? outcome.leader : null;
     if (leader !== null) {

@@ -1,15 +1,15 @@
-/** Append-only logs of messages, by name; a message's offset is its place. */
+/** Append-only logs of messages, by name. A message's offset is its index. */
 export type MessageLogs = Map<string, unknown[]>;
 
-/** `['send', log, message]`, or `['poll', { log: offset }]`: what stands in each log from that offset on. */
+/** `['send', log, message]` appends a message. `['poll', { log: offset }]` reads each log from its offset. */
 export type LogOperation =
   | readonly ['send', string, unknown]
   | readonly ['poll', Readonly<Record<string, number>>];
 
-/** Messages of a log that one poll brings, at most. */
+/** Maximum number of messages per log that one poll returns. */
 const MAX_POLLED = 20;
 
-/** Performs one and answers `['send', log, [offset, message]]` or `['poll', { log: [[offset, message], ...] }]`. */
+/** Performs an operation. Returns `['send', log, [offset, message]]` or `['poll', { log: [[offset, message], ...] }]`. */
 export function performOnLog(logs: MessageLogs, operation: LogOperation): readonly unknown[] {
   if (operation[0] === 'poll') {
     const polled = Object.entries(operation[1]).map(([name, from]) => {

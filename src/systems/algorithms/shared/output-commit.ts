@@ -2,38 +2,38 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { DiskError, NodeContext, RequestId } from '../../../core/world/node-program.ts';
 import { appendRecord, replaceRecords } from './record-file.ts';
 
-/** Something that leaves the node, once so many records are safe. */
+/** A message or response that may be sent once `after` records are durable. */
 type Output<M> =
   | { readonly after: number; readonly to: NodeId; readonly message: M }
   | { readonly after: number; readonly request: RequestId; readonly answer: unknown };
 
-/** The tag of its syncs. */
+/** The tag passed to `disk.sync`. */
 const TAG = 'output-commit';
 
 /**
- * A node's record file and everything that it says, in one: no message and no answer leaves before all records written
- * up to then are on the disk, so nobody ever relies on what a crash can take back (the output commit problem; Elnozahy,
- * Alvisi, Wang and Johnson 2002, §2.4). What a node says to itself waits in the same way: its own vote is no safer than
- * another's.
+ * A node's record file together with all of its output. A message or response is held back until every record written
+ * before it is on disk, so no other node or client relies on state that a crash can undo (the output commit problem;
+ * Elnozahy, Alvisi, Wang and Johnson 2002, §2.4). Messages from the node to itself wait too: its own vote must be as
+ * durable as any other.
  */
 export class OutputCommit<M> {
   private readonly context: NodeContext<M>;
   private readonly file: string;
   private readonly deliver: (message: M) => void;
-  /** Records written, those of them that are safe, and those that the sync under way will make safe. */
+  /** Record counts: written so far, durable, and durable once the sync in flight completes. */
   private written = 0;
   private safe = 0;
   private syncing: number | null = null;
   private held: Output<M>[] = [];
 
-  /** `deliver` takes what the node says to itself. */
+  /** `deliver` receives the messages that the node sends to itself. */
   constructor(context: NodeContext<M>, file: string, deliver: (message: M) => void) {
     this.context = context;
     this.file = file;
     this.deliver = deliver;
   }
 
-  /** Writes anew what was read at the start: it may not have been safe, so nothing leaves before it is. */
+  /** Replaces the file with `records`. Recovered records may not have been durable, so output waits for the sync. */
   restart(records: readonly object[]): void {
     replaceRecords(this.context.disk, this.file, records);
     this.noteWritten();
@@ -52,7 +52,7 @@ export class OutputCommit<M> {
     this.release({ after: this.written, request, answer });
   }
 
-  /** A sync has ended; throws if it failed, for then nobody knows what is on the disk: the node must start anew. */
+  /** Handles the end of a sync. Throws if it failed: the disk's contents are then unknown, and the node must restart. */
   onSynced(error?: DiskError): void {
     if (error !== undefined) throw error;
     this.safe = this.syncing!;
@@ -63,7 +63,7 @@ export class OutputCommit<M> {
     for (const output of held) this.release(output);
   }
 
-  /** One sync at a time: what is written meanwhile goes together into the next (group commit). */
+  /** Starts a sync unless one is in flight. Records written during a sync share the next one (group commit). */
   private noteWritten(): void {
     this.written++;
     if (this.syncing === null) this.sync();

@@ -2,9 +2,9 @@ import { COARSE_DISK } from '../../../core/faults/disk.ts';
 import type { Disk, NodeContext } from '../../../core/world/node-program.ts';
 
 /**
- * An append-only file of records, one JSON text a line. A power loss may tear the last line; a torn line never parses,
- * since it lacks its closing bracket. It may also leave zeros in place of a sector that was never written, and then nothing from there
- * on was synced. Damage of any other kind stops the node.
+ * Reads an append-only file with one JSON record per line. Reading ends at the two kinds of damage that a power loss can
+ * cause: a torn last line, which never parses because it lacks its closing bracket, and a zeroed sector that was never
+ * written, after which nothing was synced. Any other damage stops the node.
  */
 export function readRecords<R extends object>(
   { disk, stop }: Pick<NodeContext<never>, 'disk' | 'stop'>,
@@ -27,7 +27,7 @@ export function readRecords<R extends object>(
 
 const SECTOR = 512;
 
-/** Whether the first zeros of a text reach to the end of their sector. JSON has no zero bytes. */
+/** Whether the first zero byte starts a run of zeros up to the end of its sector. JSON has no zero bytes. */
 function lacksSector(text: string): boolean {
   const bytes = Buffer.from(text);
   const first = bytes.indexOf(0);
@@ -38,7 +38,7 @@ export function appendRecord(disk: Disk, file: string, record: object): void {
   disk.append(file, `${JSON.stringify(record)}\n`);
 }
 
-/** Replaces the whole file at once; it lasts when a sync that begins after this call is done. */
+/** Replaces the whole file atomically. The change is durable once a sync that starts after this call completes. */
 export function replaceRecords(disk: Disk, file: string, records: readonly object[]): void {
   const text = records.map((record) => `${JSON.stringify(record)}\n`).join('');
   disk.write(`${file}.new`, text);

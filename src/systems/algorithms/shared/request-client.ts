@@ -29,8 +29,8 @@ export function requestClient(context: ClientContext): Client {
         return (await context.request(node, { f, key, value } satisfies Query)) as Completion;
       } catch (error) {
         if (!(error instanceof ConnectionError)) throw error;
-        const harmless = error.code === 'refused' || f === 'read';
-        return { type: harmless ? 'fail' : 'info', error: error.code };
+        const hadNoEffect = error.code === 'refused' || f === 'read';
+        return { type: hadNoEffect ? 'fail' : 'info', error: error.code };
       }
     },
     async close() {},

@@ -10,7 +10,7 @@ export interface Session<A> {
  */
 export type Sessions<A> = Map<string, Session<A>>;
 
-/** Performs a client's request unless it was performed before; null when that client has long gone on. */
+/** Performs a request once, and returns the saved answer for a retry. Returns null if the client has sent a newer one. */
 export function performOnce<A>(
   sessions: Sessions<A>,
   client: string,

@@ -27,7 +27,7 @@ interface Data {
   readonly lastId: number;
 }
 
-/** Takes what `stateMachineData` made. */
+/** The inverse of `stateMachineData`. */
 export function stateMachineFrom(data: unknown): StateMachine {
   const { registers, sets, lists, counters, queues, logs, accounts, lastId } = data as Data;
   return {
@@ -56,13 +56,13 @@ export function shownData(machine: StateMachine): Record<string, unknown> {
   ]);
 }
 
-/** Elements of a long list that are shown. */
-const FEW = 8;
+/** The number of trailing elements shown for a long list. */
+const SHOWN_ELEMENTS = 8;
 
-/** Of a list or set the last elements, and how many there are: it is looked at after each event. */
+/** Abbreviates a list or set to its last elements and its size, because the state is captured after every event. */
 export function shownValue(value: unknown): unknown {
   const elements = value instanceof Set ? [...value] : value;
   if (!Array.isArray(elements)) return elements;
-  const last = elements.slice(-FEW).join(' ');
-  return elements.length <= FEW ? `[${last}]` : `[… ${last}], ${elements.length} elements`;
+  const last = elements.slice(-SHOWN_ELEMENTS).join(' ');
+  return elements.length <= SHOWN_ELEMENTS ? `[${last}]` : `[… ${last}], ${elements.length} elements`;
 }

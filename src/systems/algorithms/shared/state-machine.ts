@@ -11,7 +11,7 @@ export interface Operation {
   readonly value: unknown;
 }
 
-/** The answer of the state machine: `fail` means that it refused and nothing changed. */
+/** The state machine's response. `fail` means that the operation was rejected and had no effect. */
 export type Answer =
   | { readonly type: 'ok'; readonly value: unknown }
   | { readonly type: 'fail'; readonly error: string };
@@ -25,7 +25,7 @@ interface Transfer {
   readonly amount: number;
 }
 
-/** Registers, sets, lists, counters, queues and logs, each under its key, a bank, and the last id that was given out. */
+/** The state for all workloads: keyed registers, sets, lists, counters, queues and logs, a bank and an id counter. */
 export interface StateMachine {
   readonly registers: Map<Key | null, unknown>;
   readonly sets: Map<Key | null, Set<unknown>>;
@@ -51,7 +51,7 @@ export function emptyStateMachine(): StateMachine {
   };
 }
 
-/** Workloads whose functions would be taken for those of a set or a register: `counter-add` is no `add`. */
+/** Workloads whose function names clash with those of sets or registers, and get a prefix: `add` → `counter-add`. */
 const AMBIGUOUS: ReadonlySet<string> = new Set(['counter', 'bank', 'likes', 'kafka']);
 
 /** The operation of the state machine for a client's invocation in a workload. */
@@ -68,13 +68,13 @@ const READS: ReadonlySet<string> = new Set([
   'kafka-poll',
 ]);
 
-/** Whether the operation leaves the state alone, so that it need not go through the log. */
+/** Whether the operation leaves the state unchanged, and so need not go through the log. */
 export function isReadOnly({ f, value }: Operation): boolean {
   if (f === 'txn') return (value as readonly MicroOperation[]).every(([micro]) => micro === 'r');
   return READS.has(f);
 }
 
-/** Performs an operation: deterministic, so that every replica comes to the same state and answer. */
+/** Performs an operation deterministically, so that all replicas have the same state and response. */
 export function perform(machine: StateMachine, { f, key, value }: Operation): Answer {
   switch (f) {
     case 'read':
@@ -135,14 +135,14 @@ export function perform(machine: StateMachine, { f, key, value }: Operation): An
   }
 }
 
-/** A register's value (null if never written) or a set's elements; without a key it is the set that is meant. */
+/** A register's value (null if never written) or a set's elements. A read without a key reads the set. */
 function read(machine: StateMachine, key: Key | null): unknown {
   const set = machine.sets.get(key);
   if (set !== undefined) return [...set];
   return key === null ? [] : (machine.registers.get(key) ?? null);
 }
 
-/** Whether an addition or removal changed anything, or whether the element is there. */
+/** Returns whether an add or remove changed the set or, for `contains`, whether the user is in it. */
 function like({ sets }: StateMachine, f: string, key: Key | null, user: unknown): boolean {
   const users = sets.get(key) ?? new Set();
   sets.set(key, users);
@@ -152,7 +152,7 @@ function like({ sets }: StateMachine, f: string, key: Key | null, user: unknown)
   return f === 'likes-add' ? !liked : liked;
 }
 
-/** A key names a list or a register, whichever the transactions of a workload write. */
+/** Performs a micro-operation. A key holds a list or a register, depending on the workload. */
 function transact(machine: StateMachine, operation: MicroOperation): MicroOperation {
   const [f, key, value] = operation;
   const list = machine.lists.get(key);

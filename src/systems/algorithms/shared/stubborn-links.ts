@@ -1,16 +1,16 @@
 import type { NodeId } from '../../../core/faults/fault.ts';
 
-/** Messages sent again at a time, at most; the next ones follow when these are acknowledged. */
+/** Maximum number of messages per retransmission. Later messages follow once these are acknowledged. */
 const BATCH = 100;
 
 /**
- * Makes links that lose messages now and then into links that lose none: what is not acknowledged is sent again
- * (Cachin, Guerraoui and Rodrigues 2011, §2.4.3; theirs never stop). A message may so arrive many times: its receiver
- * must know which it has (§2.4.4), and must not acknowledge what a crash can take back.
+ * Turns fair-loss links into reliable ones by retransmitting each message until it is acknowledged (Cachin, Guerraoui
+ * and Rodrigues 2011, §2.4.3, whose links retransmit for ever). The receiver must drop duplicates (§2.4.4), and may
+ * acknowledge a message only once it is durable.
  */
 export class StubbornLinks<M> {
   private readonly transmit: (to: NodeId, messages: readonly M[]) => void;
-  /** By receiver and by the message's id, the oldest first. */
+  /** Unacknowledged messages by receiver and id, oldest first. */
   private readonly unacknowledged = new Map<NodeId, Map<string, M>>();
 
   constructor(transmit: (to: NodeId, messages: readonly M[]) => void) {
@@ -22,7 +22,7 @@ export class StubbornLinks<M> {
     this.transmit(to, [message]);
   }
 
-  /** As `send`, but the first time is the next `resend`. */
+  /** Like `send`, but the first transmission happens at the next `resend`. */
   sendLater(to: NodeId, id: string, message: M): void {
     let messages = this.unacknowledged.get(to);
     if (messages === undefined) this.unacknowledged.set(to, (messages = new Map()));
@@ -34,7 +34,7 @@ export class StubbornLinks<M> {
     for (const id of ids) messages?.delete(id);
   }
 
-  /** Sends again what is not acknowledged. */
+  /** Retransmits the unacknowledged messages. */
   resend(): void {
     for (const [to, messages] of this.unacknowledged) {
       const first = [...take(messages.values(), BATCH)];
@@ -43,10 +43,10 @@ export class StubbornLinks<M> {
   }
 }
 
-function* take<T>(items: Iterable<T>, most: number): Iterable<T> {
+function* take<T>(items: Iterable<T>, limit: number): Iterable<T> {
   let taken = 0;
   for (const item of items) {
-    if (taken++ === most) return;
+    if (taken++ === limit) return;
     yield item;
   }
 }

@@ -1,4 +1,4 @@
-/** When a value was written: a counter, and who wrote, so that no two writes have the same. */
+/** The logical time of a write: a counter, with the writer's name as tie-breaker. */
 export interface Timestamp {
   readonly n: number;
   readonly writer: string;

@@ -10,9 +10,9 @@ import { covers, merge, type Vector } from '../vector.ts';
 import type { Update } from './update.ts';
 
 /**
- * A state-based object, or convergent replicated data type (Shapiro, Preguiça, Baquero and Zawirski 2011, §2.2): states are
- * partly ordered, an update goes up in that order, and the merge is the least upper bound: commutative, associative and
- * idempotent. So states may be lost, repeated and reordered on their way. States are plain data that nobody changes.
+ * A state-based CRDT, or convergent replicated data type (Shapiro, Preguiça, Baquero and Zawirski 2011, §2.2). States
+ * form a semilattice: an update moves up, and a merge is the least upper bound. Merging is therefore commutative,
+ * associative and idempotent, so messages may be lost, duplicated or reordered. States are immutable plain data.
  */
 export interface StateBased<S> {
   readonly empty: S;
@@ -21,7 +21,7 @@ export interface StateBased<S> {
   query(state: S, key: string): unknown;
 }
 
-/** A replica's state, and which updates are in it; both merge in the same way. */
+/** A replica's state, and the version vector of the updates that it includes. */
 interface Payload<S> {
   readonly state: S;
   readonly updates: Vector;
@@ -29,13 +29,13 @@ interface Payload<S> {
 
 interface Gossip<S> {
   readonly payload: Payload<S>;
-  /** Whether the receiver sends its own in return. */
+  /** Whether the receiver should respond with its own state. */
   readonly answer: boolean;
 }
 
 const FILE = 'state';
 
-/** A replica of a state-based object, which tells its whole state to another one now and then (ibid., §2.2, algorithm 1). */
+/** A replica of a state-based CRDT. It periodically sends its whole state to a random peer (ibid., §2.2, algorithm 1). */
 export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
   private readonly context: NodeContext<Gossip<S>>;
   private readonly object: StateBased<S>;
@@ -52,7 +52,7 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
   }
 
   onStart(): void {
-    this.keep(readRecords<Payload<S>>(this.context, FILE)[0] ?? this.payload);
+    this.persist(readRecords<Payload<S>>(this.context, FILE)[0] ?? this.payload);
     this.gossipLater();
   }
 
@@ -65,7 +65,7 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
     }
     const origin = this.context.id;
     const number = (updates[origin] ?? 0) + 1;
-    this.keep({
+    this.persist({
       state: this.object.update(state, { f, key: String(key), value, origin, number }),
       updates: { ...updates, [origin]: number },
     });
@@ -79,7 +79,7 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
       state: this.object.merge(state, payload.state),
       updates: merge(updates, payload.updates),
     };
-    if (isNew) this.keep(merged);
+    if (isNew) this.persist(merged);
     else this.payload = merged;
     if (answer) this.output.send(from, { payload: this.payload, answer: false });
   }
@@ -94,8 +94,8 @@ export class StateBasedReplica<S> implements NodeProgram<Gossip<S>, Query> {
     this.output.onSynced(error);
   }
 
-  /** Nobody hears of a state that a crash can take back. */
-  private keep(payload: Payload<S>): void {
+  /** Adopts and persists a state. Output is held back until that state is durable. */
+  private persist(payload: Payload<S>): void {
     this.payload = payload;
     this.output.restart([payload]);
   }
@@ -113,7 +113,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The description of a state-based object, and how it is made; the rest is alike for all. */
+/** The parts of a system's definition that differ between state-based CRDTs. */
 export interface StateBasedType<S> {
   readonly name: string;
   readonly about: string;
@@ -121,7 +121,7 @@ export interface StateBasedType<S> {
   readonly sources: readonly string[];
   readonly bugs: Readonly<Record<string, Bug>>;
   readonly serves: System['serves'];
-  /** Of a process that starts. */
+  /** Creates the CRDT for a process that starts. */
   object(bugs: ReadonlySet<string>): StateBased<S>;
 }
 

@@ -1,11 +1,11 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 
-/** An update as its replica gets it. */
+/** An update, as its source replica receives it. */
 export interface Update {
   readonly f: string;
   readonly key: string;
   readonly value: unknown;
-  /** The replica that takes it, and its number among that replica's updates: no two updates have both alike. */
+  /** The source replica. Together with `number`, the update's sequence number there, it identifies the update. */
   readonly origin: NodeId;
   readonly number: number;
 }

@@ -7,9 +7,9 @@ import type { PaxosNode } from './node.ts';
 import { recordAccepted, recordPromise } from './records.ts';
 import { resign, waitForLeader } from './role.ts';
 
-/** Phase 1b: promises to take part in no lower ballot, in any slot, and says what it has accepted. */
+/** Phase 1b: promises to reject lower ballots in every slot, and reports the accepted proposals. */
 export function onPrepare(node: PaxosNode, from: NodeId, { ballot, from: first }: Prepare): void {
-  // Silence: a leader that others still hear must not be overthrown by one that doesn't hear it.
+  // Ignore the candidate during another node's lease, so that an isolated node cannot depose a working leader.
   if (helpsAnother(node, from)) return;
   if (!promise(node, ballot)) {
     node.output.send(from, { type: 'refused', ballot, promised: node.promised });
@@ -20,7 +20,7 @@ export function onPrepare(node: PaxosNode, from: NodeId, { ballot, from: first }
   node.output.send(from, { type: 'promise', ballot, accepted });
 }
 
-/** Promises, unless a higher ballot has the promise already. */
+/** Promises `ballot`. Returns false if a higher ballot is already promised. */
 export function promise(node: PaxosNode, ballot: Ballot): boolean {
   if (isAbove(node.promised, ballot)) return false;
   if (isSame(node.promised, ballot)) return true;
@@ -30,7 +30,7 @@ export function promise(node: PaxosNode, ballot: Ballot): boolean {
   return true;
 }
 
-/** Phase 2b, for each of the slots; and what a learner gathers from it. */
+/** Phase 2b for each slot in the message. Also learns which slots the leader knows to be chosen. */
 export function onAccept(node: PaxosNode, from: NodeId, message: Accept): void {
   const { ballot, proposals, sentAt } = message;
   if (!promise(node, ballot)) {
@@ -45,7 +45,7 @@ export function onAccept(node: PaxosNode, from: NodeId, message: Accept): void {
   learnUpTo(node, from, message);
 }
 
-/** Takes a proposal of the ballot that it has promised; what is known to be chosen needs no acceptance any more. */
+/** Accepts a proposal of the promised ballot, unless the slot is already known to be chosen. */
 export function accept(node: PaxosNode, slot: number, ballot: Ballot, value: Value): void {
   const known = node.log[slot];
   if (known !== undefined && (known.chosen || isSame(known.ballot, ballot))) return;

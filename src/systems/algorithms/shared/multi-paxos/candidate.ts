@@ -7,34 +7,34 @@ import type { Accepted, Prepare, Promised, Refused } from './messages.ts';
 import type { PaxosNode } from './node.ts';
 import { resign, waitForLeader } from './role.ts';
 
-/** Nobody was heard to lead for long: asks again for the same ballot, or tries to lead by a new one. */
+/** Handles the election timeout: retransmits the current ballot's prepare, or starts a new ballot. */
 export function onElectionTimer(node: PaxosNode): void {
   if (node.leadership !== null) return;
   waitForLeader(node);
-  if (node.candidacy !== null) ask(node, node.candidacy.ballot, node.candidacy.from);
-  else if (!helpsAnother(node, node.context.id)) stand(node);
+  if (node.candidacy !== null) sendPrepares(node, node.candidacy.ballot, node.candidacy.from);
+  else if (!helpsAnother(node, node.context.id)) startBallot(node);
 }
 
 /** Phase 1a, for all slots that are not known to be chosen (Lamport 2001, §3). */
-function stand(node: PaxosNode): void {
+function startBallot(node: PaxosNode): void {
   const { context, log } = node;
   const round = Math.max(node.promised.round, node.highestMet) + 1;
   const ballot: Ballot = { round, node: context.id };
-  // Its own promise is safe before anybody hears of the ballot, so no later life of this node uses that again.
+  // The node's own promise is durable before the ballot is sent, so it never reuses the ballot after a restart.
   promise(node, ballot);
   const from = node.applied + 1;
   node.candidacy = { ballot, from, promised: new Set(), found: new Map() };
-  ask(node, ballot, from);
+  sendPrepares(node, ballot, from);
   const accepted = log.slice(from).flatMap((a) => a ?? []);
   onPromise(node, context.id, { type: 'promise', ballot, accepted });
 }
 
-function ask({ context, output, candidacy }: PaxosNode, ballot: Ballot, from: number): void {
+function sendPrepares({ context, output, candidacy }: PaxosNode, ballot: Ballot, from: number): void {
   const prepare: Prepare = { type: 'prepare', ballot, from };
   for (const peer of context.peers) if (!candidacy!.promised.has(peer)) output.send(peer, prepare);
 }
 
-/** Gathers what was accepted before; with a majority's promises the node leads. */
+/** Collects the proposals that a promise reports. With promises from a majority, the node becomes leader. */
 export function onPromise(node: PaxosNode, from: NodeId, { ballot, accepted }: Promised): void {
   const { candidacy } = node;
   if (candidacy === null || !isSame(candidacy.ballot, ballot)) return;
@@ -50,7 +50,7 @@ function noteFound(found: Map<number, Accepted>, proposal: Accepted): void {
     found.set(proposal.slot, proposal);
 }
 
-/** A higher ballot has been promised somewhere: this one is given up. */
+/** Abandons the current ballot, because an acceptor has promised a higher one. */
 export function onRefused(node: PaxosNode, { ballot, promised }: Refused): void {
   const own = node.leadership?.ballot ?? node.candidacy?.ballot;
   if (own === undefined || !isSame(own, ballot)) return;

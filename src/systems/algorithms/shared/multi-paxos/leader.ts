@@ -9,10 +9,10 @@ import type { Candidacy, Leadership, PaxosNode } from './node.ts';
 
 const NOOP: Value = { type: 'noop' };
 
-/** Phase 1 is done: proposes anew whatever may have been chosen, and fills the gaps (Lamport 2001, §3). */
+/** Becomes leader after phase 1: re-proposes every value that may be chosen, and fills gaps (Lamport 2001, §3). */
 export function lead(node: PaxosNode, { ballot, from, found }: Candidacy): void {
   const { context, log, bugs } = node;
-  // Who looks only at its own log takes slots for free that others have decided, and gives them to new commands.
+  // The bug: a leader that uses only its own log gives new commands to slots that are already decided.
   const known = bugs.has('gap-filled-with-new-value')
     ? new Map(log.slice(from).flatMap((a) => (a === undefined ? [] : [[a.slot, a]])))
     : found;
@@ -39,7 +39,7 @@ export function lead(node: PaxosNode, { ballot, from, found }: Candidacy): void 
   for (const [slot, { value }] of leadership.open) acceptOwn(node, slot, value);
 }
 
-/** Has a value chosen for the next free slot, for a client or for nobody; phase 1 was done once for all. */
+/** Proposes a value for the next free slot, with phase 2 only. `request` is null if no client waits for it. */
 export function propose(node: PaxosNode, value: Value, request: RequestId | null): void {
   const leadership = node.leadership!;
   const slot = leadership.next++;
@@ -49,7 +49,7 @@ export function propose(node: PaxosNode, value: Value, request: RequestId | null
   acceptOwn(node, slot, value);
 }
 
-/** Lets itself be heard, and asks again for what is not chosen yet. */
+/** Sends heartbeats, and retransmits the proposals that are not chosen yet. */
 export function onHeartbeatTimer(node: PaxosNode): void {
   const { leadership, context } = node;
   if (leadership === null) return;
@@ -61,25 +61,30 @@ export function onHeartbeatTimer(node: PaxosNode): void {
   context.setTimer('heartbeat', node.settings.heartbeat);
 }
 
-/** Counts who has accepted what; a majority makes it chosen. */
+/** Counts acceptances. A value is chosen once a majority has accepted it. */
 export function onAccepted(node: PaxosNode, from: NodeId, message: AcceptedAnswer): void {
   const { leadership } = node;
   if (leadership === null || !isSame(leadership.ballot, message.ballot)) return;
   const { heard } = leadership;
   heard.set(from, Math.max(heard.get(from) ?? message.sentAt, message.sentAt));
-  for (const slot of message.slots) count(node, leadership, slot, from);
+  for (const slot of message.slots) countAcceptance(node, leadership, slot, from);
   applyChosen(node);
 }
 
-/** The leader is an acceptor too. Its vote counts at once: what follows from it leaves only when the vote is safe. */
+/** Accepts the leader's own proposal. The vote counts at once, as output commit delays its effects until it is durable. */
 function acceptOwn(node: PaxosNode, slot: number, value: Value): void {
   const leadership = node.leadership!;
   accept(node, slot, leadership.ballot, value);
-  count(node, leadership, slot, node.context.id);
+  countAcceptance(node, leadership, slot, node.context.id);
   applyChosen(node);
 }
 
-function count(node: PaxosNode, { ballot, open }: Leadership, slot: number, acceptor: NodeId): void {
+function countAcceptance(
+  node: PaxosNode,
+  { ballot, open }: Leadership,
+  slot: number,
+  acceptor: NodeId,
+): void {
   const proposed = open.get(slot);
   if (proposed === undefined) return;
   proposed.by.add(acceptor);

@@ -6,7 +6,7 @@ import type { Accept, Accepted, Chosen } from './messages.ts';
 import type { PaxosNode } from './node.ts';
 import { recordAccepted } from './records.ts';
 
-/** Values sent at once to a node that lags. */
+/** Maximum number of values in one message to a lagging node. */
 const CHUNK = 100;
 
 /** Notes that a slot is decided. */
@@ -15,11 +15,11 @@ export function choose(node: PaxosNode, { slot, ballot, value }: Accepted): void
   if (known?.chosen === true) return;
   const accepted = { slot, ballot, value, chosen: true };
   node.log[slot] = accepted;
-  // A decision needs no record where the value has one: it can be learnt again.
+  // If the value is already on disk, the decision need not be: it can be learned again after a restart.
   if (known === undefined || !isSame(known.ballot, ballot)) recordAccepted(node, accepted);
 }
 
-/** Applies what is chosen, in the order of the slots and up to the first gap, and answers those who wait for it. */
+/** Applies chosen values in slot order, up to the first gap, and responds to the waiting clients. */
 export function applyChosen(node: PaxosNode): void {
   for (let next = node.log[node.applied + 1]; next?.chosen === true; next = node.log[node.applied + 1]) {
     node.applied++;
@@ -34,16 +34,16 @@ function apply({ machine, sessions, leadership, output }: PaxosNode, { slot, val
   const request = leadership?.pending.get(slot);
   if (request === undefined) return;
   leadership!.pending.delete(slot);
-  // A client that has gone on to its next request expects no answer to this one.
+  // The answer is null if the client has already sent a newer request, and no longer expects a response.
   if (answer !== null) output.reply(request, answer satisfies Reply);
 }
 
-/** A leader has told up to where it knows the decisions: what was accepted from itself is decided, the rest is asked for. */
+/** Learns the slots up to the leader's `chosen`. Values accepted in its ballot are chosen; the rest are requested. */
 export function learnUpTo(node: PaxosNode, leader: NodeId, { ballot, chosen }: Accept): void {
   for (let slot = node.applied + 1; slot <= chosen; slot++) {
     const accepted = node.log[slot];
     if (accepted === undefined) continue;
-    // What was accepted in another ballot need not be what was decided in the end.
+    // A value accepted in another ballot may differ from the chosen value.
     if (isSame(accepted.ballot, ballot) || node.bugs.has('commits-other-ballot')) choose(node, accepted);
   }
   applyChosen(node);
@@ -57,7 +57,7 @@ function askForChosen(node: PaxosNode, leader: NodeId): void {
   node.output.send(leader, { type: 'lacks', from: node.applied + 1 });
 }
 
-/** Sends what is chosen from a slot on, a part of it where that is much. */
+/** Sends up to CHUNK chosen values, starting at slot `from`. */
 export function onLacks(node: PaxosNode, to: NodeId, from: number): void {
   const until = Math.min(node.applied, from + CHUNK - 1);
   const values = node.log.slice(from, until + 1) as Accepted[];
@@ -67,7 +67,7 @@ export function onLacks(node: PaxosNode, to: NodeId, from: number): void {
 export function onChosen(node: PaxosNode, from: NodeId, { values }: Chosen): void {
   for (const accepted of values) choose(node, accepted);
   applyChosen(node);
-  // More than a part was lacking: the rest is asked for at once.
+  // A full chunk means that more may be missing, so request the rest immediately.
   if (values.length === CHUNK && node.log[node.applied] === values[CHUNK - 1])
     node.output.send(from, { type: 'lacks', from: node.applied + 1 });
 }

@@ -3,35 +3,35 @@ import type { Nanos } from '../../../../core/world/nanos.ts';
 import type { PaxosNode } from './node.ts';
 
 /**
- * Leases (Gray and Cheriton 1989; Chandra, Griesemer and Redstone, Paxos Made Live, 2007, §5.2): whoever hears a leader
- * helps no other to lead for a while, counted from the hearing; the leader counts from the sending, so its lease is
- * over first, provided that clocks run equally fast. Times are of one node's clock each and are never compared.
+ * The clock that measures leases (Gray and Cheriton 1989; Chandra, Griesemer and Redstone, Paxos Made Live, 2007, §5.2).
+ * A node that receives a leader's message supports no other candidate for one lease from the receipt. The leader counts
+ * from the send, so its lease ends first if clocks run at the same rate. Times of different nodes are never compared.
  */
 export function leaseClock({ context, bugs }: PaxosNode): Nanos {
-  // Elapsed time is the monotonic clock's to tell: a wall clock that is set makes a lease last as long as the jump.
+  // The bug: a wall-clock jump lengthens or shortens the lease by the size of the jump.
   return bugs.has('lease-by-wall-clock') ? context.wallClock() : context.monotonic();
 }
 
-/** From now on, for a while, this node helps only `holder` to lead. */
+/** Grants a lease: until it ends, this node supports only `holder` as leader. */
 export function grantLease(node: PaxosNode, holder: NodeId): void {
   node.lease = { holder, until: leaseClock(node) + node.settings.lease };
 }
 
-/** A restarted node doesn't know what it granted before; it has run out once a whole lease has passed. */
+/** After a restart, supports no candidate for one lease, so that any lease granted before the crash has ended. */
 export function awaitOldLeases(node: PaxosNode): void {
   grantLease(node, '');
 }
 
-/** Whether the node must not help `candidate` to lead now. */
+/** Whether an unexpired lease to another node forbids supporting `candidate`. */
 export function helpsAnother(node: PaxosNode, candidate: NodeId): boolean {
   return node.lease.holder !== candidate && leaseClock(node) < node.lease.until;
 }
 
-/** Whether a majority has heard this leader so recently that none of them helps another to lead yet. */
+/** Whether a majority has granted this leader a lease that has not expired, allowing for clock drift. */
 export function holdsLease(node: PaxosNode): boolean {
   const { settings, leadership, majority } = node;
   const sent = [...leadership!.heard.values()].sort((a, b) => b - a);
-  // Itself it hears at any time.
+  // The leader counts towards the majority itself, so it needs `majority - 1` other nodes.
   const since = majority === 1 ? leaseClock(node) : (sent[majority - 2] ?? Number.NEGATIVE_INFINITY);
   const margin = Math.ceil((settings.lease * 2 * settings.drift) / 1e6);
   return leaseClock(node) < since + settings.lease - margin;

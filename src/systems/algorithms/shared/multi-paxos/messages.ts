@@ -4,7 +4,7 @@ import type { Ballot } from '../synod/ballot.ts';
 
 /** The decision for a slot of the log. */
 export type Value =
-  /** Nothing: fills a gap (Lamport 2001, §3). */
+  /** A no-op, which fills a gap (Lamport 2001, §3). */
   | { readonly type: 'noop' }
   /** A client's request; `sequence` counts that client's requests, so that a retried one is recognised. */
   | {
@@ -20,7 +20,7 @@ export interface Accepted {
   /** The ballot in which it was proposed. */
   readonly ballot: Ballot;
   readonly value: Value;
-  /** It is known to be decided. */
+  /** Whether the value is known to be chosen. */
   readonly chosen: boolean;
 }
 
@@ -43,13 +43,13 @@ export interface Accept {
   readonly type: 'accept';
   readonly ballot: Ballot;
   readonly proposals: readonly { readonly slot: number; readonly value: Value }[];
-  /** Up to here the sender knows every slot's value to be chosen. */
+  /** The sender knows that every slot up to this one is chosen. */
   readonly chosen: number;
-  /** By the leader's clock. */
+  /** The send time, by the leader's clock. */
   readonly sentAt: Nanos;
 }
 
-/** Phase 2b; `sentAt` is that of the message that it answers. */
+/** Phase 2b. `sentAt` is copied from the `Accept`. */
 export interface AcceptedAnswer {
   readonly type: 'accepted';
   readonly ballot: Ballot;
@@ -64,7 +64,7 @@ export interface Refused {
   readonly promised: Ballot;
 }
 
-/** The sender doesn't know what is chosen from this slot on. */
+/** Requests the chosen values, starting at slot `from`. */
 export interface Lacks {
   readonly type: 'lacks';
   readonly from: number;

@@ -8,12 +8,12 @@ import { type Ballot, NO_BALLOT } from '../synod/ballot.ts';
 import type { Accepted, Message, Value } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-/** The state machine behind the log. Deterministic, so that every replica comes to the same state and answers. */
+/** The replicated state machine. It must be deterministic, so that all replicas have the same state and responses. */
 export interface StateMachine {
   perform(operation: Operation): Answer;
 }
 
-/** All that a node knows, changed by the functions of the other files. */
+/** The state of a Multi-Paxos node, changed by the functions in the other files. */
 export interface PaxosNode {
   readonly context: NodeContext<Message>;
   readonly output: OutputCommit<Message>;
@@ -23,46 +23,46 @@ export interface PaxosNode {
   readonly sessions: Sessions<Answer>;
   readonly majority: number;
 
-  /** As acceptor: one promise for all slots, and what it has accepted, by slot; slot 0 doesn't exist. */
+  /** Acceptor state: one promise for all slots, and the accepted proposals by slot. Slots start at 1. */
   promised: Ballot;
   readonly log: (Accepted | undefined)[];
-  /** The leader that it has granted a lease, until when by its clock. */
+  /** The lease that this node has granted. `until` is by its own clock. */
   lease: { readonly holder: NodeId; readonly until: Nanos };
 
-  /** As learner: every slot up to here is chosen and applied. */
+  /** Learner state: every slot up to this one is chosen and applied. */
   applied: number;
-  /** When it last asked for what it lacks; monotonic time. */
+  /** When the node last requested missing values, in monotonic time. */
   lackedAt: Nanos;
 
-  /** The last known leader, if nobody has promised to overthrow that one since. */
+  /** The last known leader, or null if this node has since promised a higher ballot. */
   leader: NodeId | null;
-  /** The highest round that it was refused for. */
+  /** The highest round reported in a rejection of this node's ballots. */
   highestMet: number;
   candidacy: Candidacy | null;
   leadership: Leadership | null;
 }
 
-/** Phase 1 under way. */
+/** The state of a candidate during phase 1. */
 export interface Candidacy {
   readonly ballot: Ballot;
   /** The first slot that it doesn't know to be chosen. */
   readonly from: number;
   readonly promised: Set<NodeId>;
-  /** Of what the promises report, the proposal with the highest ballot for each slot. */
+  /** For each slot, the proposal with the highest ballot that a promise has reported. */
   readonly found: Map<number, Accepted>;
 }
 
-/** The state of a leader: phase 1 is behind it for every slot to come. */
+/** The state of a leader, which has completed phase 1 for all future slots. */
 export interface Leadership {
   readonly ballot: Ballot;
-  /** The first slot that was free when it came to lead: what is before that was decided by others. */
+  /** The first free slot when this node became leader. Earlier slots belong to earlier leaders. */
   readonly firstFree: number;
   next: number;
-  /** Proposals of its own that it doesn't know to be chosen, by slot. */
+  /** The leader's proposals that are not yet known to be chosen, by slot. */
   readonly open: Map<number, Proposed>;
   /** Clients that wait for their slot to be applied. */
   readonly pending: Map<number, RequestId>;
-  /** By node, when the latest message that it has answered was sent, by this node's clock. */
+  /** For each peer, the send time (by this node's clock) of the latest message that it acknowledged. */
   readonly heard: Map<NodeId, Nanos>;
 }
 
@@ -72,7 +72,7 @@ export interface Proposed {
   readonly by: Set<NodeId>;
 }
 
-/** A node that has forgotten everything but what `recover` will tell it. */
+/** Creates a node with empty state, for `recover` to fill. */
 export function newNode(
   parts: Pick<PaxosNode, 'context' | 'output' | 'settings' | 'bugs' | 'machine'>,
 ): PaxosNode {

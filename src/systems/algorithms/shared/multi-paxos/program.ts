@@ -19,11 +19,11 @@ import type { Settings } from './settings.ts';
 export interface ReplicaOptions {
   readonly settings: Settings;
   readonly bugs: ReadonlySet<string>;
-  /** A state machine in its first state. */
+  /** The state machine, in its initial state. */
   readonly machine: StateMachine;
 }
 
-/** A replica of a state machine, kept like the others by Multi-Paxos: takes each event to the rule that it concerns. */
+/** A state machine replica that uses Multi-Paxos. It dispatches each event to its handler. */
 export class MultiPaxosProgram implements NodeProgram<Message, Query> {
   readonly node: PaxosNode;
 

@@ -4,10 +4,10 @@ import type { PaxosNode } from './node.ts';
 
 export const FILE = 'log';
 
-/** A record in the file: a promise, or what was accepted for a slot; of two for one slot the later holds. */
+/** A record in the file: a promise or an accepted proposal. A later record for a slot replaces an earlier one. */
 export type LogRecord =
   | { readonly promised: Ballot }
-  /** `known`: up to there every slot's last record was known to be chosen when this was written. */
+  /** `known`: when this was written, the last record of every slot up to `known` was known to be chosen. */
   | (Accepted & { readonly known: number });
 
 export function recordPromise({ output, promised }: PaxosNode): void {

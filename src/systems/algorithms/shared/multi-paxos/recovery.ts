@@ -3,7 +3,7 @@ import { applyChosen } from './learner.ts';
 import type { PaxosNode } from './node.ts';
 import type { LogRecord } from './records.ts';
 
-/** Takes over what the disk remembers, and writes it anew. */
+/** Restores the node from its records, then rewrites the file. */
 export function recover(node: PaxosNode, records: readonly LogRecord[]): void {
   let known = 0;
   for (const record of records) {

@@ -5,7 +5,7 @@ import { propose } from './leader.ts';
 import { holdsLease } from './lease.ts';
 import type { PaxosNode } from './node.ts';
 
-/** A client's request: only a leader serves it, through the log, or under its lease if it only reads. */
+/** Handles a client request. Only the leader serves it: through the log or, for a read, locally under its lease. */
 export function onQuery(node: PaxosNode, request: RequestId, query: Query): void {
   const { leadership, leader, output, sessions } = node;
   const { client, sequence, operation } = query;
@@ -25,7 +25,7 @@ export function onQuery(node: PaxosNode, request: RequestId, query: Query): void
   propose(node, { type: 'command', client, sequence, operation }, request);
 }
 
-/** Nobody else can lead yet, and all that earlier leaders had decided is applied. */
+/** Whether a local read is safe: the lease excludes other leaders, and earlier leaders' decisions are all applied. */
 function mayReadAtOnce(node: PaxosNode): boolean {
   const byLease = node.settings.reads === 'lease' || node.bugs.has('lease-by-wall-clock');
   return byLease && holdsLease(node) && node.applied >= node.leadership!.firstFree - 1;

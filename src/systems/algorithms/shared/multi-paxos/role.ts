@@ -1,12 +1,12 @@
 import type { Reply } from '../log-client.ts';
 import type { PaxosNode } from './node.ts';
 
-/** Begins to wait anew for a leader, between one lease and two. */
+/** Restarts the election timer, with a random timeout of one to two leases. */
 export function waitForLeader({ context, settings }: PaxosNode): void {
   context.setTimer('election', context.random.between(settings.lease, 2 * settings.lease));
 }
 
-/** Somebody has got a higher ballot: whoever led or wanted to lead doesn't any more. */
+/** Ends this node's leadership or candidacy, because a higher ballot exists. */
 export function resign(node: PaxosNode): void {
   const { leadership, output, context } = node;
   node.leader = null;
@@ -15,7 +15,7 @@ export function resign(node: PaxosNode): void {
   node.leadership = null;
   context.cancelTimer('heartbeat');
   waitForLeader(node);
-  // What they asked for may yet be chosen by the next leader.
+  // The next leader may still choose these requests, so their outcome is unknown.
   for (const request of leadership.pending.values())
     output.reply(request, { type: 'unknown' } satisfies Reply);
   context.trace({ role: 'follower', ballot: leadership.ballot });

@@ -1,10 +1,10 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import { shardOf, type Work } from './transfers.ts';
 
-/** The first balance of every account. */
-const FIRST_BALANCE = 100;
+/** The initial balance of every account. */
+const INITIAL_BALANCE = 100;
 
-/** The locks on an account: one transaction that changes it, or some that read it. */
+/** The locks on an account: one exclusive writer, or any number of readers. */
 interface Locks {
   writer: Work['txn'] | null;
   readonly readers: Set<Work['txn']>;
@@ -14,8 +14,8 @@ interface Locks {
 export type Balances = Readonly<Record<string, number>>;
 
 /**
- * The accounts that one node keeps, under strict two-phase locking (Eswaran et al. 1976): what a transaction has locked
- * stays so until its end is known. Nobody waits for a lock, so nobody waits in a circle.
+ * The accounts of one node, under strict two-phase locking (Eswaran et al. 1976): a transaction holds its locks until it
+ * commits or aborts. A transaction fails instead of waiting for a lock, so there are no deadlocks.
  */
 export class Shard {
   private readonly node: NodeId;
@@ -27,11 +27,11 @@ export class Shard {
     this.node = node;
   }
 
-  /** Locks what the transaction touches here; false, and nothing locked, when that is taken, or the money isn't there. */
+  /** Locks the transaction's accounts on this shard. Returns false, locking nothing, on a conflict or an overdraft. */
   prepare(work: Work): boolean {
     const accounts = this.accountsOf(work);
     const write = work.f === 'transfer';
-    if (accounts.some((account) => this.isTaken(account, write))) return false;
+    if (accounts.some((account) => this.isLocked(account, write))) return false;
     if (work.f === 'transfer' && shardOf(work.from) === this.node && this.balance(work.from) < work.amount)
       return false;
     for (const account of accounts) {
@@ -43,12 +43,12 @@ export class Shard {
     return true;
   }
 
-  /** The balances that a read finds that is prepared here. */
+  /** The balances that a prepared read transaction sees on this shard. */
   read(work: Work): Balances {
     return Object.fromEntries(this.accountsOf(work).map((account) => [account, this.balance(account)]));
   }
 
-  /** Does this shard's part of a prepared transaction, and unlocks. */
+  /** Applies this shard's part of a prepared transaction and releases its locks. */
   commit(txn: Work['txn']): void {
     const work = this.prepared.get(txn);
     if (work === undefined) return;
@@ -59,7 +59,7 @@ export class Shard {
     this.release(work);
   }
 
-  /** Unlocks what a prepared transaction has locked. */
+  /** Releases the locks of a prepared transaction. */
   abort(txn: Work['txn']): void {
     const work = this.prepared.get(txn);
     if (work !== undefined) this.release(work);
@@ -79,7 +79,7 @@ export class Shard {
     return accounts.filter((account) => shardOf(account) === this.node);
   }
 
-  private isTaken(account: string, write: boolean): boolean {
+  private isLocked(account: string, write: boolean): boolean {
     const { writer, readers } = this.locksOf(account);
     return writer !== null || (write && readers.size > 0);
   }
@@ -91,7 +91,7 @@ export class Shard {
   }
 
   private balance(account: string): number {
-    return this.balances.get(account) ?? FIRST_BALANCE;
+    return this.balances.get(account) ?? INITIAL_BALANCE;
   }
 
   private add(account: string, amount: number): void {

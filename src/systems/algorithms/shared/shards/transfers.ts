@@ -19,15 +19,15 @@ export type Work =
 
 export type Decision = 'commit' | 'abort';
 
-/** A step of a node in a transaction, and its time by the node's own clock (ns): the event that the checker reads. */
+/** A node's vote or decision in a transaction, with its local time in ns. The checker reads these events. */
 export type Event = readonly [what: 'yes' | 'no' | Decision, txn: number | string, time: number];
 
-/** The node that keeps an account: it stands before the colon of the account's name. */
+/** The node that stores an account: the part of the account's name before the colon. */
 export function shardOf(account: string): NodeId {
   return account.slice(0, account.indexOf(':'));
 }
 
-/** A client's request as a transaction: a transfer has a name already, a read gets `name`. */
+/** Converts a client's request to a transaction. A transfer has its own id, and a read gets `name` as its id. */
 export function workOf(f: string, value: unknown, name: string): Work {
   if (f === 'transfer') return { f, ...(value as Omit<Extract<Work, { f: 'transfer' }>, 'f'>) };
   const accounts = value as readonly string[];

@@ -6,9 +6,9 @@ export interface Proposal {
   readonly value: unknown;
 }
 
-/** The state that an acceptor must never forget, for one decision (Lamport 2001, §2.5). */
+/** An acceptor's durable state for one decision (Lamport 2001, §2.5). */
 export interface Acceptor {
-  /** The highest ballot that it has answered: it takes no part in lower ones. */
+  /** The highest ballot that the acceptor has responded to. It rejects lower ones. */
   promised: Ballot;
   /** The proposal of the highest ballot that it has accepted. */
   accepted: Proposal | null;
@@ -27,7 +27,7 @@ export function promise(acceptor: Acceptor, ballot: Ballot): boolean {
 
 /** Phase 2b: accepts a proposal unless it has promised a higher ballot (Lamport 2001, §2.2, P1a). */
 export function accept(acceptor: Acceptor, proposal: Proposal, bugs: ReadonlySet<string>): boolean {
-  // Who takes a lower ballot's value lets a majority come about that a later ballot has ruled out already.
+  // The bug: accepting a lower ballot can form a majority for a value that a higher ballot has already ruled out.
   if (isAbove(acceptor.promised, proposal.ballot) && !bugs.has('accepts-lower-ballot')) return false;
   acceptor.promised = higher(acceptor.promised, proposal.ballot);
   acceptor.accepted = proposal;

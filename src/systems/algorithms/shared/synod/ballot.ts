@@ -1,12 +1,12 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 
-/** The number of a ballot: no two proposers ever have the same, as their names are part of it (Lamport 1998, §2.1, B1). */
+/** A ballot number. It includes the proposer's name, which makes it unique (Lamport 1998, §2.1, B1). */
 export interface Ballot {
   readonly round: number;
   readonly node: NodeId;
 }
 
-/** Below every ballot. */
+/** Lower than every real ballot. */
 export const NO_BALLOT: Ballot = { round: 0, node: '' };
 
 export function isAbove(a: Ballot, b: Ballot): boolean {

@@ -2,9 +2,9 @@ import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { Proposal } from './acceptor.ts';
 import { type Ballot, isAbove, NO_BALLOT } from './ballot.ts';
 
-/** A node's attempt to have something decided: ballot after ballot until one succeeds. */
+/** The state of a proposer, which starts one ballot after another until a value is decided. */
 export interface Proposer {
-  /** The value that it would like to be decided. */
+  /** The proposer's own value, used if no acceptor reports an accepted one. */
   readonly own: unknown;
   /** Phases 1 and 2. */
   phase: 'prepare' | 'accept';
@@ -13,12 +13,13 @@ export interface Proposer {
   answered: Set<NodeId>;
   /** Phase 1: the accepted proposal with the highest ballot among those reported. */
   found: Proposal | null;
-  /** Phase 2: what it proposes. */
+  /** Phase 2: the proposed value. */
   value: unknown;
   /** Some acceptor has promised a higher ballot than this one. */
   outbid: boolean;
-  /** How often that happened, and the highest round that was met. */
+  /** The number of ballots that were outbid. */
   failures: number;
+  /** The highest round reported in a rejection. */
   highestMet: number;
 }
 
@@ -45,7 +46,7 @@ export function begin(proposer: Proposer, ballot: Ballot): void {
   proposer.outbid = false;
 }
 
-/** A promise for the present ballot, with what its sender has accepted so far. */
+/** Records a promise for the current ballot, and the proposal that its sender has accepted. */
 export function notePromise(proposer: Proposer, from: NodeId, accepted: Proposal | null): void {
   proposer.answered.add(from);
   const { found } = proposer;
@@ -53,10 +54,10 @@ export function notePromise(proposer: Proposer, from: NodeId, accepted: Proposal
     proposer.found = accepted;
 }
 
-/** A majority has promised: goes to phase 2 with the only value that is safe to propose (Lamport 2001, §2.2, P2c). */
+/** Starts phase 2 once a majority has promised, with a value that is safe to propose (Lamport 2001, §2.2, P2c). */
 export function propose(proposer: Proposer, bugs: ReadonlySet<string>): void {
   const { found, own } = proposer;
-  // What somebody has accepted may be decided already, so it takes precedence over one's own wish.
+  // An accepted value may already be decided, so it takes precedence over the proposer's own.
   proposer.value = found === null || bugs.has('keeps-own-value') ? own : found.value;
   proposer.phase = 'accept';
   proposer.answered = new Set();

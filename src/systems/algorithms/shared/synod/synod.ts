@@ -17,7 +17,7 @@ export type SynodMessage =
     }
   | { readonly type: 'accept'; readonly key: string; readonly ballot: Ballot; readonly value: unknown }
   | { readonly type: 'accepted'; readonly key: string; readonly ballot: Ballot }
-  /** The sender has promised a higher ballot. Not needed for safety; it spares waiting. */
+  /** The sender has promised a higher ballot. Not needed for safety, but it saves waiting for a timeout. */
   | {
       readonly type: 'refused';
       readonly key: string;
@@ -25,30 +25,30 @@ export type SynodMessage =
       readonly promised: Ballot;
     };
 
-/** An acceptor's state as it stands on the disk: of two records for a key the later holds. */
+/** An acceptor's state on disk. A later record for a key replaces an earlier one. */
 export interface SynodRecord extends Readonly<Acceptor> {
   readonly key: string;
 }
 
 export interface SynodOptions {
   readonly bugs: ReadonlySet<string>;
-  /** Time after which unanswered messages are sent again, ns. */
+  /** Retransmission interval for unanswered messages, in ns. */
   readonly resend: Nanos;
-  /** Hears of each decision that this node has a part in as proposer, once. */
+  /** Called once for each decision that this node reaches as a proposer. */
   readonly decided: (key: string, value: unknown) => void;
 }
 
-/** The parts of the node that it uses: record file and messages, which may carry others besides. */
+/** The node's record file and message output, which the Synod may share with other protocols. */
 type Output = Pick<OutputCommit<SynodMessage>, 'send' | 'record'>;
 
-/** The longest pause after the first ballot that came to nothing; it doubles with each further one. */
-const FIRST_PAUSE = 10 * MILLISECOND;
+/** The maximum backoff after the first failed ballot. It doubles with each further failure. */
+const FIRST_BACKOFF = 10 * MILLISECOND;
 const MAX_DOUBLINGS = 7;
 
 /**
  * The single-decree Synod (Lamport, The Part-Time Parliament, 1998, §2; Paxos Made Simple, 2001, §2), once for each key.
- * Each node is acceptor, proposer and learner. A learner that doesn't know the decision proposes something itself and so
- * finds it (Lamport 2001, §2.3, at the end).
+ * Each node is acceptor, proposer and learner. A learner finds out a decision by proposing a value itself (Lamport 2001,
+ * end of §2.3).
  */
 export class Synod {
   private readonly context: NodeContext<SynodMessage>;
@@ -63,7 +63,7 @@ export class Synod {
     this.output = output;
     this.options = options;
     const half = Math.floor((context.peers.length + 1) / 2);
-    // Two sets of half the nodes need not meet.
+    // The bug: two sets of half the nodes need not intersect.
     this.majority = options.bugs.has('majority-of-half') ? half : half + 1;
   }
 
@@ -75,7 +75,7 @@ export class Synod {
     return [...this.acceptors].map(([key, acceptor]) => ({ key, ...acceptor }));
   }
 
-  /** Has something decided for the key: `value`, unless it is too late for that. */
+  /** Proposes `value` for the key. The decided value may be another one. */
   propose(key: string, value: unknown): void {
     if (this.proposers.has(key)) return;
     const proposer = newProposer(value);
@@ -100,36 +100,36 @@ export class Synod {
       notePromise(proposer, from, message.accepted);
       if (proposer.answered.size < this.majority) return;
       propose(proposer, this.options.bugs);
-      this.ask(key, proposer);
+      this.sendRequests(key, proposer);
     } else if (message.type === 'accepted' && proposer.phase === 'accept') {
       proposer.answered.add(from);
       if (proposer.answered.size >= this.majority) this.decide(key, proposer.value);
     }
   }
 
-  /** The timers have the names of the keys. */
+  /** Each timer is named after its key. */
   onTimer(key: string): void {
     const proposer = this.proposers.get(key);
     if (proposer === undefined) return;
     if (proposer.outbid) this.beginBallot(key, proposer);
-    else this.ask(key, proposer);
+    else this.sendRequests(key, proposer);
   }
 
   private beginBallot(key: string, proposer: Proposer): void {
-    // Its own promise comes first, and is safe before anybody is asked: so no later life of this node uses the ballot
-    // again (Lamport 1998, §2.3: lastTried stands in the ledger).
+    // The node's own promise is durable before any prepare is sent, so it never reuses the ballot after a restart
+    // (Lamport 1998, §2.3: lastTried is kept in the ledger).
     const round = Math.max(this.acceptor(key).promised.round, proposer.highestMet) + 1;
     begin(proposer, { round, node: this.context.id });
-    this.ask(key, proposer);
+    this.sendRequests(key, proposer);
   }
 
-  /** Sends the present phase's question to every node that has not answered, first of all to itself. */
-  private ask(key: string, { phase, ballot, value, answered, outbid }: Proposer): void {
+  /** Sends the current phase's request to every node that has not responded, starting with this node. */
+  private sendRequests(key: string, { phase, ballot, value, answered, outbid }: Proposer): void {
     if (!outbid && !this.options.bugs.has('asks-once')) this.context.setTimer(key, this.options.resend);
-    const question: SynodMessage =
+    const request: SynodMessage =
       phase === 'prepare' ? { type: 'prepare', key, ballot } : { type: 'accept', key, ballot, value };
     for (const node of [this.context.id, ...this.context.peers])
-      if (!answered.has(node)) this.output.send(node, question);
+      if (!answered.has(node)) this.output.send(node, request);
   }
 
   private onPrepare(from: NodeId, key: string, ballot: Ballot): void {
@@ -138,7 +138,7 @@ export class Synod {
       this.output.send(from, { type: 'refused', key, ballot, promised: acceptor.promised });
       return;
     }
-    // A promise that a crash takes back was none.
+    // A promise must survive a crash, so it is persisted before the response is sent.
     if (!this.options.bugs.has('promise-not-persisted')) this.save(key, acceptor);
     this.output.send(from, { type: 'promise', key, ballot, accepted: acceptor.accepted });
   }
@@ -155,18 +155,18 @@ export class Synod {
   }
 
   /**
-   * An acceptor has promised a higher ballot. The others may still make this one a success; if not, the next begins after
-   * a pause that gets ever longer, or two proposers would outbid each other for ever.
+   * Handles a rejection. The other acceptors may still make this ballot succeed. If not, the next ballot starts after a
+   * random exponential backoff, which keeps two proposers from outbidding each other for ever.
    */
   private outbid(key: string, proposer: Proposer, promised: Ballot): void {
     proposer.highestMet = Math.max(proposer.highestMet, promised.round);
     if (proposer.outbid) return;
     proposer.outbid = true;
-    const longest = FIRST_PAUSE * 2 ** Math.min(proposer.failures++, MAX_DOUBLINGS);
+    const longest = FIRST_BACKOFF * 2 ** Math.min(proposer.failures++, MAX_DOUBLINGS);
     this.context.setTimer(key, this.context.random.int(longest));
   }
 
-  /** A majority has accepted the proposal, so nothing else can be decided any more. */
+  /** A majority has accepted the proposal, so its value is decided. */
   private decide(key: string, value: unknown): void {
     this.proposers.delete(key);
     this.context.cancelTimer(key);

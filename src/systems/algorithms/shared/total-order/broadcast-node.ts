@@ -12,11 +12,11 @@ export interface TotalOrderNodeOptions {
   readonly bugs: ReadonlySet<string>;
   readonly heartbeat: Nanos;
   readonly suspectAfter: Nanos;
-  /** Laid over the total order: what it does at one node, it does at all. */
+  /** An order applied on top of the total order. It sees the same input on every node, so its output is the same too. */
   readonly order: Order<Payload>;
 }
 
-/** A node of a total-order broadcast by a leader that tells what it has delivered. */
+/** A node of a leader-based total-order broadcast, with a log of its deliveries for the checker. */
 export class TotalOrderNode implements NodeProgram<TotalOrderMessage<Message<Payload>>, Query> {
   private readonly context: NodeContext<TotalOrderMessage<Message<Payload>>>;
   private readonly order: Order<Payload>;
@@ -38,7 +38,7 @@ export class TotalOrderNode implements NodeProgram<TotalOrderMessage<Message<Pay
     this.total.start();
   }
 
-  /** `broadcast` of a value, answered when it is delivered here; `log`: all that was broadcast and delivered here so far. */
+  /** `broadcast` responds once its value is delivered here. `log` returns this node's broadcasts and deliveries so far. */
   onRequest(request: RequestId, { f, value }: Query): void {
     if (f === 'log') {
       this.context.reply(request, { type: 'ok', value: this.log.all() });
