@@ -13,10 +13,10 @@ export interface KeyedVersion extends Version {
 /** A replica's digest: the timestamp of each key. */
 export type Stamps = Readonly<Record<string, Timestamp>>;
 
-/** Of a key that was never written. */
+/** The version of a key that was never written. */
 export const NO_VERSION: Version = { ts: NEVER, value: null };
 
-/** A replica's registers: of each key the latest version that it has met. */
+/** A replica's registers: the latest known version of each key. */
 export class Versions {
   private readonly byKey = new Map<string, KeyedVersion>();
 
@@ -24,7 +24,7 @@ export class Versions {
     return this.byKey.get(key) ?? NO_VERSION;
   }
 
-  /** Keeps a version if it is later than the present one, and tells whether it did. */
+  /** Keeps a version if it is later than the current one. Returns whether it did. */
   keep(version: KeyedVersion): boolean {
     if (!isLater(version.ts, this.get(version.key).ts)) return false;
     this.byKey.set(version.key, version);

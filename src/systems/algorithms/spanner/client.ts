@@ -12,10 +12,11 @@ import type { Settings } from './settings.ts';
 import type { Transaction, Workspace } from './transactions.ts';
 import { transactionOf } from './transactions.ts';
 
-/** Attempts at one transaction, and nodes asked for one thing, at most. */
+/** Maximum number of attempts at one transaction. */
 const ATTEMPTS = 12;
+/** Maximum number of nodes tried for one request. */
 const TRIES = 6;
-/** The longest pause after the first attempt that was aborted; each further one may be as much longer. */
+/** The backoff unit: after the nth aborted attempt, the client pauses for up to n times this. */
 const PAUSE: Nanos = 20 * MILLISECOND;
 
 type Outcome = Reply | { readonly type: 'refused' | 'reset' | 'timeout' };
@@ -51,14 +52,14 @@ export class SpannerClient implements Client {
     for (let i = 1; i <= ATTEMPTS && !this.closed; i++) {
       const attempt = await this.attempt(transaction, age);
       if (attempt.completion !== null) return attempt.completion;
-      // It keeps its age, so that it goes first at last.
+      // A retry keeps its age, so it eventually becomes the oldest transaction and wins every conflict.
       age = attempt.age;
       await this.pause(i * PAUSE);
     }
     return { type: 'fail', error: 'aborted' };
   }
 
-  /** Takes no locks: all as of one time (§4.2.2). */
+  /** Runs a read-only transaction as a lock-free snapshot read (§4.2.2). */
   private async readOnly({ reads, run }: Transaction): Promise<Completion> {
     const query: Query = { type: 'snapshot', keys: reads };
     let node = this.home;
@@ -71,7 +72,7 @@ export class SpannerClient implements Client {
     return { type: 'fail', error: 'unavailable' };
   }
 
-  /** One attempt; without a completion it was aborted. */
+  /** Makes one attempt. The completion is null if the attempt was aborted. */
   private async attempt(
     transaction: Transaction,
     before: string | null,
@@ -104,7 +105,7 @@ export class SpannerClient implements Client {
     return { completion: nothingDone ? null : { type: 'info', error: reply.type }, age };
   }
 
-  /** The coordinator's part first: a group that something is written in. */
+  /** Splits a transaction by group. Groups with writes come first, and the first group is the coordinator. */
   private partsOf(keys: readonly string[], written: Workspace): Part[] {
     const parts = new Map<Group, { reads: string[]; writes: [string, unknown][] }>();
     for (const key of keys) {
@@ -139,7 +140,7 @@ export class SpannerClient implements Client {
     return this.leaders.get(group) ?? this.home;
   }
 
-  /** Nobody waits for it: a leader that doesn't hear it frees the locks by and by. */
+  /** Releases the locks without waiting. A leader that misses the request releases them after the idle timeout. */
   private release(txn: Txn, keys: readonly string[]): void {
     for (const group of new Set(keys.map((key) => groupOf(key, this.settings.groups))))
       void this.request(this.leaderOf(group), { type: 'release', group, txn });

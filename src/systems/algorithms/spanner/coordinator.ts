@@ -5,7 +5,7 @@ import type { Entry, Group, GroupMessage, Outcome, Part, Reply, Txn } from './me
 import type { Replica } from './replica.ts';
 import type { Surroundings } from './surroundings.ts';
 
-/** The functions of a group that this node leads, as a coordinator uses them. */
+/** The interface through which a coordinator uses the group that this node leads. */
 export interface LedGroup {
   readonly group: Group;
   readonly replica: Replica;
@@ -14,17 +14,17 @@ export interface LedGroup {
   readonly monotonic: Nanos;
   /** Whether an entry of this name is proposed and not yet applied. */
   isUnderWay(name: string): boolean;
-  /** A time for an entry, later than any that this leader has given. */
+  /** Assigns a timestamp later than all that this leader has assigned before. */
   assign(atLeast: Nanos): Nanos;
   propose(name: string, entry: Entry): void;
-  tell(message: GroupMessage): void;
+  sendToLeader(message: GroupMessage): void;
   reply(request: RequestId, reply: Reply): void;
   wakeIn(txn: Txn, delay: Nanos): void;
   holds(txn: Txn, part: Part): boolean;
   free(txn: Txn): void;
 }
 
-/** A transaction whose participants are being asked. */
+/** A transaction in the prepare phase. */
 interface Collecting {
   readonly own: Part;
   readonly others: readonly Part[];
@@ -38,14 +38,14 @@ export class Coordinator {
   private readonly collecting = new Map<Txn, Collecting>();
   /** Clients that wait for an outcome. */
   private readonly requests = new Map<Txn, RequestId>();
-  /** Groups that know the outcome. */
+  /** For each transaction, the groups that have acknowledged its outcome. */
   private readonly finished = new Map<Txn, Set<Group>>();
 
   constructor(group: LedGroup) {
     this.group = group;
   }
 
-  /** A client wants to commit; the first part is this group's. */
+  /** Starts committing a client's transaction. The first part belongs to this group. */
   begin(request: RequestId, txn: Txn, [own, ...others]: readonly Part[]): void {
     const { group } = this;
     if (own === undefined || !group.holds(txn, own)) {
@@ -56,10 +56,10 @@ export class Coordinator {
     group.locks.commits(txn);
     this.requests.set(txn, request);
     this.collecting.set(txn, { own, others, prepared: new Map(), since: group.monotonic });
-    this.goOn(txn);
+    this.prepareOrDecide(txn);
   }
 
-  /** A participant has prepared, or can't. */
+  /** Handles a participant's vote: its prepare timestamp, or null if it cannot commit. */
   onPrepared(txn: Txn, by: Group, ts: Nanos | null): void {
     const collecting = this.collecting.get(txn);
     if (collecting === undefined) return;
@@ -68,22 +68,22 @@ export class Coordinator {
       return;
     }
     collecting.prepared.set(by, ts);
-    this.goOn(txn);
+    this.prepareOrDecide(txn);
   }
 
-  /** The decision is in the log. */
+  /** Called once the decision is in the log. */
   onDecided(txn: Txn): void {
     const outcome = this.group.replica.decided.get(txn)?.outcome;
     this.collecting.delete(txn);
-    if (outcome === 'abort') this.tellOutcome(txn, outcome);
-    else if (outcome !== undefined) this.waitOut(txn, outcome);
+    if (outcome === 'abort') this.announce(txn, outcome);
+    else if (outcome !== undefined) this.commitWait(txn, outcome);
   }
 
   onWaited(txn: Txn): void {
     this.onDecided(txn);
   }
 
-  /** The outcome has taken effect in this group. */
+  /** Called once the outcome has taken effect in this group. */
   onEffect(txn: Txn): void {
     this.endIfAllKnow(txn);
   }
@@ -94,7 +94,7 @@ export class Coordinator {
     this.endIfAllKnow(txn);
   }
 
-  /** A participant is in doubt. What no earlier leader has decided, nobody will: it is aborted. */
+  /** Answers an in-doubt participant. A transaction that is neither decided nor in progress here is aborted. */
   onInquiry(txn: Txn, by: Group): void {
     const { group } = this;
     const decided = group.replica.decided.get(txn);
@@ -107,22 +107,22 @@ export class Coordinator {
           participants: [by],
           outcome: 'abort',
         });
-    } else if (this.mayTell(decided.outcome)) {
-      group.tell({ type: 'outcome', group: by, txn, by: group.group, outcome: decided.outcome });
+    } else if (this.mayAnnounce(decided.outcome)) {
+      group.sendToLeader({ type: 'outcome', group: by, txn, by: group.group, outcome: decided.outcome });
     }
   }
 
-  /** Asks again, tells again, gives up. */
-  look(): void {
+  /** Periodic work: retransmits prepares and outcomes, and aborts transactions whose votes have timed out. */
+  maintain(): void {
     const { group } = this;
     for (const [txn, { since }] of this.collecting) {
       if (group.monotonic - since > group.surroundings.settings['vote-timeout']) this.decide(txn, 'abort');
-      else this.goOn(txn);
+      else this.prepareOrDecide(txn);
     }
     for (const txn of group.replica.decided.keys()) this.onDecided(txn);
   }
 
-  /** This node leads no longer: what it was asked may yet come about. */
+  /** Called when this node loses leadership. Pending commits may still succeed, so their outcome is unknown. */
   resign(): void {
     this.collecting.clear();
     this.finished.clear();
@@ -130,15 +130,15 @@ export class Coordinator {
     this.requests.clear();
   }
 
-  /** Asks who has not prepared, or decides if all have. */
-  private goOn(txn: Txn): void {
+  /** Sends a prepare to each participant that has not prepared, or commits if all have. */
+  private prepareOrDecide(txn: Txn): void {
     const { group } = this;
     const { others, prepared } = this.collecting.get(txn)!;
     const missing = others.filter((part) => !prepared.has(part.group));
     for (const part of missing)
-      group.tell({ type: 'ask-prepare', group: part.group, txn, part, by: group.group });
+      group.sendToLeader({ type: 'ask-prepare', group: part.group, txn, part, by: group.group });
     if (missing.length > 0 || group.isUnderWay(`decide ${txn}`)) return;
-    // Later than any time at which a participant has prepared, and than any at which it may be now (§4.1.2: start).
+    // The commit timestamp is at least every prepare timestamp, and at least TT.now().latest (§4.1.2: start).
     const ts = group.assign(Math.max(group.surroundings.time.latest(), ...prepared.values()));
     this.decide(txn, ts);
   }
@@ -149,19 +149,19 @@ export class Coordinator {
     this.group.propose(`decide ${txn}`, { f: 'decide', txn, part: own, participants, outcome });
   }
 
-  /** Commit wait: nobody sees it, and its client hears nothing, before its time has surely passed (§4.1.2). */
-  private waitOut(txn: Txn, outcome: Nanos): void {
+  /** Commit wait: hides a commit from its client and from readers until its timestamp has certainly passed (§4.1.2). */
+  private commitWait(txn: Txn, outcome: Nanos): void {
     const { group } = this;
-    if (this.mayTell(outcome)) this.tellOutcome(txn, outcome);
+    if (this.mayAnnounce(outcome)) this.announce(txn, outcome);
     else group.wakeIn(txn, Math.max(1, outcome - group.surroundings.time.earliest() + 1));
   }
 
-  private mayTell(outcome: Outcome): boolean {
+  private mayAnnounce(outcome: Outcome): boolean {
     const { time, bugs } = this.group.surroundings;
     return outcome === 'abort' || time.after(outcome) || bugs.has('no-commit-wait');
   }
 
-  private tellOutcome(txn: Txn, outcome: Outcome): void {
+  private announce(txn: Txn, outcome: Outcome): void {
     const { group } = this;
     const request = this.requests.get(txn);
     this.requests.delete(txn);
@@ -171,7 +171,7 @@ export class Coordinator {
     else if (outcome === 'abort') group.free(txn);
     for (const to of group.replica.decided.get(txn)?.participants ?? [])
       if (this.finished.get(txn)?.has(to) !== true)
-        group.tell({ type: 'outcome', group: to, txn, by: group.group, outcome });
+        group.sendToLeader({ type: 'outcome', group: to, txn, by: group.group, outcome });
     this.endIfAllKnow(txn);
   }
 

@@ -2,7 +2,7 @@ import type { Disk, NodeContext } from '../../../core/world/node-program.ts';
 import type { Message as PaxosMessage } from '../shared/multi-paxos/messages.ts';
 import type { Group, GroupMessage, Message } from './messages.ts';
 
-/** A node as one of its groups sees it: its messages, timers and files are told apart from the other groups' by number. */
+/** A node's context for one group. The group's number separates its messages, timers and files from other groups'. */
 export function groupContext(context: NodeContext<Message>, group: Group): NodeContext<PaxosMessage> {
   return {
     id: context.id,
@@ -21,7 +21,7 @@ export function groupContext(context: NodeContext<Message>, group: Group): NodeC
   };
 }
 
-/** The files of one group, and its syncs, which cover those of all. */
+/** A view of the disk with only one group's files. A sync still covers the files of all groups. */
 function groupDisk(disk: Disk, prefix: string): Disk {
   return {
     read: (file) => disk.read(prefix + file),

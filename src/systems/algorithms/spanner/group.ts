@@ -12,7 +12,7 @@ import type { Entry, Group, GroupMessage, Outcome, Part, Query, Reply, Txn } fro
 import { Replica } from './replica.ts';
 import type { Surroundings } from './surroundings.ts';
 
-/** A replica of one group; where it leads, it locks, prepares and coordinates (Corbett et al. 2012, §4.2.1). */
+/** A replica of one group. As leader it also locks, prepares and coordinates (Corbett et al. 2012, §4.2.1). */
 export class GroupProgram extends MultiPaxosProgram {
   readonly replica: Replica;
   readonly group: Group;
@@ -20,13 +20,13 @@ export class GroupProgram extends MultiPaxosProgram {
   readonly surroundings: Surroundings;
   private readonly coordinator: Coordinator;
   private readonly context: NodeContext<PaxosMessage>;
-  /** Under which this node leads, and whether all that was decided before is applied. */
+  /** The last observed Paxos leadership. `ready` is set once all entries of earlier leaders are applied. */
   private leadership: Leadership | null = null;
   private ready = false;
-  /** The greatest time that this leader has given to an entry. */
+  /** The greatest timestamp that this leader has assigned. */
   private assigned: Nanos = 0;
   private proposed = 0;
-  /** Entries under way, lest they be proposed twice. */
+  /** The names of the entries in flight, to avoid proposing one twice. */
   private readonly underWay = new Set<string>();
   /** When a transaction last asked for a lock; monotonic time. */
   private readonly seen = new Map<Txn, Nanos>();
@@ -44,7 +44,7 @@ export class GroupProgram extends MultiPaxosProgram {
 
   override onStart(): void {
     super.onStart();
-    this.lookLater();
+    this.scheduleMaintenance();
   }
 
   override onMessage(from: NodeId, message: PaxosMessage | GroupMessage): void {
@@ -55,7 +55,7 @@ export class GroupProgram extends MultiPaxosProgram {
   }
 
   override onTimer(name: string): void {
-    if (name === 'look') this.look();
+    if (name === 'look') this.maintain();
     else if (name.startsWith('wait ')) this.coordinator.onWaited(name.slice('wait '.length));
     else super.onTimer(name);
     this.watchLeadership();
@@ -67,7 +67,7 @@ export class GroupProgram extends MultiPaxosProgram {
     if (!this.leading) this.reply(request, { type: 'not-leader', leader: this.node.leader });
     else if (query.type === 'lock') this.lock(request, query);
     else if (query.type === 'commit') this.coordinator.begin(request, query.txn, query.parts);
-    // What is prepared is no longer the client's to give up.
+    // A client cannot release a transaction that is already committing.
     else if (!this.locks.isCommitting(query.txn)) this.free(query.txn);
   }
 
@@ -79,13 +79,13 @@ export class GroupProgram extends MultiPaxosProgram {
     return this.context.monotonic();
   }
 
-  /** A time for an entry, later than all before it (§4.1.2: monotonicity), and at least this. */
+  /** Assigns a timestamp of at least `atLeast`, later than all earlier ones (§4.1.2: monotonicity). */
   assign(atLeast: Nanos): Nanos {
     this.assigned = Math.max(this.assigned + 1, this.replica.last + 1, atLeast);
     return this.assigned;
   }
 
-  /** Has an entry put into the log; `name` keeps the same from being proposed twice. */
+  /** Proposes a log entry, unless an entry with the same `name` is in flight. */
   propose(name: string, entry: Entry): void {
     if (this.underWay.has(name) || !this.leading) return;
     this.underWay.add(name);
@@ -95,14 +95,14 @@ export class GroupProgram extends MultiPaxosProgram {
     propose(this.node, { type: 'command', client, sequence: 1, operation }, null);
   }
 
-  /** Tells the leader of a group, whoever that is, once all that this node has recorded is safe. */
-  tell(message: GroupMessage): void {
+  /** Sends a message to a group's leader, by sending it to every node once this node's records are durable. */
+  sendToLeader(message: GroupMessage): void {
     const output = this.node.output as unknown as OutputCommit<GroupMessage>;
     for (const node of [...this.context.peers, this.context.id]) output.send(node, message);
   }
 
-  /** Tells this very node, once all that it has recorded is safe. */
-  tellItself(message: GroupMessage): void {
+  /** Sends a message to this node once its records are durable. */
+  sendToSelf(message: GroupMessage): void {
     (this.node.output as unknown as OutputCommit<GroupMessage>).send(this.context.id, message);
   }
 
@@ -127,7 +127,7 @@ export class GroupProgram extends MultiPaxosProgram {
     this.locks.release(txn);
   }
 
-  /** It may have been overthrown just now, in the very event that is being dealt with. */
+  /** Whether this node leads and is ready. It checks the Paxos state, since the current event may have deposed it. */
   private get leading(): boolean {
     return this.ready && this.node.leadership === this.leadership;
   }
@@ -161,7 +161,7 @@ export class GroupProgram extends MultiPaxosProgram {
         this.coordinator.onInquiry(message.txn, message.by);
         break;
       case 'advance':
-        // No entry to come will be of this time or before (§4.2.4, where a promise stands for the entry).
+        // Guarantees that all future entries are later than `ts` (§4.2.4, which uses a promise instead of an entry).
         if (this.assigned < message.ts) this.tick(message.ts);
         break;
     }
@@ -171,12 +171,12 @@ export class GroupProgram extends MultiPaxosProgram {
     this.propose(`tick ${ts}`, { f: 'tick', ts: this.assign(ts) });
   }
 
-  /** As a participant: promises to commit, if the locks are still there (§4.2.1). */
+  /** As a participant: prepares the transaction if it still holds its locks, and otherwise votes no (§4.2.1). */
   private prepare(txn: Txn, part: Part, coordinator: Group): void {
     const open = this.replica.open.get(txn);
     const name = `prepare ${txn}`;
     if (open !== undefined) {
-      this.tell({ type: 'prepared', group: coordinator, txn, by: this.group, ts: open.ts });
+      this.sendToLeader({ type: 'prepared', group: coordinator, txn, by: this.group, ts: open.ts });
     } else if (this.underWay.has(name)) {
       return;
     } else if (!this.replica.finished.has(txn) && this.holds(txn, part)) {
@@ -184,28 +184,28 @@ export class GroupProgram extends MultiPaxosProgram {
       const ts = this.assign(this.surroundings.time.latest());
       this.propose(name, { f: 'prepare', txn, part, coordinator, ts });
     } else {
-      this.tell({ type: 'prepared', group: coordinator, txn, by: this.group, ts: null });
+      this.sendToLeader({ type: 'prepared', group: coordinator, txn, by: this.group, ts: null });
     }
   }
 
   /**
-   * As a participant: makes the outcome take effect. Only the log can tell that it has: a leader that was overthrown
-   * without noticing may know nothing of the transaction, and no more does it get anything into the log.
+   * As a participant: applies the outcome, and acknowledges it only once it is in the log. A deposed leader may know
+   * nothing of the transaction, but it cannot get an entry chosen, so it never acknowledges wrongly.
    */
   private onOutcome(txn: Txn, outcome: Outcome, coordinator: Group): void {
     if (this.replica.finished.has(txn))
-      this.tell({ type: 'finished', group: coordinator, txn, by: this.group });
+      this.sendToLeader({ type: 'finished', group: coordinator, txn, by: this.group });
     else this.propose(`finish ${txn}`, { f: 'finish', txn, outcome });
   }
 
-  /** On every replica, when an entry has taken effect; the rest is the leader's. */
+  /** Called on every replica after an entry is applied. Only the leader goes on to the next protocol step. */
   private onApplied(entry: Entry): void {
     this.surroundings.applied();
     if (!this.leading) return;
     if ('txn' in entry) this.underWay.delete(`${entry.f} ${entry.txn}`);
     if (entry.f === 'prepare') {
       const { coordinator: group, txn, ts } = entry;
-      this.tell({ type: 'prepared', group, txn, by: this.group, ts });
+      this.sendToLeader({ type: 'prepared', group, txn, by: this.group, ts });
     } else if (entry.f === 'decide') {
       this.coordinator.onDecided(entry.txn);
     } else if (entry.f === 'finish') {
@@ -214,7 +214,7 @@ export class GroupProgram extends MultiPaxosProgram {
     }
   }
 
-  /** Begins to lead once all earlier entries are applied; ends with the leadership, which its locks don't outlive. */
+  /** Tracks leadership. Drops all locks when it changes, and starts serving once all earlier entries are applied. */
   private watchLeadership(): void {
     const { leadership, applied } = this.node;
     if (leadership !== this.leadership) {
@@ -228,26 +228,27 @@ export class GroupProgram extends MultiPaxosProgram {
     if (this.ready || leadership === null || applied < leadership.firstFree - 1) return;
     this.ready = true;
     this.assigned = this.replica.last;
-    // Those that an earlier leader has prepared still hold what they had locked (§4.2.1: locks follow from the log).
+    // Transactions that an earlier leader prepared still hold their locks, which are rebuilt from the log (§4.2.1).
     if (!this.surroundings.bugs.has('locks-not-restored'))
       for (const [txn, { part }] of this.replica.open)
         if (part !== null) this.locks.restore(txn, locksOf(part));
-    this.look();
+    this.maintain();
   }
 
-  /** Goes on with whatever is unfinished, and gives up what nobody asks for any more. */
-  private look(): void {
-    this.lookLater();
+  /** Periodic work: releases the locks of idle transactions, and resumes unfinished commits. */
+  private maintain(): void {
+    this.scheduleMaintenance();
     if (!this.leading) return;
     const { settings } = this.surroundings;
     for (const txn of this.locks.active())
       if (this.monotonic - (this.seen.get(txn) ?? 0) > settings.idle) this.free(txn);
     for (const [txn, { coordinator }] of this.replica.open)
-      if (coordinator !== this.group) this.tell({ type: 'inquiry', group: coordinator, txn, by: this.group });
-    this.coordinator.look();
+      if (coordinator !== this.group)
+        this.sendToLeader({ type: 'inquiry', group: coordinator, txn, by: this.group });
+    this.coordinator.maintain();
   }
 
-  private lookLater(): void {
+  private scheduleMaintenance(): void {
     this.context.setTimer('look', this.surroundings.settings.resend);
   }
 }

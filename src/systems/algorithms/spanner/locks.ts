@@ -8,12 +8,12 @@ interface Request {
   readonly granted: (granted: boolean) => void;
 }
 
-/** Holders of one key, each with whether it holds it alone. */
+/** The holders of one key's lock. The value is true for an exclusive lock. */
 type Holders = Map<Txn, boolean>;
 
 /**
- * A leader's lock table (Corbett et al. 2012, §4.2.1), by wound-wait (Rosenkrantz, Stearns and Lewis 1978): an older
- * transaction takes a lock from a younger one, which is aborted; a younger waits for an older. So nobody waits in a circle.
+ * A leader's lock table (Corbett et al. 2012, §4.2.1). Wound-wait prevents deadlocks (Rosenkrantz, Stearns and Lewis
+ * 1978): an older transaction aborts a younger holder and takes its lock, while a younger one waits for an older holder.
  */
 export class Locks {
   private readonly holders = new Map<string, Holders>();
@@ -22,7 +22,7 @@ export class Locks {
   private readonly committing = new Set<Txn>();
   private waiting: Request[] = [];
 
-  /** Locks a key, now or later; `granted` hears false when the transaction is aborted first. */
+  /** Requests a lock. Calls `granted(true)` once it is held, or `granted(false)` if the transaction is aborted first. */
   request(request: Request): void {
     this.ages.set(request.txn, request.age);
     this.waiting.push(request);
@@ -34,7 +34,7 @@ export class Locks {
     return own !== undefined && (own || !exclusive);
   }
 
-  /** From now on nobody takes its locks away. */
+  /** Marks a transaction as committing, so that it can no longer be wounded. */
   commits(txn: Txn): void {
     this.committing.add(txn);
   }
@@ -43,19 +43,19 @@ export class Locks {
     return this.committing.has(txn);
   }
 
-  /** Locks for a transaction that an earlier leader has prepared. */
+  /** Restores the locks of a transaction that an earlier leader prepared. */
   restore(txn: Txn, keys: Iterable<readonly [key: string, exclusive: boolean]>): void {
     this.committing.add(txn);
     for (const [key, exclusive] of keys) this.holdersOf(key).set(txn, exclusive);
   }
 
-  /** Frees what the transaction has locked or waits for. */
+  /** Releases the transaction's locks and cancels its pending requests. */
   release(txn: Txn): void {
     this.drop(txn);
     this.serve();
   }
 
-  /** Frees everything: this node leads no longer. */
+  /** Releases all locks, after a change of leadership. */
   clear(): void {
     const waiting = this.waiting;
     this.waiting = [];
@@ -65,7 +65,7 @@ export class Locks {
     for (const { granted } of waiting) granted(false);
   }
 
-  /** The transactions that hold or want something and are not about to commit. */
+  /** The transactions that hold or await a lock and are not committing. */
   active(): Txn[] {
     return [...this.ages.keys()].filter((txn) => !this.committing.has(txn));
   }
@@ -79,7 +79,7 @@ export class Locks {
     for (const { granted } of own) granted(false);
   }
 
-  /** Grants what can be granted, the oldest first. */
+  /** Grants every request that can be granted, oldest first. */
   private serve(): void {
     const queue = this.waiting.slice().sort((a, b) => (a.age < b.age ? -1 : 1));
     for (const request of queue) {
@@ -96,7 +96,7 @@ export class Locks {
 
   private rivalsOf({ txn, key, exclusive }: Request): Txn[] {
     const others = [...this.holdersOf(key)].filter(([holder]) => holder !== txn);
-    return others.filter(([, alone]) => alone || exclusive).map(([holder]) => holder);
+    return others.filter(([, heldExclusively]) => heldExclusively || exclusive).map(([holder]) => holder);
   }
 
   private mayWound({ age }: Request, rival: Txn): boolean {

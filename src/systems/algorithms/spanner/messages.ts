@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { Message as PaxosMessage } from '../shared/multi-paxos/messages.ts';
 
-/** A group keeps some of the keys, on all nodes, by a Paxos log of its own. */
+/** The number of a group. Each group stores a share of the keys in its own Paxos log, replicated on all nodes. */
 export type Group = number;
 export type Txn = string;
 
@@ -13,12 +13,12 @@ export interface Part {
   readonly writes: readonly (readonly [key: string, value: unknown])[];
 }
 
-/** Committed at this time, or aborted. */
+/** The commit timestamp, or `abort`. */
 export type Outcome = Nanos | 'abort';
 
 /** An entry in the log of a group (§4.2.1). */
 export type Entry =
-  /** A participant can commit its part, whatever happens, and not before `ts`. */
+  /** A participant guarantees that it can commit its part, at `ts` or later. */
   | {
       readonly f: 'prepare';
       readonly txn: Txn;
@@ -26,7 +26,7 @@ export type Entry =
       readonly coordinator: Group;
       readonly ts: Nanos;
     }
-  /** In the coordinator's group: what becomes of the transaction, with the coordinator's own part. */
+  /** In the coordinator's group: the decision, with the coordinator's own part. */
   | {
       readonly f: 'decide';
       readonly txn: Txn;
@@ -36,18 +36,18 @@ export type Entry =
     }
   /** The outcome takes effect in this group. */
   | { readonly f: 'finish'; readonly txn: Txn; readonly outcome: Outcome }
-  /** In the coordinator's group: everybody knows the outcome. */
+  /** In the coordinator's group: every participant has acknowledged the outcome. */
   | { readonly f: 'end'; readonly txn: Txn }
-  /** Nothing: no later entry is of this time or before. */
+  /** A no-op that advances time: all later entries have a timestamp after `ts`. */
   | { readonly f: 'tick'; readonly ts: Nanos };
 
-/** Messages between nodes: of the Paxos of a group, or from one group to another. */
+/** A message between nodes: either Paxos traffic within a group, or a message from one group to another. */
 export interface Message {
   readonly group: Group;
   readonly message: PaxosMessage | GroupMessage;
 }
 
-/** A message for a group's leader goes to all nodes, and only that one answers. `txn` is the transaction, `by` the sender's group. */
+/** A message for the leader of `group`. It goes to all nodes, but only the leader handles it. `by` is the sending group. */
 export type GroupMessage =
   | {
       readonly type: 'ask-prepare';
@@ -56,7 +56,7 @@ export type GroupMessage =
       readonly part: Part;
       readonly by: Group;
     }
-  /** `ts`: the time of its preparation; null: it can't commit. */
+  /** `ts` is the prepare timestamp, or null if the participant cannot commit. */
   | {
       readonly type: 'prepared';
       readonly group: Group;
@@ -72,16 +72,16 @@ export type GroupMessage =
       readonly outcome: Outcome;
     }
   | { readonly type: 'finished'; readonly group: Group; readonly txn: Txn; readonly by: Group }
-  /** A participant has prepared and wants to know what came of it. */
+  /** A prepared participant asks for the outcome. */
   | { readonly type: 'inquiry'; readonly group: Group; readonly txn: Txn; readonly by: Group }
   /** A replica wants to read at this time. */
   | { readonly type: 'advance'; readonly group: Group; readonly ts: Nanos }
-  /** To itself: what this group showed to a read is safe on the disk. */
+  /** From a node to itself: the state of this group that a snapshot read saw is durable. */
   | { readonly type: 'shown'; readonly group: Group; readonly read: number };
 
-/** Requests of clients. */
+/** A client's request. */
 export type Query =
-  /** Of a group's leader: locks a key and reads it. `age`: older transactions go first; null: not known yet. */
+  /** To a group's leader: locks and reads a key. `age` is the wound-wait priority, or null in the first request. */
   | {
       readonly type: 'lock';
       readonly group: Group;
@@ -90,24 +90,24 @@ export type Query =
       readonly key: string;
       readonly exclusive: boolean;
     }
-  /** Of the coordinator's leader, whose part is the first. */
+  /** To the leader of the coordinating group, which is the group of the first part. */
   | { readonly type: 'commit'; readonly txn: Txn; readonly parts: readonly Part[] }
-  /** Of a group's leader: the client has given the transaction up. */
+  /** To a group's leader: the client abandons the transaction. */
   | { readonly type: 'release'; readonly group: Group; readonly txn: Txn }
-  /** Of any node: these keys, or all that there are, as of one time. */
+  /** To any node: reads these keys (all keys if null) at a single timestamp. */
   | { readonly type: 'snapshot'; readonly keys: readonly string[] | null };
 
 export type Reply =
   | { readonly type: 'locked'; readonly value: unknown; readonly age: string }
   | { readonly type: 'committed' }
   | { readonly type: 'values'; readonly values: readonly (readonly [key: string, value: unknown])[] }
-  /** Nothing was done, and nothing will be. */
+  /** The request had no effect, and never will. */
   | { readonly type: 'aborted' }
   | { readonly type: 'not-leader'; readonly leader: NodeId | null }
-  /** It may yet be committed. */
+  /** The transaction may still commit. */
   | { readonly type: 'unknown' };
 
-/** The group that keeps a key. */
+/** The group that stores a key. */
 export function groupOf(key: string, groups: number): Group {
   let hash = 0;
   for (let i = 0; i < key.length; i++) hash = (hash * 31 + key.charCodeAt(i)) >>> 0;

@@ -11,18 +11,18 @@ import type { Settings } from './settings.ts';
 import type { Surroundings } from './surroundings.ts';
 import { type TrueTime, trueTime } from './truetime.ts';
 
-/** A read at one time that waits until this node's replicas have all that it must see. */
+/** A snapshot read at timestamp `at`, which waits until this node's replicas have caught up to it. */
 interface SnapshotRead {
   readonly request: RequestId;
   readonly keys: readonly string[] | null;
   readonly at: Nanos;
   readonly since: Nanos;
-  /** Groups that have not confirmed that what they show is safe; null while it waits for them to get so far. */
+  /** The groups that have not confirmed that their state is durable. Null while the read waits for safe time. */
   unconfirmed: Set<number> | null;
 }
 
-/** A read that can't be served for so long is given up; its client has turned elsewhere. */
-const PATIENCE: Nanos = 3_000_000_000;
+/** A read is dropped after this time, because its client has moved to another node. */
+const READ_TIMEOUT: Nanos = 3_000_000_000;
 const READS = 'reads';
 
 export interface SpannerOptions {
@@ -49,7 +49,7 @@ export class SpannerNode implements NodeProgram<Message, Query> {
     const { settings, bugs, first } = options;
     this.context = context;
     this.options = options;
-    // Whoever believes in better clocks than there are waits too little, and reads the past for the present.
+    // The bug: with too small an epsilon, commit wait is too short and reads can be stale.
     this.time = trueTime(context, bugs.has('epsilon-understated') ? settings.epsilon / 10 : settings.epsilon);
     const surroundings: Surroundings = {
       settings,
@@ -81,11 +81,11 @@ export class SpannerNode implements NodeProgram<Message, Query> {
     else this.groups[query.group]!.onTransaction(request, query);
   }
 
-  /** Timers and syncs have the number of their group before their name. */
+  /** Timer names and sync tags are prefixed with their group's number. */
   onTimer(name: string): void {
     if (name === READS) {
       this.context.setTimer(READS, this.options.settings.resend);
-      this.askForReads();
+      this.requestSafeTime();
       return;
     }
     const slash = name.indexOf('/');
@@ -101,7 +101,7 @@ export class SpannerNode implements NodeProgram<Message, Query> {
     return this.groups.some((group) => group.leads());
   }
 
-  /** The groups that it leads, and the latest value of each key that it has: the same object until there is anything new. */
+  /** The groups that this node leads and the latest value of each key. Returns the same object until either changes. */
   state() {
     const { groups } = this;
     const led = groups.filter((group) => group.leads()).map(({ group }) => group);
@@ -115,7 +115,7 @@ export class SpannerNode implements NodeProgram<Message, Query> {
     return state;
   }
 
-  /** Lists are immutable, so each is written once. */
+  /** Formats a value for reports. Lists are immutable, so each is formatted only once. */
   private shownList(value: unknown): unknown {
     if (typeof value !== 'object' || value === null) return value;
     const text = this.shownLists.get(value) ?? shownValue(value);
@@ -134,33 +134,33 @@ export class SpannerNode implements NodeProgram<Message, Query> {
     this.context.reply(read.request, { type: 'values', values: this.valuesOf(read) } satisfies Reply);
   }
 
-  /** A read-only transaction: everything as of a time that no commit before it can be later than (§4.2.2). */
+  /** Starts a read-only transaction at TT.now().latest, which no completed commit's timestamp exceeds (§4.2.2). */
   private beginRead(request: RequestId, keys: readonly string[] | null): void {
     const at = this.time.latest();
     const since = this.context.monotonic();
     this.reads.set(++this.begun, { request, keys, at, since, unconfirmed: null });
     this.serveReads();
-    this.askForReads();
+    this.requestSafeTime();
   }
 
-  /** Has the groups' leaders see to it that replicas get as far as reads need. */
-  private askForReads(): void {
+  /** Asks the leaders of lagging groups to advance their safe time to the timestamps of the pending reads. */
+  private requestSafeTime(): void {
     const now = this.context.monotonic();
     for (const [id, { at, since }] of this.reads) {
-      if (now - since > PATIENCE) this.reads.delete(id);
+      if (now - since > READ_TIMEOUT) this.reads.delete(id);
       else
         for (const group of this.groups)
-          if (group.replica.last < at) group.tell({ type: 'advance', group: group.group, ts: at });
+          if (group.replica.last < at) group.sendToLeader({ type: 'advance', group: group.group, ts: at });
     }
   }
 
   private serveReads(): void {
     for (const [id, read] of this.reads) {
-      // Below that time something may still be on its way to this replica (§4.1.3).
+      // Until the safe time reaches the read's timestamp, earlier writes may still be on their way here (§4.1.3).
       const safe = this.groups.every(({ replica }) => replica.isSafe(read.at));
       if (read.unconfirmed !== null || !(safe || this.options.bugs.has('ignores-safe-time'))) continue;
       read.unconfirmed = new Set(this.groups.map(({ group }) => group));
-      for (const group of this.groups) group.tellItself({ type: 'shown', group: group.group, read: id });
+      for (const group of this.groups) group.sendToSelf({ type: 'shown', group: group.group, read: id });
     }
   }
 

@@ -11,7 +11,7 @@ export interface Open {
   readonly ts: Nanos;
 }
 
-/** Decisions of the coordinator's group, until every group knows them. */
+/** A decision in the coordinator's group, kept until every participant has acknowledged it. */
 export interface Decided {
   readonly outcome: Outcome;
   readonly participants: readonly Group[];
@@ -35,7 +35,7 @@ export class Replica implements StateMachine {
   private readonly first: ReadonlyMap<string, unknown>;
   private readonly applied: (entry: Entry) => void;
 
-  /** `first`: what keys hold that were never written; `applied` hears of each entry that has taken effect. */
+  /** `first` holds the initial values of keys. `applied` is called after each entry is applied. */
   constructor(group: Group, first: ReadonlyMap<string, unknown>, applied: (entry: Entry) => void) {
     this.group = group;
     this.first = first;
@@ -88,7 +88,7 @@ export class Replica implements StateMachine {
     }
   }
 
-  /** The first decision holds: another leader may have decided before. */
+  /** Records a decision. The first one is final, as an earlier leader may already have decided. */
   private decide({ txn, part, participants, outcome }: Extract<Entry, { f: 'decide' }>): void {
     if (this.decided.has(txn)) return;
     this.decided.set(txn, { outcome, participants });

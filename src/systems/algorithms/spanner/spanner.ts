@@ -4,7 +4,7 @@ import { SpannerNode } from './program.ts';
 import { PARAMETERS, type Settings } from './settings.ts';
 import { firstValues } from './transactions.ts';
 
-/** A database of several Paxos groups whose transactions are ordered by clocks that know how wrong they may be. */
+/** A database of several Paxos groups. It orders transactions by clocks with a known error bound. */
 export const spanner: System = {
   name: 'spanner',
   about: 'transactions over Paxos groups: TrueTime intervals, commit wait, two-phase commit, snapshot reads',

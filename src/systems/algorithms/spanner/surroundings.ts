@@ -7,10 +7,10 @@ export interface Surroundings {
   readonly settings: Settings;
   readonly bugs: ReadonlySet<string>;
   readonly time: TrueTime;
-  /** The value of keys that were never written. */
+  /** The initial values of keys. */
   readonly first: ReadonlyMap<string, unknown>;
-  /** For another group on this node, or for the node itself. */
+  /** Delivers a message to another group on this node, or to the node itself. */
   deliver(message: GroupMessage): void;
-  /** An entry has taken effect. */
+  /** Called after an entry is applied. */
   applied(): void;
 }

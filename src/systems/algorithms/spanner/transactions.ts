@@ -6,10 +6,10 @@ export type Workspace = Map<string, unknown>;
 
 /** A workload's operation as a transaction. */
 export interface Transaction {
-  /** Keys that it reads; null: all that there are. */
+  /** The keys to read, or null for all keys. */
   readonly reads: readonly string[] | null;
   readonly writes: readonly string[];
-  /** Its answer and writes, having read this; a completion that fails commits nothing. */
+  /** Computes the completion and the writes from the values read. A failed completion commits nothing. */
   run(read: Workspace): { readonly completion: Completion; readonly written: Workspace };
 }
 
@@ -18,14 +18,14 @@ type MicroOperation = readonly [f: 'r' | 'append', key: string | number, value: 
 const NOTHING: Workspace = new Map();
 const ACCOUNT = 'account:';
 
-/** The first values of the keys of a workload. */
+/** The initial values of a workload's keys. */
 export function firstValues(workload: string): ReadonlyMap<string, unknown> {
   return workload === 'bank' ? new Map([[`${ACCOUNT}${FIRST_ACCOUNT}`, ALL_MONEY]]) : NOTHING;
 }
 
 export function transactionOf(workload: string, { f, value }: Invocation): Transaction {
   if (workload !== 'bank') return listTransaction(value as readonly MicroOperation[]);
-  return f === 'read' ? statement() : transfer(value as Parameters<typeof transfer>[0]);
+  return f === 'read' ? readAllBalances() : transfer(value as Parameters<typeof transfer>[0]);
 }
 
 function listTransaction(operations: readonly MicroOperation[]): Transaction {
@@ -69,12 +69,12 @@ function transfer(move: {
   };
 }
 
-function statement(): Transaction {
+function readAllBalances(): Transaction {
   return {
     reads: null,
     writes: [],
     run(read) {
-      // An account that is in use now may not have been then.
+      // Skip accounts that did not exist yet at the snapshot's timestamp.
       const used = [...read].filter(([, value]) => value !== null);
       const balances = used.map(([key, value]) => [key.slice(ACCOUNT.length), value] as const);
       return { completion: { type: 'ok', value: Object.fromEntries(balances) }, written: NOTHING };

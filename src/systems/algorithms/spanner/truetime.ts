@@ -1,11 +1,11 @@
 import type { Nanos } from '../../../core/world/nanos.ts';
 import type { NodeContext } from '../../../core/world/node-program.ts';
 
-/** TrueTime: true time is surely within [earliest, latest] (Corbett et al. 2012, §3, table 1). */
+/** TrueTime: true time is guaranteed to lie within [earliest, latest] (Corbett et al. 2012, §3, table 1). */
 export interface TrueTime {
   earliest(): Nanos;
   latest(): Nanos;
-  /** Whether this time has surely passed. */
+  /** Whether `t` has certainly passed. */
   after(t: Nanos): boolean;
 }
 

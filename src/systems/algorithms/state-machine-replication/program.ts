@@ -12,7 +12,7 @@ import {
 import type { TotalOrderMessage } from '../shared/total-order/state.ts';
 import { TOTAL_ORDER_TIMER, TotalOrder } from '../shared/total-order/total-order.ts';
 
-/** A broadcast command: a client's operation, the node that answers it, and the time of its request by that node's wall clock. */
+/** A broadcast command: a client's operation, the node that responds, and that node's wall-clock time of the request. */
 interface Command {
   readonly operation: Operation;
   readonly node: NodeId;
@@ -30,12 +30,12 @@ export interface ReplicationOptions {
   readonly suspectAfter: Nanos;
 }
 
-/** Of the mistake `nondeterministic-apply`: older commands are dropped. */
+/** With the bug `nondeterministic-apply`, commands older than this are dropped. */
 const DEADLINE = 500 * MILLISECOND;
 
 /**
- * A replica: every replica performs the same commands in the same order, and being deterministic comes to the same state
- * (Lamport 1978; Schneider 1990). Any node takes requests, and answers when it has performed them itself.
+ * A replica of a deterministic state machine. All replicas perform the same commands in the same order, and so reach
+ * the same state (Lamport 1978; Schneider 1990). Any node accepts a request, and responds once it has performed it.
  */
 export class Replica implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
@@ -58,9 +58,9 @@ export class Replica implements NodeProgram<Message, Query> {
   onRequest(request: RequestId, query: Query): void {
     const { context, bugs, machine } = this;
     const operation = operationOf(this.workload, query);
-    // What is ordered before the read may not have arrived here, though its client has the answer.
+    // The bug: a write that is already acknowledged elsewhere may not have been delivered here.
     const stale = bugs.has('local-read') && isReadOnly(operation);
-    // Each replica performs its own commands sooner, and so in another order, than the others do.
+    // The bug: each replica performs its own commands early, and so in a different order than the others.
     if (stale || bugs.has('applies-own-first')) context.reply(request, perform(machine, operation));
     if (stale) return;
     this.broadcast.broadcast({ operation, node: context.id, request, asked: context.wallClock() });
@@ -82,7 +82,7 @@ export class Replica implements NodeProgram<Message, Query> {
     const { context, bugs, machine } = this;
     const own = node === context.id;
     if (own && bugs.has('applies-own-first')) return;
-    // No two clocks agree, and no two replicas get here at the same time: some perform it, some don't.
+    // The bug: replicas differ in clock and delivery time, so only some of them drop the command.
     const late = context.wallClock() - asked > DEADLINE;
     const dropped = late && bugs.has('nondeterministic-apply');
     const answer = dropped ? { type: 'fail', error: 'deadline' } : perform(machine, operation);

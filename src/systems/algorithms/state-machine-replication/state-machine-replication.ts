@@ -4,7 +4,7 @@ import { requestClient } from '../shared/request-client.ts';
 import { TOTAL_ORDER_PARAMETERS } from '../shared/total-order/parameters.ts';
 import { Replica } from './program.ts';
 
-/** Active replication: the order is agreed, the work is done everywhere. */
+/** Active replication: the replicas agree on an order, and each executes every command. */
 export const stateMachineReplication: System = {
   name: 'state-machine-replication',
   about: 'every replica performs every command, in the order of a total-order broadcast',

@@ -1,12 +1,12 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
-import { type Item, isLeader, type TotalOrderMessage, type TotalOrderState, waitAnew } from './state.ts';
+import { type Item, isLeader, resetTimeout, type TotalOrderMessage, type TotalOrderState } from './state.ts';
 
-/** Items in one message, at most. */
+/** Maximum number of items in one message. */
 const BATCH = 200;
 
 type Message<P, T extends string> = Extract<TotalOrderMessage<P>, { type: T }>;
 
-/** As leader: gives the item the next place, unless it has one, and tells the followers (Liskov and Cowling 2012, §4.1, 2-3). */
+/** On the leader: appends a new item to the log and sends it to the followers (Liskov and Cowling 2012, §4.1, 2-3). */
 export function order<P>(state: TotalOrderState<P>, item: Item<P>): void {
   if (state.ordered.has(item.id)) return;
   state.ordered.add(item.id);
@@ -15,7 +15,7 @@ export function order<P>(state: TotalOrderState<P>, item: Item<P>): void {
   commit(state);
 }
 
-/** As leader: sends each follower what it has not acknowledged, as a heartbeat if nothing. */
+/** On the leader: sends each follower its unacknowledged items, or a heartbeat if there are none. */
 export function prepareAll<P>(state: TotalOrderState<P>): void {
   for (const peer of state.context.peers) {
     const start = state.acknowledged.get(peer) ?? state.delivered;
@@ -32,26 +32,26 @@ function prepare<P>(
   context.send(to, { type: 'prepare', view, start, items, committed: delivered });
 }
 
-/** As follower in this view: adds what follows its log, delivers what is committed, tells how far it has come (§4.1, 4 and 7). */
+/** On a follower: appends the items that extend its log, delivers committed ones and acknowledges (§4.1, 4 and 7). */
 export function onPrepare<P>(
   state: TotalOrderState<P>,
   from: NodeId,
   { view, start, items, committed }: Message<P, 'prepare'>,
 ): void {
-  waitAnew(state);
+  resetTimeout(state);
   const { log, unapplied } = state;
   const follows = start <= log.length + unapplied.length;
   const fresh = items.slice(Math.max(0, log.length + unapplied.length - start));
-  // Acknowledged, but put aside until it is committed: who is promoted before that lacks what it has promised.
+  // The bug: items are acknowledged but logged only at commit, so a follower promoted before then lacks them.
   const to = state.options.bugs.has('acks-before-apply') ? unapplied : log;
   if (follows) to.push(...fresh);
   log.push(...unapplied.splice(0, committed - log.length));
-  // It has it, but a majority may not: the next leader can put something else in its place.
+  // The bug: an item that no majority has yet may be replaced by the next leader.
   deliverUpTo(state, state.options.bugs.has('delivers-on-receipt') ? log.length : committed);
   state.context.send(from, { type: 'prepared', view, length: log.length + unapplied.length });
 }
 
-/** As leader of this view: a follower has got so far. */
+/** On the leader: records a follower's acknowledged log length. */
 export function onPrepared<P>(
   state: TotalOrderState<P>,
   from: NodeId,
@@ -61,7 +61,7 @@ export function onPrepared<P>(
   commit(state);
 }
 
-/** As leader: what a majority has, itself among them, is committed (§4.1, 5). */
+/** On the leader: commits the items that a majority has, counting the leader (§4.1, 5). */
 function commit<P>(state: TotalOrderState<P>): void {
   if (!isLeader(state)) return;
   const lengths = state.context.peers.map((peer) => state.acknowledged.get(peer) ?? 0);

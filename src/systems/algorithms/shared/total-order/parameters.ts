@@ -1,7 +1,7 @@
 import { MILLISECOND } from '../../../../core/world/nanos.ts';
 import type { Parameters } from '../../../../core/world/parameters.ts';
 
-/** Parameters of systems on a total-order broadcast. */
+/** Parameters of the systems that use `TotalOrder`. */
 export const TOTAL_ORDER_PARAMETERS = {
   heartbeat: {
     type: 'duration',

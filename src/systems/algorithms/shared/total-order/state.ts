@@ -2,16 +2,16 @@ import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { Nanos } from '../../../../core/world/nanos.ts';
 import type { NodeContext } from '../../../../core/world/node-program.ts';
 
-/** A broadcast message: its id is unique, so that however often it is submitted it is ordered once. */
+/** A broadcast message. Its id is unique, so it is ordered once however often it is submitted. */
 export interface Item<P> {
   readonly id: string;
   readonly payload: P;
 }
 
 export type TotalOrderMessage<P> =
-  /** Please order this. */
+  /** Asks the leader to order an item. */
   | { readonly type: 'submit'; readonly item: Item<P> }
-  /** The leader's items from place `start` on, and how many are committed; empty as a heartbeat. */
+  /** The leader's items from index `start`, and the committed length. Without items it is a heartbeat. */
   | {
       readonly type: 'prepare';
       readonly view: number;
@@ -24,7 +24,7 @@ export type TotalOrderMessage<P> =
   /** The sender has left the views below this one. */
   | { readonly type: 'change'; readonly view: number }
   | Vote<P>
-  /** The log with which a view begins, from place `start` on: all before is committed. */
+  /** The new view's log from index `start`. All earlier items are committed. */
   | {
       readonly type: 'start';
       readonly view: number;
@@ -35,7 +35,7 @@ export type TotalOrderMessage<P> =
   /** The sender missed the start of the view; it has delivered `delivered` items. */
   | { readonly type: 'fetch'; readonly view: number; readonly delivered: number };
 
-/** To the leader of a new view: the sender's log, and the last view in which that was the leader's. */
+/** To the leader of a new view: the sender's log, and the last view in which the sender's status was normal. */
 export interface Vote<P> {
   readonly type: 'vote';
   readonly view: number;
@@ -45,44 +45,45 @@ export interface Vote<P> {
 }
 
 export interface TotalOrderOptions<P> {
-  /** How often a leader is heard of, and unanswered messages are sent again. */
+  /** The interval of heartbeats and retransmissions. */
   readonly heartbeat: Nanos;
-  /** A node that hears of no leader for so long, or up to twice as long, goes to the next view; null: the first leads for ever. */
+  /** A node moves to the next view after 1 to 2 times this without a leader's message. Null disables view changes. */
   readonly suspectAfter: Nanos | null;
-  /** Mistakes: `promoted-behind`, `acks-before-apply`, `delivers-on-receipt`. */
+  /** Supported bugs: `promoted-behind`, `acks-before-apply`, `delivers-on-receipt`. */
   readonly bugs: ReadonlySet<string>;
   /** Called for each item, on every node in the same order. */
   deliver(item: Item<P>): void;
 }
 
-/** All that a node knows of the broadcast. In memory only: who crashes does not come back. */
+/** A node's broadcast state. It is not persisted, because nodes are crash-stop. */
 export interface TotalOrderState<P> {
   readonly context: NodeContext<TotalOrderMessage<P>>;
   readonly options: TotalOrderOptions<P>;
-  /** In alphabetical order; views go round among them. */
+  /** All nodes in alphabetical order. The leader of view v is `nodes[v % nodes.length]`. */
   readonly nodes: readonly NodeId[];
   readonly majority: number;
   view: number;
-  /** `changing`: the log is not yet the one of this view. */
+  /** `changing`: the node does not have this view's log yet. */
   status: 'normal' | 'changing';
   /** The last view in which this node's status was normal. */
   lastNormal: number;
   log: Item<P>[];
-  /** Of the mistake `acks-before-apply`: acknowledged, but not in the log yet. */
+  /** Only with the bug `acks-before-apply`: items that are acknowledged but not in the log yet. */
   unapplied: Item<P>[];
-  /** The first so many items of the log are committed and delivered. */
+  /** The length of the log's committed and delivered prefix. */
   delivered: number;
-  /** When the leader was last heard, or the present view was entered; monotonic. */
+  /** When the leader was last heard, or the current view was entered, in monotonic time. */
   heardAt: Nanos;
+  /** The current randomized timeout, counted from `heardAt`. */
   patience: Nanos;
-  /** As leader: how many items each follower has, and the ids of all that is in the log. */
+  /** On the leader: each follower's log length, and the ids of all items in the log. */
   acknowledged: Map<NodeId, number>;
   ordered: Set<string>;
-  /** As leader of a view that has not begun. */
+  /** On the leader of a view that has not started: the votes received. */
   votes: Map<NodeId, Vote<P>>;
   /** Submitted here and not delivered yet. */
   readonly own: Map<string, Item<P>>;
-  /** Items made here. */
+  /** The number of items that this node has created. */
   made: number;
 }
 
@@ -94,8 +95,8 @@ export function isLeader<P>(state: TotalOrderState<P>): boolean {
   return state.status === 'normal' && leaderOf(state) === state.context.id;
 }
 
-/** A leader has just been heard of, or a new view is given its chance. */
-export function waitAnew<P>(state: TotalOrderState<P>): void {
+/** Restarts the failure detector with a new random timeout, after a leader's message or a view change. */
+export function resetTimeout<P>(state: TotalOrderState<P>): void {
   const { context, options } = state;
   state.heardAt = context.monotonic();
   const shortest = options.suspectAfter ?? 0;

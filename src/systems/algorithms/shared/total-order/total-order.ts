@@ -5,21 +5,21 @@ import {
   type Item,
   isLeader,
   leaderOf,
+  resetTimeout,
   type TotalOrderMessage,
   type TotalOrderOptions,
   type TotalOrderState,
-  waitAnew,
 } from './state.ts';
 import { campaign, enterView, fetchView, onFetch, onStart, onVote } from './view-change.ts';
 
-/** The only timer that it uses. */
+/** The name of the only timer that `TotalOrder` uses. */
 export const TOTAL_ORDER_TIMER = 'total-order';
 
 /**
- * Total-order broadcast by a leader: every node delivers the same items in the same order, each once. The leader gives
- * each item its place and commits it when a majority has it; when nobody hears of the leader, the next node in turn
- * takes over with the most advanced log of a majority. That is Viewstamped Replication (Oki and Liskov 1988; Liskov and
- * Cowling 2012) without its recovery: it bears fair-loss links and any timing, and the crash for good of a minority.
+ * Leader-based total-order broadcast: every node delivers the same items in the same order, once each. The leader
+ * orders each item and commits it once a majority has it. If the leader goes silent, the next node takes over with the
+ * most advanced log of a majority. This is Viewstamped Replication (Oki and Liskov 1988; Liskov and Cowling 2012)
+ * without the recovery protocol. It tolerates fair-loss links, asynchrony and the permanent crash of a minority.
  */
 export class TotalOrder<P> {
   private readonly state: TotalOrderState<P>;
@@ -48,11 +48,11 @@ export class TotalOrder<P> {
   }
 
   start(): void {
-    waitAnew(this.state);
+    resetTimeout(this.state);
     this.tickLater();
   }
 
-  /** Whether this node believes itself leader: another may have taken over without its hearing. */
+  /** Whether this node believes that it is the leader. Another node may have taken over without its knowledge. */
   get leads(): boolean {
     return isLeader(this.state);
   }
@@ -67,7 +67,7 @@ export class TotalOrder<P> {
     return this.state.delivered === this.state.log.length;
   }
 
-  /** Has this delivered on every node, sooner or later, unless this node crashes. Returns the id of the item. */
+  /** Broadcasts a payload, which every node eventually delivers unless this node crashes. Returns the item's id. */
   broadcast(payload: P): string {
     const item = this.newItem(payload);
     this.state.own.set(item.id, item);
@@ -75,7 +75,7 @@ export class TotalOrder<P> {
     return item.id;
   }
 
-  /** As leader: puts this in the next place. Whether it is ever delivered is the next leader's affair if this one falls. */
+  /** On the leader: appends a payload at the next index. It is not resubmitted, so it may be lost in a view change. */
   order(payload: P): string {
     const item = this.newItem(payload);
     order(this.state, item);
@@ -104,7 +104,7 @@ export class TotalOrder<P> {
     }
   }
 
-  /** Call it when `TOTAL_ORDER_TIMER` goes off. */
+  /** Handles `TOTAL_ORDER_TIMER`. */
   onTimer(): void {
     const { state } = this;
     const { context, options } = state;

@@ -1,23 +1,23 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import { deliverUpTo } from './ordering.ts';
-import { leaderOf, type TotalOrderMessage, type TotalOrderState, type Vote, waitAnew } from './state.ts';
+import { leaderOf, resetTimeout, type TotalOrderMessage, type TotalOrderState, type Vote } from './state.ts';
 
 type Message<P, T extends string> = Extract<TotalOrderMessage<P>, { type: T }>;
 
 /**
- * Leaves the present view for this one: acknowledges nothing in lower ones any more, and gives its log to the new leader
- * (Liskov and Cowling 2012, §4.2, 1-2, without the round that spares needless changes).
+ * Moves to `view`: stops acknowledging messages of lower views, and sends the log to the new leader (Liskov and Cowling
+ * 2012, §4.2, 1-2, without the round that avoids needless view changes).
  */
 export function enterView<P>(state: TotalOrderState<P>, view: number): void {
   state.view = view;
   state.status = 'changing';
   state.votes.clear();
   state.unapplied = [];
-  waitAnew(state);
+  resetTimeout(state);
   campaign(state);
 }
 
-/** While the view has not begun: makes the others enter it, and votes for its leader. */
+/** During a view change: asks the peers to enter the view, and sends this node's vote to its leader. */
 export function campaign<P>(state: TotalOrderState<P>): void {
   const { context, view, lastNormal, log, delivered } = state;
   for (const peer of context.peers) context.send(peer, { type: 'change', view });
@@ -27,7 +27,7 @@ export function campaign<P>(state: TotalOrderState<P>): void {
   else context.send(leader, vote);
 }
 
-/** As leader of a view: begins it with the votes of a majority; a late voter is told of it. */
+/** On the leader of a view: starts the view once a majority has voted. A late voter is sent the log. */
 export function onVote<P>(state: TotalOrderState<P>, from: NodeId, vote: Vote<P>): void {
   if (state.status === 'normal') {
     sendStart(state, from, 0);
@@ -38,13 +38,13 @@ export function onVote<P>(state: TotalOrderState<P>, from: NodeId, vote: Vote<P>
 }
 
 /**
- * Takes the most advanced log of a majority: it has all that was ever committed, since every committed item is in the
- * logs of another majority (§4.2, 3, and §4.3).
+ * Adopts the most advanced log among the votes. It contains every committed item, because each of those is in the logs
+ * of a majority, and majorities intersect (§4.2, 3, and §4.3).
  */
 function beginView<P>(state: TotalOrderState<P>): void {
   const votes = [...state.votes.values()];
   let best = state.votes.get(state.context.id) ?? votes[0]!;
-  // Its own log may lack what was committed without it.
+  // The bug: the new leader keeps its own log, which may lack committed items.
   if (!state.options.bugs.has('promoted-behind'))
     for (const vote of votes) if (isAhead(vote, best)) best = vote;
   state.log = best.log.slice();
@@ -64,7 +64,7 @@ function beNormal<P>(state: TotalOrderState<P>): void {
   state.lastNormal = state.view;
   state.unapplied = [];
   state.votes.clear();
-  waitAnew(state);
+  resetTimeout(state);
 }
 
 function sendStart<P>(
@@ -75,7 +75,7 @@ function sendStart<P>(
   context.send(to, { type: 'start', view, start, items: log.slice(start), committed: delivered });
 }
 
-/** As follower of a view that it has not begun: takes the leader's log (§4.2, 5). */
+/** On a follower: starts the view with the leader's log (§4.2, 5). */
 export function onStart<P>(state: TotalOrderState<P>, from: NodeId, message: Message<P, 'start'>): void {
   const { view, start, items, committed } = message;
   if (view === state.view && state.status === 'normal') return;
@@ -86,7 +86,7 @@ export function onStart<P>(state: TotalOrderState<P>, from: NodeId, message: Mes
   state.context.send(from, { type: 'prepared', view, length: state.log.length });
 }
 
-/** A leader is at work in a view that this node has not begun: asks it for the log, as its own may differ (§5.2). */
+/** Requests the leader's log after missing the start of its view, since this node's log may differ (§5.2). */
 export function fetchView<P>(state: TotalOrderState<P>, from: NodeId, view: number): void {
   if (view > state.view) {
     state.view = view;
@@ -94,11 +94,11 @@ export function fetchView<P>(state: TotalOrderState<P>, from: NodeId, view: numb
     state.votes.clear();
     state.unapplied = [];
   }
-  waitAnew(state);
+  resetTimeout(state);
   state.context.send(from, { type: 'fetch', view, delivered: state.delivered });
 }
 
-/** As leader of this view: somebody lacks its log. */
+/** On the leader: sends the log to a node that missed the start of the view. */
 export function onFetch<P>(
   state: TotalOrderState<P>,
   from: NodeId,
