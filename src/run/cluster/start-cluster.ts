@@ -42,25 +42,25 @@ export interface TestCluster {
 /** Time after which the outcome of an unanswered operation is unknown (ms). */
 const TIMEOUT = 5_000;
 
-/** Interval and time limit for the first answer of a node, ms. */
-const ASK_EVERY = 50;
-const READY_WITHIN = 10_000;
+/** Polling interval and timeout for a node to become ready, in ms. */
+const POLL_INTERVAL = 50;
+const READY_TIMEOUT = 10_000;
 
-/** Folders on the disks of the hosts, which lose unsynced data with the power. */
+/** Directories on the hosts' disks, which lose unsynced data in a power failure. */
 const HOME = '/var/lib/momus';
 const DATA = `${HOME}/data`;
 
-/** Creates these folders and syncs them, so that they survive a power failure. */
-function makeFolders(): void {
+/** Creates these directories and syncs them, so that they survive a power failure. */
+function makeDirectories(): void {
   mkdirSync(DATA, { recursive: true });
   for (const path of [DATA, HOME, dirname(HOME)]) {
-    const folder = openSync(path, 'r');
-    fsyncSync(folder);
-    closeSync(folder);
+    const fd = openSync(path, 'r');
+    fsyncSync(fd);
+    closeSync(fd);
   }
 }
 
-/** The error of an operation that surely had no effect. */
+/** The error of an operation that definitely had no effect. */
 class Refused extends Error {}
 
 /**
@@ -81,7 +81,13 @@ export async function startCluster(
   const parameters = readParameters(system.parameters, options.parameters ?? {}, name);
   const seed = String(random(2 ** 32));
   const deployment = nodeProgramsDeployment({
-    ...{ system: name, workload, bugs, parameters, seed, transport: 'tcp', clock: 'node' },
+    system: name,
+    workload,
+    bugs,
+    parameters,
+    seed,
+    transport: 'tcp',
+    clock: 'node',
     deployment: system.deploy({ workload, bugs: new Set(bugs), parameters }) as SimDeployment,
     command: nodeCommand(),
   });
@@ -95,15 +101,15 @@ export async function startCluster(
     running: () => true,
     async start(id) {
       const { command } = deployment.processes(site(id), sites, { bootstrap: true })[0]!;
-      host(id).run(makeFolders);
+      host(id).run(makeDirectories);
       await host(id).start(command.at(-2)!, command.at(-1)!);
     },
     async ready(id) {
-      for (let waited = 0; waited < READY_WITHIN; waited += ASK_EVERY) {
+      for (let waited = 0; waited < READY_TIMEOUT; waited += POLL_INTERVAL) {
         if (await deployment.ready(site(id), { run }).catch(() => false)) return;
-        await sleep(ASK_EVERY);
+        await sleep(POLL_INTERVAL);
       }
-      throw new Error(`${name} on ${id} was not ready after ${READY_WITHIN / 1_000} s`);
+      throw new Error(`${name} on ${id} was not ready after ${READY_TIMEOUT / 1_000} s`);
     },
     stop: async (id) => host(id).kill(),
     run,
@@ -116,7 +122,9 @@ export async function startCluster(
     if (known !== undefined) return known;
     const process = clients++;
     const client = deployment.newClient({
-      ...{ process, nodes: sites, timeout: TIMEOUT * 1e6 },
+      process,
+      nodes: sites,
+      timeout: TIMEOUT * 1e6,
       random: randomOf(`${seed}/${process}`),
     });
     await client.open(node);
@@ -128,15 +136,15 @@ export async function startCluster(
       const act = async () => {
         const client = await clientOf(node);
         const late = sleep(TIMEOUT).then(() => ({ type: 'info', error: 'timeout' }) as const);
-        const ended = await Promise.race([client.invoke({ f, value, key }), late]);
-        if (ended.type === 'info') {
-          // Its answer may still come.
+        const completion = await Promise.race([client.invoke({ f, value, key }), late]);
+        if (completion.type === 'info') {
+          // Discard the client, because a late response may still arrive on it.
           void client.close();
-          throw new Error(ended.error ?? 'unknown');
+          throw new Error(completion.error ?? 'unknown');
         }
         idle.set(node, [...(idle.get(node) ?? []), client]);
-        if (ended.type === 'fail') throw new Refused(ended.error ?? 'failed');
-        return ended.value ?? value;
+        if (completion.type === 'fail') throw new Refused(completion.error ?? 'failed');
+        return completion.value ?? value;
       };
       return record(f, value, act, { fails, ...(key === undefined ? {} : { key }) });
     },

@@ -4,44 +4,46 @@ import type { RunPool } from '../pool/run-pool.ts';
 import type { JudgedRun } from '../pool/run-task.ts';
 import { type Failure, isLike, performOne } from '../shrink/shrink-run.ts';
 
-/** How often a violation of virtual time came in real time, too. */
+/** How often a violation found in virtual time reproduced in real time. */
 export interface StagedRuns {
   readonly runs: number;
-  /** Runs that broke the same promise. */
+  /** Runs that violated the same guarantee. */
   readonly shown: number;
   /** Runs that failed in another way. */
   readonly others: number;
-  /** Runs without a verdict, and why the first has none. */
+  /** Runs without a verdict. `problem` is the reason for the first of them. */
   readonly open: number;
   readonly problem?: string | undefined;
-  /** The first run that broke the same promise; else the first that failed. */
+  /** The first run that violated the same guarantee, or else the first that failed. */
   readonly first?: JudgedRun | undefined;
 }
 
-/** Performs a test in real time, one run after another, since they would disturb each other. Ends early when the pool is stopped. */
+/** Runs a test repeatedly in real time, one run at a time to avoid interference. Ends early if the pool is stopped. */
 export async function stageRuns(
   spec: TestSpec,
   failure: Failure,
   times: number,
-  { pool, onRun }: { readonly pool: RunPool; readonly onRun: (so: StagedRuns) => void },
+  { pool, onRun }: { readonly pool: RunPool; readonly onRun: (tally: StagedRuns) => void },
 ): Promise<StagedRuns> {
-  let so: StagedRuns = { runs: 0, shown: 0, others: 0, open: 0 };
-  while (so.runs < times) {
+  let tally: StagedRuns = { runs: 0, shown: 0, others: 0, open: 0 };
+  while (tally.runs < times) {
     const result = await performOne(spec, pool);
     if (result === undefined || result.state === 'stopped') break;
-    // A fault that can't hit real processes is refused before anything runs, and would be each time.
-    if (result.state === 'crashed' && so.runs === 0 && result.blame === 'user')
+    // A fault that real processes do not support is rejected before the run starts, so every run would fail alike.
+    if (result.state === 'crashed' && tally.runs === 0 && result.blame === 'user')
       throw new UsageError(result.error.split('\n'));
-    so = { ...so, runs: so.runs + 1 };
-    if (result.state === 'crashed') so = { ...so, open: so.open + 1, problem: so.problem ?? result.error };
+    tally = { ...tally, runs: tally.runs + 1 };
+    if (result.state === 'crashed')
+      tally = { ...tally, open: tally.open + 1, problem: tally.problem ?? result.error };
     else if (isShownBy(result, failure))
-      so = { ...so, shown: so.shown + 1, first: so.shown === 0 ? result : so.first };
-    else if (result.outcome.valid === false) so = { ...so, others: so.others + 1, first: so.first ?? result };
+      tally = { ...tally, shown: tally.shown + 1, first: tally.shown === 0 ? result : tally.first };
+    else if (result.outcome.valid === false)
+      tally = { ...tally, others: tally.others + 1, first: tally.first ?? result };
     else if (result.outcome.valid === 'unknown')
-      so = { ...so, open: so.open + 1, problem: so.problem ?? reasonOf(result) };
-    onRun(so);
+      tally = { ...tally, open: tally.open + 1, problem: tally.problem ?? reasonOf(result) };
+    onRun(tally);
   }
-  return so;
+  return tally;
 }
 
 function reasonOf({ outcome }: JudgedRun): string | undefined {

@@ -7,14 +7,14 @@ import type { ScriptedFault } from '../../../core/spec/script.ts';
 import { MILLISECOND, type Nanos } from '../../../core/world/nanos.ts';
 import { refuseScript } from './refuse-script.ts';
 
-/** Why a fault can't be written as plain code, where that says more than its name. */
+/** Specific explanations for fault kinds that a standalone script cannot inject. */
 const REASONS: Readonly<Record<string, string>> = {
   'disk/lose-unsynced': 'a power loss discards unsynced writes, which a plain script cannot do',
 };
 
 /**
- * The function `faults` of a script: each fault once as many operations have begun or ended as in the run, and a while later. `servers`: hosts whose
- * connections pass through the script.
+ * Generates the source of a script's `faults` function. Each fault waits until as many operations have started or
+ * completed as in the original run, and then for the same delay. `servers` are the hosts behind the script's proxy.
  */
 export function faultsText(
   faults: readonly ScriptedFault[],
@@ -25,7 +25,7 @@ export function faultsText(
   const lines: string[] = [];
   const dead = new Set<NodeId>();
   const paused = new Set<NodeId>();
-  /** How far clocks have been set, in all. */
+  /** The total clock offset of each host. */
   const ahead = new Map<NodeId, Nanos>();
   let isCut = false;
   let since = began;
@@ -70,13 +70,13 @@ export function faultsText(
         break;
       case 'network/cut': {
         const links = cutLinks(fault.grudge);
-        const ways = [
+        const directions = [
           ...(links.some(([, to]) => servers.includes(to)) ? ["'requests'"] : []),
           ...(links.some(([from]) => servers.includes(from)) ? ["'answers'"] : []),
         ];
-        if (ways.length === 0) break;
+        if (directions.length === 0) break;
         isCut = true;
-        lines.push(`network.cut(${ways.join(', ')});`);
+        lines.push(`network.cut(${directions.join(', ')});`);
         break;
       }
       case 'network/heal':
@@ -98,7 +98,7 @@ export function faultsText(
   return `async function faults() {\n${lines.map((line) => `  ${line}`).join('\n')}\n}`;
 }
 
-/** The last operation event until a time, and how many operations had begun, or ended, with it. */
+/** The last invocation or completion up to `until`, and the number of events of that type so far. */
 function lastOperation(history: History, until: Nanos) {
   let last = { at: 0, count: 0, hasBegun: true };
   const counts = { begun: 0, ended: 0 };
@@ -111,7 +111,7 @@ function lastOperation(history: History, until: Nanos) {
   return last;
 }
 
-/** When all faults were repaired after this one. */
+/** The time of the first heal at or after `after`, or `after` if there is none. */
 function endOf(history: History, after: Nanos): Nanos {
   for (let i = 0; i < history.length; i++)
     if (history.time[i]! >= after && history.process[i] === NEMESIS && history.fName(i) === HEAL)

@@ -1,13 +1,13 @@
-/** Names that a module imports from another. */
+/** An import declaration. `usual` is its default import, and `all` its namespace import. */
 interface Import {
   readonly from: string;
   readonly usual: string | undefined;
   readonly all: string | undefined;
-  /** As they stand between the braces: `readFile`, `setTimeout as sleep`. */
+  /** The named imports as written: `readFile`, `setTimeout as sleep`. */
   readonly names: readonly string[];
 }
 
-/** The text of a module: what it imports, and its statements. */
+/** A module's source, split into imports and top-level statements. */
 export interface ModuleText {
   readonly imports: readonly Import[];
   readonly statements: readonly string[];
@@ -16,7 +16,7 @@ export interface ModuleText {
 const IMPORT =
   /^import\s+(?:(?<usual>[\w$]+)\s*,?\s*)?(?:\*\s*as\s+(?<all>[\w$]+)\s*)?(?:\{(?<names>[^}]*)\}\s*)?(?:from\s*)?(?<quote>['"])(?<from>[^'"]+)\k<quote>;?[ \t]*\n?/gm;
 
-/** Reads a formatted module: statements begin at the left margin. */
+/** Splits a module's source. It must be formatted so that top-level statements start in the first column. */
 export function readModule(text: string): ModuleText {
   const imports = [...text.matchAll(IMPORT)].map(({ groups = {} }) => ({
     from: groups.from!,
@@ -27,14 +27,14 @@ export function readModule(text: string): ModuleText {
       .map((name) => name.trim())
       .filter((name) => name !== ''),
   }));
-  // A line at the margin begins a statement, unless it only ends the one before.
+  // An unindented line starts a statement, unless it begins with a closing bracket.
   const statements = text
     .replace(IMPORT, '')
     .trim()
     .split(/\n(?=[^\s)}\]])/)
     .reduce<string[]>((all, next) => {
       const last = all.at(-1);
-      // A comment belongs to what follows.
+      // A comment belongs to the next statement.
       if (last !== undefined && /^(\/\/|\/\*)/.test(last) && !last.endsWith('\n'))
         all[all.length - 1] = `${last}\n${next}`;
       else all.push(next);
@@ -45,14 +45,14 @@ export function readModule(text: string): ModuleText {
   return { imports, statements };
 }
 
-/** The name that a statement declares; undefined: it declares none, or several. */
+/** The name that a statement declares, or undefined if it declares none or destructures. */
 function declaredBy(statement: string): string | undefined {
   return /^(?:(?:\/\/.*|\/\*[\s\S]*?\*\/)\n)*(?:const|let|var|class|(?:async )?function\*?)\s+([\w$]+)/.exec(
     statement,
   )?.[1];
 }
 
-/** Leaves out declarations that neither the others nor `text` use. */
+/** Drops the declarations that neither `text` nor the remaining statements use. */
 export function usedStatements(statements: readonly string[], text: string): readonly string[] {
   const used = statements.filter((statement) => {
     const name = declaredBy(statement);
@@ -62,7 +62,7 @@ export function usedStatements(statements: readonly string[], text: string): rea
   return used.length === statements.length ? used : usedStatements(used, text);
 }
 
-/** Import lines for a text, each module once and without names that it doesn't use. */
+/** Generates the import lines for `text`, merged by module and without unused names. */
 export function importLines(imports: readonly Import[], text: string): string {
   const isUsed = (name: string | undefined) => name !== undefined && uses(text, name);
   const lines = new Set<string>();
@@ -80,7 +80,7 @@ export function importLines(imports: readonly Import[], text: string): string {
     for (const name of usual.slice(1)) lines.add(`import ${name} from '${from}';`);
     const parts = [...usual.slice(0, 1), ...(names.length === 0 ? [] : [`{ ${names.sort().join(', ')} }`])];
     if (parts.length > 0) lines.add(`import ${parts.join(', ')} from '${from}';`);
-    // Imported for its effect alone.
+    // A side-effect import.
     if (of.some((one) => one.usual === undefined && one.all === undefined && one.names.length === 0))
       lines.add(`import '${from}';`);
   }
@@ -91,7 +91,7 @@ export function uses(text: string, name: string): boolean {
   return new RegExp(`(?<![\\w$.])${name.replaceAll('$', '\\$')}(?![\\w$])`).test(text);
 }
 
-/** Lines with so many more spaces before them; fewer where it is negative. Empty lines stay empty. */
+/** Indents a text by `by` spaces, or dedents it if `by` is negative. Empty lines stay empty. */
 export function indented(text: string, by: number): string {
   if (by < 0) return text.replace(new RegExp(`^ {${-by}}`, 'gm'), '');
   return text.replace(/^(?=.)/gm, ' '.repeat(by));

@@ -2,21 +2,26 @@ import type { History } from '../../../../histories/history.ts';
 import { NEMESIS } from '../../../../histories/op.ts';
 import { refuseScript } from './refuse-script.ts';
 
-/** A checker in a few lines of plain code: a function of the operations `ops` that gives what was seen where the promise is broken. */
+/** A simplified checker for a standalone script. Its code inspects `ops`, and describes a violation if it finds one. */
 interface PlainChecker {
+  /** The guarantee that it checks. */
   readonly promise: string;
-  /** Operations that the checker looks at, and whether the code can compare their values: plain ones, or also lists of these. */
+  /** The operations that the real checker reads, and which values the code supports: scalars, lists, or none. */
   readonly operations: Readonly<Record<string, 'plain' | 'list' | 'unsupported'>>;
   readonly code: string;
 }
 
-/** Short forms of checkers, each for the violations that are most often found by it. In doubt it finds none. */
+/** Simplified checkers. Each detects only the most common violations, and reports nothing when in doubt. */
 const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
   counter: {
     promise: 'a read gives the sum of all acknowledged additions',
     operations: {
-      ...{ add: 'plain', read: 'plain' },
-      ...{ inc: 'unsupported', increment: 'unsupported', dec: 'unsupported', decrement: 'unsupported' },
+      add: 'plain',
+      read: 'plain',
+      inc: 'unsupported',
+      increment: 'unsupported',
+      dec: 'unsupported',
+      decrement: 'unsupported',
     },
     code: `const counter = () => () => {
   const adds = ops.filter(({ f }) => f === 'add');
@@ -93,7 +98,7 @@ const PLAIN_CHECKERS: Readonly<Record<string, PlainChecker>> = {
   },
 };
 
-/** The short form of a checker that a test calls. Refuses one that would find something else than the checker itself. */
+/** The simplified form of a checker. Throws if it could disagree with the real checker on this test or history. */
 export function plainChecker(name: string, test: string, history: History): PlainChecker {
   const checker = Object.hasOwn(PLAIN_CHECKERS, name) ? PLAIN_CHECKERS[name] : undefined;
   if (checker === undefined) return refuseScript(`the checker ${name}() takes more than a few lines`);

@@ -13,22 +13,22 @@ import { refuseScript } from './refuse-script.ts';
 import { findTest, isTest } from './test-text.ts';
 import { literal, PROXY_OFFSET, TOOL_IMPORTS, toolsText } from './tools-text.ts';
 
-/** Tools of a test for which a script has its own. */
+/** The test tools that a script can reimplement. */
 const KNOWN_TOOLS = ['host', 'network', 'faults', 'record', 'check', 'random', 'sleep', 'parameters'];
 
-/** Servers that a script can start as they are. */
+/** Servers that a script can start directly. */
 const SERVERS = ['redis'];
 
-const USUAL_PORTS: Readonly<Record<string, number>> = { http: 80, ws: 80, redis: 6379 };
+const DEFAULT_PORTS: Readonly<Record<string, number>> = { http: 80, ws: 80, redis: 6379 };
 
-/** A failed run of a test that is a function, which ends as the script is to end. */
+/** A failed run of a function test, whose failure the script should reproduce. */
 export interface ScriptedRun {
   readonly test: FunctionTest;
   readonly failure: Failure;
   readonly performed: Pick<Performed, 'history' | 'faults' | 'faultsBegan'>;
 }
 
-/** The module of a test and the test in it; throws a `UsageError` where it can't become a script, whatever its faults were. */
+/** Parses a test's file and finds the test in it. Throws a `UsageError` if no run of it can become a script. */
 export function scriptableTest({ file: { file: path }, spec }: FunctionTest) {
   const file = readModule(sourceOf(path));
   const found =
@@ -42,8 +42,9 @@ export function scriptableTest({ file: { file: path }, spec }: FunctionTest) {
 }
 
 /**
- * A script of plain Node that does what a test does, with the faults that made it fail: no Momus, and no package but those that the test uses.
- * Ends with 1 where the promise is broken, and with 2 where anything else went wrong. Throws a `UsageError` with the reason where there is none.
+ * Generates a standalone Node.js script that runs a test with the faults that made it fail. The script needs only the
+ * packages that the test uses, and not Momus. It exits with 1 on the violation and with 2 on any other error. Throws a
+ * `UsageError` with the reason if no script can be generated.
  */
 export function plainScript(run: ScriptedRun, name: string): string {
   const { test, performed, failure } = run;
@@ -52,7 +53,7 @@ export function plainScript(run: ScriptedRun, name: string): string {
   if (faultsBegan.length > 1) refuseScript('its test calls faults() more than once');
 
   const { programs, hasFiles } = programsOf(found.body, dirname(test.file.file));
-  const own = (module: ModuleText) => module.imports.filter((one) => !isOfMomus(one));
+  const own = (module: ModuleText) => module.imports.filter((one) => !isMomusImport(one));
   const checkers = file.imports.filter(({ from }) => from === 'momus/checkers').flatMap(({ names }) => names);
   const plain = checkers
     .filter((checker) => uses(found.body, checker))
@@ -83,7 +84,7 @@ export function plainScript(run: ScriptedRun, name: string): string {
     : '';
   const setsClock = injects.includes('setClock');
   const text = [all, injects, ...plain.map(({ code }) => code)].join('\n');
-  const hasRecords = Object.values(programs).some((program) => program.imports.some(isOfMomus));
+  const hasRecords = Object.values(programs).some((program) => program.imports.some(isMomusImport));
   const tools = toolsText({
     text,
     ports,
@@ -115,11 +116,11 @@ export function plainScript(run: ScriptedRun, name: string): string {
   return `${header(test, name, packagesIn(imports, dirname(test.file.file)))}\n${imports}\n\n${code}\n`;
 }
 
-function isOfMomus({ from }: ModuleText['imports'][number]): boolean {
+function isMomusImport({ from }: ModuleText['imports'][number]): boolean {
   return from === 'momus' || from.startsWith('momus/');
 }
 
-/** A test that injects the faults of its run, and doesn't draw any. */
+/** Removes the options from the test's `faults()` calls, or removes the calls if there are no faults to inject. */
 function withoutPlan(body: string, injects: boolean): string {
   const called = body.replace(/\bfaults\(\{[^}]*\}\)/g, 'faults()');
   return injects
@@ -149,7 +150,7 @@ function started(body: string): { readonly host: string; readonly program: strin
   );
 }
 
-/** Reads the programs of a test. Those that can't stand in one file with others are started from their own. */
+/** Reads the programs that a test starts. `hasFiles` is set if any of them cannot be inlined into the script. */
 function programsOf(body: string, folder: string) {
   const programs: Record<string, ModuleText> = {};
   let hasFiles = false;
@@ -164,18 +165,18 @@ function programsOf(body: string, folder: string) {
     const isOwn = module.imports.some(({ from }) => from.startsWith('.'));
     if (isOwn || /\brequire\(|^export |import\.meta|import\(/m.test(text)) hasFiles = true;
   }
-  const [ofMomus] = Object.entries(programs).find(([, { imports }]) => imports.some(isOfMomus)) ?? [];
-  if (hasFiles && ofMomus !== undefined)
-    refuseScript(`${ofMomus} uses Momus, and can't be inlined into the script`);
+  const [momusUser] = Object.entries(programs).find(([, { imports }]) => imports.some(isMomusImport)) ?? [];
+  if (hasFiles && momusUser !== undefined)
+    refuseScript(`${momusUser} uses Momus, and can't be inlined into the script`);
   return { programs, hasFiles };
 }
 
-/** Ports of hosts, as addresses in a text name them. */
+/** The port of each host, taken from the URLs in `text`. */
 function portsIn(text: string, hosts: readonly string[]): Readonly<Record<string, number>> {
   const found = hosts.flatMap((host) => {
     const [, scheme, port] =
       new RegExp(`(\\w+)://(?:[^/'\`]*@)?${host}(?![\\w.-])(?::(\\d+))?`).exec(text) ?? [];
-    const number = Number(port ?? USUAL_PORTS[scheme ?? '']);
+    const number = Number(port ?? DEFAULT_PORTS[scheme ?? '']);
     return Number.isNaN(number) ? [] : [[host, number] as const];
   });
   const ports = found.map(([, port]) => port);
@@ -195,7 +196,7 @@ function withLocalHosts(text: string, ports: Readonly<Record<string, number>>, h
   );
 }
 
-/** Writes times as milliseconds: `sleep('10 s')` as `sleep(10000)`. */
+/** Converts durations to milliseconds: `sleep('10 s')` becomes `sleep(10000)`. */
 function withPlainTimes(text: string): string {
   return text.replace(/\bsleep\('([^']+)'\)/g, (_, time: string) => `sleep(${timeOf(time)})`);
 }
@@ -228,10 +229,10 @@ const RUN = `const [program] = process.argv.splice(2, 1);
 await (programs[program] ?? test)();
 if (program === undefined) process.exit(0);`;
 
-/** Largest file of the project that a script holds, in bytes. */
-const SMALL = 1_000;
+/** Maximum length of a project file that is embedded in a script. */
+const MAX_EMBEDDED_LENGTH = 1_000;
 
-/** The folder in which programs work, with the files of the project that they name. */
+/** Generates the code that creates the programs' working directory, with the project files that they mention. */
 function folderText(text: string, folder: string): string {
   const named = new Set([...text.matchAll(/(['"`])([\w-]+\.\w+)\1/g)].map(([, , name]) => name!));
   const files = [...named].filter((name) => !/\.[cm]?[jt]sx?$/.test(name) && existsSync(join(folder, name)));
@@ -248,12 +249,12 @@ function folderText(text: string, folder: string): string {
   return `// Programs run in their own directory.\n${inside}`;
 }
 
-/** Ends the script: a broken promise with 1, any other error with 2. */
+/** Generates the script's exit handling: status 1 for the violation, and 2 for any other error. */
 function ending(promise: string, { kind }: Failure, history: History): string {
-  // Of a violation that a checker found, no error is the same failure.
+  // If a checker found the violation, no thrown error counts as the same failure.
   const isThrown = isError(kind);
   const thrown = thrownIn(history);
-  const isMeant =
+  const isSameError =
     thrown === undefined
       ? "error.code === 'ERR_ASSERTION'"
       : `String(error).startsWith(${JSON.stringify(thrown)})`;
@@ -261,13 +262,13 @@ function ending(promise: string, { kind }: Failure, history: History): string {
   console.log(\`promised: ${promise.replaceAll('`', "'")}\\nseen:     \${seen}\`);
   process.exit(1);
 }
-process.on('uncaughtException', (error) => {${isThrown ? `\n  if (${isMeant}) broken(error.message);` : ''}
+process.on('uncaughtException', (error) => {${isThrown ? `\n  if (${isSameError}) broken(error.message);` : ''}
   console.error(error);
   process.exit(2);
 });`;
 }
 
-/** The error that ended the run, where it was no assertion: its beginning, without what differs each time. */
+/** The start of the error that ended the run, up to its first digit, which may vary. Undefined for an assertion. */
 function thrownIn(history: History): string | undefined {
   for (let i = history.length - 1; i >= 0; i--) {
     if (history.fName(i) !== 'test/failed') continue;
@@ -279,7 +280,7 @@ function thrownIn(history: History): string | undefined {
   return undefined;
 }
 
-/** The first line of every such script, by which it may be replaced. */
+/** The start of every generated script. It marks the file as safe to overwrite. */
 export const FIRST_LINE = '// A failure that Momus has found, without Momus: ';
 
 function header(test: FunctionTest, name: string, packages: readonly string[]): string {
@@ -287,7 +288,7 @@ function header(test: FunctionTest, name: string, packages: readonly string[]): 
   return `${FIRST_LINE}${test.spec.workload}.\n// ${install}node ${name}     ends with 1 where it happens\n`;
 }
 
-/** The packages that a text imports, with the versions that the test has. */
+/** The packages that the import lines name, with the versions installed for the test. */
 function packagesIn(imports: string, folder: string): string[] {
   const names = [...imports.matchAll(/from '((?!node:|\.)(?:@[^/']+\/)?[^/']+)/g)].map(([, name]) => name!);
   return [...new Set(names)].map((name) => {

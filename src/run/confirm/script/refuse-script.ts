@@ -1,6 +1,6 @@
 import { UsageError } from '../../../core/errors/usage-error.ts';
 
-/** Refuses a script for a run, with the reason. */
+/** Throws a `UsageError` that explains why a run cannot become a script. */
 export function refuseScript(why: string): never {
   throw new UsageError(`no script can be made of this run: ${why}`);
 }

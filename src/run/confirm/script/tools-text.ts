@@ -1,25 +1,25 @@
 import { indented, uses } from './module-text.ts';
 
-/** Facts about its test that the tools of a script depend on. */
+/** The properties of a test that determine which tools its script needs. */
 export interface Setting {
-  /** Text of the test, its programs and its faults, in which tools are looked for. */
+  /** The source of the test, its programs and its faults, which is searched for uses of tools. */
   readonly text: string;
-  /** Ports by hosts, as others reach them. */
+  /** The port of each host. */
   readonly ports: Readonly<Record<string, number>>;
-  /** Whether connections pass through the script, which breaks them or holds them up. */
+  /** Whether connections go through a proxy in the script, which can reset or stall them. */
   readonly hasProxy: boolean;
   /** Whether programs are started from files beside the script, and not from the script itself. */
   readonly hasFiles: boolean;
   /** Whether programs record operations, too. */
   readonly hasRecords: boolean;
-  /** Whether the promise is that no program ends with an error. */
+  /** Whether the violation is a program that exits with an error. */
   readonly watchesExits: boolean;
 }
 
-/** Added to the port of a server: there the script takes its connections. */
+/** The script's proxy listens on a server's port plus this offset. */
 export const PROXY_OFFSET = 10_000;
 
-/** Modules of Node that tools use, in the form of a module's text. */
+/** The Node.js imports that the tools may need, as module source. */
 export const TOOL_IMPORTS = `
 import { fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -30,7 +30,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 `;
 
-/** The parts of a script that stand in for Momus, each only if it is used. */
+/** Generates minimal replacements for the Momus tools that the test uses. */
 export function toolsText(setting: Setting): string {
   const { text } = setting;
   const has = (name: string) => uses(text, name);
@@ -50,7 +50,7 @@ const RANDOM =
 
 const RANDOM_BELOW = 'const random = (below) => Math.floor(Math.random() * below);';
 
-/** Times are those of a clock that all processes share and nobody sets. */
+/** Operations are timed by the monotonic clock, which all processes share and clock faults do not affect. */
 const OPS = `const ops = [];
 const clock = () => Number(process.hrtime.bigint());`;
 
@@ -73,7 +73,7 @@ const CHECK = `function check(...checkers) {
   if (seen !== undefined) broken(seen);
 }`;
 
-/** Notes that a program has ended, and holds no lock any more. */
+/** Records that a program has exited, and so holds no lock. */
 const EXIT = "ops.push({ f: 'exit', from: child.pid, begin: clock() })";
 
 function hostText({ text, ports, hasFiles, hasRecords, watchesExits }: Setting): string {

@@ -5,7 +5,7 @@ import { requestClient } from '../shared/request-client.ts';
 import { TotalOrderNode } from '../shared/total-order/broadcast-node.ts';
 import { TOTAL_ORDER_PARAMETERS } from '../shared/total-order/parameters.ts';
 
-/** Total order by a leader, which may fall. */
+/** Total-order broadcast through a leader, which is replaced if it fails. */
 export const totalOrderBroadcast: System = {
   name: 'total-order-broadcast',
   about:

@@ -2,16 +2,16 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { NodeContext, NodeProgram, RequestId } from '../../../core/world/node-program.ts';
 import type { Query } from '../shared/request-client.ts';
 
-/** A messenger: the plan (0), its acknowledgement (1), the acknowledgement of that (2) ... */
+/** A message. `number` is 0 for the plan, 1 for its acknowledgement, 2 for the acknowledgement of that, and so on. */
 export interface Messenger {
   readonly battle: string;
   readonly number: number;
 }
 
-/** One of two generals who attack together or not at all; each has the other for his only peer. */
+/** One of two generals who must attack together or not at all. Each is the other's only peer. */
 export class TwoGeneralsProgram implements NodeProgram<Messenger, Query> {
   private readonly context: NodeContext<Messenger>;
-  /** The number of the last messenger: so many acknowledgements are enough for both to attack. */
+  /** The number of the last messenger. Its sender and its receiver attack. */
   private readonly last: number;
   private readonly attacks = new Set<string>();
 
@@ -20,7 +20,7 @@ export class TwoGeneralsProgram implements NodeProgram<Messenger, Query> {
     this.last = acknowledgements;
   }
 
-  /** `plan`: proposes a battle, the key. `log`: → the battles in which this general attacks. */
+  /** `plan` proposes the battle named by the key. `log` returns the battles in which this general attacks. */
   onRequest(request: RequestId, { f, key }: Query): void {
     if (f === 'plan') this.send({ battle: String(key), number: 0 });
     const value = f === 'log' ? [...this.attacks].map((battle) => [battle, 'attack']) : null;
@@ -29,14 +29,14 @@ export class TwoGeneralsProgram implements NodeProgram<Messenger, Query> {
 
   onMessage(_from: NodeId, { battle, number }: Messenger): void {
     if (number < this.last) this.send({ battle, number: number + 1 });
-    // Nobody answers the last messenger: who gets it has heard all that he ever will.
+    // The last messenger is not acknowledged, so its receiver must decide now.
     else this.attacks.add(battle);
   }
 
   private send(messenger: Messenger): void {
     for (const peer of this.context.peers) this.context.send(peer, messenger);
-    // Who sends the last messenger never learns whether he arrived. However many there are, this is the gap: whoever
-    // waits for one more moves it to the other side (Gray 1978, section 5.8.3.3.1).
+    // The sender of the last messenger never learns whether it arrived. Adding one more acknowledgement only moves this
+    // uncertainty to the other general (Gray 1978, section 5.8.3.3.1).
     if (messenger.number === this.last) this.attacks.add(messenger.battle);
   }
 }

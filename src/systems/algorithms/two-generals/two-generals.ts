@@ -13,7 +13,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** The problem that has no solution where messages may be lost. */
+/** The two generals' problem, which has no solution if messages may be lost. */
 export const twoGenerals: System = {
   name: 'two-generals',
   about: 'two generals who must attack together or not at all: impossible if messengers may be lost',

@@ -9,29 +9,29 @@ import type { LogRecord, Message } from './messages.ts';
 /** A transaction that this node coordinates. */
 interface Transaction {
   readonly participants: readonly NodeId[];
-  /** While votes are collected: what to ask, for whom, and since when. */
+  /** The transaction's work, client request and start time. Null if it was recovered after a restart. */
   readonly voting: { readonly work: Work; readonly request: RequestId; readonly since: Nanos } | null;
   readonly yes: Set<NodeId>;
   readonly balances: Record<string, number>;
   decision: Decision | null;
-  /** Participants that know of the decision to commit. */
+  /** Participants that have acknowledged the commit. */
   readonly done: Set<NodeId>;
 }
 
 export interface CommitOptions {
   readonly bugs: ReadonlySet<string>;
-  /** Unanswered messages are sent again after this. */
+  /** Retransmission interval for unanswered messages. */
   readonly resend: Nanos;
-  /** A vote that has not come by then counts as a no. */
+  /** A vote that has not arrived after this time counts as a no. */
   readonly voteTimeout: Nanos;
   /** Whether a participant in doubt asks the other participants too. */
   readonly cooperative: boolean;
 }
 
-/** Names of the coordinator's timers begin so. */
+/** The prefix of the coordinator's timer names. */
 export const COORDINATOR_TIMER = 'coordinate/';
 
-/** A node's part as the coordinator of its clients' transactions. */
+/** Coordinates the transactions of a node's clients. Sections refer to Bernstein, Hadzilacos and Goodman 1987. */
 export class Coordinator {
   private readonly context: NodeContext<Message>;
   private readonly output: OutputCommit<Message>;
@@ -49,13 +49,13 @@ export class Coordinator {
     const { participants } = work;
     const voting = { work, request, since: this.context.monotonic() };
     this.transactions.set(work.txn, { ...newTransaction(participants), voting });
-    this.ask(work.txn);
+    this.sendRequests(work.txn);
   }
 
-  /** After a restart: tells the decision again until everybody knows it (§7.4, recovery). */
+  /** After a restart: retransmits a commit decision until every participant acknowledges it (§7.4, recovery). */
   resume(txn: Work['txn'], participants: readonly NodeId[]): void {
     this.transactions.set(txn, { ...newTransaction(participants), voting: null, decision: 'commit' });
-    this.ask(txn);
+    this.sendRequests(txn);
   }
 
   onVote(from: NodeId, { txn, vote, balances }: Extract<Message, { type: 'vote' }>): void {
@@ -73,7 +73,7 @@ export class Coordinator {
     if (transaction.yes.size === transaction.participants.length) this.commit(txn, transaction);
   }
 
-  /** Somebody in doubt asks what was decided. What this node doesn't know of was aborted (Mohan, Lindsay and Obermarck 1986, §3: presumed abort). */
+  /** Answers an in-doubt participant. An unknown transaction was aborted (presumed abort; Mohan et al. 1986, §3). */
   onInquiry(from: NodeId, txn: Work['txn']): void {
     const transaction = this.transactions.get(txn);
     const decision = transaction === undefined ? 'abort' : transaction.decision;
@@ -95,13 +95,13 @@ export class Coordinator {
     const transaction = this.transactions.get(txn)!;
     const { voting, decision } = transaction;
     const late = voting !== null && this.context.monotonic() - voting.since >= this.options.voteTimeout;
-    // Without all votes the coordinator may still decide as it likes (§7.4, timeout actions).
+    // Until it has all votes, the coordinator may abort unilaterally (§7.4, timeout actions).
     if (decision === null && late) this.abort(txn, transaction, 'no-vote');
-    else this.ask(txn);
+    else this.sendRequests(txn);
   }
 
-  /** Sends the request for a vote, or the decision, to whoever has not answered it. */
-  private ask(txn: Work['txn']): void {
+  /** Sends the vote request, or the decision, to every participant that has not responded to it. */
+  private sendRequests(txn: Work['txn']): void {
     const { participants, voting, decision, yes, done } = this.transactions.get(txn)!;
     const message: Message =
       decision === null ? { type: 'vote-request', work: voting!.work } : { type: 'decision', txn, decision };
@@ -110,11 +110,11 @@ export class Coordinator {
     this.context.setTimer(timerOf(txn), this.options.resend);
   }
 
-  /** Everybody has voted yes: the transaction is committed as soon as that is on the disk (§7.4, step 3). */
+  /** Commits after a unanimous yes. The commit point is when the decision reaches the disk (§7.4, step 3). */
   private commit(txn: Work['txn'], transaction: Transaction): void {
     const { participants, balances, voting } = transaction;
     transaction.decision = 'commit';
-    // A coordinator that forgets this presumes after a crash that it had aborted.
+    // The bug: without this record, a restarted coordinator presumes that it aborted.
     if (!this.options.bugs.has('coordinator-forgets-decision'))
       this.output.record({
         what: 'decided',
@@ -124,10 +124,10 @@ export class Coordinator {
       } satisfies LogRecord);
     const { work, request } = voting!;
     this.output.reply(request, { type: 'ok', ...(work.f === 'read' ? { value: sorted(balances) } : {}) });
-    this.ask(txn);
+    this.sendRequests(txn);
   }
 
-  /** Needs no record: whoever asks later is told the same. */
+  /** Aborts without a log record: under presumed abort, a later inquiry gets the same answer. */
   private abort(txn: Work['txn'], { participants, voting }: Transaction, error: string): void {
     this.transactions.delete(txn);
     this.context.cancelTimer(timerOf(txn));

@@ -8,15 +8,15 @@ type Txn = Work['txn'];
 export type Message =
   /** The coordinator asks for a vote. */
   | { readonly type: 'vote-request'; readonly work: Work }
-  /** `balances`: what a read has found. */
+  /** `balances` is the result of a read transaction. */
   | { readonly type: 'vote'; readonly txn: Txn; readonly vote: 'yes' | 'no'; readonly balances?: Balances }
   | { readonly type: 'decision'; readonly txn: Txn; readonly decision: Decision }
-  /** The decision is known here for good. */
+  /** Acknowledges a commit decision, once it is durable. */
   | { readonly type: 'done'; readonly txn: Txn }
-  /** The sender has voted yes and wants to know what came of it. */
+  /** The sender has voted yes and asks for the decision. */
   | { readonly type: 'inquiry'; readonly txn: Txn; readonly coordinator: NodeId };
 
-/** A record in a node's file, in the order in which they were made. */
+/** A record in a node's log file. */
 export type LogRecord =
   | {
       readonly what: 'yes';
@@ -26,7 +26,7 @@ export type LogRecord =
       readonly coordinator: NodeId;
     }
   | { readonly what: 'no' | Decision; readonly txn: Txn; readonly time: number }
-  /** As coordinator: decided to commit, and whom to tell; all of them know. */
+  /** The coordinator's decision to commit. An `end` record follows once all participants have acknowledged it. */
   | {
       readonly what: 'decided';
       readonly txn: Txn;

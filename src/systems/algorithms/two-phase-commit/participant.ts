@@ -13,18 +13,18 @@ type Vote =
       readonly vote: 'yes';
       readonly work: Work;
       readonly coordinator: NodeId;
-      /** Null: in doubt, and until that is over its locks stay. */
+      /** Null while the transaction is in doubt, during which it keeps its locks. */
       decision: Decision | null;
     };
 
-/** A node's part as a shard that takes part in transactions. */
+/** The participant role of a node: it votes on the transactions that touch its shard. */
 export class Participant {
   private readonly context: NodeContext<Message>;
   private readonly output: OutputCommit<Message>;
   private readonly options: CommitOptions;
   private readonly shard: Shard;
   private readonly votes = new Map<Work['txn'], Vote>();
-  /** Hears of every vote and decision. */
+  /** Called for every vote and decision. */
   private readonly note: (record: LogRecord) => void;
 
   constructor(
@@ -40,25 +40,25 @@ export class Participant {
     this.note = note;
   }
 
-  /** Takes over what the disk remembers of a vote or a decision; what is in doubt is locked again. */
+  /** Replays a logged vote or decision. Transactions that are in doubt get their locks back. */
   restore(record: LogRecord): void {
     if (record.what === 'no') this.votes.set(record.txn, { vote: 'no' });
     if (record.what === 'yes') this.votes.set(record.txn, this.prepared(record.work, record.coordinator));
     if (record.what === 'commit' || record.what === 'abort') this.end(record.txn, record.what);
   }
 
-  /** Asks about whatever is in doubt after a restart. */
+  /** After a restart: schedules an inquiry for each transaction that is in doubt. */
   resume(): void {
     for (const [txn, vote] of this.votes) if (isInDoubt(vote)) this.inquireLater(txn);
   }
 
-  /** Votes, once: yes means that it can commit whatever happens, and may no longer abort (§7.4, step 2). */
+  /** Votes once. A yes guarantees that this node can commit, and forbids a unilateral abort (§7.4, step 2). */
   onVoteRequest(coordinator: NodeId, work: Work): void {
     const { txn } = work;
     const before = this.votes.get(txn);
     if (before !== undefined) {
       if (before.vote === 'no') this.output.send(coordinator, { type: 'vote', txn, vote: 'no' });
-      else if (before.decision === null) this.sayYes(coordinator, work);
+      else if (before.decision === null) this.sendYes(coordinator, work);
       return;
     }
     if (!this.shard.prepare(work)) {
@@ -68,9 +68,9 @@ export class Participant {
     }
     this.votes.set(txn, { vote: 'yes', work, coordinator, decision: null });
     const record: LogRecord = { what: 'yes', txn, time: this.context.wallClock(), work, coordinator };
-    // A yes that a crash takes back is a promise broken: the others commit, and this node knows of nothing.
+    // The bug: if a crash loses the yes, the others commit a transaction that this node has forgotten.
     this.keep(record, !this.options.bugs.has('participant-forgets-yes'));
-    this.sayYes(coordinator, work);
+    this.sendYes(coordinator, work);
     this.inquireLater(txn);
   }
 
@@ -80,33 +80,35 @@ export class Participant {
     if (decision === 'commit') this.output.send(from, { type: 'done', txn });
   }
 
-  /** In doubt for long: all that it can do is ask (§7.4, timeout actions). */
+  /** Handles a timeout while in doubt: the only safe action is to ask for the decision (§7.4, timeout actions). */
   onTimer(txn: string): void {
     const entry = [...this.votes].find(([known]) => String(known) === txn);
     if (entry === undefined || !isInDoubt(entry[1])) return;
     const [name, { coordinator, work }] = entry;
-    // The coordinator may have counted this node's yes, and have told others to commit.
+    // The bug: the coordinator may have counted this node's yes, and already committed.
     if (this.options.bugs.has('aborts-after-yes')) {
       this.decide(name, 'abort');
       return;
     }
     this.inquireLater(name);
-    const whom = this.options.cooperative ? new Set([coordinator, ...work.participants]) : [coordinator];
-    for (const node of whom)
+    const recipients = this.options.cooperative
+      ? new Set([coordinator, ...work.participants])
+      : [coordinator];
+    for (const node of recipients)
       if (node !== this.context.id || node === coordinator)
         this.output.send(node, { type: 'inquiry', txn: name, coordinator });
   }
 
-  /** Another participant is in doubt (§7.4, cooperative termination protocol). */
+  /** Answers another participant that is in doubt (§7.4, cooperative termination protocol). */
   onInquiry(from: NodeId, txn: Work['txn']): void {
     const vote = this.votes.get(txn);
-    // Who has not voted can still say no, and with that it is decided.
+    // A node that has not voted can still vote no, which decides the transaction.
     if (vote === undefined) this.voteNo(txn);
     const decision = vote === undefined || vote.vote === 'no' ? 'abort' : vote.decision;
     if (decision !== null) this.output.send(from, { type: 'decision', txn, decision });
   }
 
-  private sayYes(coordinator: NodeId, work: Work): void {
+  private sendYes(coordinator: NodeId, work: Work): void {
     const { txn } = work;
     const found = work.f === 'read' ? { balances: this.shard.read(work) } : {};
     this.output.send(coordinator, { type: 'vote', txn, vote: 'yes', ...found });
@@ -135,9 +137,9 @@ export class Participant {
     return { vote: 'yes', work, coordinator, decision: null };
   }
 
-  private keep(record: LogRecord, lasting = true): void {
+  private keep(record: LogRecord, persist = true): void {
     this.note(record);
-    if (lasting) this.output.record(record);
+    if (persist) this.output.record(record);
   }
 
   private inquireLater(txn: Work['txn']): void {

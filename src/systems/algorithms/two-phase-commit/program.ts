@@ -10,7 +10,7 @@ import { Participant } from './participant.ts';
 
 const FILE = 'log';
 
-/** A node: the coordinator of what its clients ask, and a participant in whatever touches its accounts. */
+/** A node that coordinates its clients' transactions, and participates in those that touch its accounts. */
 export class CommitNode implements NodeProgram<Message, Query> {
   private readonly context: NodeContext<Message>;
   private readonly output: OutputCommit<Message>;
@@ -39,7 +39,7 @@ export class CommitNode implements NodeProgram<Message, Query> {
     this.participant.resume();
   }
 
-  /** `transfer` and `read` are transactions; `log`: what this node ever voted and decided. */
+  /** `transfer` and `read` are transactions. `log` returns all of this node's votes and decisions. */
   onRequest(request: RequestId, { f, value }: Query): void {
     if (f === 'log') this.output.reply(request, { type: 'ok', value: this.events.slice() });
     else this.coordinator.begin(request, workOf(f, value, `${f} ${request.client}.${request.id}`));
@@ -75,7 +75,7 @@ export class CommitNode implements NodeProgram<Message, Query> {
     this.output.onSynced(error);
   }
 
-  /** Logs a node's step in a transfer; reads change nothing that anybody need agree on. */
+  /** Records a vote or decision for the checker. Reads, which have string ids, change nothing and are skipped. */
   private note(record: LogRecord): void {
     if (record.what === 'end' || typeof record.txn === 'string') return;
     const what = record.what === 'decided' ? 'commit' : record.what;

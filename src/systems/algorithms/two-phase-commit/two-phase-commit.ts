@@ -22,7 +22,7 @@ const PARAMETERS = {
   },
 } as const satisfies Parameters;
 
-/** Atomic commitment with one coordinator: safe, and blocked while that one is away. */
+/** Atomic commitment with a single coordinator. It is safe, but blocks while the coordinator is unavailable. */
 export const twoPhaseCommit: System = {
   name: 'two-phase-commit',
   about: 'accounts on shards: a coordinator collects votes and commits a transfer only if all say yes',

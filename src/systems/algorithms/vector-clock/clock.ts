@@ -1,6 +1,6 @@
 import type { LogicalClock } from '../shared/event-log.ts';
 
-/** Of each node, how many of its events are known: its own place is the clock's own. */
+/** A vector timestamp: the number of known events of each node, by node index. */
 export type VectorStamp = readonly number[];
 
 /** A counter for each node (Mattern 1989; Fidge 1988). */
@@ -9,7 +9,7 @@ export class VectorClock implements LogicalClock<VectorStamp> {
   private readonly own: number;
   private readonly bugs: ReadonlySet<string>;
 
-  /** The clock of node number `own` of `nodes`. */
+  /** Creates the clock of the node with index `own`, in a cluster of size `nodes`. */
   constructor(own: number, nodes: number, bugs: ReadonlySet<string>) {
     this.time = new Array(nodes).fill(0);
     this.own = own;
@@ -24,7 +24,7 @@ export class VectorClock implements LogicalClock<VectorStamp> {
     return this.tick();
   }
 
-  /** Knows now what the sender knew (the supremum of both, Mattern 1989, section 4), and one event more. */
+  /** Takes the component-wise maximum with the message's timestamp, then counts the receipt (Mattern 1989, section 4). */
   receive(stamp: VectorStamp): VectorStamp {
     stamp.forEach((known, node) => {
       const overwrites = this.bugs.has('merge-overwrites') && node !== this.own;

@@ -3,7 +3,7 @@ import { EventLogProgram } from '../shared/event-log.ts';
 import { requestClient } from '../shared/request-client.ts';
 import { VectorClock } from './clock.ts';
 
-/** Logical time that tells causes from coincidence. */
+/** Logical time that distinguishes causally related events from concurrent ones. */
 export const vectorClock: System = {
   name: 'vector-clock',
   about:
