@@ -7,12 +7,10 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import type { Performed } from '../judging/judge.ts';
 import { scriptOf } from '../perform/script-of.ts';
 
-/** The world in which faults of virtual time are staged: this machine's Linux, with real processes. */
+/** The world that restages a virtual-time run: real processes on this machine's Linux. */
 export const STAGE = 'linux';
 
-/**
- * A test that stages a run of virtual time in real time: the same operations, and the same faults when these have come as far as they had then.
- */
+/** The spec that restages a virtual-time run in real time: the same operations, with each fault at the same point among them. */
 export function stagedSpec(
   virtual: TestSpec,
   { history, faults = [], faultsBegan = [] }: Pick<Performed, 'history' | 'faults' | 'faultsBegan'>,
@@ -24,7 +22,7 @@ export function stagedSpec(
     : scriptOf(history, spec);
   const limit =
     isFunctionTest(spec) && spec.timeLimit === usualTimeLimit('sim') ? usualTimeLimit(STAGE) : spec.timeLimit;
-  // Real time has no events at which to aim, and the script has the faults anyway.
+  // Real time has no events to trigger on, and the script supplies the faults anyway.
   const nemeses = spec.nemeses.map(({ name, parameters: { on: _, ...parameters } }) => ({
     name,
     parameters,
@@ -32,7 +30,7 @@ export function stagedSpec(
   return { ...spec, nemeses, world: STAGE, timeLimit: limit, script };
 }
 
-/** Adds to each fault the operation after which it came: the last that had begun or ended before. */
+/** Anchors each fault to the last invocation or completion before it. */
 function withMoments(
   faults: readonly ScriptedFault[],
   calls: readonly Nanos[],

@@ -16,21 +16,21 @@ import {
 /** Thread that serves the debuggers of this process. */
 let server: Worker | undefined;
 
-/** Waits for a debugger, which then stops the run at a breakpoint or the next function of the user's. Only in a process of the run's own. */
+/** Waits for a debugger, then stops at a breakpoint or the next user function. The run must have its own process. */
 export const atHalt: AtHalt = async (run, inspection) => {
   const inspected = inspectedRun(run);
   Object.assign(globalThis, { [Symbol.for(INSPECTED_RUN)]: inspected });
-  // The run may have begun anew.
+  // The server already exists if the run was restarted.
   if (server !== undefined) return;
   const task: ServerTask = { inspection: inspection as Inspection, signs: THREAD.signs };
   server = new Worker(new URL('./serve-debuggers.js', import.meta.url), { workerData: task, execArgv: [] });
-  if (await permission(server)) inspected.stopSoon(true);
-  // The run ends whatever debuggers do.
+  if (await waitForResume(server)) inspected.stopSoon(true);
+  // Connected debuggers must not keep the process alive after the run.
   server.unref();
 };
 
-/** Resolves once a debugger lets the run go on, to whether it is to stop soon. */
-function permission(server: Worker): Promise<boolean> {
+/** Resolves once a debugger resumes the run. The result is whether to stop at the next user function. */
+function waitForResume(server: Worker): Promise<boolean> {
   return new Promise((resolve, reject) => {
     server.on('error', reject);
     server.on('message', (message: ServerMessage) => {
@@ -44,7 +44,7 @@ function permission(server: Worker): Promise<boolean> {
 function inspectedRun({ sim }: HaltedRun): InspectedRun {
   const { callAndPauseOnStart } = internals().binding('inspector');
   const stopAtNext = () => callAndPauseOnStart(() => {}, undefined);
-  // Each debugger reports a pause, and its end.
+  // Every connected debugger reports each pause and resume, so only the first report counts.
   let isPaused = false;
   let watch = THREAD.watch;
   return {
@@ -59,9 +59,9 @@ function inspectedRun({ sim }: HaltedRun): InspectedRun {
       isPaused = false;
     },
     stopSoon(wanted) {
-      // Not before: to make a realm takes thousands of functions that V8 takes for the user's.
+      // Arm the stop only when user code is about to run: creating a realm calls thousands of functions that V8 would stop in.
       setBeforeCode(wanted ? stopAtNext : null);
-      // Programs written for the simulator have no realms.
+      // Actors have no realms, so they need the stop armed directly.
       if (!wanted || sim.nodes.length === 0) return;
       stopAtNext();
       sim.halts.add(sim.now, stopAtNext);

@@ -5,38 +5,38 @@ import type { FirstStop } from './first-stop.ts';
 import { KnownScripts, NOT_OF_USER } from './known-scripts.ts';
 import { INSPECTED_RUN, type InspectedRun, type Position } from './messages.ts';
 
-// biome-ignore lint/suspicious/noExplicitAny: each method of the protocol has others
+// biome-ignore lint/suspicious/noExplicitAny: each protocol method has its own parameters
 type Parameters = any;
 
-/** A message of the Chrome DevTools Protocol: a request of the debugger, or news of the run. */
+/** A Chrome DevTools Protocol message: a request from the debugger, or a notification from the run. */
 interface Message {
   readonly id?: number;
   readonly method: string;
   readonly params?: Parameters;
 }
 
-/** Code at which a run doesn't stop first. */
+/** The first stop is never in code under this path. */
 const PACKAGES = '/node_modules/';
 
 /**
- * Requests that have no effect: about threads, of which the process of a run has only Momus's own, and to pass over contexts that aren't the first,
- * which Chrome takes for extensions.
+ * Requests that are acknowledged but ignored: those about workers, since the only workers are Momus's own, and those
+ * that blackbox non-default contexts, which Chrome mistakes for extensions.
  */
 const IGNORED = /^(NodeWorker\.|Debugger\.setBlackboxExecutionContexts$)/;
 
 /** Requests that end a pause. */
-const GOES_ON = /^Debugger\.(resume|step|continue|restartFrame)/;
+const RESUMING = /^Debugger\.(resume|step|continue|restartFrame)/;
 
-/** Reasons of pauses that are no event of the program, but a step or the first stop. */
+/** Pause reasons that mean a step or the first stop, as opposed to an event in the program. */
 const STEPS = /^(other|step|ambiguous|Break on start)$/;
 
-/** Numbers of breakpoints at the beginning of a file. VS Code sets them itself, to learn of the file before it runs, and goes on. */
+/** Ids of breakpoints at the start of a file. VS Code sets these to load a file before it runs, and resumes by itself. */
 const AT_BEGINNING = /^\d+:0:0:/;
 
-/** How long a pause lasts before it is shown, ms. Editors go on by themselves from some. */
-const SHOWN_AFTER = 50;
+/** Delay before a pause is shown in the console, in ms. Editors resume from some pauses automatically. */
+const SHOW_DELAY = 50;
 
-/** Connection of one debugger to the thread of a run. Most messages pass as they are. */
+/** A proxy between one debugger and the run's thread. Most messages pass through unchanged. */
 export class DebuggerSession {
   private readonly socket: WebSocket;
   private readonly firstStop: FirstStop;
@@ -46,7 +46,7 @@ export class DebuggerSession {
   /** Patterns of URLs whose code the user wants to skip. */
   private skipped: readonly string[] = [];
   private isPaused = false;
-  /** Whether the debugger got no message of the pause, and gets none of its end. */
+  /** Whether the current pause was hidden from the debugger, so that its `resumed` event must be hidden too. */
   private isSilent = false;
   private showing: NodeJS.Timeout | undefined;
 
@@ -54,14 +54,14 @@ export class DebuggerSession {
     this.socket = socket;
     this.firstStop = firstStop;
     this.run.connectToMainThread();
-    this.run.on('inspectorNotification', (message: Message) => this.pass(message));
+    this.run.on('inspectorNotification', (message: Message) => this.onNotification(message));
     socket.on('message', (text) => this.receive(JSON.parse(text.toString())));
     socket.on('close', () => this.close());
   }
 
   private close(): void {
     this.leavePause();
-    // Without it the run would stay paused.
+    // Otherwise the run would stay paused.
     this.run.post('Debugger.disable');
     this.run.disconnect();
   }
@@ -73,27 +73,27 @@ export class DebuggerSession {
     }
     if (method === 'Debugger.setBlackboxPatterns') {
       this.skipped = params.patterns;
-      this.skip();
+      this.updateBlackbox();
       this.send({ id, result: {} });
       return;
     }
     if (method.startsWith('Debugger.setBreakpoint')) this.hasBreakpoints = true;
-    // The pause has made V8 forget that the run is to stop soon.
-    const isToStop = this.isPaused && this.firstStop.isAwaited && method === 'Debugger.resume';
-    if (GOES_ON.test(method)) this.leavePause();
-    this.run.post(isToStop ? 'Debugger.stepInto' : method, params, (error, result) => {
+    // A pause clears V8's pending first stop, so turn the resume into a step.
+    const mustStep = this.isPaused && this.firstStop.isAwaited && method === 'Debugger.resume';
+    if (RESUMING.test(method)) this.leavePause();
+    this.run.post(mustStep ? 'Debugger.stepInto' : method, params, (error, result) => {
       if (error === null) this.send({ id, result: result ?? {} });
       else this.send({ id, error: errorOf(error) });
-      if (method === 'Debugger.enable') this.skip();
+      if (method === 'Debugger.enable') this.updateBlackbox();
       if (method === 'Runtime.runIfWaitingForDebugger')
-        this.firstStop.begin(this.hasBreakpoints, () => this.skip());
+        this.firstStop.begin(this.hasBreakpoints, () => this.updateBlackbox());
     });
   }
 
-  private pass(message: Message): void {
+  private onNotification(message: Message): void {
     const { method, params } = message;
     if (method === 'Debugger.scriptParsed') {
-      // Chrome would pass over scripts of other contexts than the first.
+      // Remove the context data, or Chrome would skip the scripts of non-default contexts.
       const { executionContextAuxData: _, ...script } = params;
       if (this.scripts.add(script)) this.send({ method, params: script });
     } else if (method === 'Debugger.resumed' && this.isSilent) this.isSilent = false;
@@ -107,24 +107,24 @@ export class DebuggerSession {
     const { callFrames, asyncStackTrace, hitBreakpoints = [], reason } = params;
     const isStep = hitBreakpoints.length === 0 && STEPS.test(reason);
     if (isStep && !this.scripts.isReached(callFrames[0])) {
-      // Thousands of steps would lead through what V8 itself runs when it makes a realm.
-      this.goOnSilently(callFrames.length === 1 ? 'Debugger.resume' : 'Debugger.stepInto');
+      // With a single frame, resume instead: stepping through V8's own realm setup would take thousands of steps.
+      this.resumeSilently(callFrames.length === 1 ? 'Debugger.resume' : 'Debugger.stepInto');
       return;
     }
     this.call<Position>('paused', (position) => {
-      const isOfEditor =
+      const isEditorPause =
         reason === 'instrumentation' ||
         (hitBreakpoints.length > 0 && hitBreakpoints.every((id: string) => AT_BEGINNING.test(id)));
-      const isFirst = this.firstStop.isAwaited && !isOfEditor;
+      const isFirst = this.firstStop.isAwaited && !isEditorPause;
       if (isFirst && !this.firstStop.reach(position)) {
         this.call('resumed');
-        this.goOnSilently('Debugger.resume');
+        this.resumeSilently('Debugger.resume');
         return;
       }
-      if (isFirst) this.skip();
+      if (isFirst) this.updateBlackbox();
       if (!this.firstStop.isAwaited) this.call('stopSoon', () => {}, false);
       this.isPaused = true;
-      this.showing = setTimeout(() => this.show(position), SHOWN_AFTER);
+      this.showing = setTimeout(() => this.show(position), SHOW_DELAY);
       const shown = {
         ...params,
         ...(isFirst && isStep && { reason: 'other' }),
@@ -142,8 +142,8 @@ export class DebuggerSession {
     this.call('resumed');
   }
 
-  /** Has the run go on to the next function of the user's. */
-  private goOnSilently(how: 'Debugger.resume' | 'Debugger.stepInto'): void {
+  /** Continues to the next user function without notifying the debugger. */
+  private resumeSilently(how: 'Debugger.resume' | 'Debugger.stepInto'): void {
     this.isSilent = true;
     this.call('stopSoon', () => {}, true);
     this.run.post(how);
@@ -164,8 +164,8 @@ export class DebuggerSession {
     );
   }
 
-  /** Has steps pass over what isn't the user's code, or what they want to skip. */
-  private skip(): void {
+  /** Blackboxes non-user code and the user's own skip patterns, so that steps pass over them. */
+  private updateBlackbox(): void {
     const packages = this.firstStop.isAwaited ? [PACKAGES] : [];
     this.run.post('Debugger.setBlackboxPatterns', {
       patterns: [...NOT_OF_USER, ...this.skipped, ...packages],
@@ -177,7 +177,7 @@ export class DebuggerSession {
   }
 }
 
-/** An error of the protocol, which Node gives as `Inspector error -32601: 'Network.enable' wasn't found`. */
+/** Parses a protocol error from Node's message, such as `Inspector error -32601: 'Network.enable' wasn't found`. */
 function errorOf({ message }: Error): { readonly code: number; readonly message: string } {
   const [, code = -32_000, text = message] = /^Inspector error (-\d+): (.*)$/s.exec(message) ?? [];
   return { code: Number(code), message: text };

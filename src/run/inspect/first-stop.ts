@@ -1,37 +1,37 @@
 import type { Inspection, Position } from './messages.ts';
 
-/** Decides whether a run that halts for debuggers stops soon after, and where. */
+/** Decides whether, and where, a run makes its first stop once a debugger resumes it. */
 export class FirstStop {
-  /** Whether the run is to stop, and hasn't yet. */
+  /** Whether the first stop is still pending. */
   isAwaited = false;
   private readonly inspection: Pick<Inspection, 'node' | 'stops'>;
-  private readonly goOn: (stops: boolean) => void;
+  private readonly resume: (stops: boolean) => void;
   private readonly onStop: () => void;
   private isWaiting = true;
 
   constructor(
     inspection: Pick<Inspection, 'node' | 'stops'>,
-    goOn: (stops: boolean) => void,
+    resume: (stops: boolean) => void,
     onStop: () => void,
   ) {
     this.inspection = inspection;
-    this.goOn = goOn;
+    this.resume = resume;
     this.onStop = onStop;
   }
 
   /**
-   * To be called when a debugger lets the run go on. One that has breakpoints stops at these, unless a moment or host was asked for. `prepare` is
-   * called before the run goes on.
+   * Called when a debugger first resumes the run. If it has set breakpoints, there is no extra stop unless the user asked
+   * for a time or host. `prepare` is called just before the run resumes.
    */
   begin(hasBreakpoints: boolean, prepare: () => void): void {
     if (!this.isWaiting) return;
     this.isWaiting = false;
     this.isAwaited = this.inspection.stops || !hasBreakpoints;
     prepare();
-    this.goOn(this.isAwaited);
+    this.resume(this.isAwaited);
   }
 
-  /** Takes a stop at this position for the one that was asked for; false: it is in the code of another host. */
+  /** Accepts a stop at this position as the first stop. Returns false if it is not on the requested host. */
   reach({ host }: Position): boolean {
     const { node } = this.inspection;
     if (node !== undefined && host !== node) return false;

@@ -2,7 +2,7 @@ import type { Nanos } from '../../core/world/nanos.ts';
 import type { PerformListeners } from '../perform/perform-test.ts';
 import type { Inspection, InspectionNews } from './messages.ts';
 
-/** Listeners with which a run in virtual time halts at a moment and waits there for a debugger. Without them it is the same run. */
+/** Listeners that halt a virtual-time run at time `at` to wait for a debugger. They do not otherwise change the run. */
 export function inspecting(
   at: Nanos,
   inspection: Inspection,
@@ -11,7 +11,7 @@ export function inspecting(
   return {
     halt: { at, module: new URL('./at-halt.js', import.meta.url).href, task: inspection },
     onMessage: (news) => onNews(news as InspectionNews),
-    // V8 can't pass over functions that come from Node's snapshot.
+    // V8 cannot blackbox functions that come from Node's startup snapshot.
     nodeFlags: ['--no-node-snapshot'],
   };
 }

@@ -1,7 +1,7 @@
-/** Momus without its systems, which count as programs of the user. */
+/** A URL pattern for Momus's own files, except the built-in systems, which count as user code. */
 const MOMUS = `^${new URL('../../../', import.meta.url).href.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}(?!src/systems/)`;
 
-/** Patterns for the URLs of scripts that steps pass over: Momus, what it evaluates in realms, Node's library, VS Code's own expressions, and compilers. */
+/** URL patterns that steps skip: Momus, the code it evaluates in realms, Node's library, VS Code's expressions and compilers. */
 export const NOT_OF_USER = [
   MOMUS,
   '^evalmachine\\.<anonymous>$',
@@ -19,7 +19,7 @@ export interface Script {
   readonly isModule?: boolean;
 }
 
-/** A frame of a stack, paused (with a `location`) or past. */
+/** A stack frame: of the paused stack (with `location`), or of an async stack trace (with `scriptId`). */
 export interface Frame {
   readonly functionName: string;
   readonly location?: {
@@ -35,21 +35,21 @@ export interface StackTrace {
   readonly parent?: StackTrace;
 }
 
-/** The scripts of a run, by whose they are. */
+/** Tracks a run's scripts, to distinguish user code from Momus's. */
 export class KnownScripts {
-  /** URLs by the numbers of scripts. V8 doesn't report some of Node's. */
+  /** URLs by script id. V8 does not report some of Node's scripts. */
   private readonly urls = new Map<string, string>();
-  /** Modules at whose beginning the run has not stopped. */
+  /** Modules whose link-time stop has not happened yet. */
   private readonly unlinked = new Set<string>();
 
-  /** Notes a script that V8 has reported. False: it is Momus's, and no debugger need know it. */
+  /** Records a script that V8 has reported. Returns false if it is Momus's and should be hidden from debuggers. */
   add({ scriptId, url, isModule }: Script): boolean {
     this.urls.set(scriptId, url);
     if (isModule) this.unlinked.add(scriptId);
     return !HIDDEN.test(url);
   }
 
-  /** Whether the run has come to code in a file of the user's. V8 also stops at a module when it is linked, before its code runs. */
+  /** Whether a frame is in user code. Ignores the extra stop that V8 makes when it links a module. */
   isReached(frame: Frame): boolean {
     const url = this.urlOf(frame) ?? '';
     if (url === '' || OTHERS.test(url)) return false;
@@ -57,7 +57,7 @@ export class KnownScripts {
     return lineNumber + columnNumber > 0 || !this.unlinked.delete(scriptId);
   }
 
-  /** Frames as they would be without Momus, and the Node process around it. */
+  /** Removes Momus's frames from a stack, and the frames of the Node process that called Momus. */
   withoutMomus<F extends Frame>(frames: readonly F[]): readonly F[] {
     const outermost = frames.findLastIndex((frame) => !this.isShown(frame));
     return frames
@@ -65,7 +65,7 @@ export class KnownScripts {
       .filter((frame, i) => this.isShown(frame) && !this.isEntry(frame, frames[i + 1]));
   }
 
-  /** Stacks from which this one was awaited, without Momus. */
+  /** Removes Momus's frames from an async stack trace and its parents. */
   withoutMomusIn({ callFrames, parent, ...more }: StackTrace): StackTrace {
     return {
       ...more,
@@ -79,7 +79,7 @@ export class KnownScripts {
     return url !== undefined && !HIDDEN.test(url);
   }
 
-  /** Whether it is a function of `node:vm` by which Momus enters a realm. */
+  /** Whether a frame is a `node:vm` function that Momus called to enter a realm. */
   private isEntry(frame: Frame, caller: Frame | undefined): boolean {
     return this.urlOf(frame) === 'node:vm' && caller !== undefined && !this.isShown(caller);
   }

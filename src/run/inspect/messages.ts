@@ -3,13 +3,13 @@ import type { Nanos } from '../../core/world/nanos.ts';
 /** Where a run waits for a debugger, and where it stops first. Plain data. */
 export interface Inspection {
   readonly host: string;
-  /** 0 for any that is free. */
+  /** 0 picks a free port. */
   readonly port: number;
   /** Name of the run, as debuggers list it. */
   readonly title: string;
   /** File of the test or the system, as a URL. */
   readonly url: string;
-  /** The host whose code it stops at first; default: any. */
+  /** The host in whose code the run first stops. Default: any host. */
   readonly node?: string | undefined;
   /** Whether it stops there even if the debugger has set breakpoints. */
   readonly stops: boolean;
@@ -18,19 +18,19 @@ export interface Inspection {
 /** Data of the thread that serves debuggers. */
 export interface ServerTask {
   readonly inspection: Inspection;
-  /** Signs of life of the run's thread (`THREAD.signs`). */
+  /** The heartbeat counters of the run's thread (`THREAD.signs`). */
   readonly signs: Int32Array;
 }
 
-/** News of an inspected run for the command that started it. `stopped`: where it was to stop first. */
+/** A status update for the command that started the run. `stopped` means that the first stop was reached. */
 export type InspectionNews = { readonly listening: string } | 'attached' | 'detached' | 'stopped';
 
-/** A message of the thread that serves debuggers to the thread of the run. */
+/** A message from the debugger server's thread to the run's thread. */
 export type ServerMessage =
   | { readonly news: InspectionNews }
   /** Reason why no debugger can connect. */
   | { readonly refused: string }
-  /** A debugger lets the run go on. `stops`: at the next function of the user's. */
+  /** A debugger resumed the run. If `stops`, the run stops at the next user function. */
   | { readonly stops: boolean };
 
 /** Position of a paused run. */
@@ -40,14 +40,14 @@ export interface Position {
   readonly time: Nanos;
 }
 
-/** Functions in the global object of a run's thread, for the thread that serves debuggers. */
+/** Functions that the run's thread exposes on its global object, for the debugger server to call. */
 export interface InspectedRun {
-  /** Notes that the run has paused. Until `resumed` code that debuggers evaluate may call anything. */
+  /** Records a pause. Until `resumed`, code that a debugger evaluates may call any API. */
   paused(): Position;
   resumed(): void;
-  /** Has the run stop at the next function of the user's, or no longer. */
+  /** Arms or disarms a stop at the next user function. */
   stopSoon(wanted: boolean): void;
 }
 
-/** Name of the symbol under which that object has them. */
+/** The `Symbol.for` key of the `InspectedRun` on the global object. */
 export const INSPECTED_RUN = 'momus.inspected-run';

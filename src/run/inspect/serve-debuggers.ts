@@ -1,4 +1,4 @@
-// The thread that debuggers connect to. It goes on while the thread of the run is paused.
+// The thread that debuggers connect to. It keeps running while the run's thread is paused.
 import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage } from 'node:http';
 import { type AddressInfo, isIP } from 'node:net';
@@ -13,7 +13,7 @@ const { inspection, signs } = workerData as ServerTask;
 const { host, port, title, url } = inspection;
 const id = randomUUID();
 
-// However long somebody thinks about a pause, the run doesn't hang.
+// Keep the heartbeat going, so that a long pause is not reported as a hang.
 setInterval(() => Atomics.add(signs, EVENTS, 1), 1_000);
 
 const send = (message: ServerMessage) => parentPort!.postMessage(message);
@@ -25,21 +25,24 @@ const firstStop = new FirstStop(
   () => report('stopped'),
 );
 
-/** Pages by which debuggers find a program, as Node has them. */
+/** The discovery endpoints, as in Node's own inspector. */
 const PAGES: Readonly<Record<string, (at: string) => unknown>> = {
   '/json/version': () => ({ Browser: `node.js/${process.version}`, 'Protocol-Version': '1.1' }),
   '/json/list': (at) => [
     {
       description: 'a run of Momus',
       devtoolsFrontendUrl: `devtools://devtools/bundled/js_app.html?experiments=true&v8only=true&ws=${at}/${id}`,
-      ...{ id, title, type: 'node', url },
+      id,
+      title,
+      type: 'node',
+      url,
       webSocketDebuggerUrl: `ws://${at}/${id}`,
     },
   ],
 };
 
-/** Whether a request was meant for this server: a page in a browser may have made a name of its own lead here. */
-function isForUs({ headers }: IncomingMessage): boolean {
+/** Whether the Host header is localhost or an IP address. This guards against DNS rebinding from a web page. */
+function hasAllowedHost({ headers }: IncomingMessage): boolean {
   const name = (headers.host ?? '').replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
   return name === 'localhost' || isIP(name) !== 0;
 }
@@ -47,7 +50,7 @@ function isForUs({ headers }: IncomingMessage): boolean {
 const server = createServer((request, response) => {
   const path = (request.url ?? '').replace(/\/$/, '');
   const page = PAGES[path === '/json' ? '/json/list' : path];
-  if (page === undefined || !isForUs(request)) {
+  if (page === undefined || !hasAllowedHost(request)) {
     response.writeHead(page === undefined ? 404 : 400).end();
     return;
   }
@@ -56,14 +59,14 @@ const server = createServer((request, response) => {
 });
 
 const sockets = new WebSocketServer({ noServer: true });
-sockets.shouldHandle = (request) => isForUs(request) && request.url === `/${id}`;
+sockets.shouldHandle = (request) => hasAllowedHost(request) && request.url === `/${id}`;
 
 let debuggers = 0;
 server.on('upgrade', (request, socket, head) =>
   sockets.handleUpgrade(request, socket, head, (connection) => {
     if (++debuggers === 1) report('attached');
     connection.on('close', () => --debuggers === 0 && report('detached'));
-    // An error closes the connection, and is thrown where nobody listens.
+    // An error closes the connection anyway, and would be thrown if it had no listener.
     connection.on('error', () => {});
     new DebuggerSession(connection, firstStop);
   }),

@@ -3,8 +3,8 @@ import { blindSpotFields, judgedWith } from '../../report/record/judged.ts';
 import type { RunResult } from '../pool/run-task.ts';
 
 /**
- * Completes the verdicts of all runs of one test. An invariant or goal that some run reached is no blind spot of any run. One that no run reached
- * is a blind spot of each, which makes a pass `unknown` in strict mode.
+ * Adjusts the verdicts of a test's runs for coverage across all of them. An invariant or goal is a blind spot only if no
+ * run reached it. It is then reported for every run, and turns a pass into `unknown` in strict mode.
  */
 export function acrossRuns(results: readonly RunResult[]): RunResult[] {
   const all = new BlindSpots<null>();

@@ -9,7 +9,10 @@ import { INVOKE, NEMESIS } from '../../../histories/op.ts';
 import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 
-/** Compares a spec test with its history, and reports as blind spots the operations that `checkers` ignore, the nemeses that stayed idle and the maintenance that never succeeded. */
+/**
+ * A checker that reports the blind spots of a spec test: operations that `checkers` ignore, nemeses that stayed idle,
+ * and maintenance that never succeeded.
+ */
 export function evidence({ spec, nemeses, servers }: SystemTest, checkers: readonly Checker[]): Checker {
   // A script replaces the nemeses.
   const declared = (spec.script === undefined ? nemeses : []).map(({ nemesis, parameters }) => ({

@@ -2,10 +2,10 @@ import type { Anomaly, Verdict } from '../../../checkers/checker.ts';
 import type { History } from '../../../histories/history.ts';
 import { formatDuration, type Nanos, SECOND } from '../../core/world/nanos.ts';
 
-/** The least time-out after which a missing answer is evidence: correct systems need up to some hundred ms when nothing is wrong. */
+/** The shortest timeout that is evidence of a liveness violation. Healthy systems can take several hundred ms. */
 const LEAST_TIMEOUT: Nanos = SECOND;
 
-/** The verdict without violations of liveness that rest on operations whose clients gave up too soon: an answer might still have come. */
+/** Drops liveness anomalies that depend on a timeout shorter than that, since a response might still have arrived. */
 export function withoutImpatience(verdict: Verdict, history: History, timeout: Nanos): Verdict {
   if (timeout >= LEAST_TIMEOUT || verdict.valid !== false || verdict.property !== 'liveness') return verdict;
   const hasTimedOut = (event: number) => event >= 0 && history.error(event) === 'timeout';

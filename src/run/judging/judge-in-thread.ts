@@ -10,11 +10,11 @@ import type { JudgeMessage, JudgeTask } from './judge-task.ts';
 const THREAD = new URL('./judge-thread.js', import.meta.url);
 
 /**
- * Judges a run as `judge` does, but in a thread of its own. The verdict of a checker that uses up the memory, or ends the thread in any other
- * way, is `unknown`, and the checkers after it get a new thread. Rejects when the thread can't begin.
+ * Like `judge`, but in a worker thread. If a checker runs out of memory or otherwise ends the thread, its verdict is
+ * `unknown` and the remaining checkers run in a new thread. Rejects if the thread cannot start.
  */
 export async function judgeInThread(resolved: ResolvedSpec, performed: Performed): Promise<Outcome> {
-  // The checkers that a function test calls have run in its own process; the others need next to no memory.
+  // A function test's checkers have already run in its own process, and the remaining ones need very little memory.
   if (resolved.kind === 'function') return judge(resolved, performed);
   const { columns, length } = performed.history;
   const checkers = checkersOf(resolved);
@@ -22,8 +22,10 @@ export async function judgeInThread(resolved: ResolvedSpec, performed: Performed
   while (verdicts.length < checkers.length) {
     const task: JudgeTask = { spec: resolved.spec, columns, from: verdicts.length };
     const left = checkers.length - verdicts.length;
-    const isAll = (messages: readonly JudgeMessage[]) => messages.length > left;
-    const { messages, end } = await runInThread<JudgeMessage>(THREAD, task, isAll, { patience: CHECKS_FOR });
+    const isComplete = (messages: readonly JudgeMessage[]) => messages.length > left;
+    const { messages, end } = await runInThread<JudgeMessage>(THREAD, task, isComplete, {
+      patience: CHECKS_FOR,
+    });
     if (messages.length === 0 && end.how === 'died') throw end.error;
     verdicts.push(...messages.filter((message) => message !== 'begun'));
     const running = checkers[verdicts.length];
@@ -32,7 +34,7 @@ export async function judgeInThread(resolved: ResolvedSpec, performed: Performed
   return outcomeOf(resolved, performed, verdicts);
 }
 
-/** Performs a test and judges it in a thread of its own, so that its checkers can't end this process. */
+/** Runs a test, then judges it in a worker thread, so that a checker cannot crash this process. */
 export async function runJudgedInThread(
   resolved: ResolvedSpec,
   listeners: PerformListeners = {},

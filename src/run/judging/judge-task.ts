@@ -10,5 +10,5 @@ export interface JudgeTask {
   readonly from: number;
 }
 
-/** Messages of that thread: first that it is ready, then the verdict of each checker. */
+/** The judging thread's messages: `begun` when it is ready, then the verdict of each checker. */
 export type JudgeMessage = 'begun' | Verdict;

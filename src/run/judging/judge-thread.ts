@@ -9,7 +9,7 @@ import { registryWith } from '../user-files/registry-with.ts';
 import { checkersOf } from './judge.ts';
 import type { JudgeMessage, JudgeTask } from './judge-task.ts';
 
-// Judges the run of a system in a thread of its own, which can run out of memory without ending the thread that performed the run.
+// The worker thread that judges a spec test's run. It can run out of memory without ending the run's own thread.
 
 const { spec, columns, from } = beginTask<JudgeTask>();
 const history = new History(columns);

@@ -41,7 +41,7 @@ export interface Performed {
   readonly isFromSnapshot?: boolean | undefined;
   /** When the servers of the virtual world were ready. The time limit counts from then. */
   readonly readyAt?: Nanos | undefined;
-  /** Coverage of a run that is steered. */
+  /** The coverage of a steered run. */
   readonly moments?: Moments | undefined;
   /** Verdicts of the checkers that a function test has called. */
   readonly verdicts?: readonly Verdict[] | undefined;
@@ -52,23 +52,23 @@ export interface Performed {
   readonly sabotaged?: SabotageLog | undefined;
   /** The last output of the hosts of a function test. */
   readonly output?: LastOutput | undefined;
-  /** Their whole output, where it is kept. */
+  /** The hosts' complete output, if it was kept. */
   readonly printed?: Printed | undefined;
   /** The faults that a function test has drawn. */
   readonly faults?: readonly ScriptedFault[] | undefined;
   /** When each call of its `faults(...)` began. */
   readonly faultsBegan?: readonly Nanos[] | undefined;
-  /** Programs that ran traced in the simulator, and what ran where such a test named a server. */
+  /** The programs that ran traced in the simulator. `servers` lists the programs behind the test's named servers. */
   readonly traced?: readonly string[] | undefined;
   readonly servers?: Outcome['servers'];
   readonly programs?: Outcome['programs'];
-  /** The result for a search of crash points. */
+  /** The result of a crash-point search. */
   readonly crash?: CrashReport | undefined;
   /** Likely causes, in case the run fails. */
   readonly hints?: readonly string[] | undefined;
   /** Images that services of compose files used. */
   readonly images?: TestSpec['images'] | undefined;
-  /** Notes on this machine, which the history of a function test has not. */
+  /** Machine-specific notes, which are kept out of a function test's history. */
   readonly notes?: readonly string[] | undefined;
 }
 
@@ -90,18 +90,18 @@ export function checkersOf(resolved: SystemTest): Checker[] {
     ...availabilityChecker(resolved),
     crashes({ stop: resolved.servers ? undefined : 'context.stop(reason)' }),
     ...(spec.world === 'virtual' ? [repetition()] : []),
-    successes({ least: leastShare(resolved), lenient }),
+    successes({ least: minSuccessRate(resolved), lenient }),
     finalState({ finalReads: (history) => finalOperations(history, spec), lenient }),
     evidence(resolved, declared),
     vacuity(),
   ];
 }
 
-/** The least share of operations that must succeed. */
-function leastShare({ spec: { script, steering }, servers }: SystemTest): number {
+/** The minimum fraction of operations that must succeed. */
+function minSuccessRate({ spec: { script, steering }, servers }: SystemTest): number {
   // A shrunk run has few operations left, and once the bug is fixed most of them may fail.
   if (script?.operations !== undefined) return 0;
-  // Faults that follow one another closely leave little time to serve. Every search has runs that are not steered, too.
+  // Steered faults come in quick succession and leave little time to serve. Every search also has unsteered runs.
   if (steering !== undefined) return 0;
   return servers ? LEAST_SHARE_OF_SERVERS : LEAST_SHARE;
 }
@@ -144,15 +144,15 @@ function programsOf({ spec, system, systemParameters }: SystemTest): readonly Se
   return kind === 'programs' ? [] : (deployment.requires ?? []);
 }
 
-/** The checker of progress, where the system promises it; it suits every workload. */
+/** The progress checker, if the system guarantees progress. It works with every workload. */
 function progressChecker({ workloadOptions, nemeses, spec }: SystemTest): Checker[] {
   const deadline = deadlineFor(workloadOptions, 'progress');
   const faultsExpected = nemeses.length > 0 && spec.script === undefined;
   return deadline === undefined ? [] : [progress({ ...deadline, faultsExpected })];
 }
 
-/** The checker of availability, where the system promises it; the workload `cap` has one of its own. */
+/** The availability checker, if the system guarantees availability. The `cap` workload has its own. */
 function availabilityChecker({ workload, workloadOptions }: SystemTest): Checker[] {
-  const promised = deadlineFor(workloadOptions, 'availability') !== undefined;
-  return promised && workload.name !== 'cap' ? [availability({ demanded: true })] : [];
+  const isGuaranteed = deadlineFor(workloadOptions, 'availability') !== undefined;
+  return isGuaranteed && workload.name !== 'cap' ? [availability({ demanded: true })] : [];
 }

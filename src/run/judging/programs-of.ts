@@ -7,7 +7,7 @@ import { describePrograms } from '../../worlds/local/programs/describe-program.t
 import { commandsWith, placeOf } from '../../worlds/local/programs/required.ts';
 import { versionOf } from '../../worlds/traced/platform.ts';
 
-/** The programs of this machine that a system runs: those that it requires, and those of its first start. Undefined for actors and on remote hosts. */
+/** The local programs that a system requires or runs at its first start. Undefined for actors and remote hosts. */
 export function usedProgramsOf({ spec, system, systemParameters }: SystemTest): UsedProgram[] | undefined {
   const options = { workload: spec.workload, bugs: new Set(spec.bugs), parameters: systemParameters };
   const { kind, deployment } = deploy(system, options);

@@ -11,7 +11,7 @@ import { anomalyKinds, type Outcome } from '../../core/spec/outcome.ts';
 import type { Performed } from '../judging/judge.ts';
 import { explainSurvival } from './survival.ts';
 
-/** How a mutant can end, the most informative first: of several seeds, the first in this order counts. */
+/** The possible statuses of a mutant, most informative first. Across seeds, the earliest in this list is reported. */
 export const STATUSES = ['noticed', 'survived', 'inconclusive', 'not-applicable'] as const;
 
 /** The result of a mutant. Plain data. */
@@ -21,13 +21,13 @@ export interface Fate {
   readonly reason: string;
 }
 
-/** Checkers that report that something ended or threw, which is also what happens when a program does not start. */
-const OF_CRASHES: readonly string[] = ['crashes', 'failures', 'final-state'];
+/** Checkers that report exits and exceptions, which also occur when a program merely fails to start. */
+const CRASH_CHECKERS: readonly string[] = ['crashes', 'failures', 'final-state'];
 
-/** Errors of injected disk faults, at which a program may stop whatever its data. */
+/** The errors of injected disk faults, which may stop a program even if its data is intact. */
 const INJECTED = /\b(EIO|ENOSPC)\b|input\/output error|no space left/i;
 
-/** Kinds of violation that are named for a mutant. */
+/** Maximum number of violation kinds listed for a mutant. */
 const MAX_KINDS = 3;
 
 /** Decides what one sabotaged run says about its test. */
@@ -40,7 +40,9 @@ export function fateOf(sabotage: Sabotage, log: SabotageLog, performed: Performe
   );
   const isChecked = anomalies.some(
     ({ checker, kind }) =>
-      !OF_CRASHES.includes(checker) && !['crashed', 'failed'].includes(kind) && propertyOf(kind) === 'safety',
+      !CRASH_CHECKERS.includes(checker) &&
+      !['crashed', 'failed'].includes(kind) &&
+      propertyOf(kind) === 'safety',
   );
   if (valid !== true && crash !== undefined && !isChecked)
     return { status: 'inconclusive', reason: `${crash}, so the run says nothing about the test's checks` };

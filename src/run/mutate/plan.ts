@@ -12,7 +12,7 @@ import type { OperationKind, Survey } from './survey.ts';
 export interface Mutant {
   readonly sabotage: Sabotage;
   readonly seeds: readonly Seed[];
-  /** Why there is no such seed. */
+  /** The reason to report if `seeds` is empty. */
   readonly obstacle: string;
 }
 
@@ -21,7 +21,7 @@ type Surveys = ReadonlyMap<Seed, Survey>;
 /** A fixed result longer than this is not put on a command line. */
 const LONGEST_RESULT = 500;
 
-/** The mutants of a test, from its passing runs: three for each host and for all hosts together, and two for each kind of operation. */
+/** Plans a test's mutants from its passing runs: three per host, three for all hosts together, and two per operation kind. */
 export function planMutants(surveys: Surveys): Mutant[] {
   const all = [...surveys.values()];
   const hosts = [...new Set(all.flatMap(({ hosts, killed }) => (hosts.length > 0 ? hosts : killed)))];

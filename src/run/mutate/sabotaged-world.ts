@@ -38,7 +38,7 @@ function sabotagedClient(client: Client, world: World, saboteur: Saboteur): Clie
         return new Promise((resolve) => world.after(MILLISECOND, () => resolve({ type: 'ok', value })));
       }
       const answered = client.invoke(operation);
-      // The caller gets the client's own promise where it can: another one would change the order of microtasks.
+      // Return the client's own promise if possible, because a derived one would change the order of microtasks.
       if (trick === null) {
         const remember = (completion: Completion | undefined) => {
           if (completion?.type === 'ok') saboteur.onResult(operation, completion.value);

@@ -19,9 +19,9 @@ export interface Survey {
 export interface OperationKind {
   readonly f: string;
   readonly isRead: boolean;
-  /** Whether it takes no argument and returns something, as a read of any name does. */
+  /** Whether it looks like a read, whatever its name: it takes no argument and returns a value. */
   readonly mayRead: boolean;
-  /** Whether it has calls that read nothing, and each of those returned its argument. */
+  /** Whether it has calls that read nothing, and all of those returned their argument. */
   readonly echoes: boolean;
   /** Up to two different results, as JSON. */
   readonly results: readonly string[];

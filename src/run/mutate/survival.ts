@@ -13,7 +13,7 @@ import { readsInTransaction } from '../../core/faults/sabotage/saboteur.ts';
 import type { Performed } from '../judging/judge.ts';
 import { operationKinds } from './survey.ts';
 
-/** Explains from the history of a passing run why its test missed a sabotage that took effect. `crash`: a crash that the test tolerated. */
+/** Explains why a passing run missed a sabotage that took effect. `crash` describes a crash that the test tolerated. */
 export function explainSurvival(
   sabotage: Sabotage,
   log: SabotageLog,

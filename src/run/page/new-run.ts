@@ -7,7 +7,7 @@ import { registryWith } from '../user-files/registry-with.ts';
 import { type PackedRun, pageFor } from './packed-run.ts';
 import type { NewRun } from './page-task.ts';
 
-/** Runs a test only to show it on a page; nothing of the run is stored. */
+/** Runs a test only to show it on a page, without storing the run. */
 export async function newRun({ spec, title }: NewRun, momus: string): Promise<PackedRun> {
   const resolved = resolveSpec(spec, await registryWith(spec));
   const page = pageFor(resolved);

@@ -7,7 +7,7 @@ export interface PackedRun {
   readonly packed: Buffer;
 }
 
-/** A page that is ready to receive what happens in a run. */
+/** Creates an empty page for a run's events. */
 export function pageFor(resolved: ResolvedSpec): PageMaker {
   return new PageMaker(nodesOf(resolved));
 }

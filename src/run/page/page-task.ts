@@ -8,22 +8,22 @@ export interface PageTask {
   readonly file: string;
   /** The command by which this user calls Momus. */
   readonly momus: string;
-  /** Two are shown beside each other. */
+  /** Two runs are shown side by side. */
   readonly runs: readonly PageRun[];
 }
 
-/** That task, as the thread gets it. */
+/** A `PageTask` as the page thread receives it. */
 export interface PageThreadTask extends PageTask {
-  /** The loan of the processes in which it repeats tests of unmodified programs. */
+  /** The name under which the thread borrows worker processes, to replay tests of unmodified programs. */
   readonly loan: string;
 }
 
 export type PageRun = StoredRun | RecordedHistory | NewRun;
 
-/** A run in the store, by its folder. Runs of the sim world are repeated for the page; of others it shows the records. */
+/** A stored run, identified by its directory. A sim run is replayed for the page; other runs show their recorded events. */
 export interface StoredRun {
   readonly folder: string;
-  /** Whether to follow a value that the run lost, and to store its trail with the run. */
+  /** Whether to trace a value that the run lost, and store its trail with the run. */
   readonly follows?: boolean;
 }
 
@@ -32,20 +32,20 @@ export interface RecordedHistory {
   readonly history: string;
   /** Name that the user gave it. */
   readonly name: string;
-  /** Whether its values are tuples `[key value]`, where the user said so. */
+  /** Whether values are `[key value]` tuples. Undefined if the user did not specify it. */
   readonly tuples: boolean | undefined;
   readonly format: HistoryFormat | undefined;
   readonly concurrentProcesses: boolean;
-  /** They name events by the numbers in the file. */
+  /** The verdicts, which refer to events by their numbers in the file. */
   readonly verdicts: readonly Verdict[];
   readonly facts: Shown['facts'];
 }
 
-/** A test that is run for the page alone. */
+/** A test that is run only for the page. */
 export interface NewRun {
   readonly spec: TestSpec;
   readonly title: string;
 }
 
-/** The message of the thread at its end. */
+/** The page thread's final message. */
 export type PageMessage = 'written' | { readonly failed: string };

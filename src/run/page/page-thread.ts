@@ -10,7 +10,7 @@ import type { PageMessage, PageThreadTask } from './page-task.ts';
 import { recordedHistory } from './recorded-history.ts';
 import { storedRun } from './stored-run.ts';
 
-// Writes a page in a thread of its own. The trace of a run takes much memory, which must not end the thread that found the violation.
+// The worker thread that writes a page. A trace needs a lot of memory, and running out must not end the calling thread.
 
 const send = (message: PageMessage) => parentPort!.postMessage(message);
 try {
@@ -18,7 +18,7 @@ try {
   borrowProcesses(loan);
   const packed: PackedRun[] = [];
   for (const run of runs) {
-    // Beside another run even one that does not repeat is worth showing: it may be from before a fix.
+    // In a comparison, a run that no longer replays is still worth showing: it may predate a fix.
     if ('folder' in run) packed.push(await storedRun(run.folder, momus, runs.length > 1, run.follows));
     else if ('history' in run) packed.push(await recordedHistory(run, momus));
     else packed.push(await newRun(run, momus));

@@ -11,15 +11,15 @@ import { worldEvents } from '../../report/html/recorded.ts';
 import type { PackedRun } from './packed-run.ts';
 import type { RecordedHistory } from './page-task.ts';
 
-/** Packs a history in a file for a page. */
-export async function recordedHistory(asked: RecordedHistory, momus: string): Promise<PackedRun> {
-  const { history: file, name, format, tuples, concurrentProcesses, facts } = asked;
+/** Reads a history file and packs it for a page. */
+export async function recordedHistory(request: RecordedHistory, momus: string): Promise<PackedRun> {
+  const { history: file, name, format, tuples, concurrentProcesses, facts } = request;
   const processes = concurrentProcesses ? 'any' : 'sequential';
   const read = await readHistory(file, { format, processes, tuples, name });
   const history = concurrentProcesses ? withCallsApart(read.history, name) : read.history;
   const page = new PageMaker(nodesOf(history));
   page.addAll(worldEvents(history));
-  const verdicts = located(asked.verdicts, history);
+  const verdicts = withHistoryIndexes(request.verdicts, history);
   const title = basename(name);
   const shown = {
     title,
@@ -38,8 +38,8 @@ function nodesOf(history: History): string[] {
   return [...history.columns.nodeNames].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }
 
-/** Verdicts that name events by their positions in the history, and not by the numbers in the file. */
-function located(verdicts: readonly Verdict[], history: History): Verdict[] {
+/** Converts the event references in verdicts from the file's numbers to indexes in the history. */
+function withHistoryIndexes(verdicts: readonly Verdict[], history: History): Verdict[] {
   const positions = new Map<number, number>();
   for (let i = 0; i < history.length; i++) positions.set(history.number(i), i);
   return verdicts.map((verdict) => ({

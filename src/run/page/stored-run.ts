@@ -21,8 +21,8 @@ import { type Following, followLostValue } from '../trail/follow-lost-value.ts';
 import { type PackedRun, pageFor } from './packed-run.ts';
 
 /**
- * Packs a run in the store for a page. Throws a `UsageError` for a run that was cut short, and for one that does not repeat, unless
- * `orRecorded`: then the page shows its records. `follows`: see `StoredRun`.
+ * Packs a stored run for a page. Throws a `UsageError` if the run was cut short, or if it does not replay. With
+ * `orRecorded`, a run that does not replay is shown from its recorded events instead. For `follows`, see `StoredRun`.
  */
 export async function storedRun(
   folder: string,
@@ -36,13 +36,13 @@ export async function storedRun(
   const resolved = await resolveStoredSpec(recorded.specFile);
   const mayFollow = follows && recorded.trail === undefined && isSimulated(resolved.spec.world);
   const following = mayFollow ? followLostValue(recorded.verdicts, await recorded.history()) : undefined;
-  const isRepeated = resolved.spec.world === 'sim' || following !== undefined;
-  const repeated = isRepeated ? await repeat(resolved, recorded, following) : undefined;
-  const followed = repeated && following?.trail();
+  const needsReplay = resolved.spec.world === 'sim' || following !== undefined;
+  const replayed = needsReplay ? await replay(resolved, recorded, following) : undefined;
+  const followed = replayed && following?.trail();
   if (followed !== undefined) writeTrail(folder, followed);
-  if (repeated === undefined && resolved.spec.world === 'sim' && !orRecorded)
+  if (replayed === undefined && resolved.spec.world === 'sim' && !orRecorded)
     throw new UsageError('it did not replay: the system is not deterministic, or has changed since');
-  const { page, history } = repeated ?? (await readBack(folder, resolved, recorded));
+  const { page, history } = replayed ?? (await readBack(folder, resolved, recorded));
   const { momus: version, node, ...record } = recorded.record;
   const verdict = JSON.parse(textIn(join(folder, VERDICT_FILE)) ?? '{}') as Pick<
     Outcome,
@@ -66,8 +66,8 @@ interface TracedRun {
   readonly history: History;
 }
 
-/** Repeats a run, and traces it; undefined if the repetition differs. */
-async function repeat(
+/** Replays a run with tracing. Returns undefined if the replay differs. */
+async function replay(
   resolved: ResolvedSpec,
   recorded: RecordedRun,
   following: Following | undefined,
@@ -79,7 +79,7 @@ async function repeat(
   return same ? { page, history } : undefined;
 }
 
-/** Reads the records of a run in its folder. */
+/** Builds the page from the events recorded in the run's directory. */
 async function readBack(folder: string, resolved: ResolvedSpec, recorded: RecordedRun): Promise<TracedRun> {
   const page = pageFor(resolved);
   const history = await recorded.history();

@@ -5,12 +5,12 @@ import type { PageMessage, PageTask, PageThreadTask } from './page-task.ts';
 
 const THREAD = new URL('./page-thread.js', import.meta.url);
 
-/** Writes a page. Returns the reason if it fails, and undefined if not. It takes about as long as the run did. */
+/** Writes a page, which takes about as long as the run did. Returns the reason on failure, and undefined on success. */
 export async function writePage(task: PageTask): Promise<string | undefined> {
-  const isAll = (messages: readonly PageMessage[]) => messages.length > 0;
+  const isComplete = (messages: readonly PageMessage[]) => messages.length > 0;
   const loan = lendProcesses();
   const whole: PageThreadTask = { ...task, loan: loan.name };
-  const { messages, end } = await runInThread<PageMessage>(THREAD, whole, isAll).finally(loan.end);
+  const { messages, end } = await runInThread<PageMessage>(THREAD, whole, isComplete).finally(loan.end);
   const [message] = messages;
   if (message === 'written') return undefined;
   if (message !== undefined) {

@@ -1,4 +1,4 @@
-// Works at a halt of a run, in the process of the run: a command in the past.
+// Runs a command or evaluates an expression on a host of a halted run. This module is loaded in the run's process.
 import type { NodeId } from '../../core/faults/fault.ts';
 import { formatDuration, MINUTE, type Nanos } from '../../core/world/nanos.ts';
 import { askParent, sendToParent } from '../../worlds/hosts/worker-process/conversation.ts';
@@ -12,10 +12,10 @@ import {
 import type { FromPast, PastTask } from './messages.ts';
 import { evaluateInNode, stateOfNodes } from './nodes.ts';
 
-/** A command that has got no input for so long is ended: it would go on for ever. */
-const LONGEST: Nanos = 10 * MINUTE;
+/** A command is killed after this much virtual time without new input, since it might never exit. */
+const COMMAND_TIMEOUT: Nanos = 10 * MINUTE;
 
-/** Exit codes of shells for a command that can't be run, and for one that was killed. */
+/** The shell's exit codes for a command that cannot be run, and for one that was killed. */
 const NOT_RUN = 127;
 const KILLED = 137;
 
@@ -25,11 +25,11 @@ export const atHalt: AtHalt = async (run, given) => {
   await askParent({ what: 'reached' } satisfies FromPast);
   const task = given as PastTask;
   const { sim, hosts } = run;
-  // From here on the run is another one. It goes on until the work is done, whatever becomes of the test.
+  // The run now diverges from the stored one. It continues until the command is done, even if the test ends.
   sim.isSpared = true;
   sim.isOver = () => false;
   if (hosts === undefined) {
-    lookAtNodes(run, task);
+    inspectNodes(run, task);
     return;
   }
   const host = chooseHost(mainHosts(hosts), hosts.names, task.host);
@@ -47,7 +47,7 @@ export const atHalt: AtHalt = async (run, given) => {
   }
 };
 
-function lookAtNodes(run: HaltedRun, { host, command, expression }: PastTask): void {
+function inspectNodes(run: HaltedRun, { host, command, expression }: PastTask): void {
   const { sim } = run;
   const names = sim.nodeIds;
   if (names.length === 0)
@@ -71,7 +71,7 @@ function refuse(why: string): never {
   throw new Error(why);
 }
 
-/** The host that is meant: the one that was asked for among all, or else the only one of `main`. */
+/** Returns the requested host, which may be any of `all`, or else the only host in `main`. */
 function chooseHost(main: readonly NodeId[], all: readonly NodeId[], asked: NodeId | undefined): NodeId {
   if (main.length === 0) refuse('there is no host yet at that moment');
   const known = main.join(', ');
@@ -82,7 +82,7 @@ function chooseHost(main: readonly NodeId[], all: readonly NodeId[], asked: Node
   return main.length === 1 ? main[0]! : refuse(`which host? --host: ${known}`);
 }
 
-/** Hosts with programs; all where none has any. */
+/** The hosts that run programs, or all hosts if none does. */
 function mainHosts(hosts: HostsOfRun): readonly NodeId[] {
   const main = hosts.names.filter((name) => hosts.hasPrograms(name));
   return main.length > 0 ? main : hosts.names;
@@ -96,7 +96,7 @@ function noteState({ sim }: HaltedRun, hosts: HostsOfRun, host: NodeId): void {
     send({ what: 'note', text: `${host} is paused at that moment, and resumes from here` });
 }
 
-/** Work on a host, from the moment of the halt to its end. */
+/** A session on a host, from the halt until its command or expressions are done. */
 class Visit {
   private readonly run: HaltedRun;
   private readonly host: NodeId | null;
@@ -110,13 +110,13 @@ class Visit {
   }
 
   execute(hosts: HostsOfRun, command: readonly [string, ...string[]]): void {
-    this.endLater(command[0]);
+    this.restartTimeout(command[0]);
     hosts.execute(this.host!, {
       command,
       input: (take) =>
         holdTime(this.run, async () => {
           const text = await this.askForInput();
-          this.endLater(command[0]);
+          this.restartTimeout(command[0]);
           take(text === null ? null : Buffer.from(text));
         }),
       onOutput: (stream, text) => send({ what: 'output', stream, text }),
@@ -127,7 +127,7 @@ class Visit {
     });
   }
 
-  /** Evaluates one expression, or those that are typed. */
+  /** Evaluates one expression or, if `expression` is true, each line of input. */
   evaluate(expression: string | true, act: (text: string, done: (result: Evaluated) => void) => void): void {
     // A pipe gives several lines at once.
     const lines: string[] = [];
@@ -141,7 +141,7 @@ class Visit {
         once(lines.shift()!, next);
       });
     const once = (text: string, then: (isError: boolean) => void) => {
-      this.endLater('the expression');
+      this.restartTimeout('the expression');
       act(text, (result) => {
         send({ what: 'output', stream: result.isError ? 'stderr' : 'stdout', text: `${result.text}\n` });
         then(result.isError);
@@ -151,7 +151,7 @@ class Visit {
     else once(expression, (isError) => this.end(isError ? 1 : 0));
   }
 
-  /** Leaves the run, and with it everything that has happened since. */
+  /** Reports the exit code and abandons the run, discarding everything that happened since the halt. */
   end(exitCode: number): void {
     const { run, host, began } = this;
     send({ what: 'ended', host, exitCode, took: run.sim.now - began });
@@ -165,11 +165,14 @@ class Visit {
     return askParent({ what: 'input', host: host!, now: run.sim.now } satisfies FromPast);
   }
 
-  private endLater(name: string): void {
+  private restartTimeout(name: string): void {
     const { sim } = this.run;
     this.limit.wake = null;
-    this.limit = sim.at(sim.now + LONGEST, () => {
-      send({ what: 'note', text: `${name} has not ended after ${formatDuration(LONGEST)} of virtual time` });
+    this.limit = sim.at(sim.now + COMMAND_TIMEOUT, () => {
+      send({
+        what: 'note',
+        text: `${name} has not ended after ${formatDuration(COMMAND_TIMEOUT)} of virtual time`,
+      });
       this.end(KILLED);
     });
   }

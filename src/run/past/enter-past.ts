@@ -14,20 +14,20 @@ const MODULE = new URL('./at-halt.js', import.meta.url).href;
 export interface PastOptions {
   readonly at: Nanos;
   readonly task: PastTask;
-  /** The history of the stored run; undefined where none was stored. */
+  /** The history of the stored run, or undefined if none was stored. */
   readonly recorded: History | undefined;
 }
 
 export interface PastListener {
-  /** The run has been repeated up to the moment; `difference`: it was another one, since the program has changed or is not deterministic. */
+  /** Called when the replay reaches the moment. `difference` is set if it diverged: the program changed or is nondeterministic. */
   onReached(difference: Difference | undefined): void;
   onNote(text: string): void;
   onOutput(stream: 'stdout' | 'stderr', text: string): void;
-  /** Gives more input for a program that waits for it; null at its end. */
+  /** Supplies input to a program that waits for it. Resolves to null at the end of input. */
   onInput(host: string, now: Nanos): Promise<string | null>;
 }
 
-/** Lets a simulated host run any program of this machine, where that is possible. The programs of the run stay what they were. */
+/** Enables tracing where supported, so that a simulated host can run any local program. The run's own programs are unaffected. */
 async function mayTrace(resolved: ResolvedSpec): Promise<ResolvedSpec> {
   const { spec } = resolved;
   if (resolved.kind !== 'function' || spec.world !== 'sim' || spec.traced !== undefined) return resolved;
@@ -35,8 +35,8 @@ async function mayTrace(resolved: ResolvedSpec): Promise<ResolvedSpec> {
 }
 
 /**
- * Repeats a run exactly up to a moment, and runs a command on one of its hosts there, or evaluates an expression. The rest of the world goes on meanwhile, without new faults. Nothing is stored. Throws a `UsageError`
- * where the run has no such moment or host.
+ * Replays a run up to a moment, then runs a command or evaluates an expression on one of its hosts. The rest of the
+ * world keeps running, without new faults. Nothing is stored. Throws a `UsageError` if there is no such moment or host.
  */
 export async function enterPast(
   resolved: ResolvedSpec,

@@ -238,7 +238,8 @@ function folderText(text: string, folder: string): string {
   const files = [...named].filter((name) => !/\.[cm]?[jt]sx?$/.test(name) && existsSync(join(folder, name)));
   const writes = files.map((name) => {
     const content = readFileSync(join(folder, name), 'utf8');
-    if (content.length > SMALL) refuseScript(`its programs read ${name}, which is too long for a script`);
+    if (content.length > MAX_EMBEDDED_LENGTH)
+      refuseScript(`its programs read ${name}, which is too long for a script`);
     return `  writeFileSync('${name}', ${JSON.stringify(content)});`;
   });
   const enter = "process.chdir(mkdtempSync(join(tmpdir(), 'script-')));";
