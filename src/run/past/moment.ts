@@ -7,7 +7,7 @@ import type { RecordedRun } from '../../store/recorded-run.ts';
 import { runJudgedInThread } from '../judging/judge-in-thread.ts';
 import { violationOf } from '../why/violation.ts';
 
-/** A run that is over, as far as a moment may be named by it. */
+/** The parts of a finished run that are needed to resolve the moment `violation`. */
 export interface JudgedRun {
   readonly verdicts: readonly Verdict[];
   readonly history: History;
@@ -15,7 +15,7 @@ export interface JudgedRun {
 
 const VIOLATION = 'violation';
 
-/** Gives a failed run as it was judged: as it was stored, or else by running it. Throws a `UsageError` where it has no violation. */
+/** Returns a failed run's verdicts and history, from the store or by running it. Throws a `UsageError` if it has no violation. */
 export async function judgedRun(
   resolved: ResolvedSpec,
   recorded: RecordedRun | undefined,
@@ -27,8 +27,9 @@ export async function judgedRun(
 }
 
 /**
- * Reads a moment of a run as users write it and as reports and pages print it: `21.3s`, `21.342 s`, `21300ms`, `21.342` (seconds, as in tables), or `violation`: the time at which its
- * violation was `shown`, or at which the operation had `begun` that shows it. `judged` is called for that one alone. Throws a `UsageError` that names `where`.
+ * Parses a moment of a run: `21.3s`, `21.342 s`, `21300ms`, `21.342` (seconds, as in tables), or `violation`. The last
+ * means the time when the violation was `shown`, or when the operation that shows it had `begun`; only then is `judged`
+ * called. Throws a `UsageError` that names `where`.
  */
 export async function readMoment(
   text: string,

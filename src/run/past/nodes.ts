@@ -4,7 +4,7 @@ import type { Evaluated } from '../../worlds/sim/moments/halt.ts';
 import type { Simulation } from '../../worlds/sim/simulation.ts';
 import { stateOf } from '../../worlds/sim/trace/state-of.ts';
 
-/** The nodes of a simulated algorithm as data: the state of their programs, as logs and reports show it, and the sizes of their files. */
+/** The state of each actor, as logs and reports show it, and the sizes of its files. */
 export function stateOfNodes({ nodes }: Simulation, only: NodeId | undefined): unknown {
   const found = nodes
     .filter(({ id }) => only === undefined || id === only)
@@ -19,7 +19,7 @@ export function stateOfNodes({ nodes }: Simulation, only: NodeId | undefined): u
   return Object.fromEntries(found);
 }
 
-/** Evaluates an expression that knows the program of a node as `program`, and its files as `disk`. */
+/** Evaluates an expression in which `program` is the node's actor and `disk` gives access to its files. */
 export function evaluateInNode({ nodes }: Simulation, id: NodeId, expression: string): Evaluated {
   const { process, disk } = nodes.find((one) => one.id === id)!;
   const files = { list: () => disk.list(), read: (file: string) => disk.read(file) };

@@ -5,12 +5,12 @@ import { framesOf } from '../../core/errors/stack-frames.ts';
 import { type Thrown, thrownBy } from '../../core/errors/thrown.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 
-/** Frames that are shown of the exception. */
+/** Maximum number of stack frames shown for the exception. */
 const MAX_FRAMES = 4;
 
 /**
- * Exceptions that a system's client, or a library that it uses, throws outside any operation. They are no violation of the system, so the run
- * continues and is checked. But the client may be broken afterwards, so the run cannot pass.
+ * Collects the exceptions that a client or its libraries throw outside any operation. They are not violations, so the
+ * run continues and is checked. But the client may be broken afterwards, so the run cannot pass.
  */
 export class ClientErrors {
   private first: (Thrown & { readonly time: Nanos }) | undefined;

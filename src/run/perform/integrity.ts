@@ -9,7 +9,7 @@ import { CORRUPTION, type IntegrityResult, type World } from '../../core/world/w
 export interface Integrity {
   /** Runs the checks; undefined if there are none. */
   readonly check: (() => Promise<void>) | undefined;
-  /** Takes the findings of maintenance operations from the history. */
+  /** Collects the corruption that maintenance operations report in the history. */
   onEvent(event: Op): void;
   /** The verdict, if any check has run. */
   verdicts(): Verdict[];

@@ -7,14 +7,14 @@ import { registryWith } from '../user-files/registry-with.ts';
 import { describeError } from './describe-error.ts';
 import { runSpec } from './run-spec.ts';
 
-/** Distance to another year, month, weekday and hour. They lie in the past, so that no cache counts as outdated. */
+/** A clock offset that changes the year, month, weekday and hour. It goes back in time, so that no cache looks expired. */
 const AGO = 400 * 24 * 3_600_000 + 7 * 3_600_000;
 
 /** Number of events in a message. */
 const BATCH = 10_000;
 
 const [{ spec }] = (await once(process, 'message')) as [Extract<Request, { readonly type: 'repeat' }>];
-beginEarlier();
+setClockBack();
 try {
   const resolved = resolveSpec(spec, await registryWith(spec));
   let events: string[] = [];
@@ -30,16 +30,16 @@ try {
 } catch (error) {
   await send({ type: 'error', message: describeError(error), blame: 'momus' });
 }
-// Ends timers and connections that the program has left open.
+// Exit despite any timers and connections that the program has left open.
 process.exit();
 
-/** Resolves once the message is sent, so that it isn't lost with the process. */
+/** Resolves once the message is sent, so that exiting does not lose it. */
 function send(message: WorkerMessage): Promise<void> {
   return new Promise((resolve) => process.send!(message, () => resolve()));
 }
 
 /** Sets back the clock for programs that are imported after this. */
-function beginEarlier(): void {
+function setClockBack(): void {
   const { now } = Date;
   Date.now = () => now() - AGO;
   globalThis.Date = new Proxy(Date, {

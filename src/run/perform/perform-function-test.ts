@@ -10,7 +10,7 @@ import { sabotageOf } from '../mutate/sabotage-of.ts';
 
 const TRIALS = new URL('../snapshots/function-tests/perform-trial.js', import.meta.url);
 
-/** Performs a function test in a process of its own, as its spec says. */
+/** Runs a function test in a separate process. */
 export async function performFunctionTest(
   { spec, declared, file }: FunctionTest,
   listeners: WorkerListeners & { readonly snapshots?: SnapshotUse | undefined },

@@ -35,19 +35,19 @@ import { planFor } from './test-plan.ts';
 export interface PerformListeners
   extends Omit<WorldListeners, 'coverage' | 'lineFileOf' | 'onTraced'>,
     Pick<WorkerListeners, 'onMessage' | 'nodeFlags'> {
-  /** Whether the coverage of programs that are written for the simulator is noted, also in a run that is not steered. */
+  /** Whether to record the coverage of actors even if the run is not steered. */
   readonly coverage?: boolean | undefined;
-  /** Receives each event of the history; may answer `stop`. */
+  /** Receives each event of the history. It may return `stop` to end the run. */
   readonly onEvent?: EventListener | undefined;
-  /** Called when a run in a process of its own begins anew: its events so far count no more. */
+  /** Called when a run in a separate process restarts, which invalidates its earlier events. */
   readonly onRestart?: (() => void) | undefined;
   /** Lets a run of traced servers use snapshots (`snapshotUseOf`). It then reports its events only at its end. */
   readonly snapshots?: SnapshotUse | undefined;
 }
 
 /**
- * Performs one test where it can run: in this thread, or in a process of its own. Nothing is judged yet. Throws a `UsageError` for a fault
- * that the world can't do, and an `InvariantError` if an assertion of Momus has failed.
+ * Runs one test, in this thread or in a separate process, without judging it. Throws a `UsageError` for a fault that
+ * the world does not support, and an `InvariantError` if an internal assertion fails.
  */
 export function performTest(resolved: ResolvedSpec, listeners: PerformListeners = {}): Promise<Performed> {
   return checked(() => performAnywhere(resolved, listeners)).catch((error) => {
@@ -103,12 +103,14 @@ async function performHere(
     readyAt = surveyed.now();
   };
   const world = spec.world === 'virtual' ? { ...surveyed, start } : surveyed;
-  // The copy of a snapshot may continue as a test that cuts the power.
+  // A snapshot of this run may later be resumed as a test that cuts the power.
   if (mayLosePower(resolved) || resumable !== undefined) world.watchResponses?.();
   let failFast = failFastOf(resolved);
   const plan = planFor(resolved, world, random, coverage);
   const attached = resumable?.attach({
-    ...{ plan, boot: boot!, cues: coverage },
+    plan,
+    boot: boot!,
+    cues: coverage,
     isStopped: () => failFast.end !== undefined,
     restartChecks(other, events) {
       failFast = failFastOf(other);
@@ -149,7 +151,7 @@ function failFastOf(resolved: SystemTest): FailFast {
   return new FailFast(endsLoops ? [{ name: 'crashes', online: watchCrashLoops }] : []);
 }
 
-/** Performs a spec in the process of its own that `performTest` has asked: one that sees Node's internal bindings. */
+/** The entry point in the process that `performTest` starts, which has access to Node's internal bindings. */
 export async function perform(
   { spec, folder, snapshots }: RunSpecRequest,
   listeners: Pick<PerformListeners, 'onEvent' | 'onHappening' | 'halt'>,
@@ -159,7 +161,10 @@ export async function perform(
   if (snapshots !== undefined && snapshots !== 'none') {
     const { performCached } = await import('../snapshots/perform-cached.ts');
     const result = await performCached({
-      ...{ spec, use: snapshots, resolve, listeners },
+      spec,
+      use: snapshots,
+      resolve,
+      listeners,
       perform: (resumable, buffers) =>
         performWithLedger(resolve(spec), { ...listeners, ...buffers }, resumable).then(resultOf),
     });

@@ -16,12 +16,12 @@ import { CLIENT_ERROR, PROGRAM_LINE, PROGRAM_OUTPUT } from '../../core/world/pro
 import type { Observation, World } from '../../core/world/world.ts';
 import { ClientErrors } from './client-errors.ts';
 
-/** Time between two reads of the files of real processes, ms. */
+/** Polling interval for the files that real processes write, in ms. */
 const POLL_INTERVAL = 100;
 
 /**
- * The ledger of a spec test: the invariants and uncaught errors that its programs report. They are kept beside the history, which stays as it is
- * without them.
+ * The ledger of a spec test: the invariants and uncaught errors that its programs report. They are stored apart from
+ * the history, so reporting them does not change it.
  */
 export class ProgramLedger {
   private world: World | undefined;
@@ -41,7 +41,7 @@ export class ProgramLedger {
     return this.inboxes.get(node)!.file;
   };
 
-  /** Returns the same world without the observations that belong in this ledger. */
+  /** Wraps a world so that program reports go to this ledger instead of to its observers. */
   watch(world: World): World {
     this.world = world;
     const observe = (listener: (observation: Observation) => void) =>
@@ -61,7 +61,7 @@ export class ProgramLedger {
     return { ...world, observe, run };
   }
 
-  /** Follows the history. */
+  /** Receives each event of the history. */
   onEvent(event: Op): void {
     if (event.process === 'nemesis') this.ledger.observe(event);
   }
@@ -75,16 +75,16 @@ export class ProgramLedger {
     this.recorder.line(this.writers.get(node)!, 'a program', node, line);
   }
 
-  /** The verdicts on everything that the programs have reported; none if they reported nothing. */
+  /** The verdicts on everything that the programs reported. Empty if they reported nothing. */
   verdicts(history: History): Verdict[] {
     this.readInboxes();
     const own = this.recording.history;
-    const ofErrors = [...this.ledger.verdicts(history, undefined), ...this.clientErrors.verdicts()];
-    if (own.length === 0) return ofErrors;
+    const errorVerdicts = [...this.ledger.verdicts(history, undefined), ...this.clientErrors.verdicts()];
+    if (own.length === 0) return errorVerdicts;
     const verdict = runChecker(promises(), own, { budget: DEFAULT_BUDGET });
-    // Its events are no part of the history that reports show.
+    // Drop the event references, because these events are not in the history that reports show.
     const anomalies = verdict.anomalies.map(({ since: _, ...anomaly }) => ({ ...anomaly, ops: [] }));
-    return [{ ...verdict, anomalies }, ...unreadLines(own), ...ofErrors];
+    return [{ ...verdict, anomalies }, ...unreadLines(own), ...errorVerdicts];
   }
 
   close(): void {

@@ -4,8 +4,8 @@ import { CONSOLE_LEVELS } from '../../core/world/happening.ts';
 import { harmless } from '../../report/harmless.ts';
 
 /**
- * Directs `console` in this thread to standard error, and escapes its text as all text from outside. Standard output is for the results of a command,
- * which may be JSON.
+ * Redirects this thread's `console` to standard error, escaping it like all untrusted text. Standard output is reserved
+ * for the command's results, which may be JSON.
  */
 export function showProgramOutput(): void {
   for (const level of CONSOLE_LEVELS)

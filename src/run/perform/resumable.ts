@@ -5,14 +5,14 @@ import type { SystemTest } from '../../core/spec/resolve.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 import type { Boot } from '../snapshots/boot.ts';
 
-/** The parts of a run that depend on more than its world. The copy of a snapshot exchanges them. */
+/** The parts of a run that depend on the test and not only on its world. Resuming a snapshot replaces them. */
 export interface RunParts {
   readonly plan: TestPlan;
   readonly boot: Boot;
   readonly cues: Coverage | undefined;
   /** Whether a fail-fast checker has stopped the run. */
   isStopped(): boolean;
-  /** Replaces the fail-fast checkers by those of another test, and gives them the events so far. */
+  /** Replaces the fail-fast checkers with those of another test, and feeds them the events so far. */
   restartChecks(resolved: SystemTest, events: readonly Op[]): void;
 }
 

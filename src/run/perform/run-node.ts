@@ -1,4 +1,4 @@
-// The process of one node of a simulator's system in the linux world. It is started after each crash, so it imports no more than it needs.
+// The process that runs one actor in the linux world. It restarts after every crash, so it keeps its imports small.
 
 import { deploy } from '../../core/world/deploy.ts';
 import type { System } from '../../core/world/system.ts';

@@ -19,7 +19,7 @@ export function scriptOf(
     if (history.process[i] === NEMESIS) {
       const done = history.pair[i]!;
       if (f === HEAL) end = history.time[done]! + recovery;
-      // A fault that was refused had no effect, and as a script it would be refused before the run.
+      // Omit rejected faults: they had no effect, and a script that contained them would be rejected before it ran.
       else if (done < 0 || history.error(done) === undefined)
         faults.push({ at, kind: f, ...(value as object) } as ScriptedFault);
     } else {

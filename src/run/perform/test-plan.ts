@@ -17,7 +17,7 @@ import { semanticsOf } from '../../core/world/semantics.ts';
 import { wilder } from '../../core/world/system-model.ts';
 import { isSimulated, type World } from '../../core/world/world.ts';
 
-/** The plan of a test in this world: clients and nemeses by the spec, or by its script. */
+/** Builds the plan of a test in a world. Operations and faults come from the spec's generators, or from its script. */
 export function planFor(resolved: SystemTest, world: World, random: RandomStream, cues?: Cues): TestPlan {
   const { spec, workload, workloadOptions } = resolved;
   const { script, concurrency, timeLimit, recovery, settle, timeout } = spec;
@@ -26,7 +26,7 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
   const clients = countingChanges(
     operations === undefined
       ? workload.generator(workloadOptions)
-      : // Clients that have nothing more to do wait for the end.
+      : // Keep the clients alive until the end, after the scripted operations run out.
         any(timeline(operations), sleep(timeLimit + timeout + recovery)),
   );
   return {
@@ -45,7 +45,7 @@ export function planFor(resolved: SystemTest, world: World, random: RandomStream
         : scriptedFaults(script),
     rate: operations === undefined ? spec.rate : null,
     bursts: burstsOf(spec),
-    // A script says itself what is done when.
+    // A script already contains the operations that follow healing.
     afterHealing: operations === undefined ? workload.afterHealing?.(workloadOptions) : undefined,
     random: random.fork('test'),
   };
@@ -55,7 +55,7 @@ function scriptedFaults({ faults }: Script): Generator | null {
   return faults.length === 0 ? null : timeline(nemesisMoves(faults));
 }
 
-/** All nemeses at work together, each with its own random stream. */
+/** Combines the generators of all nemeses, each with its own random stream. */
 function drawnFaults(
   { spec, nemeses, bears, operations }: SystemTest,
   world: World,
@@ -65,8 +65,8 @@ function drawnFaults(
 ): Generator | null {
   if (nemeses.length === 0) return null;
   const faulty = faultyNodes(world.nodes, { bears, model: spec.model }, random.fork('faulty'));
-  const dice = steerer?.load(random) ?? random;
-  // A steered run has cues of its own.
+  const nemesisRandom = steerer?.load(random) ?? random;
+  // A steered run already times its faults by its own cues.
   const byDefault = isSimulated(spec.world) && steerer === undefined && !semanticsOf(spec).timedFaults;
   // A clock that is reset late would drift beyond the model's bound.
   const bursts = spec.model.clockError === undefined ? burstsOf(spec) : undefined;
@@ -80,7 +80,7 @@ function drawnFaults(
       primaries: () => world.primaries(),
       acknowledged,
       hasEvents: isSimulated(spec.world),
-      random: dice.fork(`${i}/${nemesis.name}`),
+      random: nemesisRandom.fork(`${i}/${nemesis.name}`),
       model: spec.beyondModel ? wilder(spec.model, nemesis.permits(parameters)) : spec.model,
       parameters,
     });

@@ -2,9 +2,9 @@ import type { Grudge, NodeId } from '../../core/faults/fault.ts';
 import type { ScriptedFault } from '../../core/spec/script.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 
-/** The test without its last node: clients send their operations to other nodes, and faults that hit it are left out. */
+/** Removes a test's last node. Its operations move to other nodes, and its faults are dropped. */
 export function withoutLastNode(spec: ScriptedSpec): ScriptedSpec {
-  const gone: NodeId = `n${spec.nodes}`;
+  const removed: NodeId = `n${spec.nodes}`;
   const { operations, faults } = spec.script;
   return {
     ...spec,
@@ -12,30 +12,30 @@ export function withoutLastNode(spec: ScriptedSpec): ScriptedSpec {
     script: {
       ...spec.script,
       operations: operations.map((op) =>
-        op.node === gone ? { ...op, node: `n${(op.thread % (spec.nodes - 1)) + 1}` } : op,
+        op.node === removed ? { ...op, node: `n${(op.thread % (spec.nodes - 1)) + 1}` } : op,
       ),
-      faults: faults.flatMap((fault) => withoutNode(fault, gone)),
+      faults: faults.flatMap((fault) => withoutNode(fault, removed)),
     },
   };
 }
 
-/** The fault without one of the nodes that it hits; none where it hits no other. */
-export function withoutNode(fault: ScriptedFault, gone: NodeId): ScriptedFault[] {
-  if ('node' in fault && fault.node === gone) return [];
+/** Removes a node from a fault. Returns an empty list if the fault then affects nothing. */
+export function withoutNode(fault: ScriptedFault, removed: NodeId): ScriptedFault[] {
+  if ('node' in fault && fault.node === removed) return [];
   if ('grudge' in fault && fault.grudge !== undefined) {
-    const grudge = withoutMember(fault.grudge, gone);
+    const grudge = withoutMember(fault.grudge, removed);
     return Object.keys(grudge).length === 0 ? [] : [{ ...fault, grudge } as ScriptedFault];
   }
   if ('links' in fault && fault.links !== undefined) {
-    const links = fault.links.filter((link) => !link.includes(gone));
+    const links = fault.links.filter((link) => !link.includes(removed));
     return links.length === 0 ? [] : [{ ...fault, links } as ScriptedFault];
   }
   return [fault];
 }
 
-function withoutMember(grudge: Grudge, gone: NodeId): Grudge {
+function withoutMember(grudge: Grudge, removed: NodeId): Grudge {
   const left = Object.entries(grudge)
-    .filter(([to]) => to !== gone)
-    .map(([to, senders]): [NodeId, NodeId[]] => [to, senders.filter((from) => from !== gone)]);
+    .filter(([to]) => to !== removed)
+    .map(([to, senders]): [NodeId, NodeId[]] => [to, senders.filter((from) => from !== removed)]);
   return Object.fromEntries(left.filter(([, senders]) => senders.length > 0));
 }

@@ -8,10 +8,10 @@ import { MARGIN, seedsLike, type Violation } from './shrink.ts';
 const BEFORE: Nanos = 500 * MILLISECOND;
 const AFTER: Nanos = SECOND;
 
-/** The fewest and the most variants of an excerpt. */
+/** The minimum and maximum number of variants of an excerpt. */
 const VARIANTS = { min: 3, max: 5 } as const;
 
-/** The times that place an excerpt. */
+/** The times that determine where an excerpt starts. */
 export interface Bounds {
   /** When the servers are ready. */
   readonly readyAt: Nanos;
@@ -20,14 +20,15 @@ export interface Bounds {
 }
 
 /**
- * Excerpts of a slow test that skip the time before its violation: they begin, as soon as the servers are ready, with the relevant faults and
- * operations. One has only the operations of the counterexample, another has all. A different node may lead at that earlier time, so
- * further variants rotate the nodes. They cost a fraction of the whole test, and so do all later trials if one fails.
+ * Excerpts of a slow test that skip the time before its violation: the relevant faults and operations start as soon as
+ * the servers are ready. One excerpt has only the counterexample's operations, and another has all of them. A different
+ * node may be the leader at that earlier time, so further variants rotate the nodes. An excerpt costs a fraction of the
+ * whole test, and if one fails, so do all later trials, which derive from it.
  */
 export function lastMoments(spec: ScriptedSpec, violation: Violation, bounds: Bounds): ScriptedSpec[] {
-  const { operations: proof, complete } = violation;
+  const { operations: counterexample, complete } = violation;
   const { readyAt, from: first } = bounds;
-  // An excerpt must include a part of the time with faults.
+  // An excerpt must overlap the fault phase.
   if (!Number.isFinite(complete) || first >= readyAt + spec.timeLimit) return [];
   const excerpt = (operations: readonly ScriptedOperation[], from: Nanos, until: Nanos): ScriptedSpec => {
     const isInside = ({ at }: { readonly at: Nanos }) => at >= from && at <= until;
@@ -39,14 +40,14 @@ export function lastMoments(spec: ScriptedSpec, violation: Violation, bounds: Bo
     return broughtForward(endedAt({ ...spec, script }, until, readyAt), from, Math.max(0, from - readyAt));
   };
   const { operations } = spec.script;
-  const bare = excerpt([...proof], first - SHORT_GAP, complete + MARGIN);
+  const bare = excerpt([...counterexample], first - SHORT_GAP, complete + MARGIN);
   if (first - BEFORE - readyAt < SECOND) return [bare];
   const both = [bare, excerpt(operations, first - BEFORE, complete + AFTER)];
   const seeds = seedsLike(spec.seed).slice(0, Math.min(VARIANTS.max, Math.max(VARIANTS.min, spec.nodes)));
   return seeds.flatMap((seed, i) => both.map((one) => ({ ...rotated(one, i), seed })));
 }
 
-/** The test with each node's operations and faults moved to the node `by` places further. */
+/** Moves the operations and faults of each node n(i) to node n(i + by), wrapping around. */
 function rotated(spec: ScriptedSpec, by: number): ScriptedSpec {
   const name = (text: string) =>
     text.replace(/^n(\d+)$/, (_, number) => `n${((Number(number) - 1 + by) % spec.nodes) + 1}`);

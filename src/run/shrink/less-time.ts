@@ -1,16 +1,16 @@
 import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import type { ScriptedSpec } from './scripted-spec.ts';
 
-/** Number of gaps in the schedule that are shortened, the longest first. */
+/** Maximum number of gaps in the schedule to shorten, longest first. */
 const MAX_GAPS = 12;
 
-/** Gaps up to this length stay. */
+/** Gaps up to this length are not shortened. */
 export const SHORT_GAP: Nanos = 100 * MILLISECOND;
 
-/** Time between the last operation or fault and the end, in which these can have their effect. */
+/** The time left after the last operation or fault, so that it can take effect. */
 const AFTERMATH: Nanos = SECOND;
 
-/** The test with an end soon after its last operation or fault. `start`: the time from which its time limit counts. */
+/** Ends the test soon after its last operation or fault. Its time limit counts from `start`. */
 export function endedEarly(spec: ScriptedSpec, start: Nanos = 0): ScriptedSpec {
   const { operations, faults } = spec.script;
   const last = Math.max(start, ...operations.map(({ at }) => at), ...faults.map(({ at }) => at));
@@ -23,23 +23,23 @@ export function startOf({ script: { operations, faults } }: ScriptedSpec): Nanos
   return Math.min(operations[0]?.at ?? Number.POSITIVE_INFINITY, faults[0]?.at ?? Number.POSITIVE_INFINITY);
 }
 
-/** The test with its end at this time, without recovery and quiet time; the same test if its faults have ended by then. */
+/** Ends the test at `end`, without recovery or settling time. Returns it unchanged if that would not shorten it. */
 export function endedAt(spec: ScriptedSpec, end: Nanos, start: Nanos): ScriptedSpec {
   const timeLimit = Math.ceil((end - start) / MILLISECOND) * MILLISECOND;
   return timeLimit > 0 && timeLimit < spec.timeLimit ? { ...spec, timeLimit, recovery: 0, settle: 0 } : spec;
 }
 
-/** The test without time for clients after the healing. */
+/** The test without its recovery phase, or no candidate if it has none. */
 export function withoutRecovery(spec: ScriptedSpec): ScriptedSpec[] {
   return spec.recovery === 0 ? [] : [{ ...spec, recovery: 0 }];
 }
 
-/** The test with less quiet time before the final reads. */
+/** Variants of the test with less settling time before the final reads. */
 export function settledLess(spec: ScriptedSpec): ScriptedSpec[] {
   return [0, SECOND].filter((settle) => settle < spec.settle).map((settle) => ({ ...spec, settle }));
 }
 
-/** The ends of the longest gaps in which neither operation nor fault begins. */
+/** The end times of the longest gaps in which no operation or fault starts. */
 export function longGaps({ script: { operations, faults } }: ScriptedSpec): Nanos[] {
   const times = [0, ...operations.map(({ at }) => at), ...faults.map(({ at }) => at)].sort((a, b) => a - b);
   return times
@@ -50,7 +50,7 @@ export function longGaps({ script: { operations, faults } }: ScriptedSpec): Nano
     .map(({ end }) => end);
 }
 
-/** The test with all operations and faults from some moment on moved forward in time. */
+/** Moves all operations and faults at or after `from` earlier by `by`. */
 export function broughtForward(spec: ScriptedSpec, from: Nanos, by: Nanos): ScriptedSpec {
   const moved = <T extends { readonly at: Nanos }>(move: T): T =>
     move.at >= from ? { ...move, at: move.at - by } : move;

@@ -1,13 +1,13 @@
 /**
- * Finds the first of some smaller candidates that still shows the failure; -1 if none does. It may try several at once, but its answer must
- * not depend on that.
+ * Returns the index of the first candidate that still shows the failure, or -1. It may try several candidates in
+ * parallel, but the result must not depend on that.
  */
 export type FirstThatShows<T> = (candidates: readonly T[]) => Promise<number>;
 
 /**
- * A smallest part of a list that still shows a failure, by delta debugging (Zeller and Hildebrandt, Simplifying and isolating failure-inducing input,
- * 2002, figure 4, complements only): removes halves, quarters ... single items, as long as that helps. No single item can be removed from the result.
- * `needsSome`: the empty list is unlikely to show the failure, so it is tried last instead of first.
+ * Minimizes a list that shows a failure, by delta debugging (Zeller and Hildebrandt, Simplifying and isolating
+ * failure-inducing input, 2002, figure 4, complements only). It removes halves, then quarters, down to single items, so
+ * the result is 1-minimal. With `needsSome`, the empty list is unlikely to fail, and is tried last instead of first.
  */
 export async function minimize<T>(
   items: readonly T[],
@@ -34,7 +34,7 @@ export async function minimize<T>(
   return needsSome && (await needsNone()) ? [] : left;
 }
 
-/** The bounds of `parts` pieces of about the same size, the last first, because late items are more often needless. */
+/** The bounds of `parts` chunks of about equal size. The last comes first, as late items are more often irrelevant. */
 function cutsOf(length: number, parts: number): [from: number, to: number][] {
   const bound = (i: number) => Math.floor((i * length) / parts);
   return Array.from({ length: parts }, (_, i): [number, number] => [bound(i), bound(i + 1)]).reverse();
@@ -44,7 +44,7 @@ function without<T>(items: readonly T[], from: number, to: number): readonly T[]
   return [...items.slice(0, from), ...items.slice(to)];
 }
 
-/** Tries no candidate twice. Candidates are compared as JSON, and `first` is known to show the failure. */
+/** Memoizes `firstThatShows`, comparing candidates as JSON. `first` is already known to show the failure. */
 export function withoutRepeats<T>(firstThatShows: FirstThatShows<T>, first: T): FirstThatShows<T> {
   const shows = new Map([[JSON.stringify(first), true]]);
   return async (candidates) => {

@@ -24,13 +24,13 @@ export interface ShrinkFunctionOptions extends Pick<ShrinkRunOptions, 'pool' | '
   readonly onStep: (what: string, run: SmallRun, runs: number) => void;
 }
 
-/** Number of seeds with which each smaller value of a parameter is tried, because it changes the draws of the test. */
+/** Number of seeds to try for each smaller parameter value, since a parameter changes the test's random choices. */
 const SEEDS_FOR_PARAMETERS = 5;
 
 /**
- * A smallest run of a function test that fails as one with these faults did, and the number of runs that the search took. It has the fewest
- * faults, on the fewest hosts, the smallest parameters and the least time. The code of the test stays as it is: only its author knows which
- * parts can be left out.
+ * Shrinks a failed run of a function test, and returns the result with the number of runs that the search took. It
+ * minimizes the faults, the hosts that they affect, the parameters and the duration. The test's code is not changed,
+ * because only its author knows which parts can be removed.
  */
 export async function shrinkFunctionTest(
   { spec, verdicts, counts }: Outcome,
@@ -41,7 +41,7 @@ export async function shrinkFunctionTest(
   let runs = 0;
   let events = 0;
   let best: SmallRun = { spec: { ...withoutPace(spec), script: { ...spec.script, faults } }, counts };
-  /** Takes the first of these tests that fails; returns its index, or -1. */
+  /** Makes the first failing candidate the new best. Returns its index, or -1. */
   const attempt = async (candidates: readonly FunctionSpec[]): Promise<number> => {
     const { found, tried, spent } = await firstFailing(candidates, failure, pool, MAX_EVENTS - events);
     runs += tried;
@@ -71,7 +71,7 @@ export async function shrinkFunctionTest(
   };
 
   onStep('as recorded', best, runs);
-  // In steady mode the chance of a message doesn't depend on others, so that more can be left out.
+  // In steady mode each message has independent randomness, so more can be removed.
   await attempt(withSeeds({ ...best.spec, script: { ...best.spec.script, steady: true } }));
   onStep('steady', best, runs);
   for (const [what, shrink] of [
@@ -90,8 +90,8 @@ export async function shrinkFunctionTest(
 }
 
 /** The test under its own seed, and under others derived from it. */
-function withSeeds(spec: FunctionSpec, most = Number.POSITIVE_INFINITY): FunctionSpec[] {
+function withSeeds(spec: FunctionSpec, limit = Number.POSITIVE_INFINITY): FunctionSpec[] {
   return seedsLike(spec.seed)
-    .slice(0, most)
+    .slice(0, limit)
     .map((seed) => ({ ...spec, seed }));
 }

@@ -22,7 +22,7 @@ import { withoutPace } from './without-pace.ts';
 export interface Failure {
   readonly checker: string;
   readonly kind: string;
-  /** The error of the anomaly without its numbers, where the kind alone says little. */
+  /** The anomaly's error with its numbers masked, for kinds that are too general on their own. */
   readonly message?: string | undefined;
 }
 
@@ -37,7 +37,7 @@ export function failureOf({
   return undefined;
 }
 
-/** The first anomaly of a run; if it is an error, only the same error counts. */
+/** The failure to match, from a run's first anomaly. For an error, only the same error matches. */
 export function likeFirst(outcome: Pick<Outcome, 'verdicts'>): Failure {
   const failure = failureOf(outcome);
   if (failure === undefined) throw new Error('nothing is wrong in this run');
@@ -45,18 +45,18 @@ export function likeFirst(outcome: Pick<Outcome, 'verdicts'>): Failure {
   return { checker, kind, message: isError(kind) ? errorIn(verdict.anomalies[0]!.message) : undefined };
 }
 
-/** Budget of a search, in simulated events of all runs. Time would give another result on each machine. */
+/** The search budget, in simulated events over all runs. A time budget would give different results on each machine. */
 export const MAX_EVENTS = 20_000_000;
 /** How much later a slow test may fail in steady mode. */
 const LATER: Nanos = 2 * SECOND;
 /** Cost of starting a run, in events. */
-const EVENTS_OF_A_START = 1_000;
+const STARTUP_COST = 1_000;
 
 export interface ShrinkRunOptions {
   readonly pool: RunPool;
   /** When the traced servers were ready; default: at the first operation or fault. */
   readonly readyAt?: Nanos | undefined;
-  /** Repeats a stored run whose failure the first trials have not reproduced. Resolves to the new run if that differs. */
+  /** Replays a stored run whose failure the first trials did not reproduce. Resolves to the new run if it differs. */
   readonly replay?:
     | (() => Promise<{ readonly outcome: Outcome; readonly history: History } | undefined>)
     | undefined;
@@ -65,15 +65,15 @@ export interface ShrinkRunOptions {
   readonly onSmaller?: ((spec: TestSpec, kind: string) => void) | undefined;
 }
 
-/** A run of the smallest test from time zero, which needs no repetition. */
+/** A run of the smallest test that used no snapshot, and so need not be repeated. */
 export interface ConfirmedRun {
   readonly outcome: Outcome;
   readonly history: History;
 }
 
 /**
- * A smallest test that fails as this run did, and the number of runs that the search took. It must be a run of the simulator: only a test
- * with the same result each time shows whether a part is needed.
+ * Shrinks a failed run to a minimal test that fails in the same way, and counts the runs that the search took. The run
+ * must be simulated, because only a deterministic test shows whether a part is needed.
  */
 export async function shrinkRun(
   outcome: Pick<Outcome, 'spec' | 'verdicts'>,
@@ -94,7 +94,7 @@ export async function shrinkRun(
   onStep?.('as recorded', recorded, 0);
   const { readyAt = startOf(recorded) } = options;
   const [likely, others] = isSlow
-    ? slowBeginnings(recorded, failure.verdict, history, readyAt)
+    ? slowStartingPoints(recorded, failure.verdict, history, readyAt)
     : [[], steadied(recorded)];
   let steady = await firstFailing(likely, failure, pool);
   let runs = steady.tried;
@@ -117,7 +117,7 @@ export async function shrinkRun(
   if (steady.found !== undefined) onSmaller?.(spec, failure.kind);
   let last: FailedRun<ScriptedSpec> | undefined;
   const firstThatFails: FirstThatShows<ScriptedSpec> = async (candidates) => {
-    // A slow search ends with fewer clients. No snapshot fits that run, and no later run would use its snapshots.
+    // A slow search's last step reduces the clients. No snapshot matches that run, and no later run could use a new one.
     const isLast = isSlow && candidates.every(({ concurrency }) => concurrency !== spec.concurrency);
     const { found, tried, spent } = await firstFailing(
       candidates,
@@ -143,7 +143,7 @@ export async function shrinkRun(
   return { spec: small, runs, confirmed };
 }
 
-/** A run with the failure that is looked for, and its verdict. */
+/** A run that shows the target failure, and its verdict. */
 interface FailedRun<S> {
   readonly spec: S;
   readonly verdict: Verdict;
@@ -160,8 +160,8 @@ interface Found<S> {
 }
 
 /**
- * The test in steady mode, in which the randomness of a message doesn't depend on other messages, under several seeds. Far more can be left
- * out of such a test.
+ * Variants of the test in steady mode, under several seeds. In steady mode a message's randomness does not depend on
+ * other messages, so far more can be removed.
  */
 function steadied(recorded: ScriptedSpec): ScriptedSpec[] {
   return seedsLike(recorded.seed).map((seed) => {
@@ -169,8 +169,8 @@ function steadied(recorded: ScriptedSpec): ScriptedSpec[] {
   });
 }
 
-/** The tests in steady mode with which a search over slow runs may begin: first the cheap or likely ones, then the others. */
-function slowBeginnings(
+/** The steady-mode starting points for shrinking a slow test: the cheap or likely ones, and then the rest. */
+function slowStartingPoints(
   recorded: ScriptedSpec,
   verdict: Verdict,
   history: History,
@@ -191,14 +191,14 @@ function slowBeginnings(
 }
 
 /**
- * The first of these tests that fails, in their order. Several run at once, which makes no difference to the result. None once `most`
- * events were spent, or the pool was stopped.
+ * Finds the first of these tests that shows the failure. Several run in parallel, which does not affect the result. The
+ * search gives up once `budget` events are spent or the pool is stopped.
  */
 export async function firstFailing<S extends TestSpec>(
   specs: readonly S[],
   failure: Failure,
   pool: RunPool,
-  most = Number.POSITIVE_INFINITY,
+  budget = Number.POSITIVE_INFINITY,
   skipsSnapshots = false,
 ): Promise<Found<S>> {
   let spent = 0;
@@ -209,8 +209,8 @@ export async function firstFailing<S extends TestSpec>(
       some.map((spec) => performOne(spec, pool, true, skipsSnapshots)),
     )) {
       // There are no results once the pool was stopped.
-      if (result === undefined || spent >= most) return { found: undefined, tried, spent };
-      spent += EVENTS_OF_A_START + eventsOf(result);
+      if (result === undefined || spent >= budget) return { found: undefined, tried, spent };
+      spent += STARTUP_COST + eventsOf(result);
       const found = failing(specs[tried]!, result, failure);
       tried++;
       if (found !== undefined) return { found, tried, spent };
@@ -219,7 +219,7 @@ export async function firstFailing<S extends TestSpec>(
   return { found: undefined, tried, spent };
 }
 
-/** Performs one test in a thread; its history comes back if the run fails. Undefined once the pool was stopped. */
+/** Runs one test in a pool thread. The result includes the history if the run fails. Undefined if the pool was stopped. */
 export async function performOne(
   spec: TestSpec,
   pool: RunPool,
@@ -234,42 +234,42 @@ function eventsOf(result: RunResult): number {
   return result.state === 'judged' ? (result.outcome.counts.events ?? 0) : 0;
 }
 
-/** The run, if this checker found this anomaly in it. */
+/** The run as a `FailedRun`, if it shows the target failure. */
 function failing<S>(spec: S, result: RunResult, failure: Failure): FailedRun<S> | undefined {
   if (result.state !== 'judged' || result.history === undefined) return undefined;
   const verdict = result.outcome.verdicts.find((one) => one.checker === failure.checker);
   const anomaly = verdict?.anomalies.find((one) => isLike(failure, one));
   if (verdict === undefined || anomaly === undefined) return undefined;
-  // Only this anomaly stays, since the proof is taken from the first.
+  // Keep only this anomaly, because the counterexample is taken from the first one.
   const { outcome } = result;
   return { spec, verdict: { ...verdict, anomalies: [anomaly] }, outcome, history: result.history };
 }
 
-/** Whether an anomaly of this kind is an error of a test or a program, which stands in its message. */
+/** Whether anomalies of this kind are errors of a test or program, with the error in their message. */
 export function isError(kind: string): boolean {
   return kind === 'failed' || kind === 'crashed';
 }
 
-/** Whether an anomaly of the same checker is the failure that is looked for. */
+/** Whether an anomaly from the same checker matches the target failure. */
 export function isLike({ kind, message }: Failure, anomaly: Anomaly): boolean {
   return anomaly.kind === kind && (message === undefined || errorIn(anomaly.message) === message);
 }
 
-/** The error in a message, without its numbers, and without where and how often programs crashed by it: by that similar ones are recognized. */
+/** Normalizes an error message for comparison: removes the "X crashed N times" prefix and masks all numbers. */
 function errorIn(message: string): string {
   return message
     .replace(/^.+? crashed (once|\d+ times).*?: /, '')
     .replace(/0x[\da-f]+|\b(?=[a-f]*\d)[\da-f]+\b|\d+/gi, '#');
 }
 
-/** The history of a run that came back whole. */
+/** Parses the history that a pool thread returned. */
 export function historyOf({ history }: { readonly history: string }): History {
   const decoder = new JsonlDecoder('a run');
   decoder.push(history);
   return decoder.end().history;
 }
 
-/** The violation that an anomaly proves, in terms of the scripted operations. */
+/** The scripted operations in a verdict's first anomaly, and the time of that anomaly's last event. */
 function violationOf(
   { anomalies: [first] }: Verdict,
   history: History,

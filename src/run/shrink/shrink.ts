@@ -17,9 +17,9 @@ import type { ScriptedSpec } from './scripted-spec.ts';
 
 /** The violation that smaller tests must still show. */
 export interface Violation {
-  /** The scripted operations that prove it, without final reads. */
+  /** The scripted operations of the counterexample, without final reads. */
   readonly operations: ReadonlySet<ScriptedOperation>;
-  /** The time at which its proof is complete. */
+  /** The time of the counterexample's last event. */
   readonly complete: Nanos;
 }
 
@@ -35,8 +35,8 @@ export interface ShrinkOptions {
 }
 
 /**
- * A smallest test that still fails in the same way. It loses the operations and faults after the proof, then as many faults, operations,
- * nodes, clients and as much time as possible, in this order, and at last again faults and operations.
+ * Shrinks a test to a minimal one that fails in the same way. It first drops everything after the counterexample. Then
+ * it minimizes faults, operations, nodes, clients and time, in that order, and finally faults and operations again.
  */
 export async function shrink(
   first: ScriptedSpec,
@@ -79,7 +79,7 @@ export async function shrink(
   }
   onStep('the proof', spec);
   await fewer('faults');
-  if (isSlow) await fewerBeside(violation.operations);
+  if (isSlow) await fewerOutside(violation.operations);
   await fewer('operations');
   // The test has just passed without faults, and each number of nodes costs a slow test another start of its servers.
   const needsFault = isSlow && spec.script.faults.length > 0;
@@ -90,18 +90,18 @@ export async function shrink(
   onStep('time', spec);
   await fewer('faults');
   await fewer('operations');
-  // Snapshots fit only one number of clients.
+  // This comes last for slow tests, because a snapshot is valid for only one number of clients.
   if (isSlow) await fewerClients();
   return spec;
 
-  /** Few of the other operations are needed, so a search among them alone takes far fewer runs. */
-  async function fewerBeside(proof: ReadonlySet<ScriptedOperation>): Promise<void> {
+  /** Minimizes the operations outside the counterexample. Few are needed, so this takes far fewer runs than a full search. */
+  async function fewerOutside(counterexample: ReadonlySet<ScriptedOperation>): Promise<void> {
     const { operations } = spec.script;
     const withOthers = (others: readonly ScriptedOperation[]): ScriptedSpec => {
-      const kept = new Set([...proof, ...others]);
+      const kept = new Set([...counterexample, ...others]);
       return { ...spec, script: { ...spec.script, operations: operations.filter((op) => kept.has(op)) } };
     };
-    const others = operations.filter((op) => !proof.has(op));
+    const others = operations.filter((op) => !counterexample.has(op));
     spec = withOthers(await minimize(others, (lists) => firstThatFails(lists.map(withOthers))));
   }
 
@@ -126,11 +126,12 @@ export async function shrink(
   }
 }
 
-/** Number of further seeds with which a smaller test is tried, since it may need other chance. */
+/** Number of extra seeds to try for a smaller test, which may need different random choices to fail. */
 const OTHER_SEEDS = 20;
 
-/** The number of seeds for a jump if runs are slow, and the time for which they go on after the proof. */
+/** Number of seeds to try for a jump if runs are slow. */
 const FEW_SEEDS = 3;
+/** How long a slow test continues after its counterexample. */
 export const MARGIN: Nanos = 200 * MILLISECOND;
 
 /** A seed, and further ones derived from it. */
@@ -139,25 +140,27 @@ export function seedsLike(seed: Seed): Seed[] {
 }
 
 /**
- * Much smaller tests that often fail already, the smallest first: only the operations of the proof, only those on its objects, each also
- * under other seeds, and at last all operations until the proof is complete.
+ * Much smaller candidates that often still fail, smallest first: only the counterexample's operations, then only the
+ * operations on its keys (each under several seeds), and finally all operations up to the counterexample's end.
  */
 function jumps(
   spec: ScriptedSpec,
-  { operations: proof, complete }: Violation,
+  { operations: counterexample, complete }: Violation,
   seeds: readonly Seed[],
 ): ScriptedSpec[] {
   const { operations, faults } = spec.script;
-  const keys = new Set([...proof].map(({ key }) => key));
+  const keys = new Set([...counterexample].map(({ key }) => key));
   const until = faults.filter(({ at }) => at <= complete);
   const early = operations.filter(({ at }) => at <= complete);
   const only = (list: readonly ScriptedOperation[]) =>
     endedEarly({ ...spec, script: { ...spec.script, operations: list, faults: until } });
-  const leaps = [early.filter((op) => proof.has(op)), early.filter(({ key }) => keys.has(key))].map(only);
+  const leaps = [early.filter((op) => counterexample.has(op)), early.filter(({ key }) => keys.has(key))].map(
+    only,
+  );
   return [...leaps.flatMap((leap) => seeds.map((seed) => ({ ...leap, seed }))), only(early)];
 }
 
-/** The test on one node, two, three ... */
+/** Variants of the test with fewer nodes, starting with one. */
 function onFewerNodes(spec: ScriptedSpec): ScriptedSpec[] {
   const out: ScriptedSpec[] = [];
   for (let smaller = spec; smaller.nodes > 1; ) {
@@ -167,7 +170,7 @@ function onFewerNodes(spec: ScriptedSpec): ScriptedSpec[] {
   return out;
 }
 
-/** The test with its operations on as few client threads as it uses. */
+/** Renumbers the client threads so that unused ones disappear. */
 function onFewestThreads(spec: ScriptedSpec): ScriptedSpec {
   const { operations } = spec.script;
   const used = [...new Set(operations.map(({ thread }) => thread))].sort((a, b) => a - b);

@@ -3,14 +3,14 @@ import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { MILLISECOND, type Nanos, SECOND } from '../../core/world/nanos.ts';
 import { withoutNode } from './fewer-nodes.ts';
 
-/** A function test with a script, whose faults it injects in the place of those that it would draw. */
+/** A function test with a script, whose faults replace the randomly drawn ones. */
 export type FunctionSpec = TestSpec & { readonly script: Script };
 
 export function withFaults(spec: FunctionSpec, faults: readonly ScriptedFault[]): FunctionSpec {
   return { ...spec, script: { ...spec.script, faults } };
 }
 
-/** Tests whose faults spare one more host, for each host that they hit. */
+/** For each host that a fault affects, a variant whose faults spare that host. */
 export function sparingOneMore(spec: FunctionSpec): FunctionSpec[] {
   const { faults } = spec.script;
   const hit = new Set(faults.flatMap(hitBy));
@@ -38,10 +38,10 @@ export function withLess(spec: FunctionSpec, parameter: string): FunctionSpec[] 
     .map((value) => ({ ...spec, systemParameters: { ...spec.systemParameters, [parameter]: value } }));
 }
 
-/** Times between the last fault and the repair of all, in which faults still have their effect. */
+/** Candidate delays between the last fault and the final heal, which give the faults time to take effect. */
 const AFTERMATHS: readonly Nanos[] = [MILLISECOND, 100 * MILLISECOND, SECOND];
 
-/** Tests that undo all faults sooner after the last. */
+/** Variants that heal sooner after the last fault. */
 export function waitingLess(spec: FunctionSpec): FunctionSpec[] {
   const { faults, until = Number.POSITIVE_INFINITY } = spec.script;
   const last = Math.max(0, ...faults.map(({ at }) => at));
@@ -50,7 +50,7 @@ export function waitingLess(spec: FunctionSpec): FunctionSpec[] {
     .map((sooner) => ({ ...spec, script: { ...spec.script, until: sooner } }));
 }
 
-/** Tests with a shorter gap before this fault, so that it and all later ones come sooner. */
+/** Variants with a shorter gap before fault `i`, so that it and all later faults come sooner. */
 export function sooner(spec: FunctionSpec, i: number): FunctionSpec[] {
   const { faults, until } = spec.script;
   const gap = faults[i]!.at - (faults[i - 1]?.at ?? 0);

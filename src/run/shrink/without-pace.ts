@@ -1,7 +1,7 @@
 import type { TestSpec } from '../../core/spec/test-spec.ts';
 import { NO_STEERING } from '../../core/world/steering.ts';
 
-/** A spec whose faults are to come from a script. Of its steering only the branches still count. */
+/** Prepares a spec for scripted faults by removing all steering except its branches. */
 export function withoutPace({ steering, ...spec }: TestSpec): TestSpec {
   if (steering === undefined || steering.branches.length === 0) return spec;
   return { ...spec, steering: { ...NO_STEERING, branches: steering.branches } };

@@ -5,11 +5,11 @@ import type { RecordedRun } from '../../store/recorded-run.ts';
 
 /** The comparison of a replay with the recorded run. */
 export type Comparison =
-  /** Equal in all events that were recorded; these are not all where the run was cut short. */
+  /** All recorded events are equal. If the run was cut short, the replay may have more. */
   | { readonly same: true; readonly events: number; readonly cutShort: boolean }
   | { readonly same: false; readonly difference: Difference };
 
-/** The first event at which two histories differ: its index, and the event of each as JSON, absent where that history has ended. */
+/** The first event at which two histories differ. Each side is JSON, or undefined if that history has ended. */
 export interface Difference {
   readonly index: number;
   readonly recorded: string | undefined;
@@ -33,14 +33,14 @@ export async function compareRuns(
   return { same: false, difference };
 }
 
-/** Index of the first event at which two histories differ; the length of both where they are equal. */
+/** The index of the first event at which two histories differ, or the shorter length if one is a prefix. */
 export function firstDifference(a: History, b: History): number {
   const common = Math.min(a.length, b.length);
   for (let i = 0; i < common; i++) if (eventAt(a, i) !== eventAt(b, i)) return i;
   return common;
 }
 
-/** The first event before a moment at which two runs differ; undefined where they are the same until then. */
+/** The first event before time `at` at which two runs differ, or undefined if they agree until then. */
 export function differenceBefore(at: Nanos, recorded: History, replayed: History): Difference | undefined {
   const lengthOf = ({ time, length }: History) => {
     const after = time.subarray(0, length).findIndex((one) => one >= at);

@@ -6,12 +6,13 @@ import { REPORT_FILE } from '../../store/run-folder.ts';
 import { DEFAULT_STORE, Store } from '../../store/store.ts';
 import { writePage } from '../page/write-page.ts';
 
-/** Kinds of failures that already have a page: those of other seeds would show the same. */
+/** The failure kinds that already have a page. A page for another seed would add little. */
 const shown = new Set<string>();
 
 /**
- * Stores a failed run of a test runner in the store of the current folder, with a page for the first failure of each kind. Returns its place; nothing
- * where the disk fails, so that the message of the test is shown all the same. `replay`: the command that repeats the run, where its spec can't.
+ * Stores a test runner's failed run in the current directory's store, and writes a page for the first failure of each
+ * kind. Returns the run's location, or an empty object after a disk error so that the test's own message is still shown.
+ * `replay` is the command that reproduces the run, if its spec cannot.
  */
 export async function keepFailure(
   outcome: Outcome,

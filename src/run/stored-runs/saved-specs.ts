@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import { statsAt } from '../../core/runtime/stats-at.ts';
 
-/** The spec files of a folder, sorted by name. Throws a `UsageError` when there is no such folder or nothing in it. */
+/** The spec files in a directory, sorted by name. Throws a `UsageError` if the directory is missing or has none. */
 export function savedSpecs(dir: string): string[] {
   const stats = statsAt(dir);
   if (stats === undefined)

@@ -7,8 +7,8 @@ import type { Store } from '../../store/store.ts';
 const CUT_SHORT = 'the run was cut short, so nothing was checked';
 
 /**
- * The record of a run in the store, by its id or its path, made without loading its system. `momus`: the command by which this user calls Momus.
- * Throws a `UsageError` where there is no such run, or it can't be read.
+ * Builds the record of a stored run, given by id or path, without loading its system. `momus` is the command that the
+ * user runs Momus with. Throws a `UsageError` if the run does not exist or cannot be read.
  */
 export async function storedRecord(store: Store, run: string, momus: string): Promise<RunRecord> {
   const place = store.place(run);

@@ -19,7 +19,7 @@ export interface Following {
   trail(): DataTrail | undefined;
 }
 
-/** Prepares to follow the first value that the violations of a run miss; undefined if they miss none. */
+/** Prepares to trace the first lost write among a run's violations. Returns undefined if there is none. */
 export function followLostValue(verdicts: readonly Verdict[], history: History): Following | undefined {
   const mayBeDestroyed = faultsOf(history).spans.some(({ kind }) => destroysData(kind));
   const lost = verdicts
