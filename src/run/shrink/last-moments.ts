@@ -23,7 +23,7 @@ export interface Bounds {
  * Excerpts of a slow test that skip the time before its violation: the relevant faults and operations start as soon as
  * the servers are ready. One excerpt has only the counterexample's operations, and another has all of them. A different
  * node may be the leader at that earlier time, so further variants rotate the nodes. An excerpt costs a fraction of the
- * whole test, and if one fails, so do all later trials, which derive from it.
+ * whole test, and if one fails, all later trials are just as cheap.
  */
 export function lastMoments(spec: ScriptedSpec, violation: Violation, bounds: Bounds): ScriptedSpec[] {
   const { operations: counterexample, complete } = violation;

@@ -2,7 +2,7 @@ import { thrownBy } from '../../core/errors/thrown.ts';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { Deployment } from '../../core/world/system.ts';
 
-/** The result of a user's `deploy`, checked. Throws a `UsageError` that begins with `where` if it has the wrong shape, or `deploy` throws. */
+/** Calls a user's `deploy` and validates the result. Throws a `UsageError` prefixed with `where` if either step fails. */
 export function checkedDeploy(deploy: () => Deployment, where: string): Deployment {
   let deployment: unknown;
   try {
@@ -14,12 +14,12 @@ export function checkedDeploy(deploy: () => Deployment, where: string): Deployme
       cause: error,
     });
   }
-  const wrong = wrongWith(deployment);
-  if (wrong !== undefined) throw new UsageError(`${where}: ${wrong}`);
+  const problem = problemWith(deployment);
+  if (problem !== undefined) throw new UsageError(`${where}: ${problem}`);
   return deployment as Deployment;
 }
 
-function wrongWith(deployment: unknown): string | undefined {
+function problemWith(deployment: unknown): string | undefined {
   if (deployment instanceof Promise)
     return 'deploy returns a promise; it must return { program, client } at once';
   if (typeof deployment !== 'object' || deployment === null)

@@ -9,13 +9,13 @@ import { declaredInRealTime } from '../../worlds/hosts/real-time/run-in-real-tim
 import { declaredInWorker, prepareProcess } from '../../worlds/hosts/worker-process/run-in-worker.ts';
 import { stampOf } from './follow-imports.ts';
 
-/** An import of `momus/test`, by which files of function tests are known: they can only be loaded inside the simulation. */
+/** Matches an import of `momus/test`, which marks a file of function tests. Such files load only inside the simulation. */
 const IMPORTS_TEST = /\b(from|import|require\()\s*(['"`])momus\/test\2/;
 
 /** The export of a system, which may import `momus/test` for its invariants. */
 const EXPORTS_SYSTEM = /^export\s+(const\s+system\b|\{[^}]*\bsystem\s*[,}])/m;
 
-/** Files that were loaded, and in which version, since each run asks again. */
+/** Caches the tests of each file by its version stamp, because every run needs them. */
 const known = new Map<string, { readonly stamp: string; readonly tests: FunctionTests }>();
 
 /** Starts the process that `declaredTests` will need for this file, if it needs one. */
@@ -24,8 +24,8 @@ export function prepareFor(path: string): void {
 }
 
 /**
- * The function tests that a file declares by `momus/test`; undefined for any other file. Rejects with a `UsageError` when the file can't be
- * loaded, or declares none. `variables`: those of a recorded run, on which the tests may depend.
+ * The function tests that a file declares with `momus/test`, or undefined for any other file. Rejects with a
+ * `UsageError` if the file cannot be loaded or declares none. `variables` are a recorded run's environment variables.
  */
 export async function declaredTests(
   path: string,
@@ -36,7 +36,7 @@ export async function declaredTests(
   const before = known.get(file);
   if (before?.stamp === stamp) return before.tests;
   if (!hasFunctionTests(file)) return undefined;
-  // A test that only runs in real time may import what no simulator can load.
+  // A real-time-only test may import modules that the simulator cannot load.
   const tests = await declaredInWorker(file, variables).catch(async (error) => {
     if (error instanceof InvariantError) throw error;
     const really = await declaredInRealTime(file).catch(() => []);
@@ -51,13 +51,13 @@ export async function declaredTests(
   return { file, tests };
 }
 
-/** Whether a file is one of function tests, by its text alone. */
+/** Whether a file contains function tests, judging by its source text alone. */
 export function hasFunctionTests(file: string): boolean {
   const text = textOf(file);
   return IMPORTS_TEST.test(text) && !EXPORTS_SYSTEM.test(text);
 }
 
-/** The text of a file; empty where it can't be read, which its import will report. */
+/** The text of a file, or an empty string if it cannot be read. Importing the file reports that error later. */
 function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');

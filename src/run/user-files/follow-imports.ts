@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import type { MessagePort } from 'node:worker_threads';
 import { statsAt } from '../../core/runtime/stats-at.ts';
 
-/** A file of the user's that was imported, with a stamp of its version. */
+/** An imported user file, with a stamp of its version. */
 export interface Followed {
   readonly file: string;
   readonly stamp: string;
@@ -18,16 +18,16 @@ interface Context {
   readonly parentURL?: string | undefined;
 }
 
-/** Momus's own modules are never loaded anew. */
+/** Momus's own directory. Its modules are never reloaded. */
 const ROOT = new URL('../../..', import.meta.url).href;
 
-/** The module format of TypeScript, where Node can run it itself. */
+/** The module format for TypeScript files: Node's own type stripping, if it is available. */
 const TYPESCRIPT =
   'typescript' in process.features && process.features.typescript !== false ? 'module-typescript' : 'module';
 
 /**
- * Reports each file of the user's that is imported, and passes the version in its URL on to the files that it imports. TypeScript is loaded as an
- * ES module whatever `package.json` says, since `export const system` makes it one.
+ * A resolve hook that reports each imported user file and copies the importer's `?version=` to it, so that it is
+ * reloaded too. TypeScript is always loaded as an ES module, since `export const system` makes it one.
  */
 export function follow<R extends Resolved>(
   resolved: R,
@@ -44,7 +44,7 @@ export function follow<R extends Resolved>(
   return { ...resolved, url: versioned, ...(isTypeScript ? { format: TYPESCRIPT } : {}) };
 }
 
-/** A text that differs once a file was changed. */
+/** A string that changes whenever the file does. */
 export function stampOf(file: string): string {
   const found = statsAt(file);
   return found === undefined ? 'none' : `${found.ino} ${found.size} ${found.mtimeMs} ${found.ctimeMs}`;
@@ -52,12 +52,12 @@ export function stampOf(file: string): string {
 
 let port: MessagePort;
 
-/** Entry point for Node where hooks run in a thread of their own. */
+/** The `initialize` hook, for Node versions that run module hooks in a separate thread. */
 export function initialize(data: { readonly port: MessagePort }): void {
   port = data.port;
 }
 
-/** The hook in such a thread. */
+/** The `resolve` hook for that thread. */
 export async function resolve<R extends Resolved>(
   specifier: string,
   context: Context,

@@ -12,8 +12,8 @@ import { placeText, shownFile } from '../../core/text/place.ts';
 import { placeOf } from './place.ts';
 
 /**
- * The error for a user's module that can't be loaded, with its place: `register.ts:3:5: Unexpected "*"`. `needed`: the files that were being
- * loaded, since Node doesn't name the file whose syntax is wrong.
+ * The error for a user module that cannot be loaded, with its location: `register.ts:3:5: Unexpected "*"`. `needed`
+ * lists the files that were being loaded, since Node does not name the file that has a syntax error.
  */
 export async function importError(
   file: string,
@@ -40,7 +40,7 @@ async function described(file: string, error: unknown, needed: readonly string[]
   return `${place ?? shownFile(file)}: ${thrownBy(error).error.replace(/ imported from \/.*$/, '')}`;
 }
 
-/** The place of the import that an error of Node's is about. The error names the file, or the path in a package. */
+/** The location of the import that a Node error refers to, by the file or package subpath in its message. */
 function importPlace(message: string, needed: readonly string[]): string | undefined {
   const [, named] = /["'](?:file:|\.)[^"']*?([^/"']+)["']/.exec(message) ?? [];
   if (named === undefined) return undefined;
@@ -79,7 +79,7 @@ function nearest(path: string): string {
   }
 }
 
-/** The place at which a compiler stopped: esbuild names it in its message, Node above the stack, with a caret below the column. */
+/** The location of a compile error. esbuild puts it in the message; Node puts it above the stack, with a caret. */
 function markedPlace({ message, stack = '' }: Error): string | undefined {
   const [, file, line, column] = /^(.+?):(\d+):(\d+): ERROR: /m.exec(message) ?? [];
   if (file !== undefined) return placeText(file, Number(line), Number(column) + 1);
@@ -96,16 +96,16 @@ function markedPlace({ message, stack = '' }: Error): string | undefined {
 }
 
 /**
- * The place of a syntax error, found by `node --check` on one file after another, the last first. In TypeScript another error may come up, since
- * Node checks it as JavaScript.
+ * Locates a syntax error by running `node --check` on each file, last first. The message must match, because Node
+ * checks TypeScript as JavaScript and may report a different error.
  */
-async function syntaxPlace(mistake: string, files: readonly string[]): Promise<string | undefined> {
+async function syntaxPlace(expectedMessage: string, files: readonly string[]): Promise<string | undefined> {
   for (const file of files.toReversed()) {
     try {
       await promisify(execFile)(process.execPath, ['--check', file]);
     } catch (error) {
       const { stderr = '' } = error as { readonly stderr?: string };
-      const place = stderr.includes(mistake)
+      const place = stderr.includes(expectedMessage)
         ? markedPlace({ name: '', message: '', stack: stderr })
         : undefined;
       if (place !== undefined) return place;
@@ -114,7 +114,7 @@ async function syntaxPlace(mistake: string, files: readonly string[]): Promise<s
   return undefined;
 }
 
-/** The message of an error on one line; for a name that isn't exported, with the nearest one that is. */
+/** An error's message on one line. For a missing export, it suggests the closest existing name. */
 async function messageFor(error: Error, file: string): Promise<string> {
   const compiled = /: ERROR: (.+)$/m.exec(error.message)?.[1];
   if (compiled !== undefined) return `SyntaxError: ${compiled}`;

@@ -12,7 +12,7 @@ import type { System } from '../../core/world/system.ts';
 import { guardThread } from '../../worlds/sim/guard/guard-thread.ts';
 import { exportedBy, isPath } from './user-module.ts';
 
-/** Parts of a test that may be files of the user's, named by their paths. */
+/** The parts of a test that may be given as paths to user files. */
 export interface Named {
   readonly system?: string | undefined;
   readonly workload?: string | undefined;
@@ -33,8 +33,8 @@ export type UserWorkload = Pick<Workload, 'generator' | 'checkers'> &
   };
 
 /**
- * The registry with the workload, nemeses and checkers that a test names by paths. Rejects with a `UsageError` for a file that doesn't export
- * them.
+ * Extends the registry with the workload, nemeses and checkers that a test gives as paths. Rejects with a `UsageError`
+ * if a file lacks the expected export.
  */
 export async function withOwnParts(
   registry: TestRegistry,
@@ -42,7 +42,7 @@ export async function withOwnParts(
 ): Promise<TestRegistry> {
   const paths = [workload, ...nemeses.map(({ name }) => name), ...checkers];
   if (!paths.some((path) => path !== undefined && isPath(path))) return registry;
-  // The workload of a function test is its name, though that may look like a path.
+  // A function test's workload is the test's name, even if that looks like a path.
   if (system !== undefined && Object.hasOwn(registry.functionTests, system)) return registry;
   const served = system === undefined ? undefined : own(registry.systems, system);
   guardThread();
@@ -68,7 +68,7 @@ export async function withOwnParts(
   return { ...all, systems, workloads: { ...all.workloads, [workload]: whole } };
 }
 
-/** A generator whose errors are reported as the user's, with their line. */
+/** Wraps a user's generator so that its exceptions become usage errors with their source location. */
 function withPlaceOfErrors(path: string, make: () => Generator): Generator {
   const attempt = <T>(act: () => T): T => {
     try {
@@ -88,7 +88,7 @@ function withPlaceOfErrors(path: string, make: () => Generator): Generator {
   };
 }
 
-/** The system with one more workload, which it serves like one that it knows. */
+/** Extends a system to serve the workload at `path` in the same way as the built-in workload `like`. */
 function serving(system: System, path: string, like: string): System {
   const functions = own(system.serves, like);
   if (functions === undefined)
@@ -110,23 +110,23 @@ function serving(system: System, path: string, like: string): System {
 
 async function workloadIn(path: string): Promise<UserWorkload> {
   const workload = await exportedBy(path, 'workload');
-  refuseWithout(path, 'workload', workload, ['generator', 'checkers']);
+  requireFunctions(path, 'workload', workload, ['generator', 'checkers']);
   return workload as UserWorkload;
 }
 
 async function nemesisIn(path: string): Promise<Nemesis> {
   const nemesis = await exportedBy(path, 'nemesis');
-  refuseWithout(path, 'nemesis', nemesis, ['generator', 'permits', 'uses']);
+  requireFunctions(path, 'nemesis', nemesis, ['generator', 'permits', 'uses']);
   return { ...(nemesis as Nemesis), name: path };
 }
 
 async function checkerIn(path: string): Promise<() => Checker> {
   const checker = await exportedBy(path, 'checker');
-  refuseWithout(path, 'checker', checker, ['check']);
+  requireFunctions(path, 'checker', checker, ['check']);
   return () => checker as Checker;
 }
 
-function refuseWithout(path: string, what: string, exported: unknown, functions: readonly string[]): void {
+function requireFunctions(path: string, what: string, exported: unknown, functions: readonly string[]): void {
   const given = (exported ?? {}) as Readonly<Record<string, unknown>>;
   const missing = functions.find((name) => typeof given[name] !== 'function');
   if (missing !== undefined)

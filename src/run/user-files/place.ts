@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { placeText } from '../../core/text/place.ts';
 
-/** The place of the first match in a file; undefined where there is none, or the file can't be read. */
+/** The `file:line:column` of a pattern's first match. Undefined if there is none or the file cannot be read. */
 export function placeOf(file: string, pattern: RegExp): string | undefined {
   const text = textOf(file);
   const at = text.search(pattern);
@@ -9,8 +9,8 @@ export function placeOf(file: string, pattern: RegExp): string | undefined {
 }
 
 /**
- * The place of a property of the exported `system`, or else of the nearest property around it. It is found by the names alone, since a value may
- * come from anywhere.
+ * The location of a property of the exported `system`, or of its nearest enclosing property. This is a text search for
+ * the names in `path`, since values may be computed anywhere.
  */
 export function placeInSystem(file: string, path: readonly string[]): string {
   const text = textOf(file);

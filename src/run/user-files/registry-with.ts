@@ -10,17 +10,15 @@ import { refuseMisshapen } from './shape.ts';
 import { type UserSystem, wholeSystem } from './system-file.ts';
 import { exportedBy, isPath } from './user-module.ts';
 
-/** The registry without any file of a user's. */
+/** The registry without any user files. */
 const BUILT_IN: TestRegistry = { ...registry, functionTests: {} };
 
-/**
- * The registry with everything that a spec names by paths. Rejects with a `UsageError` for a file that doesn't export what it should.
- */
+/** The registry plus every part that a spec gives as a path. Rejects with a `UsageError` if a file lacks its export. */
 export async function registryWith(named: Named): Promise<TestRegistry> {
   return withOwnParts(await registryWithSystem(named), named);
 }
 
-/** The registry with the file that `system` names, if it is a path: it exports a system, or declares function tests. */
+/** The registry plus the file at `system`, if that is a path. The file exports a system or declares function tests. */
 async function registryWithSystem({ system, variables }: Named): Promise<TestRegistry> {
   if (system !== undefined && /\.ya?ml$/.test(system))
     throw new UsageError(
@@ -40,16 +38,16 @@ async function registryWithSystem({ system, variables }: Named): Promise<TestReg
   return { ...BUILT_IN, systems: { ...registry.systems, [system]: whole } };
 }
 
-/** Systems of users that have passed their checks, since each run asks again. */
+/** Caches validated user systems, because every run needs them. */
 const checked = new Map<unknown, System>();
 
-/** The registry with this system, by its name. */
+/** The registry plus this system, under its own name. */
 export function withSystem(system: UserSystem): Registry {
   refuseMisshapen(system, registry, () => system.name);
   return { ...registry, systems: { ...registry.systems, [system.name]: wholeSystem(system) } };
 }
 
-/** The registry with everything that several tests name by paths. */
+/** The registry plus every part that any of these tests gives as a path. */
 export async function registryWithAll(tests: readonly Named[]): Promise<TestRegistry> {
   let all = BUILT_IN;
   for (const test of tests) {

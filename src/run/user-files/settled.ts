@@ -2,16 +2,16 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import { shownFile } from '../../core/text/place.ts';
 
 /**
- * Criteria of an import that never ends: in so many checks, ms apart, this process has used less than so much processor time (µs). Real time is no
- * criterion, because a busy machine may take any time to load a module.
+ * An import counts as stuck after IDLE_CHECKS consecutive checks, CHECK_INTERVAL ms apart, that each saw less than
+ * IDLE_CPU µs of CPU time. A wall-clock limit would not work, because a busy machine can take arbitrarily long.
  */
-const IDLE_LOOKS = 30;
-const LOOK_EVERY = 1_000;
-const IDLE = 10_000;
+const IDLE_CHECKS = 30;
+const CHECK_INTERVAL = 1_000;
+const IDLE_CPU = 10_000;
 
 /**
- * The exports of a module, once it has been evaluated. Rejects with a `UsageError` when that never ends: at once where nothing is left in this
- * process that could end it, else after a while.
+ * Resolves to a module's exports once it has been evaluated. If evaluation never finishes, rejects with a `UsageError`:
+ * immediately if the event loop is empty, and otherwise once the process has been idle for a while.
  */
 export async function settled(exports: Promise<object>, file: string): Promise<object> {
   let giveUp = () => {};
@@ -23,16 +23,16 @@ export async function settled(exports: Promise<object>, file: string): Promise<o
         ),
       );
   });
-  // Neither of these may keep the process alive, because `beforeExit` shows that nothing else does.
+  // The timer must not keep the process alive, or `beforeExit` could not signal an empty event loop.
   let before = process.cpuUsage();
   let idle = 0;
-  const look = () => {
+  const checkIdle = () => {
     const { user, system } = process.cpuUsage(before);
     before = process.cpuUsage();
-    idle = user + system < IDLE ? idle + 1 : 0;
-    if (idle === IDLE_LOOKS) giveUp();
+    idle = user + system < IDLE_CPU ? idle + 1 : 0;
+    if (idle === IDLE_CHECKS) giveUp();
   };
-  const timer = setInterval(look, LOOK_EVERY).unref();
+  const timer = setInterval(checkIdle, CHECK_INTERVAL).unref();
   process.once('beforeExit', giveUp);
   try {
     return await Promise.race([exports, never]);

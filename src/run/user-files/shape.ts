@@ -12,7 +12,7 @@ import { WORLD_KINDS } from '../../core/world/world.ts';
 const texts = z.array(z.string('expected a text'), 'expected a list of texts');
 const time = z.number('expected a time in ns').nonnegative('expected a time in ns');
 
-const promise = z.union(
+const livenessGuarantee = z.union(
   [
     z.string(),
     z.object({
@@ -45,10 +45,10 @@ const bug = z.object(
   'expected { about, workload, nemeses }',
 );
 
-/** Fields that only explain a system. */
-const EXPLAINS = ['lecture', 'how', 'sources', 'tries'];
+/** Fields that are only documentation. */
+const DOCUMENTATION_FIELDS = ['lecture', 'how', 'sources', 'tries'];
 
-/** Schemas of the fields that matter; a system may have others. */
+/** Schemas of the fields that Momus depends on. A system may have others. */
 const SHAPE = {
   name: z.string('expected a text').min(1, 'expected a text'),
   about: z.string('expected a text'),
@@ -64,7 +64,7 @@ const SHAPE = {
   guarantees: z.object(
     {
       safety: z.array(oneOf(Object.keys(GUARANTEES)), 'expected a list of guarantees'),
-      liveness: z.array(promise, 'expected a list of liveness guarantees; it may be empty'),
+      liveness: z.array(livenessGuarantee, 'expected a list of liveness guarantees; it may be empty'),
     },
     'expected { safety, liveness }, each a list',
   ),
@@ -90,10 +90,10 @@ function functionOf(message: string) {
   return z.custom((value) => typeof value === 'function', message);
 }
 
-/** Finds the place of a system's property in its file. */
+/** Returns the source location of a system's property. */
 export type Locate = (path: readonly string[]) => string;
 
-/** Throws a `UsageError` for a system of the wrong shape, with a line for each mistake, which begins with its place. */
+/** Validates a system. Throws a `UsageError` with one line per problem, each starting with its source location. */
 export function refuseMisshapen(system: unknown, registry: Registry, locate: Locate): void {
   const parsed = read(system, locate);
   const lines = parsed.success
@@ -136,17 +136,17 @@ function choice(typed: string, known: readonly string[]): string {
   return `"${typed}"${didYouMean(typed, known)}; choose from ${known.join(', ')}`;
 }
 
-/** Errors for unknown properties whose names are nearly those of known ones. */
+/** Errors for unknown properties that look like misspellings of known ones. */
 function mistyped(system: unknown, locate: Locate): string[] {
   if (typeof system !== 'object' || system === null) return [];
-  const known = [...Object.keys(SHAPE), ...EXPLAINS];
+  const known = [...Object.keys(SHAPE), ...DOCUMENTATION_FIELDS];
   return Object.keys(system).flatMap((name) => {
     const meant = known.includes(name) || name.length < 4 ? '' : didYouMean(name, known);
     return meant === '' ? [] : `${locate([name])}: a system has no "${name}"${meant}`;
   });
 }
 
-/** The words by which a place can be found. Items of a list are found by their text, and not by their index. */
+/** The words to search for to locate a path in the source. A list index is replaced by the item's text. */
 function wordsOf(system: unknown, path: readonly PropertyKey[]): string[] {
   return path.flatMap((key, i) => {
     const word = typeof key === 'number' ? valueAt(system, path.slice(0, i + 1)) : key;

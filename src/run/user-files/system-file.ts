@@ -12,12 +12,12 @@ export type UserSystem = Omit<System, 'lecture' | 'how' | 'sources' | 'bugs' | '
     deploy(options: DeployOptions): UserDeployment;
   };
 
-/** Servers have no `greetings`, so that editors know which of the three kinds somebody writes. */
+/** `greetings?: undefined` discriminates the union, so that editors can infer which kind of deployment is meant. */
 type UserDeployment =
   | MessageDeployment
   | ((SimDeployment | ProcessDeployment) & { readonly greetings?: undefined });
 
-const NOT_EXPLAINED = {
+const DEFAULTS = {
   lecture: 'case studies',
   how: [],
   sources: [],
@@ -25,10 +25,10 @@ const NOT_EXPLAINED = {
   parameters: {},
 } as const;
 
-/** The system with defaults for the fields that its author left out. `where` begins the error of a `deploy` that fails. */
+/** Fills in defaults for a user system's optional fields. `where` is the prefix for errors from its `deploy`. */
 export function wholeSystem(system: UserSystem, where = system.name): System {
   const given = Object.fromEntries(Object.entries(system).filter(([, value]) => value !== undefined));
-  const whole = { ...NOT_EXPLAINED, ...(given as unknown as UserSystem) };
+  const whole = { ...DEFAULTS, ...(given as unknown as UserSystem) };
   const checked = (options: DeployOptions) => checkedDeploy(() => system.deploy(options), where);
   const parameters: AnyParameterValues = readParameters(whole.parameters, {}, whole.name);
   const workload = Object.keys(whole.serves)[0] ?? '';

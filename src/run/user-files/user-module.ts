@@ -5,19 +5,19 @@ import { importOwn } from './import-own.ts';
 
 const MODULE = /\.[cm]?[jt]s$/;
 
-/** Names of built-in systems have neither slashes nor endings. */
+/** Whether a name is a file path. Built-in names have neither slashes nor extensions. */
 export function isPath(system: string): boolean {
   return /[\\/]/.test(system) || MODULE.test(system);
 }
 
-/** An export of a user's module, unchecked. Throws a `UsageError` when there is no such export. */
+/** Imports a user module and returns one export, unvalidated. Throws a `UsageError` if it is missing. */
 export async function exportedBy(
   path: string,
   what: 'system' | 'workload' | 'nemesis' | 'checker' = 'system',
 ): Promise<unknown> {
   const exports: Readonly<Record<string, unknown>> = { ...(await importOwn(moduleAt(path, what))) };
   if (what in exports) return exports[what];
-  // Of a CommonJS module Node may know the names of its exports only as properties of the default.
+  // Node may expose a CommonJS module's exports only as properties of the default export.
   const whole = exports.default;
   if (typeof whole === 'object' && whole !== null && what in whole)
     return (whole as Readonly<Record<string, unknown>>)[what];
@@ -30,7 +30,7 @@ function namesIn(exports: Readonly<Record<string, unknown>>): string {
   return names.length === 0 ? 'nothing' : names.map((name) => `"${name}"`).join(', ');
 }
 
-/** The path of a module that can be imported. Throws a `UsageError` for anything else. */
+/** Resolves a path to an importable module. Throws a `UsageError` for anything else. */
 function moduleAt(path: string, what: string): string {
   const file = resolve(path);
   const found = statsAt(file);

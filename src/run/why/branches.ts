@@ -8,11 +8,11 @@ import { withoutPace } from '../shrink/without-pace.ts';
 import type { TrialSpec } from './trial-spec.ts';
 import { isShown, type Violation } from './violation.ts';
 
-/** Runs that repeat one run up to a moment and have other randomness from there on. */
+/** Runs branches: runs that replay the original up to a moment, and use different randomness from then on. */
 export class Branches {
-  /** How many there were. */
+  /** The number of branches started. */
   count = 0;
-  /** How many of them had other faults than the run. */
+  /** The number of those that had faults removed. */
   removals = 0;
   /** Cost of a branch, in runs. */
   readonly cost: number;
@@ -29,12 +29,12 @@ export class Branches {
     this.cost = cost;
   }
 
-  /** Whether the violation is in the branch from each of these moments; undefined where the run crashed or was stopped. */
+  /** Runs a branch from each moment. Each result is whether it shows the violation, or undefined if it crashed or was stopped. */
   async fail(moments: readonly Nanos[]): Promise<(boolean | undefined)[]> {
     return Promise.all(moments.map((at) => this.shows({ ...this.spec, branch: { at, seed: ++this.count } })));
   }
 
-  /** Whether the violation shows with these faults in place of the run's own; undefined also if the budget is spent. */
+  /** Like `fail`, but for one run with these faults instead of the original ones. Also undefined if the budget is spent. */
   async failWith(faults: readonly ScriptedFault[], at?: Nanos): Promise<boolean | undefined> {
     if (this.budget?.left === 0) return undefined;
     this.removals++;
@@ -43,7 +43,7 @@ export class Branches {
     return this.shows(at === undefined ? spec : { ...spec, branch: { at, seed } });
   }
 
-  /** Whether there is time for so many more runs. */
+  /** Whether the budget allows `runs` more runs. */
   affords(runs: number): boolean {
     return this.budget === undefined || this.budget.affords(this.count) >= runs;
   }
@@ -52,10 +52,10 @@ export class Branches {
     const result = await performOne(spec, this.pool, true);
     if (result?.state !== 'judged') return undefined;
     const { history } = result;
-    // A run that comes back without it is valid.
+    // Only failed runs return a history.
     if (history === undefined) return false;
     if (isShown(this.violation, result.outcome.verdicts, historyOf({ history }))) return true;
-    // Another anomaly may have ended the branch first, or this one before later events determined its kind.
+    // Fail-fast may have ended the branch at another anomaly, or before later events settled this one's kind.
     return spec.failFast && spec.world === 'virtual' ? this.shows({ ...spec, failFast: false }) : false;
   }
 }

@@ -21,7 +21,7 @@ import { type Violation, violationOf } from './violation.ts';
 
 export interface CauseOptions {
   readonly pool: RunPool;
-  /** Default: no limit of time. */
+  /** Default: no time limit. */
   readonly budget?: RunBudget | undefined;
   readonly readyAt?: FailedRun['readyAt'];
   readonly needsWholeRun?: FailedRun['needsWholeRun'];
@@ -30,8 +30,9 @@ export interface CauseOptions {
 }
 
 /**
- * Finds the cause of a run's violation. Branches find the moment at which it became inevitable; then the fault at that moment is removed, to confirm
- * or refute it. For lost data there is a suspect from the start. Throws a `UsageError` if the failure cannot depend on the seed.
+ * Finds the cause of a run's violation. Branching finds the moment at which the violation became inevitable, and the
+ * fault at that moment is then removed to confirm or refute it. If data was lost, the fault that destroyed it is tested
+ * first. Throws a `UsageError` if the failure cannot depend on the seed.
  */
 export async function findCause(
   outcome: FailedRun['outcome'],
@@ -55,39 +56,46 @@ export async function findCause(
     answer: 'moment',
     violation: { checker, kind, complete, time: shown },
     event: turnOf(fault as Fault, at, turns),
-    ...{ before: removal.without, after: removal.with, certainty: 1, between: [at, at], shares: [] },
-    ...{ removal, runs: branches.count },
+    before: removal.without,
+    after: removal.with,
+    certainty: 1,
+    between: [at, at],
+    shares: [],
+    removal,
+    runs: branches.count,
   });
 
   const [likeliest] = relevantFaults(violation.anomaly, history, faultsOf(history).spans).spans;
   const isLoss = likeliest !== undefined && destroysData(likeliest.kind) && isCertainLoss(violation, history);
-  const ofData = await test(
+  const dataLossResult = await test(
     culprit ?? (isLoss ? { kind: likeliest.kind, time: likeliest.begin } : undefined),
   );
-  if (typeof ofData === 'object') return named(ofData);
+  if (typeof dataLossResult === 'object') return named(dataLossResult);
 
   const found = await findTurn(outcome.spec, violation, turns, branches);
   const { answer, event } = found;
-  const ofTurn =
+  const turnResult =
     answer === 'moment' && event?.kind ? await test({ kind: event.kind, time: event.time }) : undefined;
-  if (typeof ofTurn === 'object') return { ...found, removal: ofTurn.removal, runs: branches.count };
-  // Messages decide races, which no removal explains better. In a function test they mostly just shift a fault.
+  if (typeof turnResult === 'object') return { ...found, removal: turnResult.removal, runs: branches.count };
+  // A message points to a race, which removing faults cannot explain better. In a function test it usually just shifts a fault.
   const isSettled =
-    answer === 'moment' && ofTurn !== 'refuted' && (event?.what === 'fault' || !isFunctionTest(outcome.spec));
+    answer === 'moment' &&
+    turnResult !== 'refuted' &&
+    (event?.what === 'fault' || !isFunctionTest(outcome.spec));
   if (isSettled) return { ...found, runs: branches.count };
 
   const other = removal.faults.length === 0 ? undefined : await removal.search();
   if (other !== undefined) return { ...named(other), shares: found.shares };
-  const isByHand = likeliest !== undefined && removal.find(likeliest.kind, likeliest.begin) < 0;
-  const byHand =
-    isByHand && isFunctionTest(outcome.spec)
+  const isInjectedByTest = likeliest !== undefined && removal.find(likeliest.kind, likeliest.begin) < 0;
+  const injectedByTest =
+    isInjectedByTest && isFunctionTest(outcome.spec)
       ? ({ kind: likeliest.kind, ...(history.value(likeliest.from) as object) } as Fault)
       : undefined;
   return {
     ...found,
-    ...(ofTurn === 'refuted' && { answer: 'unclear' }),
+    ...(turnResult === 'refuted' && { answer: 'unclear' }),
     ...(removal.faults.length > 0 && (await removal.failsWith(0)) && { needsNoFault: true }),
-    ...(byHand && { ownFault: turnOf(byHand, likeliest!.begin, turns) }),
+    ...(injectedByTest && { ownFault: turnOf(injectedByTest, likeliest!.begin, turns) }),
     runs: branches.count,
   };
 }

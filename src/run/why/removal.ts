@@ -16,12 +16,12 @@ export interface ConfirmedFault {
   readonly removal: Removal;
 }
 
-/** Runs with other randomness on each side of a comparison. */
+/** The number of extra runs, with different randomness, on each side of a comparison. */
 const REPEATS = 2;
 
 /**
  * Tests whether a fault causes a violation, by removing it. Runs keep all faults up to the suspect and drop the later ones, so that both sides of a
- * comparison are identical until the suspect strikes. Repairs stay: without their fault they do nothing.
+ * comparison are identical until the suspect. Repairs are always kept, since they do nothing without their fault.
  */
 export class FaultRemoval {
   /** The faults until the violation, without repairs. */
@@ -36,7 +36,7 @@ export class FaultRemoval {
     this.trial = trial;
   }
 
-  /** The number of the fault of this kind that was injected at a time; -1 if the test's own code injected it. */
+  /** The index of the fault with this kind and time, or -1 if the test's own code injected it. */
   find(kind: string, time: Nanos): number {
     return this.faults.findLastIndex((fault) => fault.kind === kind && fault.at === time);
   }
@@ -48,7 +48,7 @@ export class FaultRemoval {
     return this.prefixes.get(count)!;
   }
 
-  /** Removes a suspect. `refuted`: the violation shows without it. Undefined: the runs decide nothing. */
+  /** Tests a suspect by removing it. Returns `refuted` if the violation shows without it, and undefined if inconclusive. */
   async test(suspect: number): Promise<ConfirmedFault | 'refuted' | undefined> {
     const fault = this.faults[suspect]!;
     const [withIt, withoutIt] = await Promise.all([this.failsWith(suspect + 1), this.failsWith(suspect)]);

@@ -18,18 +18,18 @@ import { type FailedRun, trialSpecOf } from './trial-spec.ts';
 import { Turns } from './turns.ts';
 import { isShown, violationOf } from './violation.ts';
 
-/** The replay with which a search for a cause begins. */
+/** The replay that starts a search for a cause. */
 export interface Replay extends FailedRun {
   readonly outcome: FailedRun['outcome'] & Pick<Outcome, 'valid'>;
   readonly turns: Turns;
   /** The trail of its lost value. */
   trail(): DataTrail | undefined;
-  /** Whether it agrees with the stored run. */
+  /** Whether the replay matches the stored run. */
   readonly repeats: boolean;
   readonly isFromSnapshot?: boolean | undefined;
 }
 
-/** Repeats a run and collects its turns. A stored failure also leaves snapshots for the branches, since its history confirms the replay. */
+/** Replays a run and collects its turns. For a stored failure, whose history can verify the replay, it also takes snapshots. */
 export async function replay(resolved: ResolvedSpec, recorded: RecordedRun | undefined): Promise<Replay> {
   const stored = await recorded?.history();
   const attempt = async (snapshots?: PerformListeners['snapshots']): Promise<Replay> => {
@@ -54,8 +54,8 @@ export async function replay(resolved: ResolvedSpec, recorded: RecordedRun | und
 }
 
 /**
- * Repeats a stored run of traced servers only as far as its branches go, so that its snapshots also fit them exactly. Returns undefined if
- * the rest of the run is needed anyway, and `differs` if the short replay does not show the violation.
+ * Replays a stored run of traced servers with the shortened spec that its branches use, so that the snapshots match them
+ * exactly. Returns undefined if the whole run is needed, and `differs` if the short replay does not show the violation.
  */
 async function replayUntilViolation(
   resolved: ResolvedSpec,
@@ -63,7 +63,7 @@ async function replayUntilViolation(
   history: History,
 ): Promise<Replay | 'differs' | undefined> {
   const { spec } = resolved;
-  // The answer names the time at which a stepped clock was corrected.
+  // A clock step needs the whole run, because the explanation includes when the clock was corrected.
   const stepsClocks = faultsOf(history).spans.some(({ kind }) => kind === 'clock/step');
   if (stepsClocks || followLostValue(verdicts, history) !== undefined) return undefined;
   const violation = violationOf(verdicts, history);

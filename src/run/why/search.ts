@@ -9,29 +9,31 @@ import { Suspicion } from './suspicion.ts';
 import { ALWAYS, type Turns } from './turns.ts';
 import type { Violation } from './violation.ts';
 
-/** Branches that run at once: a fixed number, so that the threads of a machine make no difference to the answer. */
-const AT_ONCE = 4;
-/** Branches from just before a moment, and from just after it, on which the answer rests; with fewer where few are to be had. */
-const ENOUGH = 6;
+/** Branches per batch. The number is fixed, so that the result does not depend on the machine's thread count. */
+const BATCH_SIZE = 4;
+/** Branches needed on each side of the likeliest moment. */
+const SAMPLES_PER_SIDE = 6;
+/** Replaces both numbers above for traced programs, whose runs are slow. */
 const FEW = 2;
-/** From this probability on a moment is looked at more closely. */
+/** Once a moment has this probability, the search samples both sides of it. */
 const LIKELY = 0.6;
-/** From this one on it is the answer. */
+/** Once a moment has this probability, it is the answer. */
 const SURE = 0.9;
-/** Least share of branches that fail after the cause, and the least difference that it must make. */
-const MAX_FAIL = 0.5;
-const DIFFERENCE = 0.4;
-/** Least share that fail where chance makes no difference at all. */
+/** The minimum failure rate of branches that start after the cause. */
+const MIN_RATE_AFTER = 0.5;
+/** The minimum rise in the failure rate across the cause. */
+const MIN_DIFFERENCE = 0.4;
+/** The minimum failure rate for concluding that the violation does not depend on the seed. */
 const NEARLY_ALL = 0.8;
 
-/** Most that an answer may cost, in runs: real programs take much longer. */
-const MOST = 26;
-const MAX_OF_SERVERS = 8;
+/** The maximum cost of a search, in whole runs. It is lower for traced programs. */
+const MAX_COST = 26;
+const MAX_COST_TRACED = 8;
 
-/** Runs that the budget must leave for the removal of faults. */
+/** The number of runs to reserve in the budget for removing faults. */
 const RESERVED = 4;
 
-/** Finds the moment of a failed run after which its violation was inevitable. */
+/** Finds the moment after which a run's violation was inevitable, by noisy bisection over branches (see `Suspicion`). */
 export async function findTurn(
   spec: TestSpec,
   violation: Violation,
@@ -46,33 +48,33 @@ export async function findTurn(
     ),
   );
   const results = new Map<number, FailureRate>();
-  // Without any event that chance decided, branches show what else it does: they start at the beginning.
+  // If the run has no candidate events, branch from its start, to test whether the seed matters at all.
   const last = candidates.length === 0 ? 0 : violation.shown;
-  /** The moment at which a branch has all events before this one behind it. */
+  /** The start time of branch number `branch`, which keeps the first `branch` candidates. */
   const momentOf = (branch: number): Nanos => candidates[branch - 1]?.happening.time ?? last;
   const at = (branch: number) => results.get(branch) ?? { failed: 0, runs: 0 };
 
-  const isShort = tracesPrograms(spec);
-  const most = isShort ? MAX_OF_SERVERS : MOST;
-  const atOnce = isShort ? FEW : AT_ONCE;
-  while ((branches.count - branches.removals + atOnce) * branches.cost <= most) {
-    const points = nextPoints(suspicion, at, { atOnce, enough: isShort ? FEW : ENOUGH });
+  const isTraced = tracesPrograms(spec);
+  const maxCost = isTraced ? MAX_COST_TRACED : MAX_COST;
+  const atOnce = isTraced ? FEW : BATCH_SIZE;
+  while ((branches.count - branches.removals + atOnce) * branches.cost <= maxCost) {
+    const points = nextPoints(suspicion, at, { atOnce, enough: isTraced ? FEW : SAMPLES_PER_SIDE });
     if (points.length === 0) break;
     const failed = await branches.fail(points.map(momentOf));
     if (failed.every((one) => one === undefined)) break;
     for (const [i, branch] of points.entries()) {
       const hasFailed = failed[i];
       if (hasFailed === undefined) continue;
-      results.set(branch, together([at(branch), { failed: Number(hasFailed), runs: 1 }]));
+      results.set(branch, sumRates([at(branch), { failed: Number(hasFailed), runs: 1 }]));
       suspicion.learn(branch, hasFailed);
     }
     if (!branches.affords(atOnce + RESERVED)) break;
   }
 
   const probabilities = suspicion.probabilities();
-  const turn = greatest(probabilities);
+  const turn = argmax(probabilities);
   const before = at(turn);
-  const after = together([...results].filter(([branch]) => branch > turn).map(([, rate]) => rate));
+  const after = sumRates([...results].filter(([branch]) => branch > turn).map(([, rate]) => rate));
   const shares = [...results].map(([branch, rate]): Share => ({ at: momentOf(branch), ...rate }));
   const happening = candidates[turn - 1]?.happening;
   const { checker, kind, complete } = violation;
@@ -87,21 +89,26 @@ export async function findTurn(
         text: turnText(happening, turns),
       },
     }),
-    ...{ before, after, certainty: probabilities[turn]! },
-    between: middleOf(probabilities).map((i) => candidates[i - 1]?.happening.time ?? 0) as [Nanos, Nanos],
+    before,
+    after,
+    certainty: probabilities[turn]!,
+    between: credibleInterval(probabilities).map((i) => candidates[i - 1]?.happening.time ?? 0) as [
+      Nanos,
+      Nanos,
+    ],
     shares: shares.sort((a, b) => a.at - b.at),
     runs: branches.count,
   };
 }
 
-/** Where the next branches start: on both sides of the likeliest moment, or wherever their results help most. Empty once enough is known. */
+/** The next branch points: both sides of the likeliest moment, or the most informative ones. Empty when the search is done. */
 function nextPoints(
   suspicion: Suspicion,
   at: (branch: number) => FailureRate,
   { atOnce, enough }: { readonly atOnce: number; readonly enough: number },
 ): number[] {
   const probabilities = suspicion.probabilities();
-  const turn = greatest(probabilities);
+  const turn = argmax(probabilities);
   if (probabilities[turn]! < LIKELY) return suspicion.ask(atOnce);
   const sides = turn === 0 ? [1] : [turn, turn + 1];
   const missing = sides.flatMap((branch) =>
@@ -119,22 +126,24 @@ function answerOf(turn: number, before: FailureRate, after: FailureRate): Inevit
   const share = ({ failed, runs }: FailureRate) => (runs === 0 ? 0 : failed / runs);
   if (after.runs === 0) return 'unclear';
   if (turn === 0) return share(after) < NEARLY_ALL ? 'unclear' : 'always';
-  return share(after) < MAX_FAIL || share(after) - share(before) < DIFFERENCE ? 'unclear' : 'moment';
+  return share(after) < MIN_RATE_AFTER || share(after) - share(before) < MIN_DIFFERENCE
+    ? 'unclear'
+    : 'moment';
 }
 
-function together(rates: readonly FailureRate[]): FailureRate {
+function sumRates(rates: readonly FailureRate[]): FailureRate {
   return {
     failed: rates.reduce((sum, { failed }) => sum + failed, 0),
     runs: rates.reduce((sum, { runs }) => sum + runs, 0),
   };
 }
 
-function greatest(values: readonly number[]): number {
+function argmax(values: readonly number[]): number {
   return values.reduce((best, value, i) => (value > values[best]! ? i : best), 0);
 }
 
-/** The first and the last of the moments between which nine tenths of all probability lie. */
-function middleOf(probabilities: readonly number[]): [number, number] {
+/** The indexes that bound the central 90% of the probability. */
+function credibleInterval(probabilities: readonly number[]): [number, number] {
   let sum = 0;
   const sums = probabilities.map((one) => {
     sum += one;

@@ -6,10 +6,10 @@ import { violationTime } from '../../report/violation-time.ts';
 import { isLike } from '../shrink/shrink-run.ts';
 import { LATER, type Violation } from './violation.ts';
 
-/** The test that the branches of a run perform. */
+/** The spec that a run's branches use. */
 export interface TrialSpec {
   readonly spec: TestSpec;
-  /** Its length, as a share of the whole test. */
+  /** Its duration as a fraction of the whole test's. */
   readonly cost: number;
 }
 

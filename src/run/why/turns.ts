@@ -2,38 +2,40 @@ import { REPAIRS } from '../../core/faults/repair.ts';
 import type { Happening } from '../../core/world/happening.ts';
 import type { Nanos } from '../../core/world/nanos.ts';
 
-/** A moment of a run at which chance decided something that may have led to its violation. */
+/** A moment at which a random decision was made that may have led to the violation. */
 export interface Candidate {
   readonly happening: Happening;
-  /** How likely it is the cause before any branch was tried. */
+  /** The prior probability that this moment is the cause. */
   readonly weight: number;
 }
 
-/** Events of one class, most likely causes first; a moment has the class of its first event. */
+/** The classes of events, likeliest cause first. A moment with several events gets the earliest class in this list. */
 const CLASSES = ['fault', 'lost', 'message'] as const;
 type Class = (typeof CLASSES)[number];
 
-/** Shares of the classes, each divided among its events. */
+/** The prior probability of each class, which is divided among its events. */
 const WEIGHTS: Readonly<Record<Class, number>> = {
   fault: 0.75,
   lost: 0.05,
   message: 0.1,
 };
 
-/** Probability that the violation comes whatever chance does. */
+/** The prior probability that the violation happens under every seed. */
 export const ALWAYS = 0.1;
 
-/** Collects the moments of a run at which chance decided something, and who led then. */
+/** Collects a run's turns (the moments with a random fault or message), its leaders and its clock corrections. */
 export class Turns {
   private readonly moments = new Map<Nanos, { readonly happening: Happening; readonly of: Class }>();
-  private readonly reigns: { readonly time: Nanos; readonly node: string; readonly leads: boolean }[] = [];
-  /** Without a node: all clocks. */
+  private readonly leaderChanges: { readonly time: Nanos; readonly node: string; readonly leads: boolean }[] =
+    [];
+  /** Clock corrections. One without a node applies to all clocks. */
   private readonly corrections: { readonly time: Nanos; readonly node?: string }[] = [];
 
   readonly listen = (happening: Happening): void => {
     if (happening.what === 'state') {
       const { leads } = happening.changed;
-      if (typeof leads === 'boolean') this.reigns.push({ time: happening.time, node: happening.node, leads });
+      if (typeof leads === 'boolean')
+        this.leaderChanges.push({ time: happening.time, node: happening.node, leads });
       return;
     }
     if (happening.what === 'healed') this.corrections.push({ time: happening.time });
@@ -46,19 +48,19 @@ export class Turns {
       this.moments.set(happening.time, { happening, of });
   };
 
-  /** Forgets all: the run begins anew. */
+  /** Discards everything, when the run restarts. */
   clear(): void {
     this.moments.clear();
-    this.reigns.length = 0;
+    this.leaderChanges.length = 0;
     this.corrections.length = 0;
   }
 
-  /** The candidates until `end`, in the order of time; `near`: the time of the violation. */
+  /** The candidates up to `end`, in time order. `near` is the time of the violation. */
   until(end: Nanos, near: Nanos): Candidate[] {
     const all = [...this.moments.values()]
       .filter(({ happening }) => happening.time <= end)
       .sort((a, b) => a.happening.time - b.happening.time);
-    // The cause is seldom far from its violation: of one class the nearest event weighs most, the next half as much, then a third ...
+    // The cause is usually close to the violation, so within a class the nth nearest event has weight 1/n.
     const ranks = new Map<Class, number>();
     const weights = new Map<Nanos, number>();
     const distance = ({ happening }: { readonly happening: Happening }) => Math.abs(happening.time - near);
@@ -68,7 +70,7 @@ export class Turns {
       weights.set(happening.time, WEIGHTS[of] / rank);
     }
     return all.map(({ happening, of }) => {
-      // The sum of 1, 1/2, 1/3 ... grows as the logarithm.
+      // Normalize by 1 + 1/2 + ... + 1/n, which is about 1 + ln n.
       const weight = weights.get(happening.time)! / (1 + Math.log(ranks.get(of)!));
       return { happening, weight };
     });
@@ -80,7 +82,9 @@ export class Turns {
 
   /** Whether a node believed itself leader just before this time. */
   led(node: string, time: Nanos): boolean {
-    return this.reigns.findLast((reign) => reign.node === node && reign.time < time)?.leads ?? false;
+    return (
+      this.leaderChanges.findLast((change) => change.node === node && change.time < time)?.leads ?? false
+    );
   }
 }
 

@@ -6,29 +6,31 @@ import { decisiveEvents } from '../../report/decisive-events.ts';
 import { crashesFirst, eventOf, violationTime } from '../../report/violation-time.ts';
 import { type Failure, isLike, likeFirst } from '../shrink/shrink-run.ts';
 
-/** The violation of a run for which a cause is looked for. */
+/** The violation whose cause is being searched for. */
 export interface Violation extends Failure {
-  /** When the operation began whose end completed the proof. */
+  /** The start of the operation whose completion revealed the violation. */
   readonly begun: Nanos;
-  /** When its proof was complete, final reads left aside. */
+  /** The time at which the counterexample was complete, ignoring final reads. */
   readonly complete: Nanos;
   /** The time of the violation, as reports give it. A write may be lost long after it was acknowledged. */
   readonly shown: Nanos;
   readonly anomaly: Anomaly;
-  /** The period in which the proof must be complete in another run to count as the same violation; `after` is exclusive. */
+  /** In another run, a counterexample that completes in this period is the same violation. `after` is exclusive. */
   readonly period: { readonly after: Nanos; readonly until: Nanos };
 }
 
-/** How much later the proof may be complete in another branch, which still counts as the same violation: the operations that show it come by chance. */
+/** How much later a branch may show the violation and still match, since the operations that reveal it are random. */
 export const LATER: Nanos = 2 * SECOND;
 
-/** The violation that reports of a run show first. */
+/** The violation that a run's reports show first. */
 export function violationOf(verdicts: readonly Verdict[], history: History): Violation {
   const failure = likeFirst({ verdicts: verdicts.toSorted(crashesFirst) });
-  const proofs = proofsOf(failure, verdicts, history);
-  const first = proofs[0]!;
+  const counterexamples = counterexamplesOf(failure, verdicts, history);
+  const first = counterexamples[0]!;
   // Much earlier violations of the same kind have their own causes.
-  const earlier = proofs.map(({ complete }) => complete).filter((time) => time < first.complete - LATER);
+  const earlier = counterexamples
+    .map(({ complete }) => complete)
+    .filter((time) => time < first.complete - LATER);
   const until = isFinalCheck(first.anomaly, history) ? Number.POSITIVE_INFINITY : first.complete + LATER;
   return { ...failure, ...first, period: { after: Math.max(-1, ...earlier), until } };
 }
@@ -40,24 +42,26 @@ function isFinalCheck(anomaly: Anomaly, history: History): boolean {
   return faultsOf(history).spans.every(({ to }) => to < event);
 }
 
-/** Whether the verdicts of a branch show the same violation, and not one that came later by further bad luck. */
+/** Whether a branch shows the same violation, as opposed to an independent one at another time. */
 export function isShown(violation: Violation, verdicts: readonly Verdict[], history: History): boolean {
   const { after, until } = violation.period;
-  return proofsOf(violation, verdicts, history).some(({ complete }) => complete > after && complete <= until);
+  return counterexamplesOf(violation, verdicts, history).some(
+    ({ complete }) => complete > after && complete <= until,
+  );
 }
 
-function proofsOf(failure: Failure, verdicts: readonly Verdict[], history: History) {
+function counterexamplesOf(failure: Failure, verdicts: readonly Verdict[], history: History) {
   return verdicts
     .filter(({ checker }) => checker === failure.checker)
     .flatMap(({ anomalies }) => anomalies)
     .filter((anomaly) => isLike(failure, anomaly))
-    .map((anomaly) => ({ anomaly, ...proofTimes(anomaly, history) }));
+    .map((anomaly) => ({ anomaly, ...counterexampleTimes(anomaly, history) }));
 }
 
-function proofTimes(anomaly: Anomaly, history: History) {
+function counterexampleTimes(anomaly: Anomaly, history: History) {
   const { ops } = anomaly;
   const shown = violationTime({ ops }, history);
-  // Operations beside a failed check or a crash are only its context.
+  // For a failed check or a crash, the listed operations are only context.
   if (ops.length === 0 || eventOf({ ops }, history) !== undefined)
     return { begun: shown, complete: shown, shown };
   const endOf = (i: number) => history.time[Math.max(i, history.pair[i]!)]!;

@@ -28,7 +28,7 @@ export const servers: WorldMaker<'servers'> = (deployment, setting) => {
   });
 };
 
-/** Node programs that the simulator would run, in a Node of its own for each node. */
+/** Actors as real processes: one Node.js process per node. */
 export const programsAsProcesses: WorldMaker<'programs'> = (deployment, setting) => {
   const { resolved, random } = setting;
   const { spec, systemParameters } = resolved;

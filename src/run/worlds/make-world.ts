@@ -9,7 +9,7 @@ import { faultKindsOf, refuseUnsupportedFaults } from '../perform/fault-kinds.ts
 import { openWorld } from './table.ts';
 import type { WorldListeners } from './world-factory.ts';
 
-/** The world that a spec asks for, with the system deployed in it. Throws a `UsageError` for a fault that it can't do. */
+/** Creates a spec's world and deploys the system in it. Throws a `UsageError` if the world does not support a fault. */
 export async function makeWorld(
   resolved: SystemTest,
   random: RandomStream,
@@ -32,7 +32,7 @@ export async function makeWorld(
     refuseUpgrades(resolved, deployed.deployment);
   }
   const { coverage } = listeners;
-  // The simulator knows the events of its own programs without a trace, which would take longer than they do.
+  // The simulator covers actors directly, because tracing their events would be slower than running them.
   const covered = coverage && deployed.kind !== 'programs' ? coverHappenings(coverage) : undefined;
   const world = await openWorld(spec.world, deployed, {
     ...listeners,

@@ -8,10 +8,10 @@ import { randomOf } from '../../core/world/random.ts';
 import { planFor } from '../perform/test-plan.ts';
 import { makeWorld } from './make-world.ts';
 
-/** Most events of the nemeses that are looked through. */
+/** Maximum number of nemesis events to generate. */
 const MAX_EVENTS = 2_000;
 
-/** Prints every command for the hosts of a test and runs none: how its servers are started, and the first fault of each kind that its seed draws. */
+/** A dry run: prints, without running them, the commands that start the servers and inject the first fault of each kind. */
 export async function rehearse(resolved: SystemTest): Promise<void> {
   const { world: kind, seed } = resolved.spec;
   if (kind !== 'running') throw new UsageError('--dry-run: only in the running world');

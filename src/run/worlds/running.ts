@@ -2,7 +2,7 @@ import { refuseMissing } from '../../worlds/local/npm-packages.ts';
 import { remoteWorld } from '../../worlds/remote/world.ts';
 import type { WorldMaker } from './world-factory.ts';
 
-/** Servers that Momus starts on hosts of the user's. */
+/** Servers that Momus starts on the user's remote hosts. */
 export const startedServers: WorldMaker<'servers'> = (deployment, setting) => {
   const { resolved, nodes, random, folder = null, signal } = setting;
   const { hosts = [], timeout } = resolved.spec;

@@ -4,7 +4,7 @@ import { runsOnNode } from '../../core/world/node-script.ts';
 import type { World, WorldKind } from '../../core/world/world.ts';
 import type { WorldFactory, WorldMaker, WorldSetting } from './world-factory.ts';
 
-/** All worlds, by what they can run. */
+/** For each world, the deployment kinds that it supports, with a lazy loader for each. */
 export const WORLDS: Readonly<Record<WorldKind, WorldFactory>> = {
   sim: {
     programs: async () => (await import('./simulator.ts')).simulatedPrograms,
@@ -25,15 +25,15 @@ export const WORLDS: Readonly<Record<WorldKind, WorldFactory>> = {
 };
 
 /** The world in which a deployment runs unless the spec names another. */
-const USUAL: Readonly<Record<DeploymentKind, WorldKind>> = {
+const DEFAULT_WORLDS: Readonly<Record<DeploymentKind, WorldKind>> = {
   programs: 'sim',
   servers: 'linux',
   messages: 'stdio',
 };
 
-/** The worlds that can run a deployment, the usual one first. */
+/** The worlds that can run a deployment, with the default first. */
 export function worldsFor(deployed: Deployed): readonly [WorldKind, ...WorldKind[]] {
-  const usual = USUAL[deployed.kind];
+  const usual = DEFAULT_WORLDS[deployed.kind];
   const others = (Object.keys(WORLDS) as WorldKind[]).filter(
     (world) => world !== usual && WORLDS[world][deployed.kind] !== undefined,
   );
@@ -41,7 +41,7 @@ export function worldsFor(deployed: Deployed): readonly [WorldKind, ...WorldKind
   return [usual, ...others.filter((world) => world !== 'sim' || isForNode)];
 }
 
-/** The world of this kind, with the deployment in it. Throws a `UsageError` where it can't run that. */
+/** Creates a world of this kind for the deployment. Throws a `UsageError` if the world cannot run it. */
 export async function openWorld<K extends DeploymentKind>(
   world: WorldKind,
   { kind, deployment }: Deployed<K>,

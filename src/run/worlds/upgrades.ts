@@ -5,7 +5,7 @@ import type { ProcessDeployment } from '../../core/world/process-deployment.ts';
 import { refuseMissingPrograms } from '../../worlds/local/programs/missing.ts';
 import { installedIn } from '../../worlds/local/programs/required.ts';
 
-/** Throws a `UsageError` if a version to which the test upgrades is not installed: the nodes would keep their version unnoticed. */
+/** Throws a `UsageError` if an upgrade's target version is not installed, since the nodes would silently not upgrade. */
 export function refuseUpgrades({ spec, nemeses }: SystemTest, { requires = [] }: ProcessDeployment): void {
   if (requires.length === 0)
     throw new UsageError('an upgrade needs a system that lists its programs in `requires`');

@@ -12,7 +12,7 @@ export function withLineFiles<D extends Pick<ProcessDeployment, 'processes'>>(
     deployment
       .processes(site, ...rest)
       .map((process) => ({ ...process, env: { [LINES_TO]: lineFileOf(site.id), ...process.env } }));
-  // A deployment may be an instance of a class.
+  // Use a proxy instead of a spread, because a deployment may be a class instance.
   return new Proxy(deployment, {
     get: (target, name) => (name === 'processes' ? processes : Reflect.get(target, name)),
   });
