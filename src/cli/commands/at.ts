@@ -26,8 +26,8 @@ export async function at(
   const history = await recorded?.history();
   const at = await readMoment(moment, 'moment', () => judgedRun(resolved, recorded));
   const { paintErr, err } = terminal;
-  // Of a run that was cut short only the beginning is stored.
-  const isOther = (difference: Difference) =>
+  // If the stored run was cut short, events after its end are not a difference.
+  const isDivergence = (difference: Difference) =>
     recorded?.record !== undefined || difference.recorded !== undefined;
   const input = new TypedInput();
   const end = await enterPast(
@@ -39,7 +39,8 @@ export async function at(
     },
     {
       onReached(difference) {
-        if (difference !== undefined && isOther(difference)) err(differenceText(difference, run, terminal));
+        if (difference !== undefined && isDivergence(difference))
+          err(differenceText(difference, run, terminal));
       },
       onNote: (text) => err(paintErr.yellow(text)),
       onOutput: printOutput,

@@ -107,7 +107,7 @@ export async function campaign(
   return isInterrupted ? EXIT.interrupted : exitCode(run, flags.updateKnown !== undefined);
 }
 
-/** The cores of this machine, or the workers at a queue. */
+/** The executor for the runs: local threads, or the workers of a queue. */
 async function executorOf({ queue, threads }: CampaignFlags, { name, cells }: Campaign): Promise<Executor> {
   if (queue === undefined) {
     const specs = cells.map(({ resolved }) => resolved.spec);
@@ -131,7 +131,7 @@ async function readCampaign(file: string | undefined, flags: CampaignFlags): Pro
   return builtInCampaign(registry, { right, bug: SEEDS_FOR_A_BUG });
 }
 
-/** Performs the campaign under a live view; Ctrl-C ends it early. */
+/** Runs the campaign with a live progress view. Ctrl-C ends it early. */
 async function perform(run: CampaignRun, executor: Executor, terminal: Terminal): Promise<Ending> {
   const view = {
     lines: (style: Style) => liveView(run, executor.where, style),
@@ -262,7 +262,7 @@ function findingReport(
   };
 }
 
-/** The smallest run of each violation that fails the campaign. Those of seeded bugs are expected. */
+/** The smallest run of each violation that fails the campaign. Violations of seeded bugs are expected, and omitted. */
 function unexpected({ campaign: planned, tally, known }: CampaignRun): Failure[] {
   if (planned.expect !== 'valid') return [];
   return tally.findings.all
@@ -270,13 +270,13 @@ function unexpected({ campaign: planned, tally, known }: CampaignRun): Failure[]
     .flatMap(({ smallest: run }) => (run === undefined ? [] : [{ run, kind: run }]));
 }
 
-/** Prints in full the mistakes that the user must fix; the report has no room for them. */
+/** Prints the user's errors in full, because the report has no room for them. */
 function printMistakes({ tally }: CampaignRun, terminal: Terminal): void {
   for (const { fastest } of tally.findings.all)
     if (fastest.mistake) terminal.err(`${terminal.paintErr.red('momus:')} ${fastest.kinds?.[0]}`);
 }
 
-/** Invalid beats crashed beats a mistake of the user beats unknown beats valid; where bugs are to be found, whether all is as expected. */
+/** The exit code of the worst result: invalid, crash, usage error, unknown, valid. Seeded bugs must all be found. */
 function exitCode({ campaign: planned, cells, tally, known }: CampaignRun, isUpdated: boolean): number {
   if (planned.expect === 'bugs-found') {
     const good = [...cells].every(([id, { resolved }]) =>

@@ -24,7 +24,7 @@ interface Side {
   readonly settings: Readonly<Record<string, unknown>>;
 }
 
-/** `momus diff`: shows where two runs diverge. Returns 0 where they don't, else 1. */
+/** `momus diff`: shows where two runs diverge. Returns 0 if they are identical, and 1 otherwise. */
 export async function diff(
   run: string,
   other: string,
@@ -61,7 +61,7 @@ export async function diff(
   return isSame ? EXIT.valid : EXIT.invalid;
 }
 
-/** Makes the writer of the page that `--report` asks for, which does nothing without the flag. Throws a `UsageError` for histories without a run. */
+/** Creates the page writer for `--report`, a no-op without the flag. Throws a `UsageError` if a side is not a stored run. */
 function diffPage(
   run: string,
   other: string,
@@ -83,7 +83,7 @@ async function sideOf(run: string, { store }: DiffFlags): Promise<Side> {
   return { history: await recorded.history(), settings: readSpecFile(recorded.specFile).data };
 }
 
-/** An event as it would stand in a file; null where the history has ended. */
+/** The event at `index`, or null if the history has ended. */
 function eventAt({ history }: Side, index: number): Op | null {
   return index < history.length ? history.op(index) : null;
 }

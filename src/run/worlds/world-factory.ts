@@ -8,34 +8,34 @@ import type { RandomStream } from '../../core/world/random.ts';
 import type { World } from '../../core/world/world.ts';
 import type { TracedRun } from '../../worlds/traced/snapshot/traced-run.ts';
 
-/** Listeners to a world, and the records that it makes on request. */
+/** Optional listeners and recording settings for a world. */
 export interface WorldListeners {
-  /** Ends a run in the real world before its time. */
+  /** Aborts a real-time run. */
   readonly signal?: AbortSignal | undefined;
-  /** Folder for what the real world leaves behind: logs, samples, packets; default: none of it is kept. */
+  /** The directory for a real-time run's logs, samples and packet captures. By default they are discarded. */
   readonly folder?: string | undefined;
   /** Receives everything that happens in a simulated world: far more than the history has. */
   readonly onHappening?: HappeningListener | undefined;
-  /** The moment at which a run in virtual time halts, and what is done there. */
+  /** When a virtual-time run halts, and what runs at that point. */
   readonly halt?: Halt | undefined;
-  /** Whether it also receives what each node holds after each event; some times as slow. */
+  /** Whether `onHappening` also receives each node's state after every event. This is several times slower. */
   readonly states?: boolean | undefined;
   /** Gives the file to which the real processes of a node write lines for their test. */
   readonly lineFileOf?: ((node: NodeId) => string) | undefined;
-  /** Receives small abstractions of what happens in virtual time. */
+  /** Receives coverage features of a virtual-time run. */
   readonly coverage?: Coverage | undefined;
   /** Receives the parts of a run of traced servers that snapshots need. */
   readonly onTraced?: ((run: TracedRun) => void) | undefined;
 }
 
-/** Everything besides its deployment from which a world is made. */
+/** Everything that is needed to create a world, apart from the deployment. */
 export interface WorldSetting extends WorldListeners {
   readonly resolved: SystemTest;
   readonly nodes: readonly NodeId[];
   readonly random: RandomStream;
   /** Every kind of fault that its nemeses or its script may use. */
   readonly faults: ReadonlySet<FaultKind>;
-  /** Whether nodes are to leave the cluster and join it again. */
+  /** Whether nodes leave and rejoin the cluster during the test. */
   readonly changesMembers: boolean;
 }
 
@@ -45,5 +45,5 @@ export type WorldMaker<K extends DeploymentKind> = (
   setting: WorldSetting,
 ) => World | Promise<World>;
 
-/** The kinds of deployments that a world can run, each with the function that loads its maker: worlds are large modules, and a run needs only one. */
+/** A lazy loader for each deployment kind that a world supports. Worlds are large modules, and a run needs only one. */
 export type WorldFactory = { readonly [K in DeploymentKind]?: () => Promise<WorldMaker<K>> };

@@ -27,7 +27,7 @@ export async function checkHistory(task: CheckTask, send: Send): Promise<void> {
 }
 
 async function judgeFile({ file, path, format, flags, budget, from }: CheckTask, send: Send): Promise<void> {
-  // Flags that can't be are refused before a large file is read.
+  // Reject invalid flags before reading a possibly large file.
   const chosen = choice(flags);
   const apart = flags.concurrentProcesses === true;
   const processes = apart ? 'any' : 'sequential';
@@ -52,7 +52,7 @@ async function judgeFile({ file, path, format, flags, budget, from }: CheckTask,
   }
 }
 
-/** The verdict with the numbers that events have in the file. */
+/** Converts a verdict's event references to the numbers used in the file. */
 function asNumbered(verdict: Verdict, history: History): Verdict {
   const anomalies = verdict.anomalies.map((anomaly) => renumbered(anomaly, (i) => history.number(i)));
   return { ...verdict, anomalies };

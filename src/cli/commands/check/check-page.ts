@@ -14,10 +14,10 @@ interface Checked {
   readonly verdicts: readonly Verdict[];
 }
 
-/** Writes the page of a history that has been judged, and says where. */
+/** Writes the page for a checked history and prints its path. */
 export type CheckPage = (checked: Checked) => Promise<void>;
 
-/** Makes the writer of the page that `--report` asks for. Throws a `UsageError` for a file name that is no page's. */
+/** Creates the page writer for `--report`. Throws a `UsageError` if the file name is not valid for a page. */
 export function checkPage(
   { file: name, path: history, format, flags }: Omit<CheckTask, 'from'>,
   terminal: Terminal,

@@ -7,7 +7,7 @@ import type { CheckFlags } from '../../flags/flags.ts';
 export interface CheckTask {
   /** Name that the user gave it. */
   readonly file: string;
-  /** Where it is: of standard input a copy. */
+  /** The path to read. For standard input, this is a temporary copy. */
   readonly path: string;
   readonly format: HistoryFormat | undefined;
   readonly flags: CheckFlags;
@@ -16,7 +16,7 @@ export interface CheckTask {
   readonly from: number;
 }
 
-/** A message from the thread after each step, so that finished checks count however the thread ends. Plain data. */
+/** A message from the thread after each step, so that finished checks survive if the thread dies. Plain data. */
 export type CheckNews =
   | {
       readonly news: 'read';

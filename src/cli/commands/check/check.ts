@@ -16,7 +16,7 @@ import { historiesIn } from './histories-in.ts';
 import { judgeFile } from './judge-file.ts';
 import { storedRunOf } from './stored-run.ts';
 
-/** `momus check`: judges a history file, or those of a folder. Returns the exit code of the worst verdict. */
+/** `momus check`: checks a history file, or the histories in a directory. Returns the exit code of the worst verdict. */
 export async function check(path: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
   const format = flags.format === undefined ? undefined : choose(flags.format, HISTORY_FORMATS, '--format');
   const steps = flags.steps === undefined ? DEFAULT_BUDGET.steps : readCount(flags.steps, '--steps');

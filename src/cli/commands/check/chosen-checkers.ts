@@ -25,45 +25,46 @@ import { own } from '../../../core/world/own.ts';
 import { choose } from '../../flags/choose.ts';
 import type { CheckFlags } from '../../flags/flags.ts';
 
-/** Checkers of a history and, where the flags name none, the kind of object that the history was taken for. */
+/** The checkers for a history. If the flags name none, `takenFor` describes the inferred kind of object. */
 export interface Chosen {
   readonly checkers: readonly Checker[];
   readonly takenFor?: string;
 }
 
-/** Finds the checkers of a history once that is read. */
+/** Selects the checkers once the history has been read. */
 export type Choice = (history: History, file: string) => Chosen;
 
 const LINEARIZABLE = 'linearizable';
 const CONSISTENCY = [...CONSISTENCY_MODELS, ...Object.keys(MODEL_ALIASES)];
 
-/** Checkers that hold transactions against a model. */
+/** The transaction checkers that take a consistency model. */
 const BY_MODEL: Readonly<
   Record<string, (options: InitialValues & { readonly model?: ConsistencyModel }) => Checker>
 > = { 'list-append': listAppend, 'rw-register': rwRegister, sql: sqlTransactions };
 
-/** Reads the flags that choose checkers. Throws a `UsageError` for wrong values, and for flags that exclude each other. */
+/** Parses the flags that select checkers. Throws a `UsageError` for invalid values and conflicting flags. */
 export function choice({ checker, model, initial, initialKeys }: CheckFlags): Choice {
   const name =
     checker === undefined ? undefined : choose(checker.toLowerCase(), Object.keys(CATALOGUE), '--checker');
-  const first: InitialValues = {
+  const initialValues: InitialValues = {
     ...(initial === undefined ? {} : { initial: readJson('--initial', initial) }),
     ...(initialKeys === undefined ? {} : { initialKeys: readKeys(initialKeys) }),
   };
   if (model !== undefined) {
-    const asked = ofModel(name, model, first);
+    const asked = checkerForModel(name, model, initialValues);
     const maySwitch = name === undefined && !isModelOfObjects(model);
     return (history) => {
       const micros = maySwitch ? vocabularyOf(history).micros : undefined;
       const isSql = SQL_MICROS.some((f) => micros?.has(f));
-      return { checkers: [isSql ? ofModel('sql', model, first) : asked] };
+      return { checkers: [isSql ? checkerForModel('sql', model, initialValues) : asked] };
     };
   }
-  if (name === LINEARIZABLE) return (history, file) => linearizableOf(history, file, first);
-  const hasInitial = Object.keys(first).length > 0;
-  if (name === undefined) return (history, file) => suitedOf(history, file, hasInitial ? first : undefined);
-  const asked = hasInitial ? own(WITH_INITIAL, name)?.(first) : CATALOGUE[name]!.create();
-  if (asked === undefined) throw unsupported(`--checker ${name}`, first);
+  if (name === LINEARIZABLE) return (history, file) => linearizableOf(history, file, initialValues);
+  const hasInitial = Object.keys(initialValues).length > 0;
+  if (name === undefined)
+    return (history, file) => suitedOf(history, file, hasInitial ? initialValues : undefined);
+  const asked = hasInitial ? own(WITH_INITIAL, name)?.(initialValues) : CATALOGUE[name]!.create();
+  if (asked === undefined) throw unsupported(`--checker ${name}`, initialValues);
   return () => ({ checkers: [asked] });
 }
 
@@ -78,27 +79,27 @@ function unsupported(what: string, { initial, initialKeys }: InitialValues): Usa
   );
 }
 
-function linearizableWith(model: ModelName, first: InitialValues): Checker {
-  const checker = linearizableFrom(model, first);
-  if (checker === undefined) throw unsupported(inWords(model), first);
+function linearizableWith(model: ModelName, initialValues: InitialValues): Checker {
+  const checker = linearizableFrom(model, initialValues);
+  if (checker === undefined) throw unsupported(inWords(model), initialValues);
   return checker;
 }
 
-/** Creates the checker for `--model`: of linearizability for a kind of object (`queue`), else of transactions (`snapshot-isolation`). */
-function ofModel(checker: string | undefined, model: string, first: InitialValues): Checker {
+/** Creates the checker for `--model`: linearizability for a data type (`queue`), or a transaction checker (`snapshot-isolation`). */
+function checkerForModel(checker: string | undefined, model: string, initialValues: InitialValues): Checker {
   const transactions = checker === undefined ? undefined : BY_MODEL[checker];
   if (transactions !== undefined) {
-    if (Object.keys(first).length > 0 && !(checker! in WITH_INITIAL))
-      throw unsupported(`--checker ${checker}`, first);
-    return transactions({ ...first, model: consistencyModel(choose(model, CONSISTENCY, '--model')) });
+    if (Object.keys(initialValues).length > 0 && !(checker! in WITH_INITIAL))
+      throw unsupported(`--checker ${checker}`, initialValues);
+    return transactions({ ...initialValues, model: consistencyModel(choose(model, CONSISTENCY, '--model')) });
   }
   if (checker !== undefined && checker !== LINEARIZABLE)
     throw new UsageError(
       `--checker ${checker} takes no --model; ${list([LINEARIZABLE, ...Object.keys(BY_MODEL)])} do`,
     );
-  if (isModelOfObjects(model)) return linearizableWith(model, first);
+  if (isModelOfObjects(model)) return linearizableWith(model, initialValues);
   const all = checker === LINEARIZABLE ? MODEL_NAMES : [...MODEL_NAMES, ...CONSISTENCY];
-  return serializable({ ...first, model: consistencyModel(choose(model, all, '--model')) });
+  return serializable({ ...initialValues, model: consistencyModel(choose(model, all, '--model')) });
 }
 
 function isModelOfObjects(model: string | undefined): model is ModelName {
@@ -109,11 +110,11 @@ function consistencyModel(name: string): ConsistencyModel {
   return MODEL_ALIASES[name] ?? (name as ConsistencyModel);
 }
 
-function linearizableOf(history: History, file: string, first: InitialValues): Chosen {
+function linearizableOf(history: History, file: string, initialValues: InitialValues): Chosen {
   const model = suitedModel(vocabularyOf(history));
   if (model === undefined)
     throw new UsageError(`${file}: say what the objects are with --model; ${functionsOf(history)}`);
-  return { checkers: [linearizableWith(model, first)], takenFor: inWords(model) };
+  return { checkers: [linearizableWith(model, initialValues)], takenFor: inWords(model) };
 }
 
 function suitedOf(history: History, file: string, initial?: InitialValues): Chosen {
@@ -131,15 +132,15 @@ function suitedOf(history: History, file: string, initial?: InitialValues): Chos
 }
 
 /** Checkers that need no invocations. */
-const WITHOUT_BEGINNINGS = ['crashes', 'list-append', 'rw-register', 'serializable'];
+const WORKS_WITHOUT_INVOCATIONS = ['crashes', 'list-append', 'rw-register', 'serializable'];
 
-/** Throws a `UsageError` where no invocation was recorded and a checker would see no operation for it. */
+/** Throws a `UsageError` if the history has no invocations and a checker would therefore see no operations. */
 export function refuseCompletionsAlone(
   checkers: readonly Checker[],
   { type, process }: History,
   file: string,
 ): void {
-  const blind = checkers.find(({ name }) => !WITHOUT_BEGINNINGS.includes(name));
+  const blind = checkers.find(({ name }) => !WORKS_WITHOUT_INVOCATIONS.includes(name));
   if (blind === undefined || !type.some((code, i) => code === OK && process[i] !== NEMESIS)) return;
   if (type.some((code, i) => code === INVOKE && process[i] !== NEMESIS)) return;
   throw new UsageError(
@@ -147,7 +148,7 @@ export function refuseCompletionsAlone(
   );
 }
 
-/** Throws a `UsageError` where a checker would see reads, but by none of its functions what was there to read. */
+/** Throws a `UsageError` if a checker would see the history's reads but recognize none of its writes. */
 export function refuseReadsAlone(checkers: readonly Checker[], history: History, file: string): void {
   const called = [...vocabularyOf(history).functions];
   for (const { name, looksAt = [] } of checkers) {

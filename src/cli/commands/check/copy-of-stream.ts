@@ -4,18 +4,18 @@ import { pipeline } from 'node:stream/promises';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
 import { newRunFolder, removeRunFolder } from '../../../worlds/traced/run-folder.ts';
 
-/** Standard input, by its names on the command line. */
+/** The command-line names for standard input. */
 const INPUT = ['-', '/dev/stdin', '/dev/fd/0'];
 
-/** A copy in a file, for as long as it is needed; Ctrl-C, or an end by any other signal, removes it too. */
+/** A temporary copy of a stream. It is also removed if a signal, such as Ctrl-C, ends the process. */
 export interface Copy {
   readonly path: string;
   remove(): void;
 }
 
 /**
- * Copies what can be read only once, since a history may be read again: standard input (`-`), and pipes, as a shell makes of `<(zcat log.gz)`.
- * Undefined for files and folders.
+ * Copies standard input (`-`) or a pipe (such as `<(zcat log.gz)`) to a file, because a history may be read more than
+ * once. Returns undefined for regular files and directories.
  */
 export async function copyOfStream(path: string): Promise<Copy | undefined> {
   const isInput = INPUT.includes(path);

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors/usage-error.ts';
 
-/** The history of a run by its file name, the best first: Jepsen's, and Momus's own. */
+/** The file names that Jepsen and Momus use for a run's history, in order of preference. */
 const NAMES = [
   'history.edn',
   'history.edn.gz',
@@ -12,12 +12,12 @@ const NAMES = [
   'jepsen.log',
 ];
 
-/** Where Jepsen keeps the history of each key by itself. */
+/** The directory in which Jepsen stores per-key histories. */
 const KEYS = 'independent';
 
 /**
- * The history files that a path stands for: itself, or those of a folder in which Jepsen or Momus keeps a run. The history of the
- * whole run holds all its keys; without it those of the single keys are taken.
+ * The history files for a path: the file itself, or those in a Jepsen or Momus run directory. The whole run's history
+ * is preferred, and the per-key histories are used only if it is missing.
  */
 export function historiesIn(path: string): readonly string[] {
   if (!existsSync(path) || !statSync(path).isDirectory()) return [path];

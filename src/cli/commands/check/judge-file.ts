@@ -25,9 +25,9 @@ export type JudgedFile =
     };
 
 /**
- * Reads and judges a history in a thread that may use as much memory as this process may. A checker for which that is not
- * enough, or that ends the thread before its verdict, answers `unknown`, and those after it get another thread. Throws what
- * is wrong with the file or the flags.
+ * Reads and checks a history in a thread with the same memory limit as this process. If a checker runs out of memory or
+ * otherwise ends the thread, its verdict is `unknown` and the remaining checkers run in a new thread. Throws if the file
+ * or the flags are invalid.
  */
 export async function judgeFile(task: Omit<CheckTask, 'from'>): Promise<JudgedFile> {
   const verdicts: Verdict[] = [];
@@ -51,12 +51,12 @@ export async function judgeFile(task: Omit<CheckTask, 'from'>): Promise<JudgedFi
       findings.push(news.finding);
     }
     const { events, warnings, takenFor, checkers, traces } = read;
-    const atWork = checkers[verdicts.length];
-    if (atWork === undefined) {
+    const interrupted = checkers[verdicts.length];
+    if (interrupted === undefined) {
       const judged = judgedWith(verdicts, findings, traces);
       return { state: 'judged', events, warnings, takenFor, verdicts, judged };
     }
-    verdicts.push(withoutVerdict(atWork, events, end));
+    verdicts.push(withoutVerdict(interrupted, events, end));
     findings.push(undefined);
   }
 }
@@ -64,12 +64,12 @@ export async function judgeFile(task: Omit<CheckTask, 'from'>): Promise<JudgedFi
 async function checked(task: CheckTask): Promise<ThreadResult<CheckNews>> {
   const messages = await quickCheck(task);
   return messages === undefined
-    ? runInThread<CheckNews>(THREAD, task, isAll)
+    ? runInThread<CheckNews>(THREAD, task, isComplete)
     : { messages, end: { how: 'done' } };
 }
 
-/** Whether each checker that was still to judge has a verdict, or there will be none. */
-function isAll(messages: readonly CheckNews[]): boolean {
+/** Whether the thread is done: every remaining checker has a verdict, or reading failed. */
+function isComplete(messages: readonly CheckNews[]): boolean {
   const [first] = messages;
   return first !== undefined && (first.news !== 'read' || messages.length > first.left);
 }

@@ -13,15 +13,15 @@ import { registryWith } from '../../../run/user-files/registry-with.ts';
 import { openRun, type RecordedRun } from '../../../store/recorded-run.ts';
 import type { JudgedFile } from './judge-file.ts';
 
-/** New verdicts on a stored history; none, and the reason, where its test cannot be loaded. */
+/** Fresh verdicts on a stored history. If its test cannot be loaded, there are none and `obstacle` says why. */
 interface Rechecked {
   readonly verdicts: readonly Verdict[];
   readonly obstacle?: string;
 }
 
 /**
- * Judges a stored run as `momus test` did. Verdicts that the history alone cannot give, such as those of the checkers that a function test called,
- * are taken from the store. They count only while the history is the one that was judged.
+ * Checks a stored run as `momus test` did. Verdicts that need more than the history, such as those of checkers that a
+ * function test called, come from the store. They are used only if the history has not changed since.
  */
 export async function judgeStoredRun(folder: string, budget: Budget): Promise<JudgedFile> {
   const run = openRun(folder);
@@ -76,7 +76,7 @@ async function recheckSystem(
   }
 }
 
-/** Pairs each fresh verdict with a stored one of the same checker, preferably one that agrees. `unpaired`: the other stored verdicts. */
+/** Pairs each fresh verdict with a stored one of the same checker, preferably one that agrees. The rest are `unpaired`. */
 function paired(
   fresh: readonly Verdict[],
   stored: readonly Verdict[],
@@ -92,8 +92,9 @@ function paired(
 }
 
 /**
- * Fresh and stored verdicts on the same history. A stored verdict that agrees is preferred, since it may also know the world of the run.
- * `isPartial`: the history is only a part of the evidence, so a fresh verdict counts only if it finds a violation where there was a pass.
+ * Merges fresh and stored verdicts on the same history. If they agree, the stored one is kept, since it may have details
+ * from the run's world. With `isPartial`, the history is only part of the evidence, so a fresh verdict counts only if it
+ * turns a pass into a violation.
  */
 function merged(fresh: readonly Verdict[], stored: readonly Verdict[], isPartial: boolean): Verdict[] {
   const { pairs, unpaired } = paired(fresh, stored);
@@ -104,7 +105,7 @@ function merged(fresh: readonly Verdict[], stored: readonly Verdict[], isPartial
   return isPartial ? [...unpaired, ...chosen] : [...chosen, ...unpaired];
 }
 
-/** The verdict `unknown` where a run did not finish, or where stored verdicts are about another history and could not be computed again. */
+/** An `unknown` verdict if the run did not finish, or if its history changed and stored verdicts cannot be recomputed. */
 function unverified(run: RecordedRun, fresh: readonly Verdict[]): Verdict[] {
   const stale = [...new Set(paired(fresh, run.verdicts).unpaired.map(({ checker }) => checker))];
   if (run.record !== undefined && stale.length === 0 && fresh.length > 0) return [];

@@ -5,10 +5,10 @@ import { withoutOptimizer } from '../../../core/runtime/optimizer.ts';
 import { statsAt } from '../../../core/runtime/stats-at.ts';
 import type { CheckNews, CheckTask } from './check-task.ts';
 
-/** Bytes of a history that is too short for any checker to run out of memory. */
+/** A history of at most this many bytes cannot make a checker run out of memory. */
 const TINY = 1_500;
 
-/** Bytes of a history that usually takes less time to check than a thread takes to start. */
+/** A history of at most this many bytes usually takes less time to check than a thread takes to start. */
 const SMALL = 500_000;
 
 /** The budget for a small history, and the heap size in bytes that is safely above it. */
@@ -20,7 +20,7 @@ const EXACT_STEPS = 100_000;
 
 const GZIP = Buffer.from([0x1f, 0x8b]);
 
-/** Checks a small history in this thread. Undefined if the history needs a thread of its own, which can safely run out of memory. */
+/** Checks a small history in this thread. Returns undefined if it needs a worker thread, where running out of memory is safe. */
 export async function quickCheck(task: CheckTask): Promise<CheckNews[] | undefined> {
   const size = plainSize(task.path);
   if (size <= TINY) return checkHere(task);
@@ -46,7 +46,7 @@ function holdsForLargerBudgets(news: CheckNews): boolean {
   return valid === true || (valid === false && checker === 'linearizable');
 }
 
-/** The size of a small regular file; else infinite. A small zipped file may hold any number of events. */
+/** The size of a small, uncompressed regular file, and otherwise infinity: a small gzip file may hold any number of events. */
 function plainSize(file: string): number {
   const stats = statsAt(file);
   if (!stats?.isFile() || stats.size > SMALL) return Number.POSITIVE_INFINITY;

@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { CheckFlags } from '../../flags/flags.ts';
 
-/** The directory of the run that Momus stored this history in; undefined for any other file, and where the flags say how to check it. */
+/** The directory of the Momus run that this history belongs to. Undefined for other files, or if flags say how to check it. */
 export function storedRunOf(file: string, flags: CheckFlags): string | undefined {
   const { checker, model, initial, initialKeys, format, tuples, concurrentProcesses } = flags;
   const choices = [checker, model, initial, initialKeys, format, tuples, concurrentProcesses];

@@ -17,13 +17,13 @@ import { withPool } from '../../terminal/with-pool.ts';
 import { openSpec } from '../replay/open-spec.ts';
 import { type Failed, progressOf, reportStaged } from './staged.ts';
 
-/** `momus confirm`: stages a failed run in real time, against real processes, and says how often it fails there. Returns the exit code. */
+/** `momus confirm`: reruns a failed run against real processes in real time, and reports how often it fails. Returns the exit code. */
 export async function confirm(run: string, flags: ConfirmFlags, terminal: Terminal): Promise<number> {
   const times = readCount(flags.times, '--times');
   const resolved = await openSpec(run, flags.store);
   if (!isSimulated(resolved.spec.world))
     throw new UsageError(`${run}: already ran in real time; momus replay ${run} runs it again`);
-  // Before the run is repeated, since it may have to be asked again as root.
+  // Create the pool before the replay, because that may re-execute the command as root.
   const pool = flags.script === undefined ? poolFor([{ world: STAGE }], undefined) : undefined;
   const failed = { resolved, ...(await runJudgedInThread(resolved)) };
   const { valid } = failed.outcome;
@@ -44,30 +44,30 @@ async function stage(
   terminal: Terminal,
 ): Promise<number> {
   const spec = stagedSpec(outcome.spec, performed);
-  sayHowLong(times, outcome.counts.nanos ?? 0, { run, store: new Store(flags.store).named }, terminal);
+  warnIfSlow(times, outcome.counts.nanos ?? 0, { run, store: new Store(flags.store).named }, terminal);
   let now: StagedRuns | undefined;
   const progress = () => progressOf(now, times);
   const failure = likeFirst(outcome);
   const { result: staged, interrupted } = await withPool(pool, progress, terminal, () =>
-    stageRuns(spec, failure, times, { pool, onRun: (so) => void (now = so) }),
+    stageRuns(spec, failure, times, { pool, onRun: (tally) => void (now = tally) }),
   );
   reportStaged(run, staged, failure.kind, flags, terminal);
   if (interrupted) return EXIT.interrupted;
   return staged.shown > 0 ? EXIT.invalid : EXIT.unknown;
 }
 
-/** From this time on all runs together are worth a word before they begin. */
+/** The user is warned if all runs together are expected to take at least this long. */
 const LONG = 5 * MINUTE;
-/** Time that a run takes to begin and end, where time is real. */
-const AROUND = 3 * SECOND;
+/** The approximate setup and teardown time of a real-time run. */
+const OVERHEAD = 3 * SECOND;
 
-function sayHowLong(
+function warnIfSlow(
   times: number,
   nanos: number,
   place: { readonly run: string; readonly store: string | undefined },
   terminal: Terminal,
 ): void {
-  const all = times * (nanos + AROUND);
+  const all = times * (nanos + OVERHEAD);
   if (all < LONG) return;
   const { momus, paintErr, err } = terminal;
   const about = formatDuration(Math.ceil(all / MINUTE) * MINUTE);

@@ -13,15 +13,15 @@ import type { ConfirmFlags } from '../../flags/flags.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** A run that has failed in virtual time, as it was just repeated. */
+/** A fresh replay of a run that failed in virtual time. */
 export type Failed = Awaited<ReturnType<typeof runJudgedInThread>> & { readonly resolved: ResolvedSpec };
 
-/** `3 of 12 runs in real time, 2 broke the same promise` */
-export function progressOf(so: StagedRuns | undefined, times: number): string {
-  return `${so?.runs ?? 0} of ${counted(times, 'run')} in real time, ${so?.shown ?? 0} showed the same violation`;
+/** The progress line, such as `3 of 12 runs in real time, 2 showed the same violation`. */
+export function progressOf(tally: StagedRuns | undefined, times: number): string {
+  return `${tally?.runs ?? 0} of ${counted(times, 'run')} in real time, ${tally?.shown ?? 0} showed the same violation`;
 }
 
-/** Prints how often a failure came in real time, and keeps the first run that shows it. */
+/** Prints how often a failure reproduced in real time, and stores the first run that shows it. */
 export function reportStaged(
   run: string,
   { first, ...counts }: StagedRuns,
@@ -42,7 +42,7 @@ export function reportStaged(
   out(`  ${paint.dim('kept in')}  ${kept.folder}`);
 }
 
-/** `8 of 12 runs in real time break the same promise (duplicated).`, and what became of the others. `which`: what runs these were. */
+/** Sentences that say how many runs reproduced the violation and what became of the rest. `which` describes the runs. */
 export function sentencesOf(
   { runs, shown, others, open, problem }: StagedRuns,
   kind: string,
@@ -61,7 +61,7 @@ export function sentencesOf(
   ];
 }
 
-/** Keeps a run in real time as one of its own; returns its record. */
+/** Stores a real-time run as a new run, and returns its record. */
 function keep({ outcome, history }: JudgedRun, store: Store, { momus }: Terminal): RunRecord {
   store.prepare();
   const id = store.keep(outcome, history!);

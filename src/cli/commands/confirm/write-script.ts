@@ -27,7 +27,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 import { withPool } from '../../terminal/with-pool.ts';
 import { type Failed, progressOf, sentencesOf } from './staged.ts';
 
-/** Writes a script that shows a failure without Momus, and runs it as others will before it is handed out. Returns the exit code. */
+/** Writes a script that reproduces a failure without Momus, then runs it to verify that it does. Returns the exit code. */
 export async function writeScript(
   run: string,
   failed: Failed,
@@ -35,7 +35,7 @@ export async function writeScript(
   { script: file = '', ...flags }: ConfirmFlags,
   terminal: Terminal,
 ): Promise<number> {
-  // Before the search, which takes its time.
+  // Validate the path before the slow search.
   if (!existsSync(dirname(file))) throw new UsageError(`--script: there is no directory ${dirname(file)}`);
   if (existsSync(file) && !(isFile(file) && readFileSync(file, 'utf8').startsWith(FIRST_LINE)))
     throw new UsageError(`--script: ${file} exists, and was not written by momus confirm; name another file`);
@@ -60,9 +60,9 @@ export async function writeScript(
     now = { runs: 0, shown: 0, others: 0, open: 0 };
     const done = await runScript(file, times, small.nanos, {
       signal: stopping.signal,
-      onRun: (so) => void (now = so),
+      onRun: (tally) => void (now = tally),
     });
-    // Readers want to know how often they have to try.
+    // Put the failure rate in the script's header, so that readers know how often to try.
     if (done.shown > 0) write(`, as in ${done.shown} of ${done.runs} runs on Node ${process.versions.node}`);
     return done;
   };
@@ -82,14 +82,14 @@ export async function writeScript(
   return done.shown > 0 ? EXIT.invalid : EXIT.unknown;
 }
 
-/** The smallest run that fails in the same way: only what is left in it needs to be in the script. */
+/** Shrinks the run, so that the script contains only what the failure needs. */
 async function smallestOf(
   { resolved, outcome, ...performed }: Failed,
   pool: RunPool,
 ): Promise<ScriptedRun & { readonly nanos: number }> {
   if (resolved.kind !== 'function')
     refuseScript('its system runs in Momus itself; only a function test starts programs');
-  // Before the search, too.
+  // Fail before the slow search if the test cannot become a script.
   scriptableTest(resolved);
   const failure = likeFirst(outcome);
   const isSmall = resolved.spec.script !== undefined;

@@ -4,7 +4,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** `momus doctor --clean`: removes processes, networks and folders of runs whose controller was killed. Returns 0 when nothing of them is left, else 1. */
+/** `momus doctor --clean`: removes the processes, networks and directories of killed runs. Returns 1 if any remain, else 0. */
 export async function cleanUp(
   { json }: { readonly json?: boolean },
   { out, paint }: Terminal,

@@ -17,12 +17,12 @@ import { packagesFor } from '../../in-container/needs.ts';
 import { jsonOutput } from '../../terminal/json-output.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** Findings of `momus doctor` in the container that say what the linux world can do there. */
-const OF_NODES = ['nodes and network', 'tools', 'clocks', 'disks'];
+/** The findings of `momus doctor` inside the container that concern the linux world. */
+const LINUX_WORLD_FINDINGS = ['nodes and network', 'tools', 'clocks', 'disks'];
 
 /**
- * `momus doctor` where Momus runs in a container: what that can do. Only `--install` pulls, builds and installs, and then looks at the linux world too.
- * Returns 0 when nothing is missing, else 1.
+ * `momus doctor` on a computer where Momus uses a container: reports what the container supports. Only `--install`
+ * pulls, builds and installs, and it then also checks the linux world. Returns 0 if nothing is missing, else 1.
  */
 export async function examineContainer(
   names: readonly string[],
@@ -84,7 +84,7 @@ async function examine(
   ];
 }
 
-/** Makes the container, and asks the doctor in it. */
+/** Creates the container and runs `momus doctor` inside it. */
 async function examineNodes(
   runner: Runner,
   computer: Computer,
@@ -100,7 +100,7 @@ async function examineNodes(
     await container.close();
     if (!stdout.startsWith('{')) throw new UsageError(`Momus does not start in it: ${stderr}`);
     const { machine } = JSON.parse(stdout) as { machine: Finding[] };
-    return machine.filter(({ what }) => OF_NODES.includes(what));
+    return machine.filter(({ what }) => LINUX_WORLD_FINDINGS.includes(what));
   } catch (error) {
     if (!isUsage(error)) throw error;
     return [

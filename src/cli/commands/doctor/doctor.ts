@@ -30,14 +30,14 @@ import { jsonOutput } from '../../terminal/json-output.ts';
 import { becomeRoot } from '../../terminal/need-root.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
-/** A system, and what it needs. */
+/** A system with the status of its required programs and npm packages. */
 interface Server {
   readonly system: string;
   readonly binaries: readonly FoundBinary[];
   readonly npm: readonly FoundPackage[];
 }
 
-/** `momus doctor`: what this machine can do. Returns 0 when it can do all that was asked for, else 1. */
+/** `momus doctor`: reports what this machine supports. Returns 0 if it supports everything requested, else 1. */
 export async function doctor(
   names: readonly string[],
   flags: DoctorFlags,
@@ -46,7 +46,7 @@ export async function doctor(
   const inLinux = Object.values(registry.systems).filter((system) => worldsOf(system).includes('linux'));
   const known = inLinux.map(({ name }) => name);
   for (const name of names) choose(name, known, 'doctor');
-  // What an ordinary user can do shows where it would be done.
+  // Check an unprivileged user's capabilities in the same environment that tests would run in.
   if (!flags.install) becomeRoot();
   const wanted = names.length === 0 ? inLinux : inLinux.filter(({ name }) => names.includes(name));
   const examine = async () => {
@@ -127,7 +127,7 @@ export async function doctor(
   return ok ? EXIT.valid : EXIT.invalid;
 }
 
-/** Installs what is missing: the programs with apt-get, the packages of npm beside Momus. */
+/** Installs missing programs with apt-get, and missing npm packages next to Momus. */
 async function installAll(servers: readonly Server[], signal: AbortSignal, { err }: Terminal): Promise<void> {
   const [missing, absent] = [missingPackages(servers), absentFromNpm(servers)];
   if (missing.length > 0) {
@@ -139,7 +139,7 @@ async function installAll(servers: readonly Server[], signal: AbortSignal, { err
   }
   if (absent.length === 0 || signal.aborted) return;
   await installBeside(absent).catch((error: unknown) => {
-    // Ctrl-C has reached npm as well.
+    // Ctrl-C also interrupts npm, so ignore its failure then.
     if (!signal.aborted) throw error;
   });
 }
@@ -166,7 +166,7 @@ function serverRows({ system, binaries, npm }: Server, mark: (good: boolean) => 
   return rows.map(([sign, ...rest], i) => [sign!, i === 0 ? system : '', ...rest]);
 }
 
-/** Each package once, though several systems need it. */
+/** The missing npm packages, without duplicates. */
 function absentFromNpm(servers: readonly Server[]): NpmPackage[] {
   const absent = servers.flatMap(({ npm }) => npm).filter(({ version }) => version === null);
   return [...new Map(absent.map((one) => [one.package.name, one.package])).values()];
