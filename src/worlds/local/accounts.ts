@@ -1,16 +1,16 @@
-/** A user of an image, as which its programs begin. */
+/** The account under which an image's programs start. */
 export interface Account {
   readonly uid: number;
   readonly gid: number;
-  /** Numbers of further groups. */
+  /** Supplementary group IDs. */
   readonly groups: readonly number[];
   readonly home: string;
 }
 
 const NUMBER = /^\d+$/;
 
-/** Lines of a file such as /etc/passwd, by their columns. */
-function linesOf(text: string): readonly (readonly string[])[] {
+/** Splits a file such as /etc/passwd into rows of colon-separated fields. */
+function parseRows(text: string): readonly (readonly string[])[] {
   return text
     .split('\n')
     .filter((line) => line !== '')
@@ -18,19 +18,20 @@ function linesOf(text: string): readonly (readonly string[])[] {
 }
 
 /**
- * Looks up a user as `docker run --user` does; a text says that there is none. `given`: a name or a number, and behind a colon a group, which then is the only one; nothing: root.
- * `read`: gives the text of a file of the image, or nothing.
+ * Looks up a user as `docker run --user` does. Returns an error message if the user or group does not exist. `given` is
+ * `user` or `user:group`, by name or ID; empty means root. With an explicit group, there are no supplementary groups.
+ * `read` returns the text of a file in the image, or '' if it is missing.
  */
 export function accountBy(given: string, read: (path: string) => string): Account | string {
   const [name = '', groupName = ''] = given.split(':');
   const wanted = name || '0';
-  const user = linesOf(read('/etc/passwd')).find(
+  const user = parseRows(read('/etc/passwd')).find(
     ([known, , id]) => known === wanted || (NUMBER.test(wanted) && Number(id) === Number(wanted)),
   );
   if (user === undefined && !NUMBER.test(wanted)) return `/etc/passwd has no user ${wanted}`;
   const [known = '', , id = wanted, group = '0', , home] = user ?? [];
   const account = { uid: Number(id), home: home || '/' };
-  const groups = linesOf(read('/etc/group'));
+  const groups = parseRows(read('/etc/group'));
   if (groupName === '') {
     const others = groups.filter(([, , , members = '']) => members.split(',').includes(known));
     const numbers = known === '' ? [] : others.map(([, , number]) => Number(number));

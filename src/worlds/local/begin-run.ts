@@ -5,15 +5,15 @@ import { claimLease, folderOf, type Lease } from './lease.ts';
 import { undoOwn } from './undo.ts';
 
 /**
- * Claims a lease (the run's number on this machine) and makes its folder. First removes what dead runs left behind;
- * what this run leaves is removed when this process exits.
+ * Claims a lease (the run's number on this machine) and creates its directory. First cleans up after dead runs. This
+ * run's own resources are removed when the process exits.
  */
 export async function beginRun(): Promise<Lease> {
   if (isMainThread) process.once('exit', undoOwn);
   await cleanBefore();
   const lease = await claimLease();
   mkdirSync(folderOf(lease), { recursive: true });
-  // Servers that are not root must find their folders below it.
+  // Non-root servers must be able to reach their subdirectories.
   chmodSync(folderOf(lease), 0o755);
   return lease;
 }

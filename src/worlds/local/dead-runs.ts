@@ -5,7 +5,7 @@ import { loadLibc } from './libc.ts';
 import { cgroupRoot } from './process/cgroup-root.ts';
 import { entries, namespacesOf, undo } from './undo.ts';
 
-/** Runs that have left things behind because their controller was killed. */
+/** Lists the runs that left resources behind because their controller was killed. */
 export async function deadRuns(): Promise<Lease[]> {
   const [known, nameless] = runsHere();
   if (known.length + nameless.length === 0) return [];
@@ -13,7 +13,7 @@ export async function deadRuns(): Promise<Lease[]> {
   return [...known.filter((lease) => isDead(lease, libc)), ...nameless];
 }
 
-/** Describes for people what a dead run has left. */
+/** Describes a dead run's leftover resources, for display. */
 export function remains(lease: Lease): string[] {
   const namespaces = namespacesOf(lease).length;
   const group = cgroupOf(lease);
@@ -24,15 +24,15 @@ export function remains(lease: Lease): string[] {
   ];
 }
 
-/** Dead runs that were taken away, and why others could not be. */
+/** The dead runs that were cleaned up, and the errors of failed cleanups. */
 export interface Cleaning {
   readonly cleaned: readonly Lease[];
   readonly failures: readonly string[];
 }
 
 /**
- * Removes what dead runs have left; a failure with one of them does not stop the others. Things whose lease is gone too
- * are known by their names alone and may belong to a run in another container, so they stay unless `nameless` is set.
+ * Removes the resources of dead runs, continuing after failures. Resources without a lease are recognized only by name
+ * and may belong to a run in another container, so they are removed only if `nameless` is set.
  */
 export async function clean({ nameless: all }: { readonly nameless: boolean }): Promise<Cleaning> {
   if (process.getuid?.() !== 0) throw new UsageError('doctor --clean: needs root; run it with sudo');
@@ -41,7 +41,7 @@ export async function clean({ nameless: all }: { readonly nameless: boolean }): 
   const failures: string[] = [];
   if (known.length + nameless.length === 0) return { cleaned, failures };
   const libc = await loadLibc();
-  // Of several that clean up at once each run falls to one.
+  // Locking the lease ensures that only one of several concurrent cleaners handles each run.
   const taken = [
     ...known.filter((lease) => hold(lease, 'r', libc)),
     ...nameless.filter((lease) => all && hold(lease, 'wx', libc)),
@@ -58,7 +58,7 @@ export async function clean({ nameless: all }: { readonly nameless: boolean }): 
   return { cleaned, failures };
 }
 
-/** Cleans up before a run, and says so. */
+/** Cleans up before a run, and reports the result on stderr. */
 export async function cleanBefore(): Promise<void> {
   const { cleaned, failures } = await clean({ nameless: false });
   if (cleaned.length > 0) {
@@ -68,9 +68,9 @@ export async function cleanBefore(): Promise<void> {
   for (const failure of failures) console.error(`${failure}; momus doctor --clean tries again`);
 }
 
-/** The runs with a lease, and those that only left things with their names. */
+/** Lists the runs that have a lease, and the runs known only from the names of their resources. */
 function runsHere(): [known: Lease[], nameless: Lease[]] {
-  // A lease is made before everything else of a run, and taken away after it.
+  // List the resources first: a run's lease is created before them and removed after them.
   const names = [...entries('/run/netns'), ...entries('/dev/shm'), ...groupNames()];
   const known = leases();
   const ids = names.flatMap((name) => /^momus-(\d+)(-n\d+)?$/.exec(name)?.[1] ?? []).map(Number);

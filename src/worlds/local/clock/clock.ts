@@ -17,32 +17,32 @@ export type { MonotonicClock } from './skew.ts';
 export interface ClockOptions {
   /** World time, ns since the run began. */
   readonly now: () => Nanos;
-  /** The node's processes now: everything in its cgroup, or its process tree. */
+  /** Lists the node's current processes: its cgroup, or its process tree. */
   readonly processes: () => readonly number[];
-  /** Whether the node's cgroup is frozen; a process that was stopped by SIGSTOP is found out anyway. */
+  /** Whether the node's cgroup is frozen. Processes stopped by SIGSTOP are detected separately. */
   readonly frozen?: () => boolean;
-  /** Whether a drift bends CLOCK_MONOTONIC too; default: it stays true. */
+  /** Whether drift also affects CLOCK_MONOTONIC. By default it does not. */
   readonly monotonic?: MonotonicClock;
   /** Called once for each process whose clock can't be skewed, with the reason. */
   readonly onRefusal?: (pid: number, why: string) => void;
 }
 
-/** A node's clock as it should be now, against true time. */
+/** The expected offsets of a node's clocks from real time. */
 export interface ClockReading {
-  /** How far the wall clock is ahead, ns, without the jumps of a strobe under way. */
+  /** Wall clock offset in ns, excluding an active strobe. */
   readonly wall: Nanos;
-  /** How far CLOCK_MONOTONIC is ahead, ns. */
+  /** CLOCK_MONOTONIC offset in ns. */
   readonly monotonic: Nanos;
-  /** Processes that see it so. */
+  /** Number of patched processes. */
   readonly processes: number;
 }
 
-/** How often new processes of a node are looked for, ms: so long may a program that was just executed see true time. */
-const LOOK_EVERY = 10;
+/** Interval between scans for new processes, in ms. A program can see real time for this long after `execve`. */
+const SCAN_INTERVAL_MS = 10;
 
 /**
- * The clocks of one node's processes. From the first fault on every process of the node is rewritten, also those that
- * start later, and all see one clock.
+ * The clock shared by a node's processes. From the first fault on, every process of the node is patched, including
+ * processes that start later.
  */
 export class NodeClock {
   private readonly options: ClockOptions;
@@ -65,7 +65,7 @@ export class NodeClock {
     };
   }
 
-  /** Throws an `Error` with the reason where clocks can't be skewed (see `clockSupport`). */
+  /** Throws if clocks cannot be skewed on this machine (see `clockSupport`). */
   static async open(options: ClockOptions): Promise<NodeClock> {
     const support = await clockSupport();
     if (typeof support === 'string') throw new Error(support);
@@ -77,22 +77,22 @@ export class NodeClock {
     return this.change(stepClock(this.state, this.options.now(), by));
   }
 
-  /** From now on the clock runs `ppm` parts in a million too fast. */
+  /** Makes the clock run fast by `ppm` parts per million. */
   drift(ppm: number): ClockReading {
     return this.change(driftClock(this.state, this.options.now(), ppm));
   }
 
-  /** For `lasts` ns the wall clock jumps forth and back by `by` every `period` ns. */
+  /** For `lasts` ns, makes the wall clock jump back and forth by `by` every `period` ns. */
   strobe(by: Nanos, period: Nanos, lasts: Nanos): ClockReading {
     return this.change(strobeClock(this.state, this.options.now(), by, period, lasts));
   }
 
-  /** True time and rate again; a bent CLOCK_MONOTONIC keeps what it has counted. */
+  /** Restores real time and rate. A drifted CLOCK_MONOTONIC keeps its accumulated offset. */
   reset(): ClockReading {
     return this.change(resetClock(this.state, this.options.now(), 0));
   }
 
-  /** Where the clock should be now. */
+  /** Returns the current expected offsets. */
   reading(): ClockReading {
     const t = this.options.now();
     return {
@@ -103,8 +103,8 @@ export class NodeClock {
   }
 
   /**
-   * Skews processes that are new since the last time. Call it when a process was started, so that it is not left to see
-   * true time until the next look. Nothing happens before the first fault.
+   * Patches processes that appeared since the last scan. Call it after starting a process, which would otherwise see
+   * real time until the next scan. Does nothing before the first fault.
    */
   apply(): void {
     if (this.timer === null) return;
@@ -120,7 +120,7 @@ export class NodeClock {
     }
   }
 
-  /** Stops looking for new processes; those that run keep the clock that they have. */
+  /** Stops scanning. Running processes keep their current skew. */
   close(): void {
     if (this.timer !== null) clearInterval(this.timer);
     this.timer = null;
@@ -130,7 +130,7 @@ export class NodeClock {
 
   private change(state: ClockState): ClockReading {
     this.state = state;
-    this.timer ??= setInterval(() => this.apply(), LOOK_EVERY).unref();
+    this.timer ??= setInterval(() => this.apply(), SCAN_INTERVAL_MS).unref();
     const block = this.block();
     for (const skewed of this.skewed.values()) skewed.give(block);
     this.apply();
@@ -142,7 +142,7 @@ export class NodeClock {
       const result = patchProcess(pid, this.block(), { frozen, ptrace: this.ptrace });
       if (typeof result !== 'string') this.skewed.set(pid, result);
     } catch (error) {
-      // Tried again at every look, because it may execute another program; reported once.
+      // Every scan retries, because the process may execute another program. The failure is reported only once.
       if (this.reported.has(pid)) return;
       this.reported.add(pid);
       this.options.onRefusal?.(pid, (error as Error).message);

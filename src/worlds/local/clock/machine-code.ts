@@ -5,18 +5,19 @@ export interface MachineCode {
   readonly labels: Readonly<Record<string, number>>;
 }
 
-/** The code by which processes of one processor see skewed clocks. */
+/** Generates the clock-skew code for one CPU architecture. */
 export interface SkewCode {
-  /** Functions of the vDSO that the routine stands in for; it has a label for each. */
+  /** The vDSO functions that the routine replaces. The routine has a label for each. */
   readonly functions: readonly string[];
   /**
-   * Assembles the routine. `head`: the kernel's own `clock_gettime`, from its beginning. `places`, counted from the routine: that `head`, the number of the block in force, and the blocks.
-   * `moved`: how many bytes of the head run within the routine.
+   * Assembles the routine. `head` is the code of the original `clock_gettime`. `places` holds offsets from the start of
+   * the routine: to that function, to the index of the active parameter block, and to the blocks. In the result,
+   * `moved` is the number of prologue bytes that were relocated into the routine.
    */
   routine(
     head: Uint8Array,
     places: { readonly head: number; readonly active: number; readonly blocks: number },
   ): MachineCode & { readonly moved: number };
-  /** Bytes that make a function which begins with `head` go on so far from its beginning. */
+  /** Encodes a jump of `distance` bytes that overwrites the start of a function, whose code is `head`. */
   jump(head: Uint8Array, distance: number): Uint8Array;
 }

@@ -5,25 +5,21 @@ import { BLOCK_BYTES } from './skew.ts';
 import { whileStopped } from './threads.ts';
 import { parseVdso, type Vdso } from './vdso.ts';
 
-/**
- * A process whose functions for reading clocks are rewritten, so that it sees skewed ones until its next execve or its
- * end.
- */
+/** A process whose vDSO is patched. It sees skewed clocks until it exits or calls `execve`. */
 export interface SkewedProcess {
-  /** Replaces the parameters of its clocks; false when the process has ended. Its threads may run meanwhile. */
+  /** Replaces the skew parameters, without stopping the process. Returns false if it has exited. */
   give(block: Uint8Array): boolean;
-  /** Whether the program that was rewritten still runs. */
+  /** Whether the patched program is still running. */
   lives(): boolean;
   close(): void;
 }
 
-/** The outcome of an attempt: `busy` and `gone` are no failures, but a reason to try again, or not to. */
+/** The outcome of a patch attempt. `busy` means try again later; `gone` means that the process has exited. */
 export type PatchResult = SkewedProcess | 'busy' | 'gone';
 
 /**
- * Rewrites how a process reads clocks, so that it sees the machine's clocks as `block` bends them. A child that was
- * forked by a rewritten process is rewritten already and is only given its parameters. Throws an `Error` that
- * says what about the process makes it impossible.
+ * Patches a process's vDSO so that its clocks are skewed by the parameters in `block`. A child forked by a patched
+ * process inherits the patch and only receives the parameters. Throws if the process cannot be patched.
  */
 export function patchProcess(
   pid: number,
@@ -44,18 +40,18 @@ export function patchProcess(
     const vdso = parseVdso(image);
     const { tail } = vdso;
     const skewed = skewedProcess(memory, mapping, tail);
-    if (!isRewritten(image, tail)) {
+    if (!isPatched(image, tail)) {
       requireRoom(image, vdso);
       const patch = patchFor(image, vdso, block);
       let written = false;
       const stopped = whileStopped(pid, frozen, (counters) => {
-        const stands = counters.some((counter) =>
+        const isInReplacedCode = counters.some((counter) =>
           patch.replaced.some(({ from, to }) => {
             const at = counter - mapping.address;
             return at > from && at < to;
           }),
         );
-        if (stands) return;
+        if (isInReplacedCode) return;
         written = memory.write(mapping.address + patch.at, patch.bytes);
         for (const { at, bytes } of patch.heads) written &&= memory.write(mapping.address + at, bytes);
       });
@@ -85,7 +81,7 @@ function skewedProcess(memory: ProcessMemory, { address }: Mapping, tail: number
   };
 }
 
-function isRewritten(image: Uint8Array, tail: number): boolean {
+function isPatched(image: Uint8Array, tail: number): boolean {
   const { magic } = parametersOf(tail);
   return MAGIC.every((byte, i) => image[magic + i] === byte);
 }

@@ -6,15 +6,17 @@ import type { NodeClock } from './clock.ts';
 export interface ClockProbe {
   /** Whether the server sees the skew: `seen` differs from `expected` by no more than `within`. */
   readonly sees: boolean;
-  /** How far its clock was ahead by its own words, ns. */
+  /** The clock offset that the server reported, in ns. */
   readonly seen: Nanos;
-  /** How far it should have been ahead. */
+  /** The expected offset, in ns. */
   readonly expected: Nanos;
-  /** How exact the answer is: half of the time that asking took, and the granularity of the answer. */
+  /** Measurement error: half the round-trip time plus the granularity of the reported time. */
   readonly within: Nanos;
 }
 
-/** Asks a server its wall clock: `ask` answers in nanoseconds since 1970, exact to `granularity` ns. */
+/**
+ * Measures a server's clock offset. `ask` returns its wall clock in ns since the epoch, precise to `granularity` ns.
+ */
 export async function probeClock(
   clock: NodeClock,
   ask: () => Promise<number>,
@@ -29,16 +31,13 @@ export async function probeClock(
   return { sees: Math.abs(seen - expected) <= within, seen, expected, within };
 }
 
-/**
- * How long to wait until a server sees the skew, ms: on a busy machine its process may be rewritten only at a later
- * look.
- */
-const PATIENCE = 5_000;
-const ASK_EVERY = 50;
+/** Time to wait for a server to see the skew. On a busy machine, patching can take several scans. */
+const TIMEOUT_MS = 5_000;
+const POLL_INTERVAL_MS = 50;
 
 /**
- * Shows that skew reaches a server: moves its clock by `by` ns, asks, moves it back, asks again. For the start of a run,
- * when nobody yet relies on the server's clock: a program that makes the system call itself is found out here.
+ * Verifies that skew reaches a server: steps its clock by `by` ns, probes, resets the clock and probes again. This
+ * detects programs that bypass the vDSO. Call it at the start of a run, before anything depends on the server's clock.
  */
 export async function proveSkew(
   clock: NodeClock,
@@ -48,10 +47,10 @@ export async function proveSkew(
 ): Promise<readonly [skewed: ClockProbe, restored: ClockProbe]> {
   clock.step(by);
   try {
-    const deadline = Date.now() + PATIENCE;
+    const deadline = Date.now() + TIMEOUT_MS;
     let skewed = await probeClock(clock, ask, granularity);
     while (!skewed.sees && Date.now() < deadline) {
-      await sleep(ASK_EVERY);
+      await sleep(POLL_INTERVAL_MS);
       skewed = await probeClock(clock, ask, granularity);
     }
     clock.reset();

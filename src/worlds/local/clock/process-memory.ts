@@ -7,20 +7,20 @@ export interface Mapping {
   readonly length: number;
 }
 
-/** The memory of one process, from its execve to its next or its end. */
+/** The address space of one process, valid until it exits or calls `execve`. */
 export class ProcessMemory {
   readonly pid: number;
   private readonly fd: number;
   private readonly ptrace: Ptrace | null;
 
-  /** Throws when there is no such process. `ptrace`: how to write where the kernel refuses it through /proc. */
+  /** Throws if the process does not exist. Pass `ptrace` if the kernel forbids writes through /proc. */
   constructor(pid: number, ptrace: Ptrace | null) {
     this.pid = pid;
     this.fd = openSync(`/proc/${pid}/mem`, 'r+');
     this.ptrace = ptrace;
   }
 
-  /** Null when the program that had this memory is no more: it ended, or another took its place. */
+  /** Returns null if the process has exited or executed another program. */
   read({ address, length }: Mapping): Uint8Array | null {
     const bytes = new Uint8Array(length);
     try {
@@ -30,9 +30,7 @@ export class ProcessMemory {
     }
   }
 
-  /**
-   * Writes also to pages that the process itself may only read, as a debugger does. False when the program has ended.
-   */
+  /** Writes even to read-only pages, as a debugger does. Returns false if the process has exited. */
   write(address: number, bytes: Uint8Array): boolean {
     try {
       return this.ptrace === null
@@ -50,7 +48,7 @@ export class ProcessMemory {
   }
 }
 
-/** The vDSO of a process; null when it has none, or is no more. */
+/** Locates the vDSO of a process. Returns null if it has none or has exited. */
 export function findVdso(pid: number | 'self'): Mapping | null {
   let maps: string;
   try {
@@ -65,8 +63,8 @@ export function findVdso(pid: number | 'self'): Mapping | null {
 }
 
 /**
- * How this kernel lets a vDSO be written: through /proc/PID/mem (null), or, where that is refused
- * (CONFIG_PROC_MEM_ALWAYS_FORCE off), with ptrace. Tried on a byte of this very process that nothing uses.
+ * Detects how this kernel allows writes to a vDSO. Returns null if /proc/PID/mem works, and the ptrace bindings
+ * otherwise (CONFIG_PROC_MEM_ALWAYS_FORCE off). The test writes to `unusedByte`, an address in this process.
  */
 export async function wayToWrite(unusedByte: number): Promise<Ptrace | null> {
   const own = new ProcessMemory(process.pid, null);

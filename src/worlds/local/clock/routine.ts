@@ -3,27 +3,30 @@ import type { SkewCode } from './machine-code.ts';
 import { BLOCK_BYTES } from './skew.ts';
 import { X86_64_SKEW } from './x86-64/skew-code.ts';
 
-/** The code for each processor, by Node's name for that. */
+/** The code generators, keyed by `process.arch`. */
 export const SKEW_CODE: Readonly<Partial<Record<string, SkewCode>>> = { x64: X86_64_SKEW, arm64: ARM64_SKEW };
 
-/** Says that a vDSO was rewritten already: a child keeps what its parent had when it forked. */
+/** Marks a vDSO as patched. A forked child inherits its parent's patch. */
 export const MAGIC = new TextEncoder().encode('MOMUSCLK');
 
-/** More than one block, so that a thread that has just read `active` finishes with the one it named. */
+/**
+ * Number of parameter blocks. Updates rotate through them, so a thread that has just read `active` sees a consistent
+ * block.
+ */
 export const BLOCKS = 4;
 
-/** Changes to a vDSO by which a process sees skewed clocks. */
+/** The changes that make a vDSO return skewed times. */
 export interface Patch {
-  /** Where `bytes` go: the free end of the vDSO; offset from its beginning. */
+  /** Offset of `bytes`, in the unused end of the vDSO. */
   readonly at: number;
   readonly bytes: Uint8Array;
-  /** Jumps that replace the heads of the kernel's functions; once all else is in place. */
+  /** Jumps that overwrite the starts of the original functions. Write them after `bytes`. */
   readonly heads: readonly { readonly at: number; readonly bytes: Uint8Array }[];
-  /** No thread may stand behind the first byte of one of these when the heads are written. */
+  /** While `heads` is written, no thread's program counter may be strictly inside one of these ranges. */
   readonly replaced: readonly { readonly from: number; readonly to: number }[];
 }
 
-/** Where a patch keeps its parameters: the number of the block in force, one byte, and the blocks. */
+/** Returns the offsets of the patch's data: the marker, the one-byte index of the active block, and the blocks. */
 export function parametersOf(tail: number): {
   readonly magic: number;
   readonly active: number;
@@ -33,13 +36,16 @@ export function parametersOf(tail: number): {
   return { magic, active: magic + 8, blocks: magic + 16 };
 }
 
-/** A cache line beyond the code, so that writing a parameter doesn't make the processor fetch the code anew. */
+/**
+ * Bytes reserved for code. The parameters start on a separate cache line, so updates do not force an instruction
+ * refetch.
+ */
 const CODE_ROOM = 448;
 
-/** Bytes that a patch takes. */
+/** Total size of a patch. */
 export const PATCH_BYTES = CODE_ROOM + 16 + BLOCKS * BLOCK_BYTES;
 
-/** The whole patch for a vDSO with functions at these offsets and `tail` as its first free byte. `image` is the vDSO. Throws an `Error` that names a function that it lacks. */
+/** Builds the patch for the vDSO `image`, whose first free byte is `tail`. Throws if a clock function is missing. */
 export function patchFor(
   image: Uint8Array,
   { offsets, tail }: { readonly offsets: Readonly<Record<string, number>>; readonly tail: number },

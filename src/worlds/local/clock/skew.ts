@@ -1,6 +1,6 @@
 import { type ClockState, monotonicAt, wallAt } from '../../../core/faults/clock.ts';
 
-/** Whether a drifting oscillator bends a node's CLOCK_MONOTONIC too, or only its wall clock. */
+/** Whether drift also affects a node's CLOCK_MONOTONIC (`drifts`) or only its wall clock (`true`). */
 export type MonotonicClock = 'true' | 'drifts';
 
 /** When the run began, on the machine's own clocks, ns. */
@@ -11,23 +11,26 @@ export interface Origin {
   readonly monotonic: bigint;
 }
 
-/** The wall clocks, a bit for each: REALTIME 0, REALTIME_COARSE 5, REALTIME_ALARM 8, TAI 11. */
+/** Bit mask of the wall clock IDs: REALTIME 0, REALTIME_COARSE 5, REALTIME_ALARM 8, TAI 11. */
 export const WALL_CLOCKS = 0x921;
 
-/** MONOTONIC 1, MONOTONIC_RAW 4, MONOTONIC_COARSE 6, BOOTTIME 7, BOOTTIME_ALARM 9. The clocks of CPU time are in neither mask, and stay true. */
+/**
+ * Bit mask of the monotonic clock IDs: MONOTONIC 1, MONOTONIC_RAW 4, MONOTONIC_COARSE 6, BOOTTIME 7, BOOTTIME_ALARM 9.
+ * CPU-time clocks are never skewed.
+ */
 export const MONOTONIC_CLOCKS = 0x2d2;
 
 /** Bytes of one block of parameters: ten signed 64-bit words. */
 export const BLOCK_BYTES = 80;
 
-/** Where the words of a block stand; each processor's `skew-code.ts` reads them. All in nanoseconds but ppm. */
+/** Byte offsets of a block's fields, as read by each architecture's `skew-code.ts`. All fields but `ppm` are in ns. */
 export const WALL = { offset: 0, since: 8, ppm: 16 } as const;
 export const MONOTONIC = { offset: 24, since: 32, ppm: 40 } as const;
 export const STROBE = { by: 48, from: 56, period: 64, until: 72 } as const;
 
 /**
- * A node's clock as what must be added to the machine's: `offset + (t - since) * ppm / 1e6`, and `by` in every other
- * period of a strobe. `state` counts its wall clock from 0 at the beginning of the run.
+ * Encodes a node's clock as a parameter block. At real time `t`, the routine adds `offset + (t - since) * ppm / 1e6`,
+ * plus `by` in every other period of a strobe. The wall clock in `state` is 0 at the start of the run.
  */
 export function encodeSkew(state: ClockState, origin: Origin, monotonic: MonotonicClock): Uint8Array {
   const block = new DataView(new ArrayBuffer(BLOCK_BYTES));
@@ -52,12 +55,12 @@ export function encodeSkew(state: ClockState, origin: Origin, monotonic: Monoton
   return new Uint8Array(block.buffer);
 }
 
-/** By how much the wall clock is ahead of the true time at `t`, ns. */
+/** Returns the wall clock's offset from real time at `t`, in ns. */
 export function wallOffset(state: ClockState, t: number): number {
   return wallAt(state, t) - t;
 }
 
-/** By how much the monotonic clock is ahead of the true one at `t`, ns, if it drifts at all. */
+/** Returns the monotonic clock's offset from real time at `t`, in ns. */
 export function monotonicOffset(state: ClockState, t: number, monotonic: MonotonicClock): number {
   return monotonic === 'drifts' ? monotonicAt(state, t) - t : 0;
 }

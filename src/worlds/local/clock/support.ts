@@ -4,7 +4,7 @@ import { findVdso, ProcessMemory, wayToWrite } from './process-memory.ts';
 import { PATCH_BYTES, patchFor, SKEW_CODE } from './routine.ts';
 import { parseVdso } from './vdso.ts';
 
-/** How clocks can be skewed on this machine, or why they can't be, and what would help. */
+/** Returns the method for patching clocks on this machine, or a message that explains why they cannot be skewed. */
 export async function clockSupport(): Promise<{ readonly ptrace: Ptrace | null } | string> {
   if (process.platform !== 'linux') return 'clocks are skewed through the vDSO, which only Linux has';
   if (SKEW_CODE[process.arch] === undefined)

@@ -1,21 +1,21 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { processStat } from '../../../core/runtime/process-stat.ts';
 
-/** How long a process may take to stop, ms; a machine that is this busy is tried again later. */
-const PATIENCE = 100;
+/** Time to wait for a process to stop. After a timeout, the next scan retries. */
+const STOP_TIMEOUT_MS = 100;
 
 const STOPPED = 'TtXZ';
 
-/** SIGSTOP, 19, in a mask of signals. */
+/** The bit of SIGSTOP (19) in a signal mask. */
 const SIGSTOP_BIT = 1n << 18n;
 
-const asleep = new Int32Array(new SharedArrayBuffer(4));
+const sleepCell = new Int32Array(new SharedArrayBuffer(4));
 
 /**
- * Stops every thread of a process and finds where each stands; then calls `body`, and lets the process go on unless it
- * was stopped before. `frozen`: its cgroup stands still, so nothing need be stopped. Nothing else of this thread runs
- * meanwhile, so nobody can pause or resume the process in between. False, without calling `body`, when it would not
- * stop in time, or is gone.
+ * Stops all threads of a process, calls `body` with their program counters, and resumes the process unless it was
+ * already stopped. `frozen` means that its cgroup is frozen, so no signal is needed. The call is synchronous, so no
+ * fault can pause or resume the process in between. Returns false, without calling `body`, if the process has exited or
+ * does not stop in time.
  */
 export function whileStopped(
   pid: number,
@@ -23,34 +23,34 @@ export function whileStopped(
   body: (programCounters: readonly number[]) => void,
 ): boolean {
   if (frozen) return withCounters(pid, body);
-  if (isBeingStopped(pid)) return hasStopped(pid) && withCounters(pid, body);
+  if (isBeingStopped(pid)) return waitUntilStopped(pid) && withCounters(pid, body);
   try {
     process.kill(pid, 'SIGSTOP');
   } catch {
     return false;
   }
   try {
-    return hasStopped(pid) && withCounters(pid, body);
+    return waitUntilStopped(pid) && withCounters(pid, body);
   } finally {
     try {
       process.kill(pid, 'SIGCONT');
     } catch {
-      // It ended meanwhile.
+      // The process has exited.
     }
   }
 }
 
-/** Waits until each thread has stopped; false when that takes too long. */
-function hasStopped(pid: number): boolean {
-  const deadline = Date.now() + PATIENCE;
+/** Waits until all threads have stopped. Returns false on timeout. */
+function waitUntilStopped(pid: number): boolean {
+  const deadline = Date.now() + STOP_TIMEOUT_MS;
   while (!statesOf(pid).every((state) => STOPPED.includes(state))) {
     if (Date.now() > deadline) return false;
-    Atomics.wait(asleep, 0, 0, 0.2);
+    Atomics.wait(sleepCell, 0, 0, 0.2);
   }
   return true;
 }
 
-/** Whether somebody else has stopped it: a SIGSTOP waits, or has reached a thread. */
+/** Whether the process is already stopped or has a pending SIGSTOP. */
 function isBeingStopped(pid: number): boolean {
   const pending = /^ShdPnd:\s*([0-9a-f]+)$/m.exec(textOf(`/proc/${pid}/status`) ?? '');
   return (
@@ -74,12 +74,12 @@ function threadsOf(pid: number): string[] {
   }
 }
 
-/** The state of each thread, as proc(5) has it: T stopped by a signal, t by a debugger, Z and X dead. */
+/** Returns each thread's state (proc(5)): T is stopped by a signal, t is stopped by a tracer, Z and X are dead. */
 function statesOf(pid: number): string[] {
   return threadsOf(pid).flatMap((thread) => processStat(`${pid}/task/${thread}`)?.state ?? []);
 }
 
-/** Where a thread stands in its program; null when it runs. The last field of proc(5)'s `syscall`. */
+/** Reads a thread's program counter, the last field of its `syscall` file (proc(5)). Returns null if it is running. */
 function programCounter(pid: number, thread: string): number | null {
   const text = textOf(`/proc/${pid}/task/${thread}/syscall`);
   if (text === null) return 0;

@@ -1,29 +1,32 @@
 /** The library that the kernel maps into each process, so that it reads clocks without a system call. */
 export interface Vdso {
-  /** Offsets of its functions, by the names of their system calls: `getcpu`. */
+  /** Function offsets, keyed by system call name, such as `getcpu`. */
   readonly offsets: Readonly<Record<string, number>>;
-  /** First byte behind the ELF image. */
+  /** Offset of the first byte after the ELF image. */
   readonly end: number;
-  /** First byte that code of ours may take, a multiple of 64. */
+  /** Offset at which injected code may start, a multiple of 64. */
   readonly tail: number;
-  /** Bytes from there to the end of the mapping. */
+  /** Bytes from `tail` to the end of the mapping. */
   readonly room: number;
 }
 
-// Kinds of segments, and of entries of the dynamic one.
+// Segment types, and tags of dynamic section entries.
 const [PT_LOAD, PT_DYNAMIC] = [1, 2];
 const [DT_STRTAB, DT_SYMTAB] = [5, 6];
 const SYMBOL_BYTES = 24;
 
-/** Where fewer bytes are free behind the image, our code also takes the place of its table of sections, which no program reads. That has some 800 bytes. */
-const ENOUGH = 800;
+/**
+ * If fewer bytes are free after the image, the patch also overwrites the section table (about 800 bytes), which no
+ * program reads.
+ */
+const MIN_FREE_BYTES = 800;
 
-/** Processors by their numbers in ELF files and by Node's names. */
+/** ELF `e_machine` values, keyed by `process.arch`. */
 export const ELF_PROCESSORS = { x64: 62, arm64: 183 } as const;
 
 /**
- * Reads a vDSO, a small ELF shared object (System V ABI, chapters 4 and 5; vdso(7)), as a dynamic linker does. Throws an `Error` that says what
- * about it is not as expected.
+ * Parses a vDSO, a small ELF shared object (System V ABI, chapters 4 and 5; vdso(7)), as a dynamic linker does. Throws
+ * if the image is not as expected.
  */
 export function parseVdso(image: Uint8Array, arch: string = process.arch): Vdso {
   const view = new DataView(image.buffer, image.byteOffset, image.byteLength);
@@ -44,7 +47,7 @@ export function parseVdso(image: Uint8Array, arch: string = process.arch): Vdso 
   for (let at = dynamic.from; at < dynamic.to; at += 16) tables.set(word(at), word(at + 8));
   const [symbols = 0, names = 0] = [tables.get(DT_SYMTAB), tables.get(DT_STRTAB)];
   const offsets: Record<string, number> = {};
-  // The kernel's linker scripts put the names right behind the symbols.
+  // The kernel's linker scripts put the string table directly after the symbol table.
   for (let at = symbols; at + SYMBOL_BYTES <= names; at += SYMBOL_BYTES) {
     const [, name] =
       /^__(?:vdso|kernel)_(\w+)$/.exec(stringAt(image, names + view.getUint32(at, true))) ?? [];
@@ -52,7 +55,7 @@ export function parseVdso(image: Uint8Array, arch: string = process.arch): Vdso 
   }
   const loaded = segment(PT_LOAD).to;
   const end = Math.max(loaded, word(40) + view.getUint16(58, true) * view.getUint16(60, true));
-  const tail = aligned(image.length - aligned(end) >= ENOUGH ? end : loaded);
+  const tail = aligned(image.length - aligned(end) >= MIN_FREE_BYTES ? end : loaded);
   return { offsets, end, tail, room: image.length - tail };
 }
 

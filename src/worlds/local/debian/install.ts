@@ -6,9 +6,9 @@ import { disableServices, installedPackages, runningServices } from './services.
 import { forbidStarts, INSTALLING } from './start-policy.ts';
 
 /**
- * Installs Debian packages, but starts none of the servers that they bring, neither now nor with the machine: runs start
- * servers of their own. Services that were there before stay as they are. Gives the names of those that Debian would have
- * enabled. Throws a `UsageError` where packages can't be installed. Once `signal` is aborted, it ends as soon as dpkg can.
+ * Installs Debian packages without starting or enabling their services, since runs start their own servers. Existing
+ * services are unaffected. Returns the services that Debian would have enabled. Throws a `UsageError` if the packages
+ * cannot be installed. After `signal` aborts, it stops as soon as dpkg safely can.
  */
 export async function install(packages: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
   if (process.getuid?.() !== 0) throw new UsageError('doctor --install: needs root; run it with sudo');
@@ -36,7 +36,7 @@ async function getPackages(
   running: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  // What a machine has is not given up for a test.
+  // --no-remove: never uninstall a package for the sake of a test.
   const wanted = ['install', '-y', '--no-install-recommends', '--no-remove', ...packages];
   for (const args of [wanted, ['update'], wanted]) {
     const done = await aptGet(args, running, signal);
@@ -54,13 +54,13 @@ async function aptGet(
     env: { DEBIAN_FRONTEND: 'noninteractive', [INSTALLING]: running.join(' ') },
     stdio: ['ignore', 2, 2],
     reject: false,
-    // A group of its own, so that Ctrl-C reaches it by way of us alone: dpkg would leave a package half installed.
+    // A separate process group keeps Ctrl-C from reaching dpkg, which would leave a package half installed.
     detached: true,
   });
-  // While dpkg is at work apt-get does not heed this, and it should not.
+  // apt-get ignores SIGINT while dpkg is running, as intended.
   const stopListening = onAbort(signal, () => apt.kill('SIGINT'));
   const end = () => process.kill(-apt.pid!, 'SIGTERM');
-  // Before starts are permitted again.
+  // Prepended, so that it runs before the exit handler that restores the start policy.
   process.prependOnceListener('exit', end);
   const { exitCode } = await apt;
   stopListening();

@@ -9,7 +9,7 @@ export async function installedPackages(): Promise<string[]> {
   return lines.flatMap((line) => /^installed (.*)/.exec(line)?.[1] ?? []);
 }
 
-/** The services that run now, as systemd names them but without `.service`; none where there is no systemd. */
+/** Lists the active systemd services, without the `.service` suffix. Empty if there is no systemd. */
 export async function runningServices(): Promise<string[]> {
   const units = await linesOf(
     'systemctl',
@@ -23,8 +23,8 @@ export async function runningServices(): Promise<string[]> {
 }
 
 /**
- * Sees to it that no service of these packages is started with the machine. Debian enables each when its package is first
- * installed, and leaves it alone ever after. Gives the names of those that were enabled.
+ * Keeps the services of these packages from starting at boot, and returns the ones that were enabled. Debian enables a
+ * service only on first installation, so upgrades do not undo this.
  */
 export async function disableServices(packages: readonly string[]): Promise<string[]> {
   if (packages.length === 0) return [];
@@ -40,12 +40,12 @@ export async function disableServices(packages: readonly string[]): Promise<stri
     await linesOf('systemctl', 'disable', unit);
     enabled.push(unit);
   }
-  // Links of System V, which systemd heeds too where a service has no unit.
+  // System V init links, which systemd also honours for services without a unit.
   for (const script of scripts) await linesOf('update-rc.d', script, 'disable');
   return [...enabled, ...scripts.filter((script) => !units.includes(`${script}.service`))];
 }
 
-/** The output of a program; empty where it is missing or fails. */
+/** Returns the output lines of a program, or none if it is missing. Its exit status is ignored. */
 async function linesOf(program: string, ...args: string[]): Promise<string[]> {
   const path = findProgram(program);
   if (path === null) return [];

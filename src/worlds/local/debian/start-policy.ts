@@ -11,9 +11,9 @@ const POLICY = '/usr/sbin/policy-rc.d';
 export const INSTALLING = 'MOMUS_INSTALLING';
 
 /**
- * Sets a policy by which packages that are installed with `INSTALLING` in their environment start no service, save
- * those that it names. Other installations get the answer of the machine's former policy, if it has one, even if this
- * process is killed and the file stays. Returns a function that restores the former policy.
+ * Installs a policy under which installations with `INSTALLING` in their environment start only the services that the
+ * variable names. Other installations are delegated to the previous policy, if any, even if this process is killed and
+ * the file remains. Returns a function that restores the previous policy.
  */
 export function forbidStarts(policy = POLICY): () => void {
   const former = `${policy}.before-momus`;
@@ -25,18 +25,18 @@ fi
 [ -x ${former} ] && exec ${former} "$@"
 exit 104
 `;
-  // One that was left behind has the former one beside it already.
+  // If a killed process left this policy in place, the previous policy is already saved.
   if (read(policy) !== text) {
     removeFile(former);
-    if (isThere(policy)) linkSync(policy, former);
+    if (exists(policy)) linkSync(policy, former);
     const fresh = `${policy}.momus`;
     writeFileSync(fresh, text, { mode: 0o755 });
     renameSync(fresh, policy);
   }
   return () => {
-    // Somebody else's by now: a package that brings one.
+    // If the file has changed, a package installed its own policy, which stays.
     if (read(policy) !== text) removeFile(former);
-    else if (isThere(former)) renameSync(former, policy);
+    else if (exists(former)) renameSync(former, policy);
     else removeFile(policy);
   };
 }
@@ -49,7 +49,7 @@ function read(file: string): string | undefined {
   }
 }
 
-/** A link that leads nowhere is there too. */
-function isThere(file: string): boolean {
+/** Unlike `existsSync`, true for a dangling symlink. */
+function exists(file: string): boolean {
   return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 }

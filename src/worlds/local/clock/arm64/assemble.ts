@@ -2,13 +2,15 @@ import type { MachineCode } from '../machine-code.ts';
 import { ENCODINGS, INSTRUCTION_BYTES } from './encodings.ts';
 
 /**
- * Turns a listing into arm64 machine code, for the few instructions that Momus writes into other programs. It is written as for the GNU assembler, one instruction a line:
+ * Assembles arm64 machine code, for the few instructions that Momus writes into other programs. The listing uses GNU
+ * assembler syntax, one instruction per line:
  *
  *     loop:
  *       subs x0, x0, #1     // a comment
  *       b.ne loop
  *
- * `outside` gives the places of labels that are not in the listing, counted from its beginning. Throws a `RangeError` with the line that can't be encoded.
+ * `outside` gives the offsets of external labels from the start of the listing. Throws a `RangeError` that names the
+ * line that cannot be encoded.
  */
 export function assemble(listing: string, outside: Readonly<Record<string, number>> = {}): MachineCode {
   const labels: Record<string, number> = { ...outside };
@@ -37,7 +39,7 @@ export function assemble(listing: string, outside: Readonly<Record<string, numbe
   return { code, labels };
 }
 
-/** Lines that put a number in a register, 16 bits at a time. */
+/** Returns the instructions that load a constant into a register, 16 bits at a time. */
 export function load(register: string, value: number): string {
   const parts = [0, 16, 32, 48]
     .map((shift) => ({ shift, bits: Math.floor(value / 2 ** shift) % 2 ** 16 }))
@@ -47,7 +49,7 @@ export function load(register: string, value: number): string {
     .join('\n');
 }
 
-/** A line for an instruction that is given as its bits. */
+/** Returns a listing line for an already encoded instruction. */
 export function verbatim(instruction: number): string {
   return `.inst ${instruction >>> 0}`;
 }

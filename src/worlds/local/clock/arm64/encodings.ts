@@ -1,9 +1,9 @@
 export const INSTRUCTION_BYTES = 4;
 
-/** Gives the bits of an instruction. `operands`: its words behind the name, with their brackets. */
+/** Encodes an instruction. `operands` are the tokens after the mnemonic, including brackets. */
 type Encoding = (operands: readonly string[], distanceTo: (label: string) => number) => number;
 
-/** Stands for the stack pointer or for zero, by the instruction. */
+/** Register 31 is the stack pointer or the zero register, depending on the instruction. */
 const LAST_REGISTER = 31;
 
 function register(operand = ''): number {
@@ -12,13 +12,13 @@ function register(operand = ''): number {
   return number === undefined ? LAST_REGISTER : Number(number);
 }
 
-/** The highest bit, for an instruction that works on all 64 bits of this register. */
+/** The `sf` bit, which is set for a 64-bit (x) register and clear for a 32-bit (w) register. */
 const wide = (operand = ''): number => (operand.startsWith('w') ? 0 : 1 << 31);
 
-const isNumber = (operand = ''): boolean => operand.startsWith('#');
+const isImmediate = (operand = ''): boolean => operand.startsWith('#');
 
-/** The number in `#16]!`; 0 where there is none. */
-const numberOf = (operand = '#0'): number => Number(operand.replaceAll(/[#\]!]/g, ''));
+/** Parses an immediate such as `#16]!`. An absent operand is 0. */
+const immediateOf = (operand = '#0'): number => Number(operand.replaceAll(/[#\]!]/g, ''));
 
 function unsigned(value: number, bits: number): number {
   if (!Number.isInteger(value) || value < 0 || value >= 2 ** bits) throw new RangeError('it does not fit');
@@ -35,13 +35,13 @@ const onRegisters =
   (operands) =>
     operands.reduce((all, one, i) => all | (register(one) << [0, 5, 16, 10][i]!), bits | wide(operands[0]));
 
-/** Adds or subtracts a register or a number; `kind`: the bits for subtraction and for setting the flags. */
+/** Adds or subtracts a register or an immediate. `kind` is a combination of `SUBTRACTS` and `SETS_FLAGS`. */
 const arithmetic =
   (kind: number): Encoding =>
   (operands, distanceTo) => {
     const [to, from, by, , shift] = operands;
-    if (!isNumber(by)) return onRegisters(0x0b000000 | kind)(operands, distanceTo);
-    const number = (unsigned(numberOf(shift) / 12, 1) << 22) | (unsigned(numberOf(by), 12) << 10);
+    if (!isImmediate(by)) return onRegisters(0x0b000000 | kind)(operands, distanceTo);
+    const number = (unsigned(immediateOf(shift) / 12, 1) << 22) | (unsigned(immediateOf(by), 12) << 10);
     return 0x11000000 | kind | number | onRegisters(0)([to!, from!], distanceTo);
   };
 
@@ -52,33 +52,41 @@ const moveWide =
   ([to, value, , shift]) =>
     bits |
     wide(to) |
-    (unsigned(numberOf(shift) / 16, 2) << 21) |
-    (unsigned(numberOf(value), 16) << 5) |
+    (unsigned(immediateOf(shift) / 16, 2) << 21) |
+    (unsigned(immediateOf(value), 16) << 5) |
     register(to);
 
-/** Loads or stores at `[base]`, `[base, #offset]` or `[base, register]`. `size`: the logarithm of the bytes; absent: those of the register. */
-const transfer =
+/**
+ * Loads or stores at `[base]`, `[base, #offset]` or `[base, register]`. `size` is log2 of the access size in bytes, and
+ * defaults to the register's size.
+ */
+const loadStore =
   (bits: number, size?: number): Encoding =>
   ([data, base, offset]) => {
     const scale = size ?? (wide(data) ? 3 : 2);
     const common = bits | (scale << 30) | (register(base) << 5) | register(data);
-    if (offset !== undefined && !isNumber(offset)) return common | 0x38206800 | (register(offset) << 16);
-    return common | 0x39000000 | (unsigned(numberOf(offset) / 2 ** scale, 12) << 10);
+    if (offset !== undefined && !isImmediate(offset)) return common | 0x38206800 | (register(offset) << 16);
+    return common | 0x39000000 | (unsigned(immediateOf(offset) / 2 ** scale, 12) << 10);
   };
 
 const LOADS = 1 << 22;
 
-/** Two registers at `[base, #offset]`; `[base, #offset]!` moves the base before, `[base], #offset` afterwards. */
+/**
+ * Loads or stores two registers: `[base, #offset]`, pre-indexed `[base, #offset]!`, or post-indexed `[base], #offset`.
+ */
 const pair =
   (bits: number): Encoding =>
   ([first, second, base, offset]) => {
     const mode = offset?.endsWith('!') ? 3 : offset === undefined || offset.endsWith(']') ? 2 : 1;
-    const place = signed(numberOf(offset) / (wide(first) ? 8 : 4), 7);
+    const place = signed(immediateOf(offset) / (wide(first) ? 8 : 4), 7);
     const registers = (register(second) << 10) | (register(base) << 5) | register(first);
     return 0x28000000 | bits | wide(first) | (mode << 23) | (place << 15) | registers;
   };
 
-/** Goes to the label that is its last operand. `at`, `length`: the bits for the distance; `others`: all else. */
+/**
+ * Branches to the label in the last operand. The displacement field starts at bit `at` and is `length` bits wide;
+ * `others` encodes the remaining bits.
+ */
 const branch =
   (at: number, length: number, others: (operands: readonly string[]) => number): Encoding =>
   (operands, distanceTo) =>
@@ -87,13 +95,13 @@ const branch =
 const onZero = (bits: number) => branch(5, 19, ([tested]) => bits | wide(tested) | register(tested));
 
 const onBit = (bits: number) =>
-  branch(5, 14, ([tested, bit]) => bits | (unsigned(numberOf(bit), 5) << 19) | register(tested));
+  branch(5, 14, ([tested, bit]) => bits | (unsigned(immediateOf(bit), 5) << 19) | register(tested));
 
-/** In the order of their numbers. */
+/** Condition mnemonics, indexed by condition code. */
 const CONDITIONS = ['eq', 'ne', 'hs', 'lo', 'mi', 'pl', 'vs', 'vc', 'hi', 'ls', 'ge', 'lt', 'gt', 'le'];
 
-/** An instruction that has one form here, with these operands; `null` stands for a register. */
-const only =
+/** An instruction that is supported only with the operands in `form`, where `null` matches any register. */
+const fixedForm =
   (bits: number, ...form: readonly (string | null)[]): Encoding =>
   (operands) => {
     if (operands.length !== form.length || form.some((word, i) => word !== null && word !== operands[i]))
@@ -129,11 +137,11 @@ export const ENCODINGS: ReadonlyMap<string, Encoding> = new Map(
     mul: onRegisters(0x1b007c00),
     madd: onRegisters(0x1b000000),
     msub: onRegisters(0x1b008000),
-    ldr: transfer(LOADS),
-    str: transfer(0),
-    ldrb: transfer(LOADS, 0),
-    strb: transfer(0, 0),
-    ldrsw: transfer(1 << 23, 2),
+    ldr: loadStore(LOADS),
+    str: loadStore(0),
+    ldrb: loadStore(LOADS, 0),
+    strb: loadStore(0, 0),
+    ldrsw: loadStore(1 << 23, 2),
     ldp: pair(LOADS),
     stp: pair(0),
     ldxr: ([data, base]) => 0x885f7c00 | (wide(data) >>> 1) | (register(base) << 5) | register(data),
@@ -147,10 +155,10 @@ export const ENCODINGS: ReadonlyMap<string, Encoding> = new Map(
     tbz: onBit(0x36000000),
     tbnz: onBit(0x37000000),
     blr: ([to]) => 0xd63f0000 | (register(to) << 5),
-    ret: only(0xd65f03c0),
-    svc: only(0xd4000001, '#0'),
-    bti: only(0xd503245f, 'c'),
-    mrs: only(0xd53b4200, null, 'nzcv'),
-    msr: only(0xd51b4200, 'nzcv', null),
+    ret: fixedForm(0xd65f03c0),
+    svc: fixedForm(0xd4000001, '#0'),
+    bti: fixedForm(0xd503245f, 'c'),
+    mrs: fixedForm(0xd53b4200, null, 'nzcv'),
+    msr: fixedForm(0xd51b4200, 'nzcv', null),
   }),
 );

@@ -5,8 +5,9 @@ import { INSTRUCTION_BYTES } from './encodings.ts';
 import { instructionAt, isLanding, isMovable, jump, jumpBytes } from './moving.ts';
 
 /**
- * The routine that stands in for a process's own way to read clocks. It follows the Procedure Call Standard for the Arm 64-bit Architecture (arguments from x0 on; x19 to x29 belong to
- * the caller, x30 is the way back) and the kernel's calling convention (number in x8). It uses nothing but its own page, so it may stand anywhere.
+ * The routine that replaces the vDSO's clock functions. It follows the Procedure Call Standard for the Arm 64-bit
+ * Architecture (arguments from x0; x19 to x29 callee-saved; return address in x30) and the kernel's calling convention
+ * (system call number in x8). It is position-independent.
  */
 export const LISTING = `
 clock_gettime:                      // int clock_gettime(clockid_t w0, struct timespec *x1)
@@ -93,7 +94,7 @@ noTime:
 real:                               // what clock_gettime was before
 `;
 
-/** The plain system call, for kernels whose own function begins with instructions that can't be moved. */
+/** Fallback to a direct system call, for kernels whose `clock_gettime` prologue cannot be relocated. */
 const SYSTEM_CALL = `
   movz x8, #113                     // __NR_clock_gettime
   svc #0
@@ -109,7 +110,7 @@ export const ARM64_SKEW: SkewCode = {
       instructionAt(head, INSTRUCTION_BYTES * i),
     );
     const moved = first.every((one) => isLanding(one) || isMovable(one)) ? length : 0;
-    const goOn = moved === 0 ? SYSTEM_CALL : `${first.map(verbatim).join('\n')}\n b rest`;
-    return { ...assemble(LISTING + goOn, { ...places, rest: places.head + moved }), moved };
+    const continuation = moved === 0 ? SYSTEM_CALL : `${first.map(verbatim).join('\n')}\n b rest`;
+    return { ...assemble(LISTING + continuation, { ...places, rest: places.head + moved }), moved };
   },
 };

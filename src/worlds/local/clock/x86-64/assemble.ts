@@ -4,7 +4,7 @@ import { integer, parseOperand } from './operands.ts';
 
 const INSTRUCTION = /^(\{disp32\} )?((?:(?:lock|rep\w*) )?\S+) ?(.*)$/;
 
-/** Instructions that name no label. The same listing is assembled for every call site of a program. */
+/** Cache of instructions without labels. The same listing is assembled for every call site of a program. */
 const encoded = new Map<string, readonly number[]>();
 
 /**

@@ -3,10 +3,9 @@ import { MONOTONIC_CLOCKS, WALL_CLOCKS } from '../skew.ts';
 import { assemble, JUMP_BYTES, jump, verbatim } from './assemble.ts';
 
 /**
- * The routine that stands in for a process's own way to read clocks. It follows the System V AMD64 ABI
- * (arguments in rdi and rsi; rbx, rbp and r12-r15 belong to the caller; the stack is a multiple of 16 before a call) and
- * the kernel's calling convention (number in rax; rcx and r11 are lost). It uses nothing but its own page, so it
- * may stand anywhere.
+ * The routine that replaces the vDSO's clock functions. It follows the System V AMD64 ABI (arguments in rdi and rsi;
+ * rbx, rbp and r12-r15 callee-saved; stack aligned to 16 before a call) and the kernel's calling convention (system
+ * call number in rax; rcx and r11 clobbered). It is position-independent.
  */
 export const LISTING = `
 clock_gettime:                      # int clock_gettime(clockid_t edi, struct timespec *rsi)
@@ -125,10 +124,7 @@ nowhere:
 real:                               # what clock_gettime was before
 `;
 
-/**
- * The plain system call, for kernels whose own function begins with instructions that can't be moved
- * (`movablePrologue`).
- */
+/** Fallback to a direct system call, for kernels whose prologue cannot be relocated (see `movablePrologue`). */
 export const SYSTEM_CALL = `
   mov eax, 228                      # __NR_clock_gettime
   syscall
@@ -140,14 +136,15 @@ export const X86_64_SKEW: SkewCode = {
   jump: (_, distance) => jump(distance),
   routine(head, places) {
     const moved = movablePrologue(head);
-    const goOn = moved === 0 ? SYSTEM_CALL : `${verbatim(head.subarray(0, moved))}\n{disp32} jmp rest`;
-    return { ...assemble(LISTING + goOn, { ...places, rest: places.head + moved }), moved };
+    const continuation =
+      moved === 0 ? SYSTEM_CALL : `${verbatim(head.subarray(0, moved))}\n{disp32} jmp rest`;
+    return { ...assemble(LISTING + continuation, { ...places, rest: places.head + moved }), moved };
   },
 };
 
 /**
- * How many bytes of whole instructions at the head of a function, five at least, mean the same wherever they stand:
- * the pushes and the frame pointer of a prologue. 0 when there is anything else.
+ * Returns the length of the shortest run of whole instructions at the start of a function that has room for a jump.
+ * Returns 0 unless all of them can be relocated: pushes, frame pointer setup and `endbr64`.
  */
 export function movablePrologue(head: Uint8Array): number {
   const movable: readonly (readonly number[])[] = [
@@ -165,7 +162,7 @@ export function movablePrologue(head: Uint8Array): number {
   return length;
 }
 
-/** 50-57: push of one of eight registers; behind 41, of the other eight. */
+/** Opcodes 0x50 to 0x57 push rax to rdi, or r8 to r15 after the prefix 0x41. */
 function isPush(byte: number | undefined): boolean {
   return byte !== undefined && byte >= 0x50 && byte <= 0x57;
 }
