@@ -11,16 +11,16 @@ import { versionCommand, versionIn } from './programs/version.ts';
 import { whyOutOfReach } from './programs/within-reach.ts';
 import { linuxSupport } from './support.ts';
 
-/** Whether this machine can do something, and how or why not. */
+/** The result of checking one capability of this machine. */
 export interface Finding {
   readonly what: string;
   readonly ok: boolean;
-  /** Few need it: without it the machine is fit all the same. */
+  /** Whether the machine passes the check even without this capability. */
   readonly isOptional?: boolean;
   readonly detail: string;
 }
 
-/** The abilities that this machine gives the linux world. */
+/** Checks the capabilities that the linux world needs. */
 export async function examineMachine(): Promise<Finding[]> {
   const network = await networkSupport();
   const clocks = await clockSupport();
@@ -56,16 +56,16 @@ async function networkSupport(): Promise<true | string> {
   );
 }
 
-/** How long a program may take to print its version, ms. */
-const TELLS_WITHIN = 10_000;
+/** Time allowed for a program to print its version. */
+const VERSION_TIMEOUT_MS = 10_000;
 
-/** A program that a server needs, and whether it is there. */
+/** The result of looking for a server binary. */
 export interface FoundBinary {
   readonly binary: ServerBinary;
   readonly path: string | null;
-  /** The version as the program prints it, or else that of its package; null where neither does. */
+  /** The version that the program prints, or else its package's version; null if neither is known. */
   readonly version: string | null;
-  /** Why the servers can't run it although it is there; null: they can. */
+  /** Why the servers' user cannot run the binary; null if there is no such problem. */
   readonly trouble: string | null;
 }
 
@@ -74,7 +74,7 @@ export async function examineBinary(binary: ServerBinary, user?: string): Promis
   const command = versionCommand(binary);
   const path = placeOf(binary);
   const version = command && (await versionOf(command));
-  // Others than root make themselves the owner of all that is theirs.
+  // A non-root user runs servers in a user namespace that keeps access to the user's own files.
   const trouble = path === null || process.getuid?.() !== 0 ? null : whyOutOfReach(path, user);
   return { binary, path, version, trouble };
 }
@@ -86,7 +86,7 @@ export function finding(what: string, support: true | string, how: string): Find
 async function versionOf([program, ...args]: readonly string[]): Promise<string | null> {
   const { stdout, stderr } = await execa(program!, args, {
     stdin: 'ignore',
-    timeout: stretched(TELLS_WITHIN),
+    timeout: stretched(VERSION_TIMEOUT_MS),
     reject: false,
   });
   return versionIn(`${stdout}\n${stderr}`);

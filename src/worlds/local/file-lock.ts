@@ -1,14 +1,16 @@
 import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
 import type { Libc } from './libc.ts';
 
-/** flock(2) */
-const EXCLUSIVE = 2;
-const AT_ONCE = 4;
+/** Operations of flock(2). */
+const LOCK_EX = 2;
+const LOCK_NB = 4;
 
 /**
- * Makes a file (`wx`) or opens one (`r`), and locks it until this process closes it or ends. The kernel frees the lock
- * of a process that dies, however that comes. A pid in the file could later be that of another process, after a reboot
- * or in another container. Null when another process holds the file, or it is gone.
+ * Creates (`wx`) or opens (`r`) a file and locks it until this process closes it or exits. Returns the descriptor, or
+ * null if another process holds the file or it does not exist.
+ *
+ * The kernel releases the lock however the process dies. A PID file would be unreliable, because the PID can belong to
+ * another process after a reboot or in another container.
  */
 export function lockFile(file: string, flags: 'wx' | 'r', { flock }: Pick<Libc, 'flock'>): number | null {
   let descriptor: number;
@@ -18,10 +20,10 @@ export function lockFile(file: string, flags: 'wx' | 'r', { flock }: Pick<Libc, 
     if (['EEXIST', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) return null;
     throw error;
   }
-  // Who had it before us may have taken it away, and another may be there by now.
+  // The previous holder may have deleted the file, and another process may have recreated it.
   const { ino } = fstatSync(descriptor);
-  const isThere = () => statSync(file, { throwIfNoEntry: false })?.ino === ino;
-  if (flock(descriptor, EXCLUSIVE | AT_ONCE) === 0 && isThere()) return descriptor;
+  const isSameFile = () => statSync(file, { throwIfNoEntry: false })?.ino === ino;
+  if (flock(descriptor, LOCK_EX | LOCK_NB) === 0 && isSameFile()) return descriptor;
   closeSync(descriptor);
   return null;
 }

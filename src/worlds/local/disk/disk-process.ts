@@ -1,5 +1,5 @@
-// The process of one node's disk. It lives as long as its controller: when that ends, however it ends, the disk is
-// unmounted and the process ends too.
+// Entry point of the process that serves one node's disk. When the controller exits, for any reason, this process
+// unmounts the disk and exits too.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isAssertionReport } from '../../../core/faults/invariant.ts';
@@ -8,16 +8,16 @@ import type { DiskCommand, DiskSetup, DiskTrouble, FromDisk, ToDisk } from './me
 import { Session } from './session.ts';
 
 const { backing, mountPoint, source, seed, fileSystem }: DiskSetup = JSON.parse(process.argv[2]!);
-/** How long it may take to end, ms. */
-const LAST_WAIT = 5_000;
+/** Time allowed for shutdown. */
+const SHUTDOWN_TIMEOUT_MS = 5_000;
 
 const objects = join(backing, 'objects');
 let trouble: DiskTrouble = { eio: 0, full: false, slow: 0 };
 let ending: Promise<void> | null = null;
-/** Commands are performed one after another. */
-let last: Promise<unknown> = Promise.resolve();
+/** Tail of the command queue. Commands run one at a time. */
+let lastCommand: Promise<unknown> = Promise.resolve();
 
-// Signals that are meant for the controller's whole group come here too; its end is what counts.
+// Ignore signals sent to the controller's process group. Shutdown starts when the controller disconnects.
 process.on('SIGINT', () => {});
 process.on('SIGTERM', () => {});
 
@@ -26,22 +26,22 @@ mkdirSync(objects, { recursive: true });
 const session = new Session(mountPoint, source, { backing, objects, seed, fileSystem });
 const mounted = session.mount();
 process.once('disconnect', () => {
-  // A mount that is only half made can't be ended.
-  void Promise.allSettled([mounted, last]).then(end);
-  // Killed if that hangs: an exit would wait for the thread that waits for the kernel.
-  setTimeout(() => process.kill(process.pid, 'SIGKILL'), LAST_WAIT).unref();
+  // A mount in progress cannot be aborted, so wait for it first.
+  void Promise.allSettled([mounted, lastCommand]).then(end);
+  // If shutdown hangs, use SIGKILL: `process.exit` would wait for the thread that is blocked on /dev/fuse.
+  setTimeout(() => process.kill(process.pid, 'SIGKILL'), SHUTDOWN_TIMEOUT_MS).unref();
 });
 session.failed.catch((error: Error) => {
   if (isAssertionReport(String(error.message))) send({ broken: error.message });
   else console.error(`the disk ${mountPoint} fails:`, error);
-  // With the process ends the connection to the kernel, so nobody waits for an answer for ever.
+  // Exiting closes the FUSE connection, so no program is left waiting for a reply.
   process.exit(70);
 });
 
 try {
   await mounted;
   process.on('message', (message: ToDisk) => {
-    last = last
+    lastCommand = lastCommand
       .then(() => perform(message))
       .then(
         (answer) => send({ id: message.id, answer }),
@@ -78,7 +78,7 @@ function end(): Promise<void> {
     await session.abort();
     await session.close();
     removeTree(objects);
-    // The answer to the last command goes out first.
+    // Let the reply to the last command go out first.
     setImmediate(() => {
       if (process.connected) process.disconnect();
     });

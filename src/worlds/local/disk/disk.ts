@@ -12,14 +12,14 @@ import type { DiskAnswers, DiskCommand, DiskSetup, DiskTrouble, FromDisk, ToDisk
 import type { DiskPowerLoss } from './volatile-disk.ts';
 
 export interface DiskOptions {
-  /** The run's id: mounts and processes that were left behind are found by it. */
+  /** The run's ID, used to find leftover mounts and processes. */
   readonly run: string;
   readonly node: string;
-  /** Where programs find the disk; made if it isn't there. */
+  /** Created if it does not exist. */
   readonly mountPoint: string;
-  /** Where the bytes are kept, best in memory (/dev/shm); made if it isn't there. */
+  /** Directory for file contents, preferably in memory (/dev/shm). Created if it does not exist. */
   readonly backing: string;
-  /** From which errors, losses and flipped bits are drawn. */
+  /** Seed for I/O errors, lost writes and bit flips. */
   readonly seed: string;
   /** Default: ext4. */
   readonly fileSystem?: FileSystemKind | undefined;
@@ -27,24 +27,24 @@ export interface DiskOptions {
 
 const PROGRAM = new URL('./disk-process.js', import.meta.url);
 
-/** How long its process may take to be there, and to perform a command, ms. */
-const ANSWERS_WITHIN = 30_000;
+/** Time allowed for the disk's process to start or to complete a command. */
+const COMMAND_TIMEOUT_MS = 30_000;
 
-/** How long its process may take to end when it is killed, ms. */
-const DIES_WITHIN = 5_000;
+/** Time allowed for the disk's process to exit. */
+const EXIT_TIMEOUT_MS = 5_000;
 
-/** A disk without trouble. */
+/** The fault settings of a healthy disk. */
 export const NO_TROUBLE: DiskTrouble = { eio: 0, full: false, slow: 0 };
 
 /**
- * The disk of one node: a file system that holds back what was not synced, so that a power loss can take it. It belongs
- * to root, as a new disk does; other users need its root directory first (chown).
+ * A node's disk: a FUSE file system that tracks unsynced changes so that a power loss can discard them. Like a newly
+ * formatted disk, it is owned by root; `chown` its root directory for other users.
  */
 export class NodeDisk {
-  /** Where programs find it. */
+  /** The mount point. */
   readonly path: string;
   private readonly process: ChildProcess;
-  /** When its process has ended. */
+  /** Resolves when the disk's process has exited. */
   readonly ended: Promise<void>;
   private readonly waiting = new Map<number, { resolve(answer: never): void; reject(error: Error): void }>();
   private commands = 0;
@@ -55,7 +55,7 @@ export class NodeDisk {
     this.ended = new Promise((resolve) => process.once('exit', () => resolve()));
   }
 
-  /** Starts its process and mounts it. Throws an `Error` that says why it can't be (see `diskSupport`). */
+  /** Starts the disk's process and mounts the disk. Throws with the reason on failure (see `diskSupport`). */
   static async mount({ run, node, mountPoint, backing, seed, fileSystem }: DiskOptions): Promise<NodeDisk> {
     mkdirSync(mountPoint, { recursive: true });
     mkdirSync(backing, { recursive: true, mode: 0o700 });
@@ -64,12 +64,12 @@ export class NodeDisk {
       execArgv: [],
       serialization: 'json',
       env: { ...process.env, [RUN_MARK]: runMark(run) },
-      // Without our standard streams, whose readers would otherwise wait for the end of this process.
+      // Do not inherit stdin and stdout: a reader of stdout would wait for this process to exit.
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
     const disk = new NodeDisk(mountPoint, child);
     try {
-      await within(ANSWERS_WITHIN, disk.ready(), () => disk.silence('mount'));
+      await within(COMMAND_TIMEOUT_MS, disk.ready(), () => disk.silence('mount'));
       return disk;
     } catch (error) {
       await disk.remove().catch(() => {});
@@ -77,60 +77,60 @@ export class NodeDisk {
     }
   }
 
-  /** Of its process. */
+  /** PID of the disk's process. */
   get pid(): number {
     return this.process.pid!;
   }
 
-  /** Changes these faults of the disk; the others stay as they are. */
+  /** Updates the given fault settings and keeps the rest. */
   async change(trouble: Partial<DiskTrouble>): Promise<void> {
-    await this.ask('change', { do: 'change', trouble });
+    await this.request('change', { do: 'change', trouble });
   }
 
-  /** All troubles end. What was lost or flipped stays so. */
+  /** Clears all faults. Lost or corrupted data is not restored. */
   async heal(): Promise<void> {
     await this.change(NO_TROUBLE);
   }
 
   /**
-   * The power goes and comes back: what was not synced is lost, cut to a prefix, or torn. Kill the node's processes
-   * first, without waiting for their end: those that wait for the disk are freed by this.
+   * Simulates a power loss: unsynced data is lost, truncated to a prefix, or torn. Kill the node's processes first, but
+   * do not wait for them to exit, because this call is what unblocks processes that wait for the disk.
    */
   losePower(fate: UnsyncedFate): Promise<DiskPowerLoss> {
-    return this.ask('lose-power', { do: 'lose-power', fate });
+    return this.request('lose-power', { do: 'lose-power', fate });
   }
 
-  /** Damages a file whose path on the disk matches `file`; null if there is none. */
+  /** Corrupts a file whose path matches the pattern `file`. Returns null if none matches. */
   corrupt(how: Corruption | 'bit-flip', file: string): Promise<Damage | null> {
-    return this.ask('corrupt', { do: 'corrupt', how, file });
+    return this.request('corrupt', { do: 'corrupt', how, file });
   }
 
-  /** Makes all that was written so far safe from power losses. */
+  /** Makes all writes so far durable. */
   async sync(): Promise<void> {
-    await this.ask('sync', { do: 'sync' });
+    await this.request('sync', { do: 'sync' });
   }
 
-  /** Takes it away, also from programs that still use it, and throws its bytes away. */
+  /** Unmounts the disk, even if it is in use, and discards its contents. */
   async unmount(): Promise<void> {
-    await this.ask('unmount', { do: 'unmount' }).catch(() => {});
+    await this.request('unmount', { do: 'unmount' }).catch(() => {});
     await this.remove();
   }
 
-  /** Ends its process, and takes away what that has left. */
+  /** Ends the disk's process and removes any mount that it left behind. */
   private async remove(): Promise<void> {
-    const ending = within(DIES_WITHIN, this.ended, () => this.silence('end'));
+    const ending = within(EXIT_TIMEOUT_MS, this.ended, () => this.timeoutMessage('end'));
     try {
-      // Once it has unmounted it ends by itself.
+      // The process exits on its own after unmounting.
       await ending;
     } catch {
       this.process.kill('SIGKILL');
     }
     for (const left of mountedDisks()) if (left.path === this.path) await removeDisk(left);
-    // A process that waits for its own disk ends only now.
-    await within(DIES_WITHIN, this.ended, () => this.silence('end'));
+    // A process blocked on its own mount can exit only now.
+    await within(EXIT_TIMEOUT_MS, this.ended, () => this.timeoutMessage('end'));
   }
 
-  private silence(what: string): string {
+  private timeoutMessage(what: string): string {
     return `the disk ${this.path} (process ${this.pid}) did not complete "${what}" in time`;
   }
 
@@ -159,7 +159,7 @@ export class NodeDisk {
     else waiting?.resolve(answer as never);
   }
 
-  private ask<K extends DiskCommand['do']>(
+  private request<K extends DiskCommand['do']>(
     _: K,
     command: Extract<DiskCommand, { readonly do: K }>,
   ): Promise<DiskAnswers[K]> {
@@ -173,6 +173,6 @@ export class NodeDisk {
         reject(new Error(`the disk ${this.path} has no process any more`, { cause: error }));
       });
     });
-    return within(ANSWERS_WITHIN, answer, () => this.silence(command.do));
+    return within(COMMAND_TIMEOUT_MS, answer, () => this.timeoutMessage(command.do));
   }
 }

@@ -4,12 +4,12 @@ import type { ByteRange } from '../../../core/faults/storage/disk-event.ts';
 import { removeFile } from '../../../core/runtime/remove.ts';
 import { openAnyway } from './open-anyway.ts';
 
-const NOTHING = Buffer.alloc(0);
+const EMPTY = Buffer.alloc(0);
 
-/** The bytes of a regular file, as programs see them now, in a file of the real disk. */
+/** The current contents of a regular file, stored in a backing file on the real disk. */
 export class FileData implements FileBytes {
   size = 0;
-  /** Open handles of programs. */
+  /** Number of handles that programs have open. */
   handles = 0;
   private path: string;
   private fd: number | null = null;
@@ -18,8 +18,8 @@ export class FileData implements FileBytes {
   private readonly isShared: boolean;
 
   /**
-   * `size`: null for a new file; else the size of an existing one, which programs read directly, so that its real
-   * length must always be the one that they are to see.
+   * `size` is null for a new file. Otherwise it is the size of an existing file that programs read directly, so the
+   * backing file's length must always match the visible size.
    */
   constructor(path: string, size: number | null = null) {
     this.path = path;
@@ -29,7 +29,7 @@ export class FileData implements FileBytes {
     this.written = true;
   }
 
-  /** Reads into `out`; the answer: bytes read, fewer than `length` at the end of the file. */
+  /** Reads into `out` and returns the number of bytes read, which is less than `length` at the end of the file. */
   read(out: Buffer, at: number, length: number, from: number): number {
     const wanted = Math.min(length, this.size - from);
     if (wanted <= 0) return 0;
@@ -40,10 +40,10 @@ export class FileData implements FileBytes {
   }
 
   copy(at: number, length: number): Buffer {
-    const there = Math.min(length, this.size - at);
-    if (there <= 0) return NOTHING;
-    const copy = Buffer.allocUnsafe(there);
-    this.read(copy, 0, there, at);
+    const available = Math.min(length, this.size - at);
+    if (available <= 0) return EMPTY;
+    const copy = Buffer.allocUnsafe(available);
+    this.read(copy, 0, available, at);
     return copy;
   }
 
@@ -67,12 +67,15 @@ export class FileData implements FileBytes {
     };
   }
 
-  /** The parts of a range that may hold anything but zeros. */
+  /** Returns the parts of a range that may contain nonzero bytes. */
   protected dataRanges(from: number, to: number): ByteRange[] {
     return [[from, to]];
   }
 
-  /** Holds the file open for reading alone until it is used again: the kernel runs no program that somebody may write (ETXTBSY). */
+  /**
+   * Reopens the file read-only until its next use. The kernel refuses to execute a file that is open for writing
+   * (ETXTBSY).
+   */
   letRun(): void {
     if (this.fd === null) return;
     this.reader ??= openAnyway(`/proc/self/fd/${this.fd}`, 'r');
@@ -81,26 +84,27 @@ export class FileData implements FileBytes {
     this.path = `/proc/self/fd/${this.reader}`;
   }
 
-  /** Closes the real file, once no program has this one open. */
+  /** Closes the backing file. Call it when no program has the file open. */
   close(): void {
     for (const fd of [this.fd, this.reader]) if (fd !== null) closeSync(fd);
     this.fd = null;
     this.reader = null;
   }
 
-  /** Deletes the real file, once nothing leads to this one. */
+  /** Deletes the backing file. Call it when nothing refers to the file. */
   remove(): void {
     this.close();
     if (this.written) removeFile(this.path);
   }
 
-  /** A descriptor from which the file can be read. */
+  /** Returns a readable descriptor of the backing file. */
   descriptor(): number {
     return this.fd ?? this.reader ?? this.open();
   }
 
   private setSize(size: number): void {
-    // A file of which only this one knows may be shorter, never longer, or old bytes would come back when it grows.
+    // A private backing file may be shorter than the visible size, but never longer: stale bytes would reappear when
+    // the file grows.
     if (this.isShared || (size < this.size && this.written)) ftruncateSync(this.open(), size);
     this.size = size;
   }

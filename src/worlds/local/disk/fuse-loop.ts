@@ -1,6 +1,6 @@
-// Worker thread that answers the kernel's FUSE requests. It waits for them in a blocking read, which costs a third of
-// the way through libuv's threads, but receives no messages meanwhile. So `Session` follows each message with a request
-// of its own, a knock, upon which this thread looks for messages.
+// Worker thread that serves the kernel's FUSE requests. It waits in a blocking read, which costs a third as much as
+// going through libuv's thread pool, but keeps the thread from receiving messages. `Session` therefore follows each
+// message with a statfs request (a "knock"), which makes this thread check its message port.
 import { readSync, writeSync } from 'node:fs';
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { randomOf } from '../../../core/world/random.ts';
@@ -31,7 +31,7 @@ const out = Buffer.alloc(OUT_HEADER + MAX_WRITE);
 
 interface SlowSync extends SyncRequest {
   readonly unique: bigint;
-  /** Number of the latest change when it began: it makes those up to this one safe. */
+  /** Sequence number of the latest change when the sync began. The sync makes changes up to this number durable. */
   readonly began: number;
 }
 
@@ -86,7 +86,7 @@ function post(message: FromLoop): void {
   port.postMessage(message);
 }
 
-/** Answers one request after another until the mount ends. */
+/** Serves requests until the file system is unmounted. */
 function serve(): void {
   for (;;) {
     let length: number;
@@ -94,7 +94,7 @@ function serve(): void {
       length = readSync(fd, requestBuffer, 0, REQUEST_BYTES, null);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      // Who asked was killed before the request was fetched.
+      // ENOENT: the requesting process was killed before the request was read.
       if (code === 'ENOENT' || code === 'EINTR' || code === 'EAGAIN') continue;
       if (code === 'ENODEV' || code === 'ECONNABORTED') return;
       throw error;
@@ -105,7 +105,7 @@ function serve(): void {
 
 function answer(request: Request): void {
   const { opcode, unique } = request;
-  // A knock, unless a program asked; see `Session`.
+  // A statfs request may be a knock from `Session`.
   if (opcode === OPCODE.FUSE_STATFS)
     for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port))
       perform(next.message);
@@ -124,7 +124,7 @@ function answer(request: Request): void {
   }
 }
 
-/** A sync makes safe what was there when it began, once it is over. */
+/** Starts a sync. On completion, it makes durable only the changes that existed when it began. */
 function beginSync(unique: bigint, request: SyncRequest): void {
   const sync: SlowSync = { ...request, unique, began: disk.now };
   if (slow === 0) finishSync(sync);
@@ -149,13 +149,13 @@ function send(bytes: Buffer): void {
   try {
     writeSync(fd, bytes);
   } catch (error) {
-    // ENOENT: who asked was killed meanwhile; ENODEV, ECONNABORTED, EPERM: the mount has ended.
+    // ENOENT: the requesting process was killed. ENODEV, ECONNABORTED, EPERM: the file system was unmounted.
     const { code } = error as NodeJS.ErrnoException;
     if (!['ENOENT', 'ENODEV', 'ECONNABORTED', 'EPERM'].includes(code ?? '')) throw error;
   }
 }
 
-/** A failure of the backing directory reaches the program as what it is, if it has a meaning there. */
+/** Passes an error from the backing directory through if `ERRNO` lists it, and maps other errors to EIO. */
 function errorName(error: unknown): ErrorName {
   const { code } = error as { code?: string };
   return code !== undefined && code in ERRNO ? (code as ErrorName) : 'EIO';

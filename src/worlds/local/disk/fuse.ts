@@ -1,6 +1,6 @@
 /**
- * The FUSE kernel protocol, version 7, as include/uapi/linux/fuse.h and fuse(4) define it: little-endian structures with
- * 64-bit alignment. Offsets are commented with the names that the header gives them.
+ * The FUSE kernel protocol, version 7, as defined by include/uapi/linux/fuse.h and fuse(4): little-endian structures
+ * with 64-bit alignment. Comments on offsets give the header's field names.
  */
 
 export const PROTOCOL = { major: 7, minor: 31 } as const;
@@ -55,7 +55,7 @@ export const ERRNO = {
 
 export type ErrorName = keyof typeof ERRNO;
 
-/** A request that fails; the program gets the errno. */
+/** Fails a request. The program receives `code` as its errno. */
 export class FileSystemError extends Error {
   override readonly name = 'FileSystemError';
   readonly code: ErrorName;
@@ -66,16 +66,16 @@ export class FileSystemError extends Error {
   }
 }
 
-/** The largest write that comes in one request. */
+/** Maximum size of one write request. */
 export const MAX_WRITE = 1 << 20;
-/** A request's buffer: the largest write and its headers. */
+/** Size of the request buffer: the largest write plus its headers. */
 export const REQUEST_BYTES = MAX_WRITE + 4096;
 
 export const IN_HEADER = 40;
 export const OUT_HEADER = 16;
 const FUSE_NOTIFY_INVAL_INODE = 2;
 
-/** A request of the kernel. `body` is only valid until the request's handler returns. */
+/** A request from the kernel. `body` is valid only until the handler returns. */
 export interface Request {
   readonly opcode: number;
   readonly unique: bigint;
@@ -96,7 +96,7 @@ export function decodeRequest(bytes: Buffer): Request {
   };
 }
 
-/** Fills in the header of an answer whose payload of `length` bytes stands behind it. */
+/** Fills in the header of a reply that is followed by `length` bytes of payload. */
 export function encodeHeader(answer: Buffer, unique: bigint, length: number): Buffer {
   answer.writeUInt32LE(OUT_HEADER + length, 0);
   answer.writeInt32LE(0, 4);
@@ -111,16 +111,16 @@ export function encodeError(unique: bigint, error: ErrorName): Buffer {
   return answer;
 }
 
-/** A notice that nothing cached of a file's data is true any more. */
+/** Encodes a notification that invalidates a file's cached data. */
 export function encodeInvalidation(node: number): Buffer {
   const notice = Buffer.alloc(OUT_HEADER + 24);
   encodeHeader(notice, 0n, 24);
   notice.writeInt32LE(FUSE_NOTIFY_INVAL_INODE, 4);
-  putU64(notice, 16, node); // ino; off and len 0: all of it
+  putU64(notice, 16, node); // ino; off and len are 0, meaning the whole file
   return notice;
 }
 
-/** A 64-bit number that is known to be below 2^53. */
+/** Reads a 64-bit integer that is known to be below 2^53. */
 export function u64(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 0x1_0000_0000;
 }
@@ -130,12 +130,12 @@ export function putU64(bytes: Buffer, at: number, value: number): void {
   bytes.writeUInt32LE(Math.floor(value / 0x1_0000_0000), at + 4);
 }
 
-/** The strings of a body from `at` on, each ended by a zero byte. */
+/** Reads the NUL-terminated strings in `body`, starting at `at`. */
 export function strings(body: Buffer, at: number): string[] {
   return body.toString('utf8', at).split('\0').slice(0, -1);
 }
 
-/** A point of time: whole seconds since 1970 and nanoseconds. */
+/** A timestamp: seconds since the epoch, and nanoseconds. */
 export interface Time {
   readonly s: number;
   readonly ns: number;
@@ -156,10 +156,10 @@ export interface Attributes {
 }
 
 /**
- * Time for which the kernel may cache answers, s: for ever, since all changes go through the kernel, and after a power loss the
- * file system is mounted anew.
+ * How long the kernel may cache replies. Effectively forever, since all changes go through the kernel and a power loss
+ * remounts the file system.
  */
-const VALID = 1e9;
+const CACHE_SECONDS = 1e9;
 
 const ATTRIBUTES_BYTES = 88;
 /** struct fuse_entry_out. */
@@ -187,13 +187,13 @@ function putAttributes(out: Buffer, at: number, a: Attributes): void {
   out.writeUInt32LE(0, at + 84); // flags
 }
 
-/** struct fuse_entry_out; null says that there is no such name, which the kernel may remember too. */
+/** struct fuse_entry_out. Null encodes a negative entry (no such name), which the kernel may also cache. */
 export function putEntry(out: Buffer, at: number, a: Attributes | null): number {
   out.fill(0, at, at + ENTRY_BYTES);
-  putU64(out, at + 16, VALID); // entry_valid
+  putU64(out, at + 16, CACHE_SECONDS); // entry_valid
   if (a === null) return ENTRY_BYTES;
-  putU64(out, at, a.node); // nodeid; generation 0, because numbers are never used again
-  putU64(out, at + 24, VALID); // attr_valid
+  putU64(out, at, a.node); // nodeid; generation is 0, because IDs are never reused
+  putU64(out, at + 24, CACHE_SECONDS); // attr_valid
   putAttributes(out, at + 40, a);
   return ENTRY_BYTES;
 }
@@ -201,7 +201,7 @@ export function putEntry(out: Buffer, at: number, a: Attributes | null): number 
 /** struct fuse_attr_out. */
 export function putAttrOut(out: Buffer, at: number, a: Attributes): number {
   out.fill(0, at, at + 16);
-  putU64(out, at, VALID);
+  putU64(out, at, CACHE_SECONDS);
   putAttributes(out, at + 16, a);
   return ATTR_OUT_BYTES;
 }
@@ -217,14 +217,17 @@ export function putOpen(out: Buffer, at: number, handle: number): number {
 /** Keeps the page cache of a file valid from one open to the next. */
 const FOPEN_KEEP_CACHE = 1 << 1;
 
-/** One name of a directory; `type` is the file type of its mode. */
+/** A directory entry. Only the file type bits of `mode` are used. */
 export interface Entry {
   readonly name: string;
   readonly node: number;
   readonly mode: number;
 }
 
-/** As many entries from number `from` on as `room` bytes hold: struct fuse_dirent. The answer: bytes written. */
+/**
+ * Writes as many entries (struct fuse_dirent) as fit in `room` bytes, starting at index `from`. Returns the bytes
+ * written.
+ */
 export function putEntries(
   out: Buffer,
   at: number,
@@ -240,7 +243,7 @@ export function putEntries(
     if (used + size > room) break;
     const here = at + used;
     putU64(out, here, node);
-    putU64(out, here + 8, i + 1); // off: where the next call goes on
+    putU64(out, here + 8, i + 1); // off: where the next call resumes
     out.writeUInt32LE(length, here + 16);
     out.writeUInt32LE((mode & 0o170000) >> 12, here + 20);
     out.write(name, here + 24, 'utf8');
@@ -250,16 +253,19 @@ export function putEntries(
   return used;
 }
 
-/** FUSE_ASYNC_READ | FUSE_BIG_WRITES | FUSE_PARALLEL_DIROPS | FUSE_MAX_PAGES: no write-back cache, so each write comes at once. */
+/**
+ * FUSE_ASYNC_READ | FUSE_BIG_WRITES | FUSE_PARALLEL_DIROPS | FUSE_MAX_PAGES. The write-back cache is off, so each write
+ * arrives immediately.
+ */
 const FEATURES = (1 << 0) | (1 << 5) | (1 << 18) | (1 << 22);
 
 /** struct fuse_init_out, in answer to a struct fuse_init_in. */
-export function putInit(out: Buffer, at: number, asked: Buffer): number {
+export function putInit(out: Buffer, at: number, initIn: Buffer): number {
   out.fill(0, at, at + 64);
   out.writeUInt32LE(PROTOCOL.major, at);
   out.writeUInt32LE(PROTOCOL.minor, at + 4);
-  out.writeUInt32LE(asked.readUInt32LE(8), at + 8); // max_readahead
-  out.writeUInt32LE(asked.readUInt32LE(12) & FEATURES, at + 12);
+  out.writeUInt32LE(initIn.readUInt32LE(8), at + 8); // max_readahead
+  out.writeUInt32LE(initIn.readUInt32LE(12) & FEATURES, at + 12);
   out.writeUInt16LE(64, at + 16); // max_background
   out.writeUInt16LE(48, at + 18); // congestion_threshold
   out.writeUInt32LE(MAX_WRITE, at + 20);

@@ -17,19 +17,19 @@ export interface Inode {
   atime: Time;
   mtime: Time;
   ctime: Time;
-  /** Names that it has; a directory has one or none. */
+  /** Number of hard links; 0 or 1 for a directory. */
   links: number;
-  /** A directory's names. */
+  /** The entries, if this is a directory. */
   readonly entries: Map<string, Inode> | null;
-  /** Directory that has this one as an entry. */
+  /** The parent, if this is a directory. */
   parent: Inode | null;
-  /** A regular file's bytes. */
+  /** The contents, if this is a regular file. */
   readonly data: FileData | null;
-  /** Where a symbolic link leads to. */
+  /** The target, if this is a symbolic link. */
   readonly target: string | null;
-  /** Unsynced changes of its names or attributes. */
+  /** Number of unsynced changes to its names or attributes. */
   unsynced: number;
-  /** References that the kernel has to it. */
+  /** The kernel's reference count (FUSE lookup count). */
   lookups: number;
 }
 

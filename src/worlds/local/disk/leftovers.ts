@@ -3,14 +3,14 @@ import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { stretched } from '../../../core/watchdog/deadline.ts';
 
-/** A mount of some run. */
+/** A mounted disk of any run. */
 export interface MountedDisk {
   readonly run: string;
   readonly node: string;
   readonly path: string;
 }
 
-/** How long mount(8) and umount(8) may take, ms. */
+/** Timeout for mount(8) and umount(8), in ms. */
 export const MOUNT_WITHIN = 10_000;
 
 const PREFIX = 'momus';
@@ -21,14 +21,14 @@ export function sourceOf(run: string, node: string): string {
   return `${PREFIX}:${run}:${node}`;
 }
 
-/** The disks of this machine that are mounted now, of every run or one. */
+/** Lists the mounted disks of `run`, or of all runs. */
 export function mountedDisks(run?: string): MountedDisk[] {
   return disksIn(readFileSync('/proc/self/mountinfo', 'utf8')).filter(
     (disk) => run === undefined || disk.run === run,
   );
 }
 
-/** The disks that a mountinfo names (proc(5): fields, ` - `, then type, source and options). */
+/** Parses the disks out of mountinfo text (proc(5): fields, ` - `, then type, source and options). */
 export function disksIn(mountinfo: string): MountedDisk[] {
   return mountinfo.split('\n').flatMap((line) => {
     const [mount, rest] = line.split(' - ');
@@ -47,7 +47,7 @@ export async function removeDisk({ path }: MountedDisk): Promise<void> {
   });
 }
 
-/** Decodes blanks and the like, which mountinfo writes as a backslash and three octal digits. */
+/** Decodes the octal escapes, such as `\040` for a space, that mountinfo uses. */
 function unescaped(field: string): string {
   return field.replaceAll(/\\(\d{3})/g, (_, octal) => String.fromCharCode(Number.parseInt(octal, 8)));
 }

@@ -3,7 +3,7 @@ import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import type { DiskFaults, DiskPowerLoss } from './volatile-disk.ts';
 
-/** Start data of the thread that answers the kernel. */
+/** The `workerData` of the FUSE thread (fuse-loop.ts). */
 export interface LoopSetup {
   readonly backing: string;
   readonly objects: string;
@@ -12,23 +12,23 @@ export interface LoopSetup {
 }
 
 /**
- * Message to that thread. All but `serve` and `lose-power` may come while it answers the kernel; then a knock must
- * follow (see `Session`).
+ * A message to the FUSE thread. All but `serve` and `lose-power` may arrive while it is serving, and must then be
+ * followed by a knock (see `Session`).
  */
 export type ToLoop =
-  /** Answers the requests of the mount with this file descriptor until it ends. */
+  /** Serves requests on this descriptor until the file system is unmounted. */
   | { readonly do: 'serve'; readonly fd: number }
-  /** After the mount's end. */
+  /** Valid only while unmounted. */
   | { readonly do: 'lose-power'; readonly fate: UnsyncedFate }
-  /** `slow`: how much longer a sync takes from now on, ns. */
+  /** `slow` is the extra latency of each sync from now on, in ns. */
   | { readonly do: 'change'; readonly faults: DiskFaults; readonly slow: number }
   | { readonly do: 'corrupt'; readonly how: Corruption | 'bit-flip'; readonly file: string }
-  /** All that was written so far is safe. */
+  /** Makes all writes so far durable. */
   | { readonly do: 'sync' }
-  /** A slow sync is over. */
+  /** Completes a delayed sync. */
   | { readonly do: 'finish-sync'; readonly sync: number };
 
-/** Message from that thread. */
+/** A message from the FUSE thread. */
 export type FromLoop =
   | { readonly did: 'change' }
   | {
@@ -37,7 +37,7 @@ export type FromLoop =
     }
   | { readonly did: 'sync' }
   | { readonly did: 'lose-power'; readonly loss: DiskPowerLoss }
-  /** The mount has ended. */
+  /** The file system was unmounted. */
   | { readonly did: 'serve' }
-  /** A sync is to be finished so many ns from now. */
+  /** Requests a `finish-sync` message after `delay` ns. */
   | { readonly did: 'begin-sync'; readonly sync: number; readonly delay: number };

@@ -3,13 +3,13 @@ import type { Corruption, UnsyncedFate } from '../../../core/faults/fault.ts';
 import type { Damage } from '../../../core/faults/storage/corruption.ts';
 import type { DiskPowerLoss } from './volatile-disk.ts';
 
-/** Start data of a disk's process, as JSON in its first argument. */
+/** Configuration of a disk's process, passed as JSON in its first argument. */
 export interface DiskSetup {
   readonly mountPoint: string;
-  /** The mount's source: what it is found by when it was left behind. */
+  /** The mount's source field, which identifies a leftover mount. */
   readonly source: string;
   readonly backing: string;
-  /** Of the named random stream from which errors, losses and flips are drawn. */
+  /** Seed for I/O errors, lost writes and bit flips. */
   readonly seed: string;
   readonly fileSystem?: FileSystemKind | undefined;
 }
@@ -20,11 +20,11 @@ export interface DiskTrouble {
   readonly eio: number;
   /** Calls that need space fail with ENOSPC. */
   readonly full: boolean;
-  /** How much longer a sync takes, ns. */
+  /** Extra latency of each sync, in ns. */
   readonly slow: number;
 }
 
-/** Command of the controller to a disk's process. */
+/** A command from the controller to a disk's process. */
 export type DiskCommand =
   | { readonly do: 'change'; readonly trouble: Partial<DiskTrouble> }
   | { readonly do: 'lose-power'; readonly fate: UnsyncedFate }
@@ -32,7 +32,7 @@ export type DiskCommand =
   | { readonly do: 'sync' }
   | { readonly do: 'unmount' };
 
-/** Answers to the commands. */
+/** The result type of each command. */
 export interface DiskAnswers {
   change: null;
   'lose-power': DiskPowerLoss;

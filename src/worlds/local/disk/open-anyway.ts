@@ -1,15 +1,16 @@
 import { chmodSync, openSync, statSync } from 'node:fs';
 
-/** Permissions of the owner to read and to write a file. */
-const OWNERS = 0o600;
+/** The owner's read and write permission bits. */
+const OWNER_READ_WRITE = 0o600;
 
 /**
- * Does something with a file that its permissions may forbid by now, though a program has it open and goes on: those of its owner are added meanwhile.
+ * Runs `act` with the owner's read and write permissions temporarily added to a file. A program can keep using an open
+ * file after its mode has changed to forbid that.
  */
 export function withPermission<T>(path: string, act: () => T): T {
   const { mode, uid } = statSync(path);
-  const isMissing = (mode & OWNERS) !== OWNERS && uid === process.getuid!();
-  if (isMissing) chmodSync(path, mode | OWNERS);
+  const isMissing = (mode & OWNER_READ_WRITE) !== OWNER_READ_WRITE && uid === process.getuid!();
+  if (isMissing) chmodSync(path, mode | OWNER_READ_WRITE);
   try {
     return act();
   } finally {

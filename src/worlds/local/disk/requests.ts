@@ -17,23 +17,23 @@ import {
 import { attributesOf, type Inode, isDirectory, S_IFDIR, S_IFLNK, S_IFREG, timeNow } from './inode.ts';
 import type { Owned, VolatileDisk } from './volatile-disk.ts';
 
-/** State that the handlers of requests share. */
+/** State shared by the request handlers. */
 export interface Service {
   readonly disk: VolatileDisk;
-  /** Folder of the real disk with the files' bytes, for statfs. */
+  /** The backing directory on the real disk, used for statfs. */
   readonly backing: string;
-  /** Entries of each open directory when it was opened, by its handle. */
+  /** A snapshot of each open directory's entries, keyed by handle. */
   readonly listings: Map<number, readonly Entry[]>;
   nextHandle: number;
 }
 
 /**
- * Performs a request and writes the payload of its answer into `out` from `at` on. Returns the payload's length. Throws a
+ * Handles a request, writes the reply's payload into `out` at offset `at`, and returns the payload's length. Throws a
  * `FileSystemError` if the request fails.
  */
 type Handler = (service: Service, request: Request, out: Buffer, at: number) => number;
 
-/** Requests that get no answer at all. */
+/** Requests that have no reply. */
 export const SILENT: ReadonlySet<number> = new Set([
   OPCODE.FUSE_FORGET,
   OPCODE.FUSE_BATCH_FORGET,
@@ -41,8 +41,9 @@ export const SILENT: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * Handlers of the requests that are answered at once. Others get ENOSYS, which the kernel can handle: it keeps locks itself,
- * extended attributes are not supported, SEEK_HOLE finds none, and flush isn't needed.
+ * Handlers of the requests that are answered immediately (all but syncs). Unlisted requests get ENOSYS, and the kernel
+ * falls back: it handles locks itself, reports extended attributes as unsupported, finds no holes for SEEK_HOLE, and
+ * skips flush.
  */
 export const HANDLERS: Readonly<Record<number, Handler>> = {
   [OPCODE.FUSE_INIT]: (_, { body }, out, at) => putInit(out, at, body),
@@ -62,10 +63,10 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
     return 0;
   },
   [OPCODE.FUSE_GETATTR]: ({ disk }, { node }, out, at) =>
-    putAttrOut(out, at, attributesOf(known(disk, node))),
+    putAttrOut(out, at, attributesOf(inodeById(disk, node))),
   [OPCODE.FUSE_SETATTR]: setAttributes,
   [OPCODE.FUSE_READLINK]: ({ disk }, { node }, out, at) =>
-    out.write(known(disk, node).target ?? '', at, 'utf8'),
+    out.write(inodeById(disk, node).target ?? '', at, 'utf8'),
   [OPCODE.FUSE_SYMLINK](service, request, out, at) {
     const [name, target] = strings(request.body, 0);
     return answerEntry(create(service, request, name!, S_IFLNK | 0o777, 0, target), out, at);
@@ -113,14 +114,14 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
   },
   [OPCODE.FUSE_LINK]({ disk }, { node, body }, out, at) {
     const [name] = strings(body, 8);
-    const inode = known(disk, u64(body, 0));
+    const inode = inodeById(disk, u64(body, 0));
     const parent = directory(disk, node);
     requireFree(parent, name!);
     disk.rename([{ kind: 'add', directory: parent, name: name!, inode }]);
     return answerEntry(inode, out, at);
   },
   [OPCODE.FUSE_OPEN](service, { node }, out, at) {
-    const { data } = known(service.disk, node);
+    const { data } = inodeById(service.disk, node);
     if (data !== null) data.handles++;
     return putOpen(out, at, service.nextHandle++);
   },
@@ -169,18 +170,18 @@ export const HANDLERS: Readonly<Record<number, Handler>> = {
   },
 };
 
-/** An fsync of a file or directory; `dataOnly`: an fdatasync. */
+/** An fsync of a file or directory, or an fdatasync if `dataOnly` is set. */
 export interface SyncRequest {
   readonly handle: number;
   readonly inode: Inode;
   readonly dataOnly: boolean;
 }
 
-/** The sync that a request asks for; null for other requests. */
+/** Decodes an fsync request. Returns null for other requests. */
 export function syncAsked(disk: VolatileDisk, { opcode, node, body }: Request): SyncRequest | null {
   if (opcode !== OPCODE.FUSE_FSYNC && opcode !== OPCODE.FUSE_FSYNCDIR) return null;
   return {
-    inode: known(disk, node),
+    inode: inodeById(disk, node),
     handle: u64(body, 0),
     dataOnly: (body.readUInt32LE(8) & FUSE_FSYNC_FDATASYNC) !== 0,
   };
@@ -188,7 +189,7 @@ export function syncAsked(disk: VolatileDisk, { opcode, node, body }: Request): 
 
 const FUSE_FSYNC_FDATASYNC = 1;
 
-// struct fuse_setattr_in: which fields are meant, and where they stand.
+// Bits of `valid` in struct fuse_setattr_in, which select the fields to change.
 const FATTR = {
   MODE: 1,
   UID: 2,
@@ -201,7 +202,7 @@ const FATTR = {
 } as const;
 
 function setAttributes({ disk }: Service, { node, body }: Request, out: Buffer, at: number): number {
-  const inode = known(disk, node);
+  const inode = inodeById(disk, node);
   const valid = body.readUInt32LE(0);
   if (valid & FATTR.SIZE) disk.resize(file(disk, node), u64(body, 16));
   const change: { -readonly [name in keyof Owned]?: Owned[name] } = {};
@@ -244,7 +245,7 @@ function allocate({ disk }: Service, { node, body }: Request): number {
 const RENAME_NOREPLACE = 1;
 const RENAME_EXCHANGE = 2;
 
-/** rename(2) and renameat2(2). That a directory isn't moved into itself was made sure of by the kernel. */
+/** rename(2) and renameat2(2). The kernel has already checked that a directory is not moved into itself. */
 function rename(
   disk: VolatileDisk,
   from: Inode,
@@ -293,7 +294,7 @@ function create(
 ): Inode {
   const parent = directory(disk, node);
   requireFree(parent, name);
-  // A set-group-ID directory gives its group to what is made in it, and its bit to directories.
+  // New files inherit the group of a set-group-ID directory, and new subdirectories also inherit the bit.
   const inherits = (parent.mode & S_ISGID) !== 0;
   const inheritedBit = inherits && (mode & S_IFDIR) === S_IFDIR ? S_ISGID : 0;
   const inode = disk.newInode(mode | inheritedBit, uid, inherits ? parent.gid : gid, rdev, target);
@@ -301,7 +302,7 @@ function create(
   return inode;
 }
 
-/** Writes a struct fuse_entry_out, with which the kernel gets a reference to the inode, until it forgets it. */
+/** Writes a struct fuse_entry_out, which gives the kernel a reference to the inode until FUSE_FORGET. */
 function answerEntry(inode: Inode, out: Buffer, at: number): number {
   inode.lookups++;
   return putEntry(out, at, attributesOf(inode));
@@ -314,20 +315,20 @@ function forget(disk: VolatileDisk, node: number, times: number): void {
   disk.forgetUnreachable(inode);
 }
 
-function known(disk: VolatileDisk, node: number): Inode {
+function inodeById(disk: VolatileDisk, node: number): Inode {
   const inode = disk.inodes.get(node);
   if (inode === undefined) throw new FileSystemError('ESTALE');
   return inode;
 }
 
 function directory(disk: VolatileDisk, node: number): Inode {
-  const inode = known(disk, node);
+  const inode = inodeById(disk, node);
   if (!isDirectory(inode)) throw new FileSystemError('ENOTDIR');
   return inode;
 }
 
 function file(disk: VolatileDisk, node: number): Inode {
-  const inode = known(disk, node);
+  const inode = inodeById(disk, node);
   if (inode.data === null) throw new FileSystemError(isDirectory(inode) ? 'EISDIR' : 'EINVAL');
   return inode;
 }

@@ -14,17 +14,17 @@ const LOOP = new URL('./fuse-loop.js', import.meta.url);
 
 type Answer<K extends FromLoop['did']> = Extract<FromLoop, { readonly did: K }>;
 
-/** A mount, and the thread that answers the kernel. */
+/** A FUSE mount and the thread that serves it. */
 export class Session {
   private readonly mountPoint: string;
   private readonly source: string;
   private readonly loop: Worker;
-  /** Rejects when the thread throws: then nobody answers the kernel any more. */
+  /** Rejects if the thread throws, after which no request is served. */
   readonly failed: Promise<never>;
   private fd = -1;
   private served: Promise<unknown> = Promise.resolve();
   private readonly waiting = new Map<FromLoop['did'], (answer: FromLoop) => void>();
-  /** Timers that end slow syncs, by the numbers of the syncs. */
+  /** Timers that complete delayed syncs, keyed by sync number. */
   private readonly slowSyncs = new Map<number, NodeJS.Timeout>();
 
   constructor(mountPoint: string, source: string, setup: LoopSetup) {
@@ -35,24 +35,24 @@ export class Session {
     this.loop.on('message', (message: FromLoop) => this.receive(message));
   }
 
-  /** Throws an `Error` with what mount(8) said when it fails. */
+  /** Mounts the file system. Throws with the output of mount(8) on failure. */
   async mount(): Promise<void> {
     this.fd = openSync('/dev/fuse', 'r+');
     const how = 'fd=3,rootmode=040000,user_id=0,group_id=0,allow_other,default_permissions,noatime';
-    const words = ['-i', '-t', 'fuse.momus', '-o', how, this.source, this.mountPoint];
-    await run('mount', words, this.fd);
+    const args = ['-i', '-t', 'fuse.momus', '-o', how, this.source, this.mountPoint];
+    await run('mount', args, this.fd);
     this.served = this.ask('serve', { do: 'serve', fd: this.fd });
   }
 
   /**
-   * Ends the mount at once. Requests under way fail, the kernel drops its cache with all that was not sent here, and programs
-   * that still have a file open can only close it.
+   * Unmounts immediately. Pending requests fail, the kernel drops its cache including dirty pages, and programs can
+   * only close their open files.
    */
   async abort(): Promise<void> {
     for (const timer of this.slowSyncs.values()) clearTimeout(timer);
     this.slowSyncs.clear();
     if (this.fd === -1) return;
-    // -f aborts the connection, so that nothing waits; -l takes the mount away although it may be in use.
+    // -f aborts the connection, which unblocks waiting processes; -l detaches the mount even if it is in use.
     await run('umount', ['-i', '-f', '-l', this.mountPoint]);
     await this.served;
     closeSync(this.fd);
@@ -61,7 +61,7 @@ export class Session {
 
   async change({ eio, full, slow }: DiskTrouble): Promise<void> {
     await this.askServing('change', { do: 'change', faults: { eio, full }, slow });
-    // A disk that is fast again keeps nobody waiting.
+    // When the slowdown ends, delayed syncs complete immediately.
     if (slow === 0) for (const sync of [...this.slowSyncs.keys()]) this.finishSync(sync);
   }
 
@@ -75,8 +75,8 @@ export class Session {
   async corrupt(how: Corruption | 'bit-flip', file: string): Promise<Damage | null> {
     const { damaged } = await this.askServing('corrupt', { do: 'corrupt', how, file });
     if (damaged === null) return null;
-    // What the kernel has of the file is not true any more. In a thread of its own: the kernel may first wait for a page
-    // that the loop has still to deliver. It fails when nothing is cached.
+    // Invalidate the kernel's cache of the file. The write is asynchronous because the kernel may first wait for a page
+    // that the FUSE thread has yet to deliver. It fails, harmlessly, if nothing is cached.
     await new Promise<void>((resolve) => write(this.fd, encodeInvalidation(damaged.node), () => resolve()));
     return damaged.damage;
   }
@@ -85,7 +85,7 @@ export class Session {
     await this.askServing('sync', { do: 'sync' });
   }
 
-  /** Ends the thread; the mount must have ended. */
+  /** Terminates the thread. Call it after `abort`. */
   async close(): Promise<void> {
     await this.loop.terminate();
   }
@@ -111,14 +111,14 @@ export class Session {
     this.knock();
   }
 
-  /** To the thread while it serves. */
+  /** Sends a request to the thread while it is serving. */
   private askServing<K extends ToLoop['do'] & FromLoop['did']>(did: K, message: ToLoop): Promise<Answer<K>> {
     const answer = this.ask(did, message);
     this.knock();
     return answer;
   }
 
-  /** Only one of a kind is asked at a time. */
+  /** Sends a request to the thread. At most one request of each kind may be pending. */
   private ask<K extends ToLoop['do'] & FromLoop['did']>(did: K, message: ToLoop): Promise<Answer<K>> {
     const answer = new Promise<FromLoop>((resolve) => this.waiting.set(did, resolve));
     this.loop.postMessage(message);
@@ -126,28 +126,28 @@ export class Session {
   }
 
   /**
-   * Makes the thread look for messages. Asking for the free space is the one request that the kernel passes on each time
-   * and for which it holds no lock: a look into the root directory would wait for the end of a slow sync of that.
+   * Wakes the thread so that it checks its messages. statfs is the only request that the kernel always forwards and for
+   * which it holds no lock; a lookup in the root directory would block behind a slow sync of that directory.
    */
   private knock(): void {
     statfs(this.mountPoint, () => {});
   }
 }
 
-/** Runs mount(8) or umount(8), with file descriptor 3 if there is one for it. */
-async function run(program: string, words: readonly string[], fd?: number): Promise<void> {
-  const child = spawn(program, words, {
+/** Runs mount(8) or umount(8), passing `fd`, if given, as descriptor 3. */
+async function run(program: string, args: readonly string[], fd?: number): Promise<void> {
+  const child = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe', ...(fd === undefined ? [] : [fd])],
     timeout: stretched(MOUNT_WITHIN),
     killSignal: 'SIGKILL',
   });
-  let said = '';
+  let errorOutput = '';
   child.stderr!.on('data', (text) => {
-    said += text;
+    errorOutput += text;
   });
   const how = await new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code, signal) => resolve(signal ?? `code ${code}`));
   });
-  if (how !== 'code 0') throw new Error(said.trim() || `${program} ended with ${how}`);
+  if (how !== 'code 0') throw new Error(errorOutput.trim() || `${program} ended with ${how}`);
 }

@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 
-/** Whether this machine can mount our disks, or why not and what would help. */
+/** Returns true if this machine can mount FUSE disks, or else a message that explains why not. */
 export function diskSupport(): true | string {
   if (process.platform !== 'linux') return 'disks are FUSE file systems of Linux';
   if (process.getuid?.() !== 0) return 'to mount disks, run as root';

@@ -13,12 +13,12 @@ import { FileData } from './file-data.ts';
 import { FileSystemError } from './fuse.ts';
 import { type Inode, isDirectory, S_IFDIR, S_IFMT, S_IFREG, timeNow } from './inode.ts';
 
-/** The part of a disk's policy that is carried out here. The session delays syncs. */
+/** The disk faults implemented here. Slow syncs are implemented by `Session`. */
 export type DiskFaults = Pick<DiskPolicy, 'eio' | 'full'>;
 
-/** Outcome of a power loss, and how much the disk was in use. */
+/** The outcome of a power loss, with a measure of disk activity. */
 export interface DiskPowerLoss extends PowerLoss {
-  /** Changes since the run began, or since the power loss before this one: without any, the disk was not in use. */
+  /** Number of changes since the previous power loss or the start of the run. Zero means that the disk was unused. */
   readonly changes: number;
 }
 
@@ -30,12 +30,12 @@ interface EntryChange {
   readonly inode: Inode;
 }
 
-/** Attributes that programs set, and that a power loss may take back. */
+/** Attributes that programs can set and a power loss can revert. */
 export type Owned = Pick<Inode, 'mode' | 'uid' | 'gid' | 'atime' | 'mtime'>;
 
 /**
- * A disk whose unsynced changes a power loss can undo (`UnsyncedChanges`). Nothing becomes safe by itself as time goes by, so
- * that a server which relies on more than fsync promises fails soon.
+ * A disk whose unsynced changes a power loss can undo (see `UnsyncedChanges`). Changes never become durable with time
+ * alone, so a server that relies on more than fsync guarantees fails quickly.
  */
 export class VolatileDisk {
   readonly root: Inode;
@@ -44,14 +44,14 @@ export class VolatileDisk {
   private readonly random: RandomStream;
   private readonly objects: string;
   private readonly unsynced: UnsyncedChanges<Inode>;
-  /** The path that each file or directory got last. */
+  /** The most recent directory entry of each inode. */
   private readonly names = new WeakMap<Inode, { readonly directory: Inode; readonly name: string }>();
   private readonly space: DiskSpace<Inode>;
   private currentFaults: DiskFaults = HEALTHY_DISK;
   private changesBefore = 0;
   private nextId = 1;
 
-  /** `objects`: an empty directory in which the bytes of files are kept. */
+  /** `objects` is an empty directory for the files' contents. */
   constructor(objects: string, random: RandomStream, fileSystem: FileSystemKind = 'ext4') {
     // The real kernel keeps its cached pages after a failed sync, so old data reappears only after a power loss.
     const rules = {
@@ -78,12 +78,12 @@ export class VolatileDisk {
     this.space.setFull(faults.full);
   }
 
-  /** How many changes have been made so far: what a sync that begins now makes safe. */
+  /** Sequence number of the latest change. A sync that begins now covers the changes up to this number. */
   get now(): number {
     return this.unsynced.latest;
   }
 
-  /** Makes a file, directory, socket or pipe, by its mode, or a symbolic link with its target. It has no name yet. */
+  /** Creates an unlinked inode of the type given by `mode`. `target` is for symbolic links. */
   newInode(mode: number, uid: number, gid: number, rdev = 0, target: string | null = null): Inode {
     const id = this.nextId++;
     const now = timeNow();
@@ -109,7 +109,7 @@ export class VolatileDisk {
     return inode;
   }
 
-  /** Changes names together: after a power loss either all of these changes are there or none. */
+  /** Adds and removes directory entries atomically: a power loss keeps all of these changes or none. */
   rename(changes: readonly EntryChange[]): void {
     const call = spaceCallOf(changes);
     if (call !== null && this.space.refuses(call)) {
@@ -174,12 +174,12 @@ export class VolatileDisk {
     this.addData(inode, resizeBytes(inode.data!, size));
   }
 
-  /** Draws whether the next write or sync fails. */
+  /** Decides at random whether the next write or sync fails. */
   fails(): boolean {
     return this.faults.eio > 0 && this.random.chance(this.faults.eio);
   }
 
-  /** A sync of a file or directory that began at `upTo` is over. */
+  /** Completes a sync of a file or directory that began at sequence number `upTo`. */
   sync(inode: Inode, upTo: number, dataOnly: boolean): void {
     this.unsynced.sync(inode, {
       upTo,
@@ -188,7 +188,7 @@ export class VolatileDisk {
     });
   }
 
-  /** Such a sync has failed, and drops the data. */
+  /** Fails a sync that began at `upTo`, dropping its data. */
   failSync(inode: Inode, upTo: number): void {
     this.unsynced.failSync(inode, { upTo, dataOnly: false }, this.random);
   }
@@ -198,13 +198,13 @@ export class VolatileDisk {
     if (this.unsynced.firstUnreadable(inode, at, length) !== null) throw new FileSystemError('EIO');
   }
 
-  /** Makes all changes so far safe, which were the set-up of the run, and no longer counts them. */
+  /** Makes the run's setup durable and resets the count of changes. */
   beginRun(): void {
     this.unsynced.syncAll();
     this.changesBefore = this.now;
   }
 
-  /** Undoes what a power loss takes. No program may have a file open. */
+  /** Applies a power loss to the unsynced changes. No program may have a file open. */
   losePower(fate: UnsyncedFate): DiskPowerLoss {
     const loss = this.unsynced.losePower(fate, this.random);
     for (const inode of [...this.inodes.values()]) {
@@ -218,7 +218,7 @@ export class VolatileDisk {
     return { ...loss, changes };
   }
 
-  /** Damages a file that matches the pattern; null if there is none. */
+  /** Corrupts a file that matches the pattern. Returns null if none matches. */
   corrupt(how: Corruption | 'bit-flip', pattern: string): (Damage & { readonly inode: Inode }) | null {
     const files = this.files()
       .filter(({ file }) => matchesFile(file, pattern))
@@ -227,7 +227,7 @@ export class VolatileDisk {
     return damage && { ...damage, inode: files.find(({ file }) => file === damage.file)!.id };
   }
 
-  /** Removes an inode to which no name, no kernel, no program and no unsynced change refers. */
+  /** Frees an inode unless a link, the kernel, an open handle or an unsynced change refers to it. */
   forgetUnreachable(inode: Inode): void {
     if (inode.links > 0 || inode.unsynced > 0 || inode.lookups > 0) return;
     if (inode.data !== null && inode.data.handles > 0) return;
@@ -238,7 +238,7 @@ export class VolatileDisk {
     inode.data.remove();
   }
 
-  /** Every regular file with one of its paths, in the order of the paths. */
+  /** Lists the regular files, sorted by path. */
   files(): { readonly file: string; readonly inode: Inode }[] {
     const found: { file: string; inode: Inode }[] = [];
     const walk = (directory: Inode, path: string): void => {
@@ -278,7 +278,7 @@ export class VolatileDisk {
   }
 }
 
-/** The kind of call that makes these changes; null for a removal. */
+/** Infers the system call that made these changes. Returns null for a removal. */
 function spaceCallOf(changes: readonly EntryChange[]): SpaceCall | null {
   const { kind, inode } = changes[0]!;
   if (changes.length > 1) return changes.length === 2 ? 'rename' : 'replace';
@@ -287,8 +287,8 @@ function spaceCallOf(changes: readonly EntryChange[]): SpaceCall | null {
 }
 
 /** Adds or removes a name. */
-function setEntry({ directory, name, inode }: EntryChange, isThere: boolean): void {
-  if (isThere) {
+function setEntry({ directory, name, inode }: EntryChange, isPresent: boolean): void {
+  if (isPresent) {
     directory.entries!.set(name, inode);
     inode.links++;
     if (isDirectory(inode)) inode.parent = directory;

@@ -73,7 +73,7 @@ export async function inject(run: FaultTarget, fault: Fault): Promise<unknown> {
       if (run.maintainer === undefined) throw new Error(NO_MAINTENANCE);
       return run.maintainer.begin(fault);
     case 'disk/lose-unsynced': {
-      // Processes that wait for the disk end only once its power is gone.
+      // Do not await the kill first: processes blocked on the disk exit only after the power loss.
       const killed = run.cluster.kill(fault.node);
       const [loss] = await Promise.all([run.disk(fault.node).losePower(fault.fate), killed]);
       return loss;

@@ -3,21 +3,21 @@ import { constants } from 'node:os';
 import type { CommandEnd } from '../../../core/world/command-end.ts';
 import { howItEnded, type UnexpectedExit, unexpectedExit } from '../../servers/unexpected-exit.ts';
 
-/** Keeps apart what a command prints to its two outputs, for the test that waits for its end. */
+/** Captures a command's stdout and stderr separately, for the test that awaits the command. */
 export class CommandOutput {
   private readonly files: readonly [stdout: string, stderr: string];
 
-  /** `path`: the beginning of the names of its files. */
+  /** `path` is the common prefix of the two output files. */
   constructor(path: string) {
     this.files = [`${path}.stdout`, `${path}.stderr`];
   }
 
-  /** The command line that has its outputs there. */
+  /** Wraps a command so that its output is redirected to the files. */
   of(command: readonly string[]): [string, ...string[]] {
     return ['sh', '-c', 'exec >"$1" 2>"$2"; shift 2; exec "$@"', 'sh', ...this.files, ...command];
   }
 
-  /** Describes its end, and adds its outputs to a log. `host`: on which it ran; `exit`: null where a fault has ended it. */
+  /** Returns the command's result and appends its output to `log`. `exit` is null if a fault killed the command. */
   end(name: string, host: string, exit: UnexpectedExit | null, log: string): CommandEnd {
     const [stdout = '', stderr = ''] = this.files.map(textOf);
     appendFileSync(log, stdout + stderr);
@@ -34,7 +34,7 @@ function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {
-    // It was ended before it began.
+    // The command was killed before it created the file.
     return '';
   }
 }

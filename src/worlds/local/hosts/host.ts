@@ -12,23 +12,23 @@ import type { Mount } from './surroundings.ts';
 export interface LocalHostOptions {
   readonly site: NodeSite;
   readonly network: Network;
-  /** Mounts its disk; null: its data lie on the machine's own. */
+  /** Mounts the host's disk. Null if the data is stored on the machine's own disk. */
   readonly mountDisk: (() => Promise<NodeDisk>) | null;
-  /** Null: this machine lets nobody skew clocks. */
+  /** Null if clocks cannot be skewed on this machine. */
   readonly openClock: ((pids: () => number[], frozen: () => boolean) => Promise<NodeClock>) | null;
 }
 
-/** A host of a test: an address at first, and a clock and a disk from the first program on. */
+/** A host of a test. It starts as only an address, and gets a clock and a disk with its first program. */
 export class LocalHost {
   readonly site: NodeSite;
   readonly network: Network;
-  /** Killed for ever: nobody starts it again. */
+  /** Whether the host was killed permanently. */
   gone = false;
   paused = false;
   clock: NodeClock | null = null;
   disk: NodeDisk | null = null;
   readonly instances: ProcessInstance[] = [];
-  /** The host itself: faults hit all its programs as one. */
+  /** The target of process faults, which hit all of the host's programs together. */
   readonly processes = this;
   private readonly options: LocalHostOptions;
   private provisioned: Promise<void> | null = null;
@@ -48,19 +48,19 @@ export class LocalHost {
     return this.instances.some(({ processes }) => processes.alive);
   }
 
-  /** All that its programs have printed. */
+  /** The combined output of the host's programs. */
   get output(): string {
     return lastByName(this.instances)
       .map(({ log }) => textOf(log.file))
       .join('');
   }
 
-  /** The last lines that its programs have printed since they were last started. */
+  /** The last lines of output of each program since its latest start. */
   get lastLines(): string[] {
     return lastByName(this.instances).flatMap(({ processes, name }) => processes.lastLines(name));
   }
 
-  /** Gives it a disk and a clock, unless it has them. */
+  /** Creates the host's disk and clock on the first call. */
   provision(): Promise<void> {
     this.provisioned ??= this.createDevices();
     return this.provisioned;
@@ -71,7 +71,7 @@ export class LocalHost {
     if (mountDisk !== null) this.disk = await mountDisk();
     for (const folder of [this.site.data, this.site.home]) {
       mkdirSync(folder, { recursive: true });
-      // Its programs may be several users'.
+      // Programs may run as different users.
       chmodSync(folder, 0o1777);
     }
     await this.keep();
@@ -79,12 +79,12 @@ export class LocalHost {
     if (openClock !== null) this.clock = await openClock(pids, () => this.paused);
   }
 
-  /** Makes all that is on its disk now safe from power losses, such as what a test needs before it can begin. */
+  /** Makes the disk's current contents durable, for example after a test's setup. */
   async keep(): Promise<void> {
     await this.disk?.sync();
   }
 
-  /** Copies a project to the host, once, and returns the mounts by which programs see the copy in its place. */
+  /** Copies a project to the host, once. Returns the mounts that put the copy at the project's original path. */
   projectAt(root: string): Promise<readonly Mount[]> {
     let mounts = this.projects.get(root);
     if (mounts === undefined) {
@@ -103,11 +103,11 @@ export class LocalHost {
     ];
   }
 
-  /** Ends all that runs there; says whether there was anything. */
+  /** Kills all programs. Returns whether any was running. */
   async kill(): Promise<boolean> {
     this.paused = false;
-    const were = await Promise.all(this.instances.map((instance) => instance.kill()));
-    return were.includes(true);
+    const wereAlive = await Promise.all(this.instances.map((instance) => instance.kill()));
+    return wereAlive.includes(true);
   }
 
   async pause(): Promise<void> {
@@ -116,13 +116,13 @@ export class LocalHost {
   }
 
   async resume(): Promise<boolean> {
-    const was = this.paused;
+    const wasPaused = this.paused;
     this.paused = false;
     await Promise.all(this.instances.map(({ processes }) => processes.resume()));
-    return was;
+    return wasPaused;
   }
 
-  /** Starts again what faults have ended. */
+  /** Restarts the programs that faults killed. */
   start(): void {
     for (const instance of this.instances) if (instance.isKilled && !instance.isCommand) instance.start();
     this.clock?.apply();
@@ -132,14 +132,14 @@ export class LocalHost {
     await Promise.all(this.running.map((instance) => instance.ready()));
   }
 
-  /** As `ready`, for programs that began before: rejects where one was killed, or has ended with an error. */
+  /** Like `ready`, but rejects if a program has already been killed or has exited with an error. */
   async stillReady(): Promise<void> {
     for (const { whyOver } of lastByName(this.instances.filter(({ isCommand }) => !isCommand)))
       if (whyOver !== null) throw new Error(`${this.id} is not ready: ${whyOver}`);
     await this.ready();
   }
 
-  /** Resolves when its programs are ready or have failed; failures are reported elsewhere. */
+  /** Resolves when every program is ready or has failed. Failures are reported elsewhere. */
   async settled(): Promise<void> {
     await Promise.all(this.running.map((instance) => instance.settled()));
   }
@@ -149,7 +149,7 @@ export class LocalHost {
   }
 }
 
-/** The last program of each name: those have one log. */
+/** Returns the latest instance of each name. Instances with the same name share a log. */
 function lastByName(instances: readonly ProcessInstance[]): ProcessInstance[] {
   return [...new Map(instances.map((instance) => [instance.name, instance])).values()];
 }
@@ -158,7 +158,7 @@ function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {
-    // It has printed nothing.
+    // The program has not written a log.
     return '';
   }
 }

@@ -6,28 +6,31 @@ import { ANTITHESIS_LINES_TO, LINES_TO } from '../../../core/world/program-lines
 import type { Libc } from '../libc.ts';
 import { OverwrittenFile } from './overwritten-file.ts';
 
-const MOST = 64 * 1024;
+const BUFFER_BYTES = 64 * 1024;
 
-/** The files to which one program writes lines for its test. */
+/** The files through which one program sends lines to its test. */
 interface ProgramFiles {
-  /** A named pipe: a process that opens it anew, to append or not, takes nothing away. */
+  /** A named pipe. Unlike a regular file, it loses nothing when a process reopens it without O_APPEND. */
   readonly pipe: number;
   /** Reads the pipe as soon as something is written. */
   readonly socket: Socket;
-  /** Lines that it has read. */
+  /** Lines that `socket` has read and `take` has not yet returned. */
   readonly read: string[];
   readonly lines: JsonLines;
   readonly antithesis: OverwrittenFile;
 }
 
-/** Lines that the programs of a run write for their test, in any language. Each program has files of its own, by which it is known. */
+/**
+ * Collects the lines that programs in any language write for their test. Each program has its own files, which identify
+ * the sender.
+ */
 export class LineFiles {
   private readonly folder: string;
   private readonly libc: Libc;
   private readonly programs = new Map<string, ProgramFiles>();
-  /** Programs that have ended since the last time. */
-  private readonly over = new Set<string>();
-  private readonly bytes = Buffer.alloc(MOST);
+  /** Programs that have exited since the last `take`. */
+  private readonly exited = new Set<string>();
+  private readonly bytes = Buffer.alloc(BUFFER_BYTES);
   private readonly onChange: () => void;
   private readonly watcher: ReturnType<typeof watch>;
 
@@ -37,17 +40,17 @@ export class LineFiles {
     this.libc = libc;
     mkdirSync(folder, { mode: 0o755 });
     this.onChange = onChange;
-    // Pipes don't report that they are written.
+    // This covers only the regular files: writes to pipes cause no watch events.
     this.watcher = watch(folder, { persistent: false }, onChange);
   }
 
-  /** Makes the files of a program, and returns the variables that name them. */
+  /** Creates a program's files, and returns the environment variables that name them. */
   add(program: string): Readonly<Record<string, string>> {
     const [path, other] = [join(this.folder, program), join(this.folder, `${program}-antithesis`)];
     if (this.libc.mkfifo(path, 0o666) !== 0) throw new Error(`no named pipe can be made at ${path}`);
-    // Programs may be several users'.
+    // Programs may run as different users.
     chmodSync(path, 0o666);
-    // Open in both ways, it is never without a reader, nor does this one wait.
+    // With O_RDWR, the open does not block and the pipe always has a reader.
     const pipe = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
     const lines = new JsonLines();
     const read: string[] = [];
@@ -61,22 +64,22 @@ export class LineFiles {
     return { [LINES_TO]: path, [ANTITHESIS_LINES_TO]: other };
   }
 
-  /** Takes the lines that have come since the last time. */
+  /** Returns the lines written since the last call. */
   take(): { readonly program: string; readonly line: string }[] {
     return [...this.programs].flatMap(([program, { pipe, read, lines, antithesis }]) => {
       const written = read.splice(0);
       for (const piece of this.read(pipe)) written.push(...lines.add(piece));
-      if (this.over.delete(program)) written.push(...lines.end());
+      if (this.exited.delete(program)) written.push(...lines.end());
       return [...written, ...antithesis.take()].map((line) => ({ program, line }));
     });
   }
 
-  /** A program is over: nobody completes its last line any more. */
+  /** Marks a program as exited, so that `take` returns its unterminated last line. */
   end(program: string): void {
-    this.over.add(program);
+    this.exited.add(program);
   }
 
-  /** Closes the files of a program whose lines were all taken, and to which nothing writes any more. */
+  /** Closes a program's files. Call it after the program has exited and all its lines were taken. */
   remove(program: string): void {
     this.programs.get(program)?.socket.destroy();
     this.programs.delete(program);
@@ -87,7 +90,7 @@ export class LineFiles {
     for (const { socket } of this.programs.values()) socket.destroy();
   }
 
-  /** Gives all that is in a pipe, in pieces that are valid until the next one. */
+  /** Drains a pipe. Each chunk is valid only until the next is read. */
   private *read(pipe: number): Iterable<Uint8Array> {
     for (;;) {
       try {

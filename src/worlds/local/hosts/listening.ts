@@ -2,12 +2,10 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { isAtWork, processStat } from '../../../core/runtime/process-stat.ts';
 import { usageOf } from '../process/process-table.ts';
 
-/** States in /proc/net: a TCP socket that listens, and a UDP socket without a peer. */
+/** Socket states in /proc/net: TCP LISTEN, and UDP without a peer. */
 const LISTENS = { tcp: '0A', tcp6: '0A', udp: '07', udp6: '07' } as const;
 
-/**
- * Whether one of these processes, which share a network, has a socket that takes connections or datagrams of others.
- */
+/** Whether any of these processes, which share a network namespace, has a listening TCP or unconnected UDP socket. */
 export function isListening(pids: readonly number[]): boolean {
   const [first] = pids;
   if (first === undefined) return false;
@@ -24,37 +22,42 @@ export function isListening(pids: readonly number[]): boolean {
   return waiting.size > 0 && pids.some((pid) => filesOf(pid).some((file) => waiting.has(file)));
 }
 
-/** The activity of processes at some time, ms. */
-interface Look {
+/** A sample of process activity, taken at `at` ms. */
+interface Sample {
   readonly at: number;
-  /** CPU time used so far, s. */
+  /** Total CPU time so far, in seconds. */
   readonly cpu: number;
-  /** Whether one wants more of it, or waits for a disk. */
+  /** Whether any process is runnable or waiting for a disk. */
   readonly isBusy: boolean;
 }
 
-/** Detects that a program has become idle: if it doesn't listen by then, it never will, so it counts as ready. */
+/**
+ * Detects that a program has become idle. An idle program that is not listening presumably never will, so it counts as
+ * ready.
+ */
 export class Calm {
-  private readonly looks: Look[] = [];
+  private readonly samples: Sample[] = [];
 
   /**
-   * Samples its processes once more. True if they did nothing for a second, or little for five, as workers that poll
-   * for work.
+   * Takes another sample. Returns true if the processes were idle for one second, or nearly idle for five, like workers
+   * that poll for jobs.
    */
   has(pids: readonly number[]): boolean {
     const cpu = pids.reduce((sum, pid) => sum + (usageOf(pid)?.cpu ?? 0), 0);
-    this.looks.push({ at: Date.now(), cpu, isBusy: pids.some(isBusy) });
+    this.samples.push({ at: Date.now(), cpu, isBusy: pids.some(isBusy) });
     return this.wasFor(1_000, { busy: 0, cpu: 0 }) || this.wasFor(5_000, { busy: 0.5, cpu: 0.1 });
   }
 
-  /** `most`: the parts of that time in which it may have been busy, and have used a processor. */
-  private wasFor(ms: number, most: { readonly busy: number; readonly cpu: number }): boolean {
-    const last = this.looks.at(-1)!;
-    const first = this.looks.findLastIndex(({ at }) => at <= last.at - ms);
+  /** Whether, over the last `ms`, the fraction of busy samples and the CPU utilization stayed within `limits`. */
+  private wasFor(ms: number, limits: { readonly busy: number; readonly cpu: number }): boolean {
+    const last = this.samples.at(-1)!;
+    const first = this.samples.findLastIndex(({ at }) => at <= last.at - ms);
     if (first < 0) return false;
-    const looks = this.looks.slice(first);
-    const used = Math.abs(last.cpu - looks[0]!.cpu) / ((last.at - looks[0]!.at) / 1e3);
-    return used <= most.cpu && looks.filter((look) => look.isBusy).length <= most.busy * looks.length;
+    const samples = this.samples.slice(first);
+    const used = Math.abs(last.cpu - samples[0]!.cpu) / ((last.at - samples[0]!.at) / 1e3);
+    return (
+      used <= limits.cpu && samples.filter((sample) => sample.isBusy).length <= limits.busy * samples.length
+    );
   }
 }
 

@@ -1,40 +1,40 @@
 import { chmodSync, closeSync, openSync, readSync } from 'node:fs';
 
-const MOST = 64 * 1024;
+const BUFFER_BYTES = 64 * 1024;
 
-/** A message of a program to its test. */
+/** A message from a program to its test. */
 export interface MessageLine {
-  /** The mark of the program. */
+  /** The sending program's mark (its unique ID in the run). */
   readonly program: string;
-  /** By the monotonic clock, ns. */
+  /** Send time on the monotonic clock, in ns. */
   readonly at: number;
   readonly what: unknown;
 }
 
 /**
- * Messages of a run's programs to their test, a line of JSON each, in one file: so all stand in the order in which they
- * were sent, whichever program did it. Each is written at once, and stays when its program is killed. An empty line
- * before each separates it from a message that a killed program wrote only in part, which counts as never sent.
+ * The file to which all programs of a run append messages for their test, one JSON line each. A single file preserves
+ * the order of messages across programs. Writes are unbuffered, so messages survive a kill. Each message is preceded by
+ * an empty line, which separates it from a partial message of a killed program; partial messages are ignored.
  */
 export class MessageFile {
   readonly file: string;
   private readonly descriptor: number;
-  private readonly bytes = Buffer.alloc(MOST);
+  private readonly bytes = Buffer.alloc(BUFFER_BYTES);
   private at = 0;
   private rest = '';
 
   constructor(file: string) {
     this.file = file;
     this.descriptor = openSync(file, 'ax+');
-    // Programs may be several users'.
+    // Programs may run as different users.
     chmodSync(file, 0o666);
   }
 
-  /** Takes the messages that have come since the last time. */
+  /** Returns the messages written since the last call. */
   take(): MessageLine[] {
     let text = this.rest;
     for (;;) {
-      const length = readSync(this.descriptor, this.bytes, 0, MOST, this.at);
+      const length = readSync(this.descriptor, this.bytes, 0, BUFFER_BYTES, this.at);
       if (length === 0) break;
       this.at += length;
       text += this.bytes.toString('latin1', 0, length);

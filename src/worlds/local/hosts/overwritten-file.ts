@@ -1,17 +1,18 @@
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { isJson, objectsIn } from '../../../core/text/json-lines.ts';
 
-/** Time after which a file that is written again has another time of change, ms. */
-const TICK = 20;
+/** Upper bound on the granularity of file modification times. */
+const MTIME_GRANULARITY_MS = 20;
 
 /**
- * A file to which several processes write lines as if each had it alone, as Antithesis' SDKs do: they empty it at their start, and write over each other's
- * lines. So a line counts once it has been seen, whatever becomes of it; lines that are the same count as one.
+ * Reads a file that several processes write without coordination, as the Antithesis SDKs do: each truncates the file at
+ * startup and overwrites the others' lines. A line therefore counts as soon as it is seen, even if it is later
+ * overwritten. Identical lines count once.
  */
 export class OverwrittenFile {
   private readonly path: string;
   private readonly seen = new Set<string>();
-  /** When it was changed last, if nothing that was written since can have the same time. */
+  /** The mtime at the last read, if it was old enough that any later write must change it; otherwise null. */
   private settled: number | null = null;
 
   constructor(path: string) {
@@ -20,15 +21,15 @@ export class OverwrittenFile {
     chmodSync(path, 0o666);
   }
 
-  /** Takes the lines that are new. */
+  /** Returns the lines not seen before. */
   take(): string[] {
     const mtimeMs = statSync(this.path, { throwIfNoEntry: false })?.mtimeMs;
     // A program may have removed it.
     if (mtimeMs === undefined || mtimeMs === this.settled) return [];
-    this.settled = Date.now() - mtimeMs > TICK ? mtimeMs : null;
-    // Where a process goes on behind the end of an emptied file, zeros stand before.
+    this.settled = Date.now() - mtimeMs > MTIME_GRANULARITY_MS ? mtimeMs : null;
+    // A process that keeps writing after the file was truncated leaves NUL bytes before its text.
     const lines = readFileSync(this.path, 'utf8').replaceAll('\0', '').split('\n');
-    // The last one is not complete yet.
+    // Drop the last line, which is unterminated.
     return lines
       .slice(0, -1)
       .flatMap((line) => objectsIn(line) ?? line)
@@ -37,7 +38,7 @@ export class OverwrittenFile {
 
   private isNew(line: string): boolean {
     if (line === '' || this.seen.has(line)) return false;
-    // The end of a known line, whose beginning another one has taken.
+    // Skip the tail of a known line whose start was overwritten.
     if (!isJson(line) && [...this.seen].some((known) => known.endsWith(line))) return false;
     this.seen.add(line);
     return true;

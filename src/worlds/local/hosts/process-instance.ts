@@ -16,9 +16,9 @@ import { Calm, isListening } from './listening.ts';
 import type { HostProgram } from './program.ts';
 import { type Mount, surrounded } from './surroundings.ts';
 
-/** How often a program is asked whether it is ready, and how long it may take, ms. */
-const ASK_EVERY = 50;
-const READY_WITHIN = 60_000;
+/** Interval and default timeout of readiness checks. */
+const POLL_INTERVAL_MS = 50;
+const READY_TIMEOUT_MS = 60_000;
 
 export interface ProcessInstanceOptions {
   readonly site: NodeSite;
@@ -27,24 +27,26 @@ export interface ProcessInstanceOptions {
   readonly group: NodeGroup;
   readonly namespace: string;
   readonly environment: Readonly<Record<string, string>>;
-  /** A name that no other program of the run has. */
+  /** An ID that is unique among the run's programs. */
   readonly mark: string;
   readonly logs: string;
-  /** It has ended by itself. `isAwaited`: a caller still waits for its start, which now fails. */
+  /**
+   * Called when the program exits on its own. `isAwaited` means that a caller is waiting for it and will see the exit.
+   */
   onEnd(exit: UnexpectedExit, isAwaited: boolean): void;
 }
 
 /** One program of a host, from its first start through all restarts. */
 export class ProcessInstance {
   readonly processes: NodeProcesses;
-  /** Whether a fault has ended it, so that a start brings it back. */
+  /** Whether a fault killed the program, in which case starting the host restarts it. */
   isKilled = false;
   private readonly options: ProcessInstanceOptions;
-  /** All that it has printed. */
+  /** The program's output across restarts. */
   readonly log: ProcessLog;
   private exit: UnexpectedExit | null = null;
   private readonly output: CommandOutput | null;
-  /** The end of a command. */
+  /** Resolves with the result, if the program is a command. */
   readonly ended: Promise<CommandEnd>;
   private end!: (exit: UnexpectedExit | null) => void;
   private waiting = 0;
@@ -83,7 +85,7 @@ export class ProcessInstance {
     return this.options.program.name;
   }
 
-  /** Why it runs no more though its work isn't done; null: it runs, or has ended without an error. */
+  /** Why the program stopped abnormally. Null if it is running or exited with status 0. */
   get whyOver(): string | null {
     if (this.isKilled) return `${this.name} was killed`;
     return this.exit === null || this.exit.code === 0 ? null : describeExit(this.exit);
@@ -103,14 +105,14 @@ export class ProcessInstance {
   }
 
   async kill(): Promise<boolean> {
-    const was = this.processes.alive;
-    this.isKilled ||= was;
+    const wasAlive = this.processes.alive;
+    this.isKilled ||= wasAlive;
     await this.processes.kill();
-    if (was) this.end(null);
-    return was;
+    if (wasAlive) this.end(null);
+    return wasAlive;
   }
 
-  /** Resolves when others can count on it, or when it is killed. Rejects if it fails before that. */
+  /** Resolves when the program is ready or has been killed. Rejects if it fails first. */
   async ready(): Promise<void> {
     this.waiting++;
     try {
@@ -120,14 +122,14 @@ export class ProcessInstance {
     }
   }
 
-  /** Resolves when it is ready or has failed: others report how. */
+  /** Resolves when the program is ready or has failed. Failures are reported elsewhere. */
   async settled(): Promise<void> {
     await this.untilReady().catch(() => {});
   }
 
   private async untilReady(): Promise<void> {
     const { site, program } = this.options;
-    const { ready, readyWithin = READY_WITHIN } = program;
+    const { ready, readyWithin = READY_TIMEOUT_MS } = program;
     const deadline = new Deadline(readyWithin);
     let answer = '';
     const calm = new Calm();
@@ -145,7 +147,7 @@ export class ProcessInstance {
       } else if (ready !== undefined) {
         if (this.log.sinceStart().includes(ready)) return;
       } else {
-        // The group may be that of the host.
+        // Find the processes by their mark, because the cgroup may be shared by the whole host.
         const pids = processesMarked(`${PROGRAM_MARK}=${this.options.mark}`);
         if (isListening(pids) || calm.has(pids)) return;
       }
@@ -153,7 +155,7 @@ export class ProcessInstance {
         throw new Error(
           `${program.name} on ${site.id} was not ready within ${readyWithin / 1e3} s${answer === '' ? '' : `: ${answer}`}`,
         );
-      await sleep(ASK_EVERY);
+      await sleep(POLL_INTERVAL_MS);
     }
   }
 }

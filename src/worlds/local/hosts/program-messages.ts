@@ -6,7 +6,7 @@ import type { Libc } from '../libc.ts';
 import { LineFiles } from './line-files.ts';
 import { MessageFile } from './message-file.ts';
 
-/** A started program, identified by this object: a host may have several. */
+/** A started program. Object identity distinguishes the programs of a host. */
 export interface StartedProgram {
   readonly host: NodeId;
   readonly name: string;
@@ -19,7 +19,7 @@ export interface ProgramMessage {
   readonly message: unknown;
 }
 
-/** A line that a program in any language has written for its test, at some time between two looks. */
+/** A line that a program in any language wrote for its test, at some time between `since` and `at`. */
 export interface ProgramLine {
   readonly program: StartedProgram;
   readonly since: Nanos;
@@ -28,25 +28,25 @@ export interface ProgramLine {
 }
 
 interface Options {
-  /** The folder of the run. */
+  /** The run's directory. */
   readonly folder: string;
   readonly libc: Libc;
   /** Time since the run began. */
   now(): Nanos;
-  /** When it began by the monotonic clock, ns. */
+  /** Start of the run on the monotonic clock, in ns. */
   readonly began: number;
   /** Called soon after a program has written a line. */
   onLines(): void;
 }
 
-/** Receives all that the programs of a run say to their test. */
+/** Collects the messages and lines that a run's programs send to their test. */
 export class ProgramMessages {
   private readonly options: Options;
   private readonly file: MessageFile;
   private readonly lines: LineFiles;
-  /** By their marks. */
+  /** Keyed by mark. */
   private readonly programs = new Map<string, StartedProgram>();
-  /** The time of the last look for lines. */
+  /** Time of the last poll for lines. */
   private looked: Nanos = 0;
 
   constructor(options: Options) {
@@ -60,13 +60,13 @@ export class ProgramMessages {
     return this.programs.size;
   }
 
-  /** Adds a program, and returns the variables by which it finds its test. */
+  /** Registers a program, and returns the environment variables that name its output files. */
   add(mark: string, program: StartedProgram): Readonly<Record<string, string>> {
     this.programs.set(mark, program);
     return { [MESSAGES_TO]: this.file.file, ...this.lines.add(mark) };
   }
 
-  /** Takes all that has come since the last call: messages and lines, each in their order. */
+  /** Returns the messages, then the lines, that arrived since the last call, each in order. */
   take(): (ProgramMessage | ProgramLine)[] {
     const { options, looked: since } = this;
     const messages = this.file.take().map(({ program, at, what }) => {
@@ -81,14 +81,16 @@ export class ProgramMessages {
     ];
   }
 
-  /** Ends the last lines of the programs of a host, or of one, which write no more. Returns those programs. */
+  /**
+   * Marks one program, or all programs of a host, as exited, which flushes unterminated lines. Returns those programs.
+   */
   end(of: NodeId | StartedProgram): StartedProgram[] {
     const ended = [...this.programs].filter(([, program]) => program === of || program.host === of);
     for (const [mark] of ended) this.lines.end(mark);
     return ended.map(([, program]) => program);
   }
 
-  /** A program has ended for good, and all that it has said was taken: its files are looked at no more. */
+  /** Stops reading the files of a program that will not restart. Take its remaining output first. */
   remove(mark: string): void {
     this.lines.remove(mark);
   }

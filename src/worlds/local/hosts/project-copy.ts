@@ -1,15 +1,15 @@
 import { copyFile, mkdir, readdir, readlink, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** The folder that no program changes and that is too big to be copied: programs see the real one. */
+/** This directory is large and programs do not modify it, so it is shared instead of copied. */
 const SHARED = 'node_modules';
 
-/** Folders of the tools around a project, which its programs don't need. */
+/** Tool directories that programs do not need. */
 const LEFT_OUT = ['.git', '.momus'];
 
 /**
- * Copies a project to the disk of a host, where its programs can write without harm. Returns the folders that are not
- * copied, since programs are to see the real ones.
+ * Copies a project to a host's disk, where programs can safely write. Returns the relative paths of the shared
+ * directories, which the caller must mount into the copy.
  */
 export async function copyProject(from: string, to: string): Promise<string[]> {
   const shared: string[] = [];
@@ -17,10 +17,10 @@ export async function copyProject(from: string, to: string): Promise<string[]> {
   return shared;
 }
 
-async function copyFolder(from: string, to: string, below: string, shared: string[]): Promise<void> {
-  await mkdir(join(to, below), { recursive: true });
-  for (const entry of await readdir(join(from, below), { withFileTypes: true })) {
-    const path = join(below, entry.name);
+async function copyFolder(from: string, to: string, subpath: string, shared: string[]): Promise<void> {
+  await mkdir(join(to, subpath), { recursive: true });
+  for (const entry of await readdir(join(from, subpath), { withFileTypes: true })) {
+    const path = join(subpath, entry.name);
     const [source, target] = [join(from, path), join(to, path)];
     if (LEFT_OUT.includes(entry.name)) continue;
     if (entry.name === SHARED) {

@@ -5,28 +5,28 @@ import type { Observation } from '../../../core/world/world.ts';
 import type { HostProgram } from './program.ts';
 import type { StartedProgram } from './program-messages.ts';
 
-/** `Asked`: the test's description of a program to start. */
+/** Options of the Linux host provider. `Asked` is the type with which a test describes a program to start. */
 export interface LinuxProviderOptions<Asked> {
   readonly random: RandomStream;
   readonly fileSystem?: FileSystemKind | undefined;
-  /** The name of the host on which this very process is. */
+  /** The host that represents this process. */
   readonly self: NodeId;
   /**
-   * The host as which the code that runs now acts, since functions of a test run in this process for several hosts;
-   * undefined: `self`.
+   * Returns the host on whose behalf the current code runs, or undefined for `self`. A test's functions run in this
+   * process for several hosts.
    */
   here(): NodeId | undefined;
-  /** Folder for the logs; null: they are not kept. */
+  /** Directory for logs, or null to discard them. */
   readonly folder: string | null;
-  /** Throws a `UsageError` where there is no such program. */
+  /** Resolves a program description. Throws a `UsageError` if the program does not exist. */
   programFor(asked: Asked): HostProgram;
-  /** A fault ends what runs on a host. */
+  /** Called when a fault kills a host's programs. */
   onKilled(host: NodeId): void;
-  /** Programs have written lines, which `messages` gives. */
+  /** Called when programs have written lines, which the provider's `messages` returns. */
   onLines(): void;
-  /** A program is over, and all of its messages have come. */
+  /** Called when a program has exited and all its messages have arrived. */
   onProgramOver(program: StartedProgram, why: string): void;
   observe(observation: Observation): void;
-  /** The world itself has failed. */
+  /** Reports a failure of the world itself. */
   fail(error: Error): void;
 }
