@@ -9,32 +9,32 @@ import { type Libc, loadLibc } from './libc.ts';
 import { cgroupRoot } from './process/cgroup-root.ts';
 import { RUN_MARK, runMark } from './run-mark.ts';
 
-/** Where runs that are under way are written down, so that whatever ends a controller, its traces can be found. */
+/** Directory of the lease files. They record active runs, so leftovers can be found however a controller dies. */
 export const LEASES = '/run/momus';
 
-/** Networks of 256 addresses in 198.18.0.0/15, which is set apart for tests (RFC 2544). */
+/** Number of /24 networks in 198.18.0.0/15, the range reserved for benchmarking (RFC 2544). */
 const NETWORKS = 512;
 
-/** Host number of the clients in each network. */
+/** The last octet of the clients' address in each network. */
 const CLIENTS = 254;
 
-/** The most nodes that a network has room for. */
+/** Maximum number of nodes in a network. */
 export const MAX_NODES = CLIENTS - 1;
 
 /**
- * The names that belong to one run on this machine. Everything is named by its number, which no other run has at the same
- * time: so two runs don't collide, and everything that a run leaves behind can be found by its name.
+ * A run's exclusive claim on a number. All of the run's resources are named after this number, so concurrent runs do
+ * not collide and leftovers can be found by name.
  */
 export interface Lease {
   readonly id: number;
-  /** The process that made it. Its start time distinguishes it from a later process with the same pid. */
+  /** The owning process. Its start time distinguishes it from a later process with the same PID. */
   readonly controller: { readonly pid: number; readonly started: string };
 }
 
-/** The locks on the leases that this thread holds, by their numbers. */
+/** Descriptors of the lease files that this thread has locked, keyed by lease ID. */
 const held = new Map<number, number>();
 
-/** Claims a number that nobody uses. */
+/** Claims the lowest free lease. */
 export async function claimLease(): Promise<Lease> {
   mkdirSync(LEASES, { recursive: true });
   const libc = await loadLibc();
@@ -53,32 +53,32 @@ export async function claimLease(): Promise<Lease> {
 }
 
 /**
- * Locks a lease for this thread. `wx`: makes its file, for a new run or one whose file is gone; `r`: takes over that of a run whose
- * controller is dead. False when another run has it, or somebody else is cleaning up after it.
+ * Locks a lease for this thread. `wx` creates the lease file, for a new run or a run whose file is missing. `r` takes
+ * over the file of a dead controller. Returns false if a live run or another cleaner holds the lease.
  */
 export function hold(lease: Lease, flags: 'wx' | 'r', libc: Libc): boolean {
-  // Its thread may have ended before it, and then it cleans up itself.
-  if (flags === 'r' && lives(lease)) return false;
+  // A live controller cleans up at exit, even if the thread that held the lock has already ended.
+  if (flags === 'r' && isControllerAlive(lease)) return false;
   const lock = lockFile(leaseFile(lease), flags, libc);
   if (lock !== null) held.set(lease.id, lock);
   return lock !== null;
 }
 
-/** Whether the controller of a run is dead, and nobody cleans up after it by now. */
+/** Whether a run's controller is dead and no other process is cleaning up after it. */
 export function isDead(lease: Lease, libc: Libc): boolean {
   const isFree = hold(lease, 'r', libc);
   if (isFree) letGo(lease);
   return isFree;
 }
 
-/** Unlocks a lease, which stays. */
+/** Unlocks a lease without deleting its file. */
 export function letGo({ id }: Named): void {
   const lock = held.get(id);
   held.delete(id);
   if (lock !== undefined) closeSync(lock);
 }
 
-/** Gives a lease back, after everything that it stands for was taken away. */
+/** Deletes a lease. Call it after all of the run's resources are removed. */
 export function release(lease: Named): void {
   removeFile(leaseFile(lease));
   letGo(lease);
@@ -96,19 +96,19 @@ export function leases(): Lease[] {
     try {
       return [JSON.parse(readFileSync(join(LEASES, file), 'utf8')) as Lease];
     } catch {
-      // Its owner was killed between making and filling it, and is no more.
+      // The owner was killed between creating and writing the file.
       const id = Number.parseInt(file, 10);
       return Number.isNaN(id) ? [] : [{ id, controller: { pid: 0, started: '' } }];
     }
   });
 }
 
-/** Whether this very process, whichever of its threads, made a lease. */
+/** Whether any thread of this process created the lease. */
 export function isOwn(lease: Lease): boolean {
-  return lease.controller.pid === process.pid && lives(lease);
+  return lease.controller.pid === process.pid && isControllerAlive(lease);
 }
 
-function lives({ controller }: Lease): boolean {
+function isControllerAlive({ controller }: Lease): boolean {
   return startOf(controller.pid) === controller.started;
 }
 
@@ -118,7 +118,7 @@ export function leaseFile({ id }: Named): string {
   return join(LEASES, `${id}.json`);
 }
 
-/** Prefix of the names of everything that a run makes. */
+/** Returns the name prefix of a run's resources. */
 export function prefix({ id }: Named): string {
   return `momus-${id}`;
 }
@@ -142,28 +142,28 @@ export function clientsAddress(lease: Named): string {
   return addressOf(lease, CLIENTS);
 }
 
-/** The folder of a run's data, in memory: a slow disk makes servers change their leaders by themselves. */
+/** Returns a run's data directory. It is in memory, because a slow disk causes spurious leader elections. */
 export function folderOf(lease: Named): string {
   return join('/dev/shm', prefix(lease));
 }
 
-/** The control group of a run; null where there are no such groups. */
+/** Returns a run's cgroup, or null without cgroup v2. */
 export function cgroupOf(lease: Named): string | null {
   const root = cgroupRoot();
   return root === null ? null : join(root, prefix(lease));
 }
 
-/** The entry that marks the environment of every process of a run. */
+/** Returns the `NAME=value` environment entry that marks every process of a run. */
 export function markOf({ id }: Named): string {
   return `${RUN_MARK}=${runMark(String(id))}`;
 }
 
-/** That mark as an environment for its processes. */
+/** Returns the run's mark as an environment object. */
 export function marksOf({ id }: Named): Record<string, string> {
   return { [RUN_MARK]: runMark(String(id)) };
 }
 
-/** When a process began, in ticks since the machine did; undefined when there is none, or it is a zombie. */
+/** Returns a process's start time in ticks since boot, or undefined if it does not exist or is a zombie. */
 function startOf(pid: number): string | undefined {
   const stat = processStat(pid);
   return stat?.state === 'Z' ? undefined : stat?.started;

@@ -3,9 +3,9 @@ import { openKoffi } from '../../core/runtime/koffi.ts';
 import { loadWaitpid } from '../../core/runtime/waitpid.ts';
 import { type Nanos, SECOND } from '../../core/world/nanos.ts';
 
-/** Writes to the memory of a process that is stopped for a moment, whatever the protection of its pages. */
+/** Writes to another process's memory regardless of page protection, stopping the process briefly. */
 export interface Ptrace {
-  /** False when there is no such process. Throws when the kernel refuses. */
+  /** Returns false if the process does not exist. Throws if the kernel denies access. */
   write(pid: number, address: number, bytes: Uint8Array): boolean;
 }
 
@@ -18,8 +18,8 @@ const WORD = 8;
 const ESRCH = 3;
 
 /**
- * ptrace(2), by way of the C library. All calls of one write happen without a pause of this thread: a tracee belongs to
- * the thread that attached it, and nobody else may reap the stop that attaching causes.
+ * Loads ptrace(2) from libc. Each write is synchronous, because a tracee belongs to the thread that attached it, and no
+ * other code may reap the stop that attaching causes.
  */
 export async function loadPtrace(): Promise<Ptrace> {
   const { koffi, libc } = openLibrary();
@@ -46,7 +46,7 @@ export async function loadPtrace(): Promise<Ptrace> {
         const first = Math.floor(address / WORD) * WORD;
         const words = Math.ceil((address + bytes.length - first) / WORD);
         const view = new DataView(new ArrayBuffer(words * WORD));
-        // Whole words are written, so what stands around the bytes is read first.
+        // ptrace writes whole words, so read the surrounding bytes first.
         for (let i = 0; i < words; i++) {
           view.setBigInt64(i * WORD, call(PTRACE_PEEKDATA, pid, first + i * WORD, 0n), true);
         }
@@ -61,7 +61,7 @@ export async function loadPtrace(): Promise<Ptrace> {
   };
 }
 
-/** Calls of the C library that Node has no door to. Each returns what the call returns; -1 is failure. */
+/** libc functions that Node does not expose. Each returns -1 on failure. */
 export interface Libc {
   ioctl(fd: number, request: number, argument: Uint8Array): number;
   /** `fds` are `struct pollfd`s, `timeout` a `struct timespec`. */
@@ -86,10 +86,10 @@ export async function loadLibc(): Promise<Libc> {
   };
 }
 
-/** Errors of file systems without extended attributes, and of users who may not set them. */
+/** Ignored errors: the file system has no extended attributes, or the user may not set them. */
 const NO_ATTRIBUTES = ['EOPNOTSUPP', 'EPERM'];
 
-/** Loads lsetxattr(2), which sets an extended attribute of a file where its file system has such. */
+/** Loads a wrapper of lsetxattr(2), which sets an extended attribute if the file system and permissions allow it. */
 export function loadSetAttribute(): (file: string, name: string, value: Uint8Array) => void {
   const { koffi, libc } = openLibrary();
   const set = libc.func(
@@ -104,8 +104,8 @@ export function loadSetAttribute(): (file: string, name: string, value: Uint8Arr
 }
 
 /**
- * The time of day (CLOCK_REALTIME), ns since `epoch`, which is in seconds since 1970: exact, where Node's own is not. The
- * C library reads it in the vDSO, as servers do.
+ * Loads a reader of CLOCK_REALTIME that is more precise than Node's. It returns ns since `epoch`, a Unix time in
+ * seconds. Like a server, it reads the clock through libc and the vDSO.
  */
 export async function loadWallClock(epoch: number): Promise<() => Nanos> {
   const { libc } = openLibrary();
@@ -117,7 +117,7 @@ export async function loadWallClock(epoch: number): Promise<() => Nanos> {
   };
 }
 
-/** Of all modules of this world this one alone loads koffi, and only where it is needed. */
+/** Loads koffi and libc on demand. No other module of this world loads koffi. */
 function openLibrary() {
   try {
     const koffi = openKoffi();

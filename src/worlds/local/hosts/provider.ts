@@ -32,12 +32,13 @@ import type { LinuxProviderOptions } from './provider-options.ts';
 import { closeSockets, leave, networkAt, openSocketsIn } from './sockets.ts';
 import { hostsFileOf } from './surroundings.ts';
 
-/** Hosts that a run has room for. */
+/** Maximum number of hosts in a run. */
 const MAX_HOSTS = 64;
 
 /**
- * Hosts on this machine that come to be when they are named: each has a network namespace, and a disk and clock from its first program on.
- * Throws a `UsageError` where the machine lacks something. Until `stop` it holds things of this run; `undo` finds all of them.
+ * Creates a provider of hosts on this machine. A host gets a network namespace when it is first named, and a disk and a
+ * clock with its first program. Throws a `UsageError` if the machine lacks support. `stop` releases the run's
+ * resources; after a crash, `undo` does.
  */
 export async function linuxProvider<Asked>(
   options: LinuxProviderOptions<Asked>,
@@ -56,7 +57,7 @@ interface Resources {
   readonly devices: Devices;
 }
 
-/** The hosts of one run, their programs and the faults that hit them; made by `linuxProvider`. */
+/** Manages the hosts of one run, their programs and their faults. Create it with `linuxProvider`. */
 export class LinuxProvider<Asked> implements FaultTarget {
   readonly kind = 'linux';
   readonly names: NodeId[] = [];
@@ -99,7 +100,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
     const nodes = Array.from({ length: MAX_HOSTS }, (_, i) => slotOf(i + 1));
     this.testbed.connect(devices, { nodes, faultyClients: false, capture: false, breaks: true });
     openSocketsIn(() => this.hosts.get(options.here() ?? '')?.network, libc);
-    this.writeNames();
+    this.writeHostsFile();
   }
 
   get victims(): NodeId[] {
@@ -120,7 +121,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
       this.hosts.set(name, this.newHost(name, number));
     }
     this.names.push(name);
-    this.writeNames();
+    this.writeHostsFile();
   }
 
   private newHost(name: NodeId, number: number): LocalHost {
@@ -155,7 +156,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
     return Object.fromEntries(all.filter(([, lines]) => lines.length > 0));
   }
 
-  /** Messages that programs have sent since the last call, and lines that they have written, each in their order. */
+  /** Returns the messages and lines that programs have sent since the last call. */
   messages(): (ProgramMessage | ProgramLine)[] {
     return this.programs.take();
   }
@@ -164,13 +165,13 @@ export class LinuxProvider<Asked> implements FaultTarget {
     return this.run(name, this.options.programFor(asked));
   }
 
-  /** Starts a program; resolves when others can count on it. */
+  /** Starts a program and resolves when it is ready. */
   async run(name: NodeId, program: HostProgram): Promise<void> {
     const instance = await this.begin(name, program);
     await instance.ready();
   }
 
-  /** Runs a program to its end, beside what was started. */
+  /** Runs a command to completion, alongside the host's other programs. */
   async runToEnd(name: NodeId, program: HostProgram): Promise<CommandEnd> {
     const instance = await this.begin(name, { ...program, isCommand: true });
     return instance.ended;
@@ -195,9 +196,9 @@ export class LinuxProvider<Asked> implements FaultTarget {
       onEnd: (exit, isAwaited) => {
         this.programs.end(started);
         this.options.onProgramOver(started, 'its program has ended');
-        // A command may have left others that still write.
+        // A command may leave child processes behind that still write.
         if (instance.isCommand && instance.processes.pids().length === 0) this.programs.remove(key);
-        this.ended(name, exit, isAwaited);
+        this.reportExit(name, exit, isAwaited);
         instance.isKilled ||= exit.code !== 0 && !isAwaited && this.diskFaults.of(name) !== undefined;
       },
     });
@@ -217,12 +218,12 @@ export class LinuxProvider<Asked> implements FaultTarget {
     return this.host(name).site;
   }
 
-  /** Makes all that was written on these hosts so far safe from power losses. */
+  /** Makes all writes so far on these hosts durable. */
   async keepSetUp(names: readonly NodeId[]): Promise<void> {
     await Promise.all(names.map((name) => this.host(name).keep()));
   }
 
-  /** Notes something for the user: it stands in the history, and beside a pass. */
+  /** Records a note for the user, which appears in the history and with a passing result. */
   note(text: string): void {
     this.options.observe({ f: 'note', value: text });
   }
@@ -270,11 +271,11 @@ export class LinuxProvider<Asked> implements FaultTarget {
   }
 
   clock(name: NodeId): NodeClock {
-    return this.part(name, 'clock');
+    return this.deviceOf(name, 'clock');
   }
 
   disk(name: NodeId): NodeDisk {
-    return this.part(name, 'disk');
+    return this.deviceOf(name, 'disk');
   }
 
   resumeAll(): Promise<unknown> {
@@ -287,7 +288,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
     return Promise.all(hosts.map((host) => host.settled()));
   }
 
-  /** Ends everything and takes it away again. */
+  /** Kills all programs and releases the run's resources. */
   stop(): Promise<Readonly<Record<string, number>>> {
     this.stopping ??= this.tearDown();
     return this.stopping;
@@ -319,7 +320,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
     host.start();
   }
 
-  private part<K extends 'clock' | 'disk'>(name: NodeId, what: K): NonNullable<LocalHost[K]> {
+  private deviceOf<K extends 'clock' | 'disk'>(name: NodeId, what: K): NonNullable<LocalHost[K]> {
     const part = this.host(name)[what];
     if (part === null) throw new Error(`${name} has no ${what}: nothing was started there`);
     return part as NonNullable<LocalHost[K]>;
@@ -331,7 +332,7 @@ export class LinuxProvider<Asked> implements FaultTarget {
     return host;
   }
 
-  private ended(node: NodeId, { error, thrown, ...value }: UnexpectedExit, isAwaited: boolean): void {
+  private reportExit(node: NodeId, { error, thrown, ...value }: UnexpectedExit, isAwaited: boolean): void {
     if (value.code === 0 || this.stopping !== null) return;
     const expected = this.diskFaults.of(node) ?? (isAwaited ? 'its start was awaited' : undefined);
     const end = { ...value, ...thrown, ...(expected === undefined ? {} : { expected }) };
@@ -343,14 +344,14 @@ export class LinuxProvider<Asked> implements FaultTarget {
     });
   }
 
-  /** Writes the names and addresses of all hosts; programs that run already read the file again. */
-  private writeNames(): void {
+  /** Rewrites the file that programs see as /etc/hosts. Running programs see the update. */
+  private writeHostsFile(): void {
     const lines = this.names.map((name) => `${this.addressOf(name)} ${name}`);
     writeFileSync(hostsFileOf(folderOf(this.lease)), ['127.0.0.1 localhost', ...lines, ''].join('\n'));
   }
 }
 
-/** How the switch and the file system know a host: names may hold anything. */
+/** Returns the internal name of a host, for the switch and for paths. A test's host names may contain any character. */
 function slotOf(number: number): string {
   return `n${number}`;
 }

@@ -5,42 +5,42 @@ import type { Libc } from '../libc.ts';
 
 const CLONE_NEWNET = 0x40000000;
 
-/** A method of the handles inside Node's sockets. Those that make the kernel's socket are replaced here. */
+/** A method of Node's internal socket handles. */
 type Method = (this: object, ...args: unknown[]) => unknown;
 
 /**
- * Methods in which libuv makes the kernel's socket, which belongs to the network namespace that the thread is in at
- * that moment.
+ * The handle methods in which libuv creates the kernel socket. A socket belongs to the network namespace that the
+ * thread is in at that moment.
  */
-const MAKERS = ['connect', 'connect6', 'bind', 'bind6'] as const;
+const SOCKET_CREATORS = ['connect', 'connect6', 'bind', 'bind6'] as const;
 
-/** A network that code of this process can be in. */
+/** A network namespace in which this process can create sockets. */
 export interface Network {
-  /** Of its namespace. */
+  /** File descriptor of the namespace. */
   readonly descriptor: number;
-  /** Sockets that were made there. */
+  /** Handles of the sockets created in it. */
   readonly sockets: Set<WeakRef<object>>;
 }
 
-/** The network to which new sockets belong, by the code that runs now; undefined: that of this process. */
-let networkNow: () => Network | undefined = () => undefined;
+/** Returns the network of the currently running code, or undefined for this process's own. */
+let currentNetwork: () => Network | undefined = () => undefined;
 let arePatched = false;
 
 /**
- * From now on sockets of this thread belong to the network that `now` names when they are made, and stay there whichever code uses them: a thread may
- * change its network namespace for a moment (setns(2)).
+ * Patches this thread's sockets so that each is created in the network that `now` returns. The thread enters that
+ * namespace briefly with setns(2), and the socket stays there regardless of which code uses it later.
  */
-export function openSocketsIn(now: typeof networkNow, libc: Libc): void {
-  networkNow = now;
+export function openSocketsIn(now: typeof currentNetwork, libc: Libc): void {
+  currentNetwork = now;
   if (arePatched) return;
   arePatched = true;
   const home = openSync('/proc/thread-self/ns/net', 'r');
   for (const prototype of [tcpHandle(), udpHandle()])
-    for (const name of MAKERS) {
+    for (const name of SOCKET_CREATORS) {
       const make = prototype[name];
       if (make === undefined) continue;
       prototype[name] = function (...args) {
-        const network = networkNow();
+        const network = currentNetwork();
         if (network === undefined) return make.apply(this, args);
         network.sockets.add(new WeakRef(this));
         if (libc.setns(network.descriptor, CLONE_NEWNET) !== 0)
@@ -54,7 +54,7 @@ export function openSocketsIn(now: typeof networkNow, libc: Libc): void {
     }
 }
 
-/** Closes what was opened there, as the kernel does with the sockets of a process that has ended. */
+/** Closes all sockets of a network, as the kernel does when a process exits. */
 export function closeSockets({ sockets }: Network): void {
   for (const socket of sockets) {
     const owner = ownerOf(socket.deref());
@@ -78,9 +78,9 @@ export function leave({ descriptor }: Network): void {
   closeSync(descriptor);
 }
 
-type Prototype = Partial<Record<(typeof MAKERS)[number], Method>>;
+type Prototype = Partial<Record<(typeof SOCKET_CREATORS)[number], Method>>;
 
-/** The prototype of TCP handles, which Node shows only through a socket. */
+/** Returns the prototype of TCP handles, which Node exposes only through a socket. */
 function tcpHandle(): Prototype {
   const server = createServer().listen(0);
   const { _handle } = server as unknown as { readonly _handle: object | null };

@@ -1,20 +1,20 @@
 import { join } from 'node:path';
 import type { NodeSite } from '../../../core/world/process-deployment.ts';
 
-/** A bind mount for one program: at the path `at` it sees the file or folder `from`. */
+/** A bind mount of the file or directory `from` at the path `at`, visible to one program. */
 export interface Mount {
   readonly from: string;
   readonly at: string;
 }
 
-/** The file that says where the hosts of a run are, as /etc/hosts for their programs. */
+/** Returns the path of the file that a run's programs see as /etc/hosts. */
 export function hostsFileOf(folder: string): string {
   return join(folder, 'hosts');
 }
 
 /**
- * A command line that runs another one with a host name, names of other hosts and folders of its own. These are in
- * namespaces that end with the command, so nothing is left when it is killed.
+ * Wraps a command so that it runs in `folder` with its own host name and mounts. The UTS and mount namespaces end with
+ * the command, so a kill leaves nothing behind.
  */
 export function surrounded(
   command: readonly string[],
@@ -22,13 +22,13 @@ export function surrounded(
   mounts: readonly Mount[],
   folder: string,
 ): [string, ...string[]] {
-  // Without variables of its own, which would take the place of the command's.
+  // The script sets no variables, because they could overwrite the command's environment.
   const script = [
     'hostname "$1"; shift',
     'while test "$1" != --; do mount --rbind "$1" "$2"; shift 2; done',
     'cd "$2"; shift 2; exec "$@"',
   ].join('\n');
   const pairs = mounts.flatMap(({ from, at }) => [from, at]);
-  const spaces = ['--uts', '--mount', '--propagation', 'slave'];
-  return ['unshare', ...spaces, 'sh', '-ec', script, 'sh', id, ...pairs, '--', folder, ...command];
+  const namespaceFlags = ['--uts', '--mount', '--propagation', 'slave'];
+  return ['unshare', ...namespaceFlags, 'sh', '-ec', script, 'sh', id, ...pairs, '--', folder, ...command];
 }

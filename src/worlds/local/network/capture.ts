@@ -1,23 +1,26 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 
-/** How much of the latest traffic is kept. */
+/** Size of the ring in bytes. */
 const CAPACITY = 64 * 1024 * 1024;
 
-/** Of each packet so many bytes. */
-const LONGEST = 2_048;
+/** Bytes captured of each packet. */
+const SNAP_LENGTH = 2_048;
 
 const MAGIC_NANOSECONDS = 0xa1b23c4d;
 const LINKTYPE_RAW = 101;
 
 /**
- * A ring of packets as a pcap file has them (header of 16 bytes, then the packet), which one thread fills and another
- * empties once the first has ended. The newest push the oldest out.
+ * A ring buffer of pcap records (a 16-byte header, then the packet) that overwrites the oldest. The switch thread fills
+ * it, and the controller reads it after that thread has ended.
  */
 export class CaptureRing {
   readonly memory: SharedArrayBuffer;
   private readonly bytes: Uint8Array;
   private readonly view: DataView;
-  /** Where the oldest record begins, and where the next will; both only grow, their place is modulo the capacity. */
+  /**
+   * Positions of the oldest record and of the next one to write. Both only grow; the offset is the position modulo the
+   * capacity.
+   */
   private readonly ends: Float64Array;
 
   constructor(memory = new SharedArrayBuffer(16 + CAPACITY)) {
@@ -27,29 +30,30 @@ export class CaptureRing {
     this.view = new DataView(memory, 16);
   }
 
-  /** Keeps a packet; `time` is ns since 1970. */
+  /** Appends a packet. `time` is in ns since the epoch. */
   add(time: number, packet: Uint8Array): void {
     const capacity = this.bytes.length;
-    const length = Math.min(packet.length, LONGEST);
-    // Records begin at multiples of 4 and are never broken at the end of the ring.
+    const length = Math.min(packet.length, SNAP_LENGTH);
+    // Records are aligned to 4 bytes and never wrap around the end of the ring.
     const size = recordSize(length);
     let at = this.ends[1]!;
     if ((at % capacity) + size > capacity) at += capacity - (at % capacity);
     while (at + size - this.ends[0]! > capacity) this.ends[0] = this.after(this.ends[0]!);
-    const place = at % capacity;
+    const offset = at % capacity;
     const seconds = Math.floor(time / 1e9);
-    this.view.setUint32(place, seconds, true);
-    this.view.setUint32(place + 4, time - seconds * 1e9, true);
-    this.view.setUint32(place + 8, length, true);
-    this.view.setUint32(place + 12, packet.length, true);
-    this.bytes.set(packet.subarray(0, length), place + 16);
+    this.view.setUint32(offset, seconds, true);
+    this.view.setUint32(offset + 4, time - seconds * 1e9, true);
+    this.view.setUint32(offset + 8, length, true);
+    this.view.setUint32(offset + 12, packet.length, true);
+    this.bytes.set(packet.subarray(0, length), offset + 16);
     this.ends[1] = at + size;
-    // Marks where the ring is left early, for readers that follow the records.
+    // A zero length marks the rest of the ring as unused, in case the next record does not fit.
     const rest = capacity - ((at + size) % capacity);
-    if (rest >= 16 && rest < recordSize(LONGEST)) this.view.setUint32(((at + size) % capacity) + 8, 0, true);
+    if (rest >= 16 && rest < recordSize(SNAP_LENGTH))
+      this.view.setUint32(((at + size) % capacity) + 8, 0, true);
   }
 
-  /** Writes all that is kept as a pcap file with nanoseconds; returns how many packets. */
+  /** Writes the ring to a nanosecond pcap file, and returns the number of packets. */
   writeTo(path: string): number {
     const file = openSync(path, 'w');
     try {
@@ -58,8 +62,8 @@ export class CaptureRing {
       for (let at = this.ends[0]!; at < this.ends[1]!; at = this.after(at)) {
         const length = this.lengthAt(at);
         if (length === 0) continue;
-        const place = at % this.bytes.length;
-        writeSync(file, this.bytes, place, 16 + length);
+        const offset = at % this.bytes.length;
+        writeSync(file, this.bytes, offset, 16 + length);
         packets++;
       }
       return packets;
@@ -68,17 +72,17 @@ export class CaptureRing {
     }
   }
 
-  /** Where the record after this one begins. */
+  /** Returns the position of the next record. */
   private after(at: number): number {
     const capacity = this.bytes.length;
     const length = this.lengthAt(at);
     return length === 0 ? at + capacity - (at % capacity) : at + recordSize(length);
   }
 
-  /** 0 where the ring is left early. */
+  /** Returns the captured length of a record, or 0 at the unused end of the ring. */
   private lengthAt(at: number): number {
-    const place = at % this.bytes.length;
-    return place + 16 > this.bytes.length ? 0 : this.view.getUint32(place + 8, true);
+    const offset = at % this.bytes.length;
+    return offset + 16 > this.bytes.length ? 0 : this.view.getUint32(offset + 8, true);
   }
 }
 
@@ -92,7 +96,7 @@ function fileHeader(): Uint8Array {
   view.setUint32(0, MAGIC_NANOSECONDS, true);
   view.setUint16(4, 2, true);
   view.setUint16(6, 4, true);
-  view.setUint32(16, LONGEST, true);
+  view.setUint32(16, SNAP_LENGTH, true);
   view.setUint32(20, LINKTYPE_RAW, true);
   return header;
 }

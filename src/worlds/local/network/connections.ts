@@ -1,38 +1,40 @@
 import { resetWith, type Segment, segmentIn } from './packet.ts';
 
-/** The last segment from one end of a connection. */
-interface End {
+/** The state of one endpoint of a connection, as seen in its segments. */
+interface Endpoint {
   readonly host: number;
   readonly port: number;
-  /** The number that follows all that it has sent. */
+  /** The sequence number after the last byte sent (SND.NXT). */
   sent: number;
-  /** The sequence number that it expects next, as far as it has said. */
+  /** The last acknowledgement number sent, which is the sequence number expected next. */
   expects: number | null;
   finished: boolean;
 }
 
-/** A reset, and the host that it is for. */
+/** An RST packet and its destination host. */
 export interface Reset {
   readonly to: number;
   readonly packet: Uint8Array;
 }
 
 /**
- * The TCP connections between hosts, as a switch sees them: enough to break them though nothing is said on them. An end
- * believes a reset only if it bears the very number that it expects (RFC 5961, 3.2). Where that is not known exactly,
- * the end asks back, or says something later; that is answered by a reset too, since the connection is among the broken.
+ * Tracks the TCP connections through the switch, so that even idle connections can be reset.
+ *
+ * An endpoint accepts an RST only with exactly the sequence number that it expects (RFC 5961, 3.2). If the guess is
+ * off, the endpoint sends a challenge ACK or, later, more data. The connection is marked as broken, so the switch
+ * answers that packet with a correct RST.
  */
 export class Connections {
   private readonly addresses: readonly number[];
-  /** By sender, receiver and ports. */
-  private readonly ends = new Map<number, End>();
+  /** Keyed by sender, receiver and ports. */
+  private readonly ends = new Map<number, Endpoint>();
   private readonly broken = new Set<number>();
 
   constructor(addresses: readonly number[]) {
     this.addresses = addresses;
   }
 
-  /** Takes note of a packet; true if it is of a connection that is broken: then it must be answered by resets. */
+  /** Tracks a packet. Returns true if its connection is broken, in which case the caller must answer with resets. */
   isBroken(from: number, to: number, packet: Uint8Array): boolean {
     const segment = segmentIn(packet);
     if (segment === null) return false;
@@ -40,25 +42,25 @@ export class Connections {
     const key = this.key(from, to, fromPort, toPort);
     const other = this.key(to, from, toPort, fromPort);
     if (begins && expects === null) {
-      // Its ports are those of a new connection now.
+      // A SYN starts a new connection on these ports.
       this.forget(key, other);
       this.broken.delete(key);
       this.broken.delete(other);
     }
     if (this.broken.has(key)) return true;
-    if (begins || this.ends.has(key)) this.note(key, from, segment);
+    if (begins || this.ends.has(key)) this.track(key, from, segment);
     const isOver = ends === 'finished' && this.ends.get(other)?.finished === true;
     if (ends === 'reset' || isOver) this.forget(key, other);
     return false;
   }
 
-  /** Breaks all connections over these links, from host to host; returns the resets for their ends. */
+  /** Breaks all connections on the links that `isHit` selects, and returns the resets for both endpoints. */
   break(isHit: (from: number, to: number) => boolean): Reset[] {
     const resets: Reset[] = [];
     for (const [key, end] of [...this.ends]) {
       const otherKey = this.opposite(key);
       const other = this.ends.get(otherKey);
-      // A connection that is still being made is left alone.
+      // Skip connections whose handshake is incomplete.
       if (other === undefined || !isHit(end.host, other.host)) continue;
       resets.push(...this.resetsFor(end, other), ...this.resetsFor(other, end));
       this.forget(key, otherKey);
@@ -68,23 +70,23 @@ export class Connections {
   }
 
   /**
-   * Resets for one end: it expects the number that it last acknowledged, or the one that follows all that was sent to
-   * it since.
+   * Builds the resets for `end`. It expects either the number that it last acknowledged, or the number after all data
+   * sent to it since.
    */
-  private resetsFor(end: End, other: End): Reset[] {
+  private resetsFor(end: Endpoint, other: Endpoint): Reset[] {
     const from = { address: this.addresses[other.host]!, port: other.port };
     const to = { address: this.addresses[end.host]!, port: end.port };
     const numbers = new Set([end.expects ?? other.sent, other.sent]);
     return [...numbers].map((number) => ({ to: end.host, packet: resetWith(number, from, to) }));
   }
 
-  private note(key: number, host: number, { fromPort, end, expects, ends }: Segment): void {
+  private track(key: number, host: number, { fromPort, end, expects, ends }: Segment): void {
     const known = this.ends.get(key);
     if (known === undefined) {
       this.ends.set(key, { host, port: fromPort, sent: end, expects, finished: false });
       return;
     }
-    // What is sent again ends before what was sent last, and numbers begin again after 2^32.
+    // Ignore retransmissions. The comparison is modulo 2^32.
     if (((end - known.sent) | 0) > 0) known.sent = end;
     known.expects = expects ?? known.expects;
     known.finished ||= ends === 'finished';

@@ -1,17 +1,17 @@
-/** A packet on its way. */
+/** A packet in flight. */
 export interface DuePacket {
   /** Time of arrival, ns. */
   readonly at: number;
-  /** Link that it is on. */
+  /** Index of its link. */
   readonly link: number;
-  /** Host that it goes to. */
+  /** Index of the destination host. */
   readonly to: number;
   readonly bytes: Uint8Array;
 }
 
 type Entry = DuePacket & { readonly order: number };
 
-/** Packets by the time at which they arrive; of those that arrive together the one that was added first. */
+/** A min-heap of packets in flight, ordered by arrival time and then by insertion order. */
 export class DuePackets {
   private readonly heap: Entry[] = [];
   private added = 0;
@@ -20,7 +20,7 @@ export class DuePackets {
     return this.heap.length;
   }
 
-  /** When the next one arrives; infinite when there is none. */
+  /** The earliest arrival time, or infinity if the heap is empty. */
   get next(): number {
     return this.heap[0]?.at ?? Number.POSITIVE_INFINITY;
   }
@@ -30,8 +30,8 @@ export class DuePackets {
   }
 
   /**
-   * Brings packets forward: each arrives by the time given for its link, if there is one, in the order in which they
-   * were added.
+   * Caps the arrival times on some links. `by` maps a link to its latest arrival time. Capped packets arrive in
+   * insertion order.
    */
   hasten(by: ReadonlyMap<number, number>): void {
     for (const entry of this.heap.splice(0)) {
@@ -40,7 +40,7 @@ export class DuePackets {
     }
   }
 
-  /** Drops all packets under way on these links. */
+  /** Drops all packets in flight on these links. */
   drop(links: ReadonlySet<number>): void {
     for (const entry of this.heap.splice(0)) if (!links.has(entry.link)) this.insert(entry);
   }
@@ -58,7 +58,7 @@ export class DuePackets {
     heap[i] = entry;
   }
 
-  /** Takes the next one out. */
+  /** Removes and returns the earliest packet. */
   take(): DuePacket {
     const { heap } = this;
     const first = heap[0]!;

@@ -5,23 +5,23 @@ import { addressOf, clientsAddress, deviceOf, type Lease, marksOf, namespaceOf }
 import type { Libc } from '../libc.ts';
 
 const TUNSETIFF = 0x400454ca;
-/** Whole IP packets, with nothing before them. */
+/** IFF_TUN | IFF_NO_PI: raw IP packets without a packet information header. */
 const IFF_TUN_NO_PI = 0x1001;
 
 const MTU = 1_500;
 
-/** How long making them may take, ms: a second on a quiet machine. */
-const MADE_WITHIN = 60_000;
+/** Timeout for creating the namespaces, which takes about a second on an idle machine. */
+const SETUP_TIMEOUT_MS = 60_000;
 
-/** TUN devices of the nodes, and last that of the clients, opened; `close` destroys them. */
+/** Descriptors of the TUN devices: one per node, then the clients'. `close` destroys the devices. */
 export interface Devices {
   readonly all: readonly number[];
   close(): void;
 }
 
 /**
- * Makes a network namespace for each node, with a TUN device in it, and a device on the side of the clients. Nobody
- * carries packets between them yet. `spare`: devices for nodes that are made later.
+ * Creates a network namespace with a TUN device for each node, and a device for the clients. No packets are forwarded
+ * until the switch starts. `spare` is the number of extra devices for nodes added later.
  */
 export async function makeNamespaces(lease: Lease, nodes: number, libc: Libc, spare = 0): Promise<Devices> {
   const numbers = Array.from({ length: nodes }, (_, i) => i + 1);
@@ -34,11 +34,11 @@ export async function makeNamespaces(lease: Lease, nodes: number, libc: Libc, sp
     ...addressScript(clients, clientsAddress(lease)),
   ];
   try {
-    // If the run is undone meanwhile, this is ended first.
+    // The mark lets a concurrent `undo` find and kill this script first.
     await execa('sh', ['-e'], {
       input: script.join('\n'),
       env: marksOf(lease),
-      timeout: stretched(MADE_WITHIN),
+      timeout: stretched(SETUP_TIMEOUT_MS),
     });
   } catch (error) {
     close();
@@ -47,12 +47,15 @@ export async function makeNamespaces(lease: Lease, nodes: number, libc: Libc, sp
   return { all: opened, close };
 }
 
-/** Makes the namespace of one more node, whose device is spare so far; at once, since code that runs now may want to be in it. */
+/**
+ * Creates the namespace of another node, using a spare device. Synchronous, because the calling code may enter it
+ * immediately.
+ */
 export function makeNamespace(lease: Lease, number: number): void {
   execaSync('sh', ['-e'], {
     input: nodeScript(lease, number).join('\n'),
     env: marksOf(lease),
-    timeout: stretched(MADE_WITHIN),
+    timeout: stretched(SETUP_TIMEOUT_MS),
   });
 }
 
@@ -89,8 +92,8 @@ function addressScript(device: string, address: string): string[] {
 }
 
 /**
- * After a long cut TCP would wait for many seconds more until it tries again, longer than a test's quiet time. So it
- * tries each second (Linux 6.15), or else gives the connection up after some 13 s, and programs make a new one.
+ * After a long partition, TCP's backoff can outlast a test's recovery period. Cap the retransmission timeout at one
+ * second (Linux 6.15). Older kernels instead abandon the connection after about 13 s, so programs reconnect.
  */
 const TCP_SETTINGS = [
   'cd /proc/sys/net/ipv4',

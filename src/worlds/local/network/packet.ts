@@ -1,4 +1,4 @@
-/** IPv4 packets as a switch sees them: whose they are, and what a switch may make of them (RFC 791, 768, 9293). */
+/** Parsing and construction of IPv4, UDP and TCP packets for the switch (RFC 791, 768, 9293). */
 
 const IPPROTO_TCP = 6;
 const IPPROTO_UDP = 17;
@@ -7,48 +7,48 @@ const TH_SYN = 0x02;
 const TH_RST = 0x04;
 const TH_ACK = 0x10;
 
-/** Addresses as one number each. */
+/** Returns the source address as a 32-bit number. */
 export function source(packet: Uint8Array): number {
-  return word(packet, 12);
+  return u32(packet, 12);
 }
 
 export function destination(packet: Uint8Array): number {
-  return word(packet, 16);
+  return u32(packet, 16);
 }
 
 export function isIpv4(packet: Uint8Array): boolean {
   return packet.length >= 20 && packet[0]! >> 4 === 4;
 }
 
-/** The state of a connection that a TCP packet shows. */
+/** The fields of a TCP segment that connection tracking needs. */
 export interface Segment {
   readonly fromPort: number;
   readonly toPort: number;
-  /** The number that follows all that it carries. */
+  /** The sequence number after this segment. */
   readonly end: number;
-  /** The sequence number that its sender expects next; null where it has received nothing yet, and connects. */
+  /** The acknowledgement number; null without the ACK flag, as in an initial SYN. */
   readonly expects: number | null;
   readonly begins: boolean;
-  /** Its sender sends no more: it has reset the connection, or come to its end. */
+  /** `reset` for an RST, `finished` for a FIN. */
   readonly ends: 'reset' | 'finished' | null;
 }
 
-/** Null for other packets. */
+/** Parses a TCP segment. Returns null for other packets. */
 export function segmentIn(packet: Uint8Array): Segment | null {
   const at = segmentOf(packet, IPPROTO_TCP, 20);
   if (at === null) return null;
   const flags = packet[at + 13]!;
   return {
-    fromPort: half(packet, at),
-    toPort: half(packet, at + 2),
-    end: (word(packet, at + 4) + lengthOf(packet, at)) >>> 0,
-    expects: (flags & TH_ACK) === 0 ? null : word(packet, at + 8),
+    fromPort: u16(packet, at),
+    toPort: u16(packet, at + 2),
+    end: (u32(packet, at + 4) + lengthOf(packet, at)) >>> 0,
+    expects: (flags & TH_ACK) === 0 ? null : u32(packet, at + 8),
     begins: (flags & TH_SYN) !== 0,
     ends: (flags & TH_RST) !== 0 ? 'reset' : (flags & TH_FIN) !== 0 ? 'finished' : null,
   };
 }
 
-/** A reset that `to` believes if it expects this number next. */
+/** Builds an RST, which `to` accepts if `sequence` is the number that it expects next. */
 export function resetWith(
   sequence: number,
   from: { readonly address: number; readonly port: number },
@@ -61,7 +61,9 @@ export function resetWith(
   });
 }
 
-/** Resets that end the connection of a TCP packet at both its ends, or null where there is none to end. */
+/**
+ * Builds resets for both endpoints of a packet's connection. Returns null if the packet is not TCP or is itself an RST.
+ */
 export function resets(
   packet: Uint8Array,
 ): { readonly toSender: Uint8Array; readonly toReceiver: Uint8Array | null } | null {
@@ -70,25 +72,26 @@ export function resets(
   const flags = packet[segment + 13]!;
   if ((flags & TH_RST) !== 0) return null;
   const [from, to] = [source(packet), destination(packet)];
-  const [fromPort, toPort] = [half(packet, segment), half(packet, segment + 2)];
-  const sequence = word(packet, segment + 4);
+  const [fromPort, toPort] = [u16(packet, segment), u16(packet, segment + 2)];
+  const sequence = u32(packet, segment + 4);
   const length = lengthOf(packet, segment);
-  // RFC 9293, 3.10.7.1: a reset takes its number from the acknowledgement, else acknowledges what it answers.
+  // RFC 9293, 3.10.7.1: if the segment has an ACK, the RST uses that as its sequence number. Otherwise it acknowledges
+  // the segment.
   const acknowledges = (flags & TH_ACK) !== 0;
   const toSender = tcpSegment(to, from, toPort, fromPort, {
-    sequence: acknowledges ? word(packet, segment + 8) : 0,
+    sequence: acknowledges ? u32(packet, segment + 8) : 0,
     acknowledgement: acknowledges ? 0 : sequence + length,
     flags: acknowledges ? TH_RST : TH_RST | TH_ACK,
   });
-  // The receiver believes it because it bears the very number that the lost packet had.
+  // The receiver accepts this RST because it has the sequence number of the dropped packet.
   const begins = (flags & TH_SYN) !== 0 && !acknowledges;
   const reset = { sequence, acknowledgement: 0, flags: TH_RST };
   return { toSender, toReceiver: begins ? null : tcpSegment(from, to, fromPort, toPort, reset) };
 }
 
 /**
- * Where corruption can strike so that it arrives: the payload of TCP and UDP. A flip anywhere else is a loss, because the
- * kernel's checksum finds it. Empty for other packets.
+ * Returns the TCP or UDP payload, or an empty array for other packets. Only the payload is worth corrupting: a flipped
+ * header bit amounts to packet loss.
  */
 export function payloadOf(packet: Uint8Array): Uint8Array {
   const tcp = segmentOf(packet, IPPROTO_TCP, 20);
@@ -97,27 +100,27 @@ export function payloadOf(packet: Uint8Array): Uint8Array {
   return packet.subarray(udp === null ? packet.length : udp + 8);
 }
 
-/** Makes the checksum of TCP or UDP right again: real corruption reaches programs when it slips past that sum. */
+/** Recomputes the TCP or UDP checksum, to model corruption that the checksum fails to detect. */
 export function mendChecksum(packet: Uint8Array): void {
   const tcp = segmentOf(packet, IPPROTO_TCP, 20);
   const udp = segmentOf(packet, IPPROTO_UDP, 8);
   if (tcp !== null) putChecksum(packet, tcp, IPPROTO_TCP, tcp + 16);
-  // 0 says that there is no sum.
-  else if (udp !== null && half(packet, udp + 6) !== 0) putChecksum(packet, udp, IPPROTO_UDP, udp + 6);
+  // In UDP, 0 means no checksum.
+  else if (udp !== null && u16(packet, udp + 6) !== 0) putChecksum(packet, udp, IPPROTO_UDP, udp + 6);
 }
 
-/** How many numbers a TCP segment takes: one for each byte, and for its beginning and end. */
+/** Returns a segment's length in sequence numbers: one per payload byte, and one each for SYN and FIN. */
 function lengthOf(packet: Uint8Array, segment: number): number {
   const flags = packet[segment + 13]!;
   const payload = packet.length - segment - (packet[segment + 12]! >> 4) * 4;
   return payload + ((flags & TH_SYN) === 0 ? 0 : 1) + ((flags & TH_FIN) === 0 ? 0 : 1);
 }
 
-/** Where the segment of a protocol begins; null for another protocol, a fragment, or one that is cut short. */
-function segmentOf(packet: Uint8Array, protocol: number, least: number): number | null {
+/** Returns the offset of the transport header. Null for another protocol, a fragment, or a truncated packet. */
+function segmentOf(packet: Uint8Array, protocol: number, minHeaderBytes: number): number | null {
   const header = (packet[0]! & 15) * 4;
-  const fragment = half(packet, 6) & 0x3fff;
-  if (packet[9] !== protocol || fragment !== 0 || packet.length < header + least) return null;
+  const fragment = u16(packet, 6) & 0x3fff;
+  if (packet[9] !== protocol || fragment !== 0 || packet.length < header + minHeaderBytes) return null;
   return header;
 }
 
@@ -147,13 +150,13 @@ function tcpSegment(
   return packet;
 }
 
-/** The sum over the segment and a pseudo header of addresses, protocol and length (RFC 9293, 3.1). */
+/** Writes the checksum of the segment and its pseudo header of addresses, protocol and length (RFC 9293, 3.1). */
 function putChecksum(packet: Uint8Array, segment: number, protocol: number, at: number): void {
   packet[at] = 0;
   packet[at + 1] = 0;
   const pseudo = sum(packet, 12, 20, protocol + packet.length - segment);
   const checksum = complement(sum(packet, segment, packet.length, pseudo));
-  // UDP writes a sum of 0 as its equal, because 0 says that there is none.
+  // UDP sends a computed checksum of 0 as 0xffff, because 0 means no checksum.
   const written = checksum === 0 && protocol === IPPROTO_UDP ? 0xffff : checksum;
   packet[at] = written >> 8;
   packet[at + 1] = written & 0xff;
@@ -161,7 +164,7 @@ function putChecksum(packet: Uint8Array, segment: number, protocol: number, at: 
 
 function sum(bytes: Uint8Array, from: number, to: number, start: number): number {
   let total = start;
-  for (let i = from; i + 1 < to; i += 2) total += half(bytes, i);
+  for (let i = from; i + 1 < to; i += 2) total += u16(bytes, i);
   return (to - from) % 2 === 0 ? total : total + (bytes[to - 1]! << 8);
 }
 
@@ -171,10 +174,10 @@ function complement(total: number): number {
   return ~folded & 0xffff;
 }
 
-function half(bytes: Uint8Array, at: number): number {
+function u16(bytes: Uint8Array, at: number): number {
   return (bytes[at]! << 8) | bytes[at + 1]!;
 }
 
-function word(bytes: Uint8Array, at: number): number {
-  return ((half(bytes, at) << 16) | half(bytes, at + 2)) >>> 0;
+function u32(bytes: Uint8Array, at: number): number {
+  return ((u16(bytes, at) << 16) | u16(bytes, at + 2)) >>> 0;
 }

@@ -2,23 +2,25 @@ import type { CutMode, LinkPolicy } from '../../../core/faults/link.ts';
 
 const CUTS: readonly (CutMode | 'none')[] = ['none', 'drop', 'reset'];
 
-/** Numbers that a policy takes: two of its latency, five of the rest, its cut. */
+/**
+ * Numbers per encoded policy: two for latency, then loss, duplication, reordering, corruption, bandwidth and cut mode.
+ */
 const FIELDS = 8;
 
-/** Memory that controller and switch share; a plain object, so that it can be sent to a worker. */
+/** Memory shared by the controller and the switch. A plain object, so that it can be sent to a worker. */
 export interface SharedMemory {
   /** Links' policies, `FIELDS` numbers each. */
   readonly policies: Float64Array<SharedArrayBuffer>;
-  /** How often each policy has changed, twice; odd while it is being written. */
+  /** A sequence lock per policy: incremented before and after each write, so odd during a write. */
   readonly versions: Int32Array<SharedArrayBuffer>;
-  /** Packets that each link was given, and of these, how many it did not carry. */
+  /** Per link, the numbers of packets sent and of packets lost. */
   readonly sent: Int32Array<SharedArrayBuffer>;
   readonly lost: Int32Array<SharedArrayBuffer>;
-  /** For each link, how often its policy was lifted: what that held up is then delivered at once. Written by `call`. */
+  /** Per link, the number of requests to deliver delayed packets after its shaping was removed. Written by `call`. */
   readonly lifts: Int32Array<SharedArrayBuffer>;
-  /** For each link, how often its connections were to be broken. Written by `call`. */
+  /** Per link, the number of requests to reset its connections. Written by `call`. */
   readonly resets: Int32Array<SharedArrayBuffer>;
-  /** One number: 1 once the switch is to stop. */
+  /** A single flag that is set to 1 to stop the switch. */
   readonly stop: Int32Array<SharedArrayBuffer>;
 }
 
@@ -36,7 +38,7 @@ export function newSharedMemory(links: number): SharedMemory {
   };
 }
 
-/** Takes effect with the next packet that the switch reads. */
+/** Publishes a link's policy. It applies from the next packet that the switch reads. */
 export function writePolicy({ policies, versions }: SharedMemory, link: number, policy: LinkPolicy): void {
   const { latency, loss, duplicate, reorder, corrupt, bandwidth, cut } = policy;
   Atomics.add(versions, link, 1);
@@ -55,15 +57,15 @@ export function writePolicy({ policies, versions }: SharedMemory, link: number, 
 }
 
 /**
- * Asks the switch for something on these links (`lifts`, `resets`): raises the count of each, and the last number,
- * which shows that any of them has changed.
+ * Signals a request (`lifts` or `resets`) to the switch. Increments the counter of each link, and then the last
+ * element, which lets the switch detect any change with one read.
  */
 export function call(counts: Int32Array, links: readonly number[]): void {
   for (const link of links) Atomics.add(counts, link, 1);
   Atomics.add(counts, counts.length - 1, 1);
 }
 
-/** Reader of such counts: gives the links whose count was raised since the last time. */
+/** Reads the counters that `call` increments, and returns the links signalled since the last read. */
 export class CallReader {
   private readonly counts: Int32Array;
   private readonly seen: Int32Array;
@@ -88,7 +90,7 @@ export class CallReader {
   }
 }
 
-/** The policies as the switch sees them: read anew only where they have changed. */
+/** The switch's cached view of the policies. A policy is decoded again only when its version changes. */
 export class PolicyReader {
   private readonly memory: SharedMemory;
   private readonly seen: Int32Array;

@@ -14,7 +14,7 @@ import { DuePackets } from './due-packets.ts';
 import { destination, isIpv4, mendChecksum, payloadOf, resets } from './packet.ts';
 import { CallReader, PolicyReader, type SharedMemory } from './shared-policies.ts';
 
-/** Everything that the switch needs at its start. Plain data. */
+/** The `workerData` of the switch thread. */
 export interface SwitchTask {
   /** The TUN device of each host. */
   readonly devices: readonly number[];
@@ -22,25 +22,25 @@ export interface SwitchTask {
   readonly addresses: readonly number[];
   readonly memory: SharedMemory;
   readonly seed: Seed;
-  /** Whether connections may have to be broken: then the switch keeps account of them. */
+  /** Whether to track TCP connections so that they can be reset. */
   readonly breaks: boolean;
-  /** Memory of a capture ring; null: nothing is kept. */
+  /** Memory of the capture ring, or null to disable capture. */
   readonly capture: SharedArrayBuffer | null;
 }
 
-/** How long the switch sleeps at most, so that it notices when it is to end (ns). */
-const LONGEST_SLEEP = 20e6;
+/** Maximum poll timeout, so that the switch notices a stop request. */
+const MAX_SLEEP_NS = 20e6;
 
-/** Packets read from one host before the others have their turn. */
-const PACKETS_A_TURN = 32;
+/** Maximum packets read from one host per loop iteration, for fairness. */
+const PACKETS_PER_TURN = 32;
 
-/** More packets than this on their way overflow the buffers, as in real switches. */
-const MAX_UNDER_WAY = 50_000;
+/** Delayed packets beyond this number are dropped, as by a real switch with full buffers. */
+const MAX_IN_FLIGHT = 50_000;
 
 const LARGEST_PACKET = 65_536;
 const POLLIN = 1;
 
-/** Carries packets between hosts by the policies of their links, until it is to stop. Blocks its thread. */
+/** Forwards packets between hosts according to the link policies. Blocks its thread until the stop flag is set. */
 export async function runSwitch(task: SwitchTask): Promise<void> {
   const loop = new SwitchLoop(task, await loadLibc());
   while (Atomics.load(task.memory.stop, 0) === 0) loop.turn();
@@ -53,7 +53,7 @@ class SwitchLoop {
   private readonly policies: PolicyReader;
   private readonly lifts: CallReader;
   private readonly resets: CallReader;
-  /** Null where nobody will break any. */
+  /** Null if connections are not tracked. */
   private readonly connections: Connections | null;
   private readonly states: readonly LinkState[];
   private readonly due = new DuePackets();
@@ -83,22 +83,22 @@ class SwitchLoop {
     }
   }
 
-  /** Waits for packets, or until one that is under way arrives, and carries what there is. */
+  /** Runs one iteration: waits for input or for the next delayed packet, then forwards what is ready. */
   turn(): void {
-    const sleep = Math.max(0, Math.min(LONGEST_SLEEP, this.due.next - now()));
+    const sleep = Math.max(0, Math.min(MAX_SLEEP_NS, this.due.next - now()));
     new DataView(this.timeout.buffer).setBigInt64(8, BigInt(Math.ceil(sleep)), true);
     const ready = this.libc.ppoll(this.polled, this.task.devices.length, this.timeout, null);
-    // Before packets are read that may already have been sent under the next policy.
+    // Handle requests before reading packets, which may have been sent under the new policy.
     const lifted = this.lifts.called();
-    if (lifted.length > 0) this.letGo(lifted);
+    if (lifted.length > 0) this.flushLinks(lifted);
     const reset = this.resets.called();
     if (reset.length > 0) this.breakConnections(new Set(reset));
     if (ready > 0) {
       for (let host = 0; host < this.task.devices.length; host++) {
-        const happened = this.events.getInt16(host * 8 + 6, true);
-        if ((happened & POLLIN) !== 0) this.readFrom(host);
-        // A device that is gone is not asked again.
-        else if (happened !== 0) this.events.setInt32(host * 8, -1, true);
+        const revents = this.events.getInt16(host * 8 + 6, true);
+        if ((revents & POLLIN) !== 0) this.readFrom(host);
+        // Stop polling a device that was removed.
+        else if (revents !== 0) this.events.setInt32(host * 8, -1, true);
       }
     }
     for (const time = now(); this.due.next <= time; ) {
@@ -107,15 +107,15 @@ class SwitchLoop {
     }
   }
 
-  /** Delivers at once what was held up on these links. */
-  private letGo(links: readonly number[]): void {
+  /** Immediately delivers the delayed packets on these links. */
+  private flushLinks(links: readonly number[]): void {
     const time = now();
     this.due.hasten(
       new Map(links.map((link) => [link, release(this.policies.policy(link), this.states[link]!, time)])),
     );
   }
 
-  /** Resets both ends of all connections over these links; data under way is lost. */
+  /** Resets both ends of all connections on these links, and drops the packets in flight. */
   private breakConnections(links: ReadonlySet<number>): void {
     const hosts = this.task.addresses.length;
     this.due.drop(links);
@@ -124,14 +124,14 @@ class SwitchLoop {
   }
 
   private readFrom(host: number): void {
-    for (let i = 0; i < PACKETS_A_TURN; i++) {
+    for (let i = 0; i < PACKETS_PER_TURN; i++) {
       const length = this.libc.read(this.task.devices[host]!, this.buffer, LARGEST_PACKET);
       if (length <= 0) return;
       this.carry(host, this.buffer.subarray(0, length));
     }
   }
 
-  /** Sends a packet on its way. It is only lent: code that keeps it copies it. */
+  /** Forwards a packet. `packet` points into a reused buffer, so it must be copied to be kept. */
   private carry(from: number, packet: Uint8Array): void {
     if (!isIpv4(packet)) return;
     const to = this.hostOf.get(destination(packet));
@@ -166,7 +166,7 @@ class SwitchLoop {
   }
 
   private delay(link: number, at: number, to: number, packet: Uint8Array): void {
-    if (this.due.size < MAX_UNDER_WAY) this.due.add({ at, link, to, bytes: packet.slice() });
+    if (this.due.size < MAX_IN_FLIGHT) this.due.add({ at, link, to, bytes: packet.slice() });
     else this.task.memory.lost[link]!++;
   }
 
@@ -178,12 +178,12 @@ class SwitchLoop {
   }
 
   private write(host: number, packet: Uint8Array): void {
-    // A host that is going away refuses; its packets are lost then, as on any wire.
+    // The write fails if the host is being removed. That is ordinary packet loss.
     this.libc.write(this.task.devices[host]!, packet, packet.length);
   }
 }
 
-/** True time, ns. */
+/** Real monotonic time, in ns. */
 function now(): number {
   return performance.now() * 1e6;
 }

@@ -11,33 +11,33 @@ import type { SwitchTask } from './switch-loop.ts';
 const WORKER = new URL('./switch-worker.js', import.meta.url);
 
 export interface SwitchOptions {
-  /** The run whose addresses the nodes and the clients have. */
+  /** Determines the addresses of the nodes and the clients. */
   readonly lease: Lease;
   readonly nodes: readonly NodeId[];
-  /** TUN devices of the nodes, and last that of the clients. */
+  /** TUN devices: one per node, then the clients'. */
   readonly devices: readonly number[];
   readonly seed: Seed;
-  /** Whether clients suffer what `nodes[0]` suffers: they stand beside it. Otherwise their links are always healthy. */
+  /** Whether clients share the network faults of `nodes[0]`, as if they ran on that node. */
   readonly faultyClients: boolean;
   readonly capture: boolean;
-  /** Whether there will be `network/reset`: else connections go unnoticed, which is cheaper. */
+  /** Whether `network/reset` will be used. It requires connection tracking, which has a cost. */
   readonly breaks: boolean;
 }
 
-/** The losses of links that were cut. */
+/** The effect of the cuts that were just healed. */
 export interface Healed {
-  /** Packets. */
+  /** Number of packets dropped while the links were cut. */
   readonly lostToCuts: number;
 }
 
-/** The switch between nodes and clients, in a thread of its own, so that a busy controller doesn't stall it. */
+/** The switch between nodes and clients. It runs in its own thread, so that a busy controller does not stall it. */
 export class Switch {
   private readonly options: SwitchOptions;
   private readonly table: LinkTable;
   private readonly memory: SharedMemory;
   private readonly ring: CaptureRing | null;
   private readonly ended: Promise<unknown>;
-  /** For each link that is cut, how many packets it had lost before. */
+  /** For each cut link, its count of lost packets when the cut began. */
   private readonly cuts = new Map<number, number>();
   /** Rejects when the switch fails; never resolves. */
   readonly failure: Promise<never>;
@@ -57,17 +57,17 @@ export class Switch {
     this.failure = new Promise((_, reject) => {
       worker.once('error', (cause) => reject(new Error('the network switch failed', { cause })));
     });
-    // Callers that await it see it.
+    // Avoid an unhandled rejection. Callers that await `failure` still see the error.
     this.failure.catch(() => {});
   }
 
-  /** Packets that went into links, and of these, those that were lost on the way. */
+  /** Total numbers of packets sent and lost. */
   get counts(): { readonly sent: number; readonly lost: number } {
     const total = (of: Int32Array) => of.reduce((sum, count) => sum + count, 0);
     return { sent: total(this.memory.sent), lost: total(this.memory.lost) };
   }
 
-  /** Losses on links that are cut no longer: a cut over which nothing was sent has had no effect. */
+  /** Counts the packets lost on the links that were just healed. Zero means that the cut had no effect. */
   private healed(): Healed | null {
     const healed = [...this.cuts].filter(([link]) => this.table.policies[link]!.cut === 'none');
     for (const [link] of healed) this.cuts.delete(link);
@@ -77,7 +77,7 @@ export class Switch {
     };
   }
 
-  /** Performs a fault of the network; the answer says what came of it. */
+  /** Injects a network fault. If it heals any cuts, returns their effect. */
   inject(fault: Extract<Fault, { readonly kind: `network/${string}` }>): Healed | null {
     const { table, memory } = this;
     if (fault.kind === 'network/unshape') {
@@ -87,7 +87,7 @@ export class Switch {
     if (fault.kind === 'network/reset') {
       if (!this.options.breaks) throw new Error("connections can't be broken in this run");
       const back = fault.links.map(([from, to]): Link => [to, from]);
-      call(memory.resets, this.alsoOfClients(table.numbers([...fault.links, ...back])));
+      call(memory.resets, this.withClientLinks(table.numbers([...fault.links, ...back])));
       return null;
     }
     if (fault.kind === 'network/cut') table.cut(fault.grudge, fault.mode);
@@ -103,14 +103,16 @@ export class Switch {
     return this.healed();
   }
 
-  /** Gives links, or all, their first policy back, also for what is under way: it comes at once, in its order. */
+  /**
+   * Restores the initial policy of `links`, or of all links, and delivers their delayed packets immediately, in order.
+   */
   private unshape(links?: readonly Link[]): void {
     const lifted = this.table.unshape(links);
     this.publish();
-    call(this.memory.lifts, this.alsoOfClients(lifted));
+    call(this.memory.lifts, this.withClientLinks(lifted));
   }
 
-  /** Ends the switch; returns once it touches no device any more. Writes what was captured to `pcap`. */
+  /** Stops the switch, and resolves when it no longer uses the devices. Writes captured packets to the file `pcap`. */
   async stop(pcap?: string): Promise<void> {
     Atomics.store(this.memory.stop, 0, 1);
     await this.ended;
@@ -124,7 +126,10 @@ export class Switch {
     }
   }
 
-  /** The policy of a link. Where clients suffer the faults of the first node, these come besides their own. */
+  /**
+   * Returns a link's effective policy. With `faultyClients`, a client link that is not itself cut uses the policy of
+   * the first node's corresponding link.
+   */
   private policyOf(link: number): LinkPolicy {
     const { table, options } = this;
     const policy = table.policies[link]!;
@@ -135,8 +140,8 @@ export class Switch {
     return table.policy(from === clients ? 0 : from, to === clients ? 0 : to);
   }
 
-  /** The links, and where clients suffer what the first node does also theirs. */
-  private alsoOfClients(links: readonly number[]): number[] {
+  /** With `faultyClients`, adds the client link that corresponds to each link of the first node. */
+  private withClientLinks(links: readonly number[]): number[] {
     const { size } = this.table;
     const clients = this.options.nodes.length;
     if (!this.options.faultyClients) return [...links];

@@ -3,8 +3,8 @@ import { ConnectionError } from '../../../core/world/client.ts';
 import { encodeFrame, FrameReader, unpacked } from './frames.ts';
 import { type Answer, CLIENT_PORT, type NodeAddress, type Question } from './task.ts';
 
-/** How long a connection may take to be made, ms. */
-const CONNECTS_WITHIN = 2_000;
+/** Timeout for establishing a connection. */
+const CONNECT_TIMEOUT_MS = 2_000;
 
 type Unnumbered<T> = T extends unknown ? Omit<T, 'id'> : never;
 
@@ -14,8 +14,8 @@ interface Waiting {
 }
 
 /**
- * Connection of a client or the controller to one node's process: opened at the first question, and again after it
- * broke.
+ * A connection from a client or the controller to a node's process. It opens on the first request, and reopens after it
+ * breaks.
  */
 export class Connection {
   private readonly node: NodeAddress;
@@ -30,16 +30,16 @@ export class Connection {
     this.onTrace = onTrace;
   }
 
-  /** The answer, which may never come. Rejects with a `ConnectionError` when the process is dead or dies meanwhile. */
+  /** Sends a request. The response may never come. Rejects with a `ConnectionError` if the process is dead or dies. */
   ask(question: Unnumbered<Question>): Promise<unknown> {
     const id = ++this.asked;
     const socket = this.socket ?? this.open();
-    // Node keeps it until the connection is there.
+    // Node buffers the write until the socket connects.
     socket.write(encodeFrame({ kind: 'json', content: { ...question, id } }));
     return new Promise((resolve, reject) => this.waiting.set(id, { resolve, reject }));
   }
 
-  /** Closes the connection; questions that wait get no answer any more. */
+  /** Closes the connection. Pending requests never settle. */
   close(): void {
     this.waiting.clear();
     this.socket?.destroy();
@@ -49,21 +49,21 @@ export class Connection {
     const socket = connect({ host: this.node.address, port: CLIENT_PORT, noDelay: true });
     this.socket = socket;
     this.connected = false;
-    // What nobody closes must not keep the controller alive.
+    // An unclosed connection must not keep the controller alive.
     socket.unref();
-    const patience = setTimeout(() => socket.destroy(), CONNECTS_WITHIN);
+    const connectTimer = setTimeout(() => socket.destroy(), CONNECT_TIMEOUT_MS);
     socket.once('connect', () => {
-      clearTimeout(patience);
+      clearTimeout(connectTimer);
       this.connected = true;
     });
     const reader = new FrameReader(({ content }) => this.receive(content as Answer));
     socket.on('data', (chunk) => {
       if (!reader.push(chunk)) socket.destroy();
     });
-    // Why it ended does not matter: `close` follows.
+    // Errors are handled by the `close` event that follows.
     socket.on('error', () => {});
     socket.once('close', () => {
-      clearTimeout(patience);
+      clearTimeout(connectTimer);
       this.socket = null;
       const code = this.connected ? 'reset' : 'refused';
       const broken = [...this.waiting.values()];
@@ -78,7 +78,7 @@ export class Connection {
       this.onTrace(unpacked(answer.trace));
       return;
     }
-    // The second answer to a request, or a late one, is nobody's.
+    // Duplicate and late responses have no entry and are ignored.
     const waiting = this.waiting.get(answer.id);
     this.waiting.delete(answer.id);
     waiting?.resolve(unpacked(answer.answer));

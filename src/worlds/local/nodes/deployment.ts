@@ -17,13 +17,13 @@ import type { NodeTask } from './task.ts';
 
 export interface NodeProgramsOptions
   extends Pick<NodeTask, 'system' | 'workload' | 'bugs' | 'parameters' | 'seed' | 'transport' | 'clock'> {
-  /** The deployment of the system in the simulator. */
+  /** The system's deployment for the simulator. */
   readonly deployment: SimDeployment;
-  /** The command that runs one node; it gets a `NodeTask` as JSON for its last argument. */
+  /** The command that runs one node. A JSON-encoded `NodeTask` is appended as its last argument. */
   readonly command: readonly [program: string, ...args: string[]];
 }
 
-/** Deploys node programs as real processes, one for each node, unchanged. For one run. */
+/** Deploys a system's unmodified actors as real processes, one per node. Create one deployment per run. */
 export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDeployment {
   const { deployment, command, system, workload, bugs, parameters, seed, transport, clock } = options;
   const epoch = Math.floor(Date.now() / 1000);
@@ -31,7 +31,7 @@ export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDep
   const liars = new Map<NodeId, LiePolicy | null>();
   let report: (node: NodeId, event: unknown) => void = () => {};
   let clients = 0;
-  const controls = (node: NodeSite): Connection => {
+  const controlConnection = (node: NodeSite): Connection => {
     let connection = connections.get(node.id);
     if (connection === undefined) {
       connection = new Connection(node, (event) => report(node.id, event));
@@ -40,7 +40,7 @@ export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDep
     return connection;
   };
   return {
-    // They run on the Node that runs Momus.
+    // Actors run on the Node.js that runs Momus.
     requires: [],
     nodes: deployment.nodes ?? { default: 5, min: 1, max: MAX_NODES },
     startsWithin: 60 * SECOND,
@@ -63,28 +63,28 @@ export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDep
       };
       return [{ name: 'node', command: [...command, JSON.stringify(task)] }];
     },
-    /** All programs begin once all nodes listen, so that no first message is lost. */
+    /** Starts the actors only after all nodes are listening, so that no initial message is lost. */
     async bootstrap(cluster) {
       for (const { id } of cluster.nodes) await cluster.start(id, { bootstrap: true });
       await Promise.all(cluster.nodes.map(({ id }) => cluster.ready(id)));
-      // A program that fails at once is no failure of the cluster, but a crash for the history.
-      await Promise.allSettled(cluster.nodes.map((node) => controls(node).ask({ ask: 'begin' })));
+      // An actor that fails immediately is recorded as a crash in the history; it does not fail the bootstrap.
+      await Promise.allSettled(cluster.nodes.map((node) => controlConnection(node).ask({ ask: 'begin' })));
     },
     async ready(node) {
-      await controls(node).ask({ ask: 'ready' });
+      await controlConnection(node).ask({ ask: 'ready' });
       return true;
     },
-    leads: async (node) => (await controls(node).ask({ ask: 'leads' })) === true,
+    leads: async (node) => (await controlConnection(node).ask({ ask: 'leads' })) === true,
     async lie(node, policy) {
       liars.set(node.id, policy);
-      // A dead node learns of it when it is started; a paused one once it goes on.
-      void controls(node)
+      // A dead node gets the policy when it restarts, and a paused node when it resumes.
+      void controlConnection(node)
         .ask({ ask: 'lie', policy })
         .catch(() => {});
     },
     ...(deployment.changesMembers && { operator: operatorOf(connections) }),
     wallClock: {
-      ask: async (node) => (await controls(node).ask({ ask: 'clock' })) as number,
+      ask: async (node) => (await controlConnection(node).ask({ ask: 'clock' })) as number,
       granularity: MICROSECOND,
     },
     lastEnd: ({ home }) => lastEnd(home),
@@ -95,7 +95,10 @@ export function nodeProgramsDeployment(options: NodeProgramsOptions): ProcessDep
   };
 }
 
-/** Sends all programs the wanted members, as in the simulator; the cluster decides what becomes of that. */
+/**
+ * Returns an operator that sends the desired membership to all actors, as in the simulator. The cluster decides how to
+ * act on it.
+ */
 function operatorOf(connections: ReadonlyMap<NodeId, Connection>): MemberOperator {
   const unwanted = new Set<NodeId>();
   const want = (node: NodeId, isWanted: boolean) => {
@@ -122,7 +125,7 @@ function newClient(
     id,
     process,
     nodes: nodes.map((node) => node.id),
-    // A process may have several clients, one after another.
+    // Fork by client ID, because a process may have several clients in succession.
     random: random.fork(id),
     request(node, query) {
       const connection = connections.get(node);

@@ -5,10 +5,10 @@ import type { RequestId } from '../../../core/world/node-program.ts';
 import { encodeFrame, FrameReader, packed, unpacked } from './frames.ts';
 import { type Answer, CLIENT_PORT, type Question } from './task.ts';
 
-/** Traced events kept for a controller that has not connected yet, at most. */
+/** Maximum number of trace events buffered until the controller connects. */
 const MAX_TRACES = 10_000;
 
-/** Address of the node, and its functions that clients and the controller call. */
+/** The node's address, and the handlers for requests from clients and the controller. */
 export interface DoorOptions {
   readonly address: string;
   onRequest(request: RequestId, query: unknown): void;
@@ -16,14 +16,14 @@ export interface DoorOptions {
   leads(): boolean;
   lie(policy: LiePolicy | null): void;
   member(node: NodeId, isWanted: boolean): void;
-  /** ns since 1970. */
+  /** Returns the wall clock in ns since the epoch. */
   clock(): number;
 }
 
-/** Server in a node's process that takes the connections of clients and the controller. */
+/** The server in a node's process that accepts connections from clients and the controller. */
 export class Door {
   private readonly options: DoorOptions;
-  /** The last connection of each client. */
+  /** The latest connection of each client. */
   private readonly clients = new Map<NodeId, Socket>();
   private controller: Socket | null = null;
   private unsentTraces: unknown[] = [];
@@ -32,7 +32,7 @@ export class Door {
     this.options = options;
   }
 
-  /** Resolves once it is open. */
+  /** Resolves once the server is listening. */
   static async open(options: DoorOptions): Promise<Door> {
     const door = new Door(options);
     const server = createServer({ noDelay: true }, (socket) => door.accept(socket));
@@ -43,7 +43,7 @@ export class Door {
     return door;
   }
 
-  /** False when this client has no connection here. */
+  /** Sends a response. Returns false if the client is not connected to this node. */
   reply({ client, id }: RequestId, answer: unknown): boolean {
     const socket = this.clients.get(client);
     if (socket === undefined) return false;
@@ -51,7 +51,7 @@ export class Door {
     return true;
   }
 
-  /** For the controller, now or once it comes. */
+  /** Sends an event to the controller, or buffers it until the controller connects. */
   trace(event: unknown): void {
     if (this.controller !== null) send(this.controller, { trace: packed(event) });
     else if (this.unsentTraces.length < MAX_TRACES) this.unsentTraces.push(event);
@@ -101,7 +101,7 @@ export class Door {
     }
   }
 
-  /** Only the controller asks anything but requests. */
+  /** Any connection that sends something other than a client request is the controller's. */
   private rememberController(socket: Socket): void {
     this.controller = socket;
     for (const event of this.unsentTraces) this.trace(event);

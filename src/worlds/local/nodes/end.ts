@@ -7,12 +7,13 @@ import type { NodeTask } from './task.ts';
 const exit = process.exit.bind(process);
 
 /**
- * Records the error with which the program ends this process, in a file for the controller, because a process that ends
- * sends no more messages. Returns a function that ends the process with what the program threw.
+ * Installs handlers that write an actor's fatal error to a file for the controller, since an exiting process cannot
+ * send messages. Returns a function that ends the process with a given error.
  */
 export function keepEnd({ node, home }: Pick<NodeTask, 'node' | 'home'>): (thrown: unknown) => never {
   const file = fileIn(home);
-  // That of an earlier life. This also runs in the simulator, where other calls would change the timing of stored runs.
+  // Remove the file of an earlier start. This code also runs in the simulator, where different calls would change the
+  // timing of stored runs.
   rmSync(file, { force: true });
   const end = (thrown: unknown): never => {
     const observation = endOfProcess(node, thrown);
@@ -26,7 +27,7 @@ export function keepEnd({ node, home }: Pick<NodeTask, 'node' | 'home'>): (throw
   return end;
 }
 
-/** The error that ended the process of a node program; null where that was not the program, but a signal or the machine. */
+/** Reads the error that ended an actor's process. Null if there is none, as after a signal. */
 export function lastEnd(home: string): Observation | null {
   try {
     return JSON.parse(readFileSync(fileIn(home), 'utf8'));

@@ -17,32 +17,32 @@ import { type Disk, DiskError, type DiskErrorCode } from '../../../core/world/no
 
 const syncFile = promisify(fsync);
 
-/** The name of a file that is written before it takes the name of another; no encoded name looks like it. */
-const NEW = '%new';
+/** Name of the temporary file for atomic writes. It cannot collide with a percent-encoded name. */
+const TEMPORARY_NAME = '%new';
 
-/** A file that was appended to. */
+/** A file that is open for appending. */
 interface OpenFile {
   readonly descriptor: number;
   length: number;
-  /** Syncs that are to come or under way. */
+  /** Number of queued or running syncs of this file. */
   syncs: number;
-  /** Whether it has lost its name: closed as soon as no sync needs it. */
+  /** Whether the file was removed or replaced. It is closed as soon as no sync needs it. */
   nameless: boolean;
 }
 
 /**
- * A program's disk as files in one folder. `append` writes at once; `write` makes a new file and gives it the name, so
- * that a process killed meanwhile, or a machine that loses its power, leaves the old content or the new one; `sync`
- * is an fsync of every file that was changed, and of the folder.
+ * An actor's disk, stored as files in one directory. `append` writes immediately. `write` creates a temporary file and
+ * renames it, so a kill or power loss leaves either the old or the new content. `sync` calls fsync on every changed
+ * file and on the directory.
  */
 export class Files implements Disk {
   private readonly folder: string;
   private readonly folderDescriptor: number;
   private readonly onSynced: (tag: string, error?: DiskError) => void;
   private readonly open = new Map<string, OpenFile>();
-  /** Changed since the last sync began. */
+  /** Files changed since the last sync began. */
   private changed = new Set<OpenFile>();
-  /** Syncs what an earlier life of the process may have left unsynced. */
+  /** True until the first sync, which also covers files that an earlier process may have left unsynced. */
   private inherited = true;
   private syncing: Promise<void> = Promise.resolve();
 
@@ -63,7 +63,7 @@ export class Files implements Disk {
 
   list = (): string[] =>
     readdirSync(this.folder)
-      .filter((name) => name !== NEW)
+      .filter((name) => name !== TEMPORARY_NAME)
       .map(decodeURIComponent)
       .sort();
 
@@ -73,7 +73,7 @@ export class Files implements Disk {
     try {
       writeAll(opened.descriptor, bytes);
     } catch (error) {
-      // All of it or nothing: a part would stand in the middle once more is appended.
+      // Undo a partial append, which later appends would leave in the middle of the file.
       ftruncateSync(opened.descriptor, opened.length);
       throw diskError(error);
     }
@@ -82,12 +82,12 @@ export class Files implements Disk {
   };
 
   write = (file: string, data: string): void => {
-    const path = join(this.folder, NEW);
+    const path = join(this.folder, TEMPORARY_NAME);
     attempt(() => {
       const descriptor = openSync(path, 'w');
       try {
         writeAll(descriptor, Buffer.from(data));
-        // A name may last sooner than the bytes that it stands for.
+        // Without this, the rename could become durable before the data.
         fsyncSync(descriptor);
       } finally {
         closeSync(descriptor);
@@ -149,7 +149,7 @@ export class Files implements Disk {
     return opened;
   }
 
-  /** The file that had this name has it no more. */
+  /** Forgets the open file of this name after it was removed or replaced. */
   private release(file: string): void {
     const opened = this.open.get(file);
     if (opened === undefined) return;
@@ -159,7 +159,7 @@ export class Files implements Disk {
     closeIfDone(opened);
   }
 
-  /** Names are the program's affair: any text. */
+  /** Encodes a file name, which may be any string, as a path. */
   private path(file: string): string {
     const name = encodeURIComponent(file).replace(/^\.+$/, (dots) => '%2E'.repeat(dots.length));
     return join(this.folder, name);
@@ -184,7 +184,7 @@ function attempt<T>(act: () => T): T {
 
 const CODES: readonly string[] = ['EIO', 'ENOSPC', 'ENOENT'] satisfies DiskErrorCode[];
 
-/** The error for the program; one of any other kind is ours, and stays what it is. */
+/** Converts an error to a `DiskError` for the actor. Other error codes indicate a problem in Momus and are rethrown. */
 function diskError(error: unknown): DiskError {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === undefined || !CODES.includes(code)) throw error;

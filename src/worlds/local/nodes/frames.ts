@@ -1,13 +1,16 @@
 /**
- * Format of messages on a stream of bytes, or in a datagram: length and kind of the body, a checksum of the body, a
- * checksum of these, then the body. Damaged JSON is dropped; damaged bytes are delivered, as in the simulator.
+ * Size of a frame header: body length (4 bytes), kind (1), body checksum (4) and header checksum (4). The body follows.
+ * As in the simulator, corrupted JSON is dropped and corrupted bytes are delivered.
  */
 const HEADER = 13;
 
-/** A longer body is taken for a damaged header. */
-const LONGEST_BODY = 64 * 1024 * 1024;
+/** A header that claims a longer body is treated as corrupted. */
+const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
-/** The content of a frame: a program's message, as JSON or as bytes, or an answer that another node is to pass on. */
+/**
+ * The kind of a frame's content: an actor's message as JSON or bytes, or a response for another node to relay to a
+ * client.
+ */
 export type FrameKind = 'json' | 'bytes' | 'pass-on';
 
 const KINDS: readonly FrameKind[] = ['json', 'bytes', 'pass-on'];
@@ -28,26 +31,26 @@ export function encodeFrame({ kind, content }: Frame): Buffer {
   return frame;
 }
 
-/** The frame that these bytes are, or null for damaged ones. */
+/** Decodes one complete frame. Returns null if it is corrupted. */
 export function decodeFrame(bytes: Buffer): Frame | null {
   const header = headerOf(bytes);
   if (header === null || bytes.length !== HEADER + header.length) return null;
   return frameOf(header, bytes.subarray(HEADER));
 }
 
-/** Cuts a stream into its frames. */
+/** Splits a byte stream into frames. */
 export class FrameReader {
   private readonly onFrame: (frame: Frame) => void;
   private chunks: Buffer[] = [];
   private length = 0;
-  /** How many bytes are needed before there is anything to do. */
+  /** Number of buffered bytes needed before parsing can continue. */
   private wanted = HEADER;
 
   constructor(onFrame: (frame: Frame) => void) {
     this.onFrame = onFrame;
   }
 
-  /** Takes what has arrived; false when it is damaged, so that no later frame can be found. */
+  /** Adds received bytes. Returns false if the stream is corrupted, in which case later frames cannot be located. */
   push(chunk: Buffer): boolean {
     this.chunks.push(chunk);
     this.length += chunk.length;
@@ -83,25 +86,25 @@ function headerOf(bytes: Buffer): Header | null {
   if (bytes.length < HEADER || hash(bytes.subarray(0, 9)) !== bytes.readUInt32LE(9)) return null;
   const length = bytes.readUInt32LE(0);
   const kind = KINDS[bytes.readUInt8(4)];
-  if (kind === undefined || length > LONGEST_BODY) return null;
+  if (kind === undefined || length > MAX_BODY_BYTES) return null;
   return { length, kind, sum: bytes.readUInt32LE(5) };
 }
 
 function frameOf({ kind, sum }: Header, body: Buffer): Frame | null {
-  // A copy, because its receiver may keep it.
+  // Copy the bytes, because the receiver may keep them.
   if (kind === 'bytes') return { kind, content: Uint8Array.from(body) };
   if (hash(body) !== sum) return null;
   return { kind, content: JSON.parse(body.toString()) };
 }
 
-/** FNV-1a, 32 bits: a single changed byte always shows, for each step of it can be undone. */
+/** 32-bit FNV-1a. Each step is invertible, so a single changed byte always changes the hash. */
 function hash(bytes: Uint8Array): number {
   let h = 0x811c9dc5;
   for (let i = 0; i < bytes.length; i++) h = Math.imul(h ^ bytes[i]!, 0x01000193);
   return h >>> 0;
 }
 
-/** A request or an answer as JSON: plain data, or bytes. */
+/** Wraps a request or response, either plain data or bytes, for transport as JSON. */
 export function packed(value: unknown): unknown {
   return value instanceof Uint8Array ? { bytes: Buffer.from(value).toString('base64') } : { json: value };
 }

@@ -21,26 +21,26 @@ import { Peers } from './peers.ts';
 import type { NodeTask } from './task.ts';
 import { Timers } from './timers.ts';
 
-/** Wall clocks show this at the epoch of the task (ns), as the simulator's do at its beginning. */
+/** The wall clock reading at the task's epoch, in ns. It matches the simulator's initial time. */
 const FIRST_TIME = 1_000_000 * SECOND;
 
-/** An answer that goes by way of the node to which its client is connected. */
+/** A response that is relayed through the node to which the client is connected. */
 interface PassedOn {
   readonly request: RequestId;
   readonly answer: unknown;
 }
 
 /**
- * Runs the program of one node in this process, with real messages, clocks, timers and files; whatever it throws ends
- * the process. Resolves once the node listens.
+ * Runs one node's actor in this process, with real sockets, clocks, timers and files. Any error that the actor throws
+ * ends the process. Resolves once the node is listening.
  */
 export async function hostNode({ program: make }: SimDeployment, task: NodeTask): Promise<void> {
   const self = task.nodes.find(({ id }) => id === task.node)!;
   let program: NodeProgram<unknown, unknown> | null = null;
-  /** Events that came before the program began. */
+  /** Events that arrived before the actor started. */
   let early: (() => void)[] = [];
 
-  /** Every event of the program comes through here. */
+  /** Delivers an event to the actor. All events pass through here. */
   const happen = (event: (program: NodeProgram<unknown, unknown>) => Effect | undefined): void => {
     if (program === null) {
       early.push(() => happen(event));
@@ -77,7 +77,7 @@ export async function hostNode({ program: make }: SimDeployment, task: NodeTask)
     const frame: Frame = { kind: content instanceof Uint8Array ? 'bytes' : 'json', content };
     if (to !== task.node) peers.send(to, frame);
     else {
-      // The receiver gets what it would get over a wire, later than now.
+      // Deliver a message to self asynchronously and as a serialized copy, as the network would.
       const copy = decodeFrame(encodeFrame(frame))!;
       setImmediate(() => onFrame(to, copy));
     }
@@ -110,7 +110,7 @@ export async function hostNode({ program: make }: SimDeployment, task: NodeTask)
     wallClock: () => FIRST_TIME + wallClock(),
     monotonic: () => Number(process.hrtime.bigint() - began),
     send(to, message) {
-      for (const said of liar.says(message)) transmit(to, said);
+      for (const outgoing of liar.says(message)) transmit(to, outgoing);
     },
     reply(request, answer) {
       if (door.reply(request, answer)) return;
@@ -126,19 +126,19 @@ export async function hostNode({ program: make }: SimDeployment, task: NodeTask)
   if (!task.waits || starts > 1) begin();
 }
 
-/** The time of day, ns since `epoch`, as exact as Node has it. */
+/** Returns a wall clock in ns since `epoch`, with Node's millisecond precision. */
 function nodeClock(epoch: number): () => Nanos {
   return () => (Date.now() - epoch * 1_000) * 1e6;
 }
 
-/** How often the node was started before this: each of its lives draws other random numbers. */
+/** Increments and returns the node's start count, which gives each start its own random stream. */
 function countStart(home: string): number {
   const file = join(home, 'starts');
   let starts = 0;
   try {
     starts = Number(readFileSync(file, 'utf8'));
   } catch {
-    // The first.
+    // This is the first start.
   }
   const written = openSync(file, 'w');
   writeSync(written, String(starts + 1));

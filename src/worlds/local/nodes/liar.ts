@@ -3,7 +3,7 @@ import { type LiarState, type LiePolicy, lie, newLiar, noteValues } from '../../
 import { signedAnew } from '../../../core/text/signature.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 
-/** A Byzantine node's messages to its peers, in place of those of its program. */
+/** Falsifies the messages that a Byzantine node sends to its peers. */
 export class Liar {
   private readonly node: NodeId;
   private readonly random: RandomStream;
@@ -15,7 +15,7 @@ export class Liar {
     this.random = random;
   }
 
-  /** Begins to lie, or ends it and forgets the messages seen. */
+  /** Sets the lie policy. Null makes the node honest and clears the observed messages. */
   lies(policy: LiePolicy | null): void {
     this.policy = policy;
     if (policy === null) this.state = newLiar();
@@ -26,13 +26,13 @@ export class Liar {
   }
 
   /**
-   * Messages to send in place of one of the program. Falsified ones have a valid signature of this node, but not of
-   * others.
+   * Returns the messages to send in place of `message`. Falsified messages are validly signed by this node, but cannot
+   * forge other nodes' signatures.
    */
   says(message: unknown): readonly unknown[] {
     if (this.policy === null) return [message];
-    return lie(this.policy, this.state, message, this.random).map((said) =>
-      said === message ? said : signedAnew(this.node, said),
+    return lie(this.policy, this.state, message, this.random).map((sent) =>
+      sent === message ? sent : signedAnew(this.node, sent),
     );
   }
 }

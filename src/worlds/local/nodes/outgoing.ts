@@ -1,18 +1,18 @@
 import { connect, type Socket } from 'node:net';
 
-/** The limit of what waits for a peer that does not take it; more is lost, as in a full buffer of a router. */
+/** Maximum bytes queued for a peer. Further frames are dropped, as by a router with a full buffer. */
 const MAX_WAITING = 8 * 1024 * 1024;
 
-/** A connection that is not there by now is given up, and the next message tries anew (ms). */
-const CONNECTS_WITHIN = 1_000;
+/** Timeout for establishing a connection. After a timeout, the next message tries again. */
+const CONNECT_TIMEOUT_MS = 1_000;
 
-/** The connection to one peer, made when there is something to send. What can't be sent is lost. */
+/** An outgoing connection to one peer, opened on demand. Frames that cannot be sent are lost. */
 export class Outgoing {
   private readonly address: string;
   private readonly port: number;
   private socket: Socket | null = null;
   private connected = false;
-  /** Frames that wait for the connection. */
+  /** Frames queued until the socket connects. */
   private waiting: Buffer[] = [];
   private bytesWaiting = 0;
 
@@ -36,18 +36,18 @@ export class Outgoing {
   private open(): Socket {
     const socket = connect({ host: this.address, port: this.port, noDelay: true });
     this.socket = socket;
-    const patience = setTimeout(() => socket.destroy(), CONNECTS_WITHIN);
+    const connectTimer = setTimeout(() => socket.destroy(), CONNECT_TIMEOUT_MS);
     socket.once('connect', () => {
-      clearTimeout(patience);
+      clearTimeout(connectTimer);
       this.connected = true;
       for (const frame of this.waiting) socket.write(frame);
       this.forgetWaiting();
     });
-    // Why it ended does not matter: `close` follows.
+    // Errors are handled by the `close` event that follows.
     socket.on('error', () => {});
     socket.resume();
     socket.once('close', () => {
-      clearTimeout(patience);
+      clearTimeout(connectTimer);
       this.socket = null;
       this.connected = false;
       this.forgetWaiting();

@@ -5,10 +5,10 @@ import { decodeFrame, encodeFrame, type Frame, FrameReader } from './frames.ts';
 import { Outgoing } from './outgoing.ts';
 import { type NodeAddress, PEER_PORT, type Transport } from './task.ts';
 
-/** A longer frame goes over the connection even where datagrams are wanted: none can hold it. */
-const LONGEST_DATAGRAM = 60_000;
+/** Larger frames do not fit in a datagram, and use TCP even with the `udp` transport. */
+const MAX_DATAGRAM_BYTES = 60_000;
 
-/** The receive buffer of a node, for when it is busy, if the machine permits so much (bytes; net.core.rmem_max). */
+/** Requested UDP receive buffer in bytes, for busy nodes. The kernel caps it at net.core.rmem_max. */
 const RECEIVE_BUFFER = 8 * 1024 * 1024;
 
 export interface PeersOptions {
@@ -19,9 +19,9 @@ export interface PeersOptions {
 }
 
 /**
- * The connections of a node to its peers. Over `tcp` messages go through a connection for each direction, which is made
- * when it is needed and again after it broke: what is under way then is lost, all else arrives in order. Over `udp` each
- * is a datagram: lost, doubled and overtaken as packets are.
+ * A node's connections to its peers. With `tcp`, each direction has a connection that is opened on demand and reopened
+ * after it breaks; messages in flight are then lost, and all others arrive in order. With `udp`, each message is a
+ * datagram, which can be lost, duplicated or reordered.
  */
 export class Peers {
   private readonly options: PeersOptions;
@@ -41,7 +41,7 @@ export class Peers {
     });
   }
 
-  /** Resolves once it listens. */
+  /** Resolves once the node is listening. */
   static async open(options: PeersOptions): Promise<Peers> {
     const peers = new Peers(options);
     const { address } = options.self;
@@ -54,7 +54,7 @@ export class Peers {
       peers.datagrams.once('error', reject);
       peers.datagrams.bind(PEER_PORT, address, resolve);
     });
-    // A peer that is gone is no failure of ours.
+    // Ignore errors from sending to a dead peer.
     peers.datagrams.on('error', () => {});
     return peers;
   }
@@ -65,7 +65,7 @@ export class Peers {
     if (address === undefined)
       throw new Error(`${this.options.self.id} sent a message to "${to}", which is no node`);
     const bytes = encodeFrame(frame);
-    if (this.options.transport === 'udp' && bytes.length <= LONGEST_DATAGRAM) {
+    if (this.options.transport === 'udp' && bytes.length <= MAX_DATAGRAM_BYTES) {
       this.datagrams.send(bytes, PEER_PORT, address);
       return;
     }
@@ -86,7 +86,7 @@ export class Peers {
     }
     const reader = new FrameReader((frame) => this.options.onFrame(from, frame));
     socket.on('data', (chunk) => {
-      // Where the next frame begins is lost with a damaged one.
+      // After a corrupted frame, the next frame boundary is unknown.
       if (!reader.push(chunk)) socket.destroy();
     });
   }

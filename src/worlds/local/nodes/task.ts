@@ -2,31 +2,31 @@ import type { NodeId } from '../../../core/faults/fault.ts';
 import type { LiePolicy } from '../../../core/faults/lie.ts';
 import type { AnyParameterValues } from '../../../core/world/parameters.ts';
 
-/** How messages between node programs travel; see `peers.ts`. */
+/** The transport for messages between actors; see `peers.ts`. */
 export type Transport = 'tcp' | 'udp';
 
-/** All that the process of one node must know: plain data, handed to it when it starts. */
+/** The configuration of one node's process, passed as JSON at startup. */
 export interface NodeTask {
-  /** The system whose program it runs: a built-in one's name, or the absolute path of a module. */
+  /** The name of a built-in system, or the absolute path of a module. */
   readonly system: string;
   readonly workload: string;
   readonly bugs: readonly string[];
   readonly parameters: AnyParameterValues;
   readonly node: NodeId;
   readonly nodes: readonly NodeAddress[];
-  /** Folder of the program's files. */
+  /** Directory for the actor's files. */
   readonly data: string;
-  /** Folder for what no fault hits. */
+  /** Directory for files that disk faults do not affect. */
   readonly home: string;
   readonly seed: string;
-  /** Wall clocks count from this time, seconds since 1970. */
+  /** The origin of wall clocks, as a Unix time in seconds. */
   readonly epoch: number;
   readonly transport: Transport;
-  /** How wall clocks are read: exactly, by the C library, or by Node alone. */
+  /** How to read the wall clock: precisely through libc, or through Node. */
   readonly clock: 'libc' | 'node';
-  /** How the node lies to its peers; null: it is honest. */
+  /** How the node lies to its peers; null if it is honest. */
   readonly lies: LiePolicy | null;
-  /** Whether the program waits for `begin` the first time: so that all nodes of a new cluster begin together. */
+  /** Whether the actor waits for `begin` on its first start, so that all nodes of a new cluster start together. */
   readonly waits: boolean;
 }
 
@@ -35,24 +35,24 @@ export interface NodeAddress {
   readonly address: string;
 }
 
-/** Every node has an address of its own, so all have the same ports: for its peers, and for clients and the controller. */
+/** The ports for peers and for clients and the controller. Each node has its own address, so all use the same ports. */
 export const PEER_PORT = 7_001;
 export const CLIENT_PORT = 7_002;
 
-/** A question of a client or the controller to a node's process; the answer comes as an `Answer` with the same id. */
+/** A request from a client or the controller to a node's process. The response is an `Answer` with the same ID. */
 export type Question = { readonly id: number } & (
   | { readonly ask: 'request'; readonly client: NodeId; readonly query: unknown }
-  /** Whether it listens. */
+  /** Checks that the node is listening. */
   | { readonly ask: 'ready' }
-  /** Begins the program; see `NodeTask.waits`. */
+  /** Starts the actor; see `NodeTask.waits`. */
   | { readonly ask: 'begin' }
   | { readonly ask: 'leads' }
   | { readonly ask: 'lie'; readonly policy: LiePolicy | null }
-  /** Whether a node is to be a member, for the program. */
+  /** Notifies the actor whether `node` should be a member. */
   | { readonly ask: 'member'; readonly node: NodeId; readonly isWanted: boolean }
-  /** The time of day, ns since 1970. */
+  /** Reads the wall clock, in ns since the epoch. */
   | { readonly ask: 'clock' }
 );
 
-/** An answer, or an event that the program traced, unasked. */
+/** A response, or an unsolicited trace event from the actor. */
 export type Answer = { readonly id: number; readonly answer: unknown } | { readonly trace: unknown };

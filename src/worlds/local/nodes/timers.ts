@@ -1,10 +1,10 @@
 import { delayOf } from '../../../core/world/delay.ts';
 import type { Nanos } from '../../../core/world/nanos.ts';
 
-/** The longest that a timer of Node can wait, ms. */
-const LONGEST = 2 ** 31 - 1;
+/** Maximum delay of a Node timer. */
+const MAX_DELAY_MS = 2 ** 31 - 1;
 
-/** Named timers, by the machine's monotonic clock; none goes off early. */
+/** Named timers on the machine's monotonic clock. They never fire early. */
 export class Timers {
   private readonly onTimer: (name: string) => void;
   private readonly armed = new Map<string, NodeJS.Timeout>();
@@ -24,7 +24,10 @@ export class Timers {
     this.armed.delete(name);
   }
 
-  /** A timer of Node waits whole milliseconds, may be early by less than one, and can't wait for a month. */
+  /**
+   * Re-arms until the deadline, because Node's timers can fire up to 1 ms early and cannot wait longer than about 25
+   * days.
+   */
   private wait(name: string, deadline: bigint): void {
     const left = Number(deadline - process.hrtime.bigint());
     const timer = setTimeout(
@@ -36,7 +39,7 @@ export class Timers {
         this.armed.delete(name);
         this.onTimer(name);
       },
-      Math.min(LONGEST, Math.ceil(left / 1e6)),
+      Math.min(MAX_DELAY_MS, Math.ceil(left / 1e6)),
     );
     this.armed.set(name, timer);
   }
