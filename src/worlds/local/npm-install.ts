@@ -6,22 +6,22 @@ import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NpmPackage } from '../../core/world/process-deployment.ts';
 import { npmInstall } from './npm-packages.ts';
 
-/** The folder into which npm has put Momus; null where Momus runs from its own checkout. */
+/** Returns the project in whose node_modules `file` lies, or null if Momus runs from its own checkout. */
 export function projectAround(file: string): string | null {
   const end = file.lastIndexOf(`${sep}node_modules${sep}`);
   return end < 0 ? null : file.slice(0, end);
 }
 
 /**
- * Installs packages beside Momus, as the owner of that project, for root has no business in it. Throws a `UsageError`
- * where that can't be done.
+ * Installs packages next to Momus. npm runs as the project's owner, so that no files end up owned by root. Throws a
+ * `UsageError` on failure.
  */
 export async function installBeside(packages: readonly NpmPackage[]): Promise<void> {
   const project = projectAround(fileURLToPath(import.meta.url));
-  const byHand = `install by hand: ${npmInstall(packages)}`;
-  if (project === null) throw new UsageError(`doctor --install: Momus runs from its checkout; ${byHand}`);
+  const manualHint = `install by hand: ${npmInstall(packages)}`;
+  if (project === null) throw new UsageError(`doctor --install: Momus runs from its checkout; ${manualHint}`);
   const isGlobal = !existsSync(join(project, 'package.json'));
-  // That of this very Node, if it has one.
+  // Prefer the npm that came with this Node.js.
   const npm = join(dirname(process.execPath), 'npm');
   const names = packages.map(({ name, version }) => `${name}@${version}`);
   const { uid, gid } = statSync(project);
@@ -39,15 +39,17 @@ export async function installBeside(packages: readonly NpmPackage[]): Promise<vo
     },
   );
   if (done.exitCode !== 0)
-    throw new UsageError(`doctor --install: npm could not install ${names.join(', ')}, see above; ${byHand}`);
+    throw new UsageError(
+      `doctor --install: npm could not install ${names.join(', ')}, see above; ${manualHint}`,
+    );
 }
 
-/** Ours, but with the owner's settings and cache of npm, not with those of root that npx has set. */
+/** Returns this process's environment with the owner's npm settings and cache, instead of root's, which npx has set. */
 function environmentOf(uid: number, project: string): NodeJS.ProcessEnv {
-  const ours = Object.entries(process.env).filter(([name]) => !ROOTS_OWN.test(name));
+  const inherited = Object.entries(process.env).filter(([name]) => !ROOT_NPM_SETTINGS.test(name));
   const users = readFileSync('/etc/passwd', 'utf8').split('\n');
   const home = users.map((line) => line.split(':')).find(([, , id]) => id === String(uid))?.[5];
-  return { ...Object.fromEntries(ours), HOME: home !== undefined && existsSync(home) ? home : project };
+  return { ...Object.fromEntries(inherited), HOME: home !== undefined && existsSync(home) ? home : project };
 }
 
-const ROOTS_OWN = /^npm_config_(cache|userconfig|globalconfig|prefix|local_prefix|global_prefix)$/i;
+const ROOT_NPM_SETTINGS = /^npm_config_(cache|userconfig|globalconfig|prefix|local_prefix|global_prefix)$/i;

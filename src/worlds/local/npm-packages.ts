@@ -4,52 +4,52 @@ import { join } from 'node:path';
 import { UsageError } from '../../core/errors/usage-error.ts';
 import type { NpmPackage } from '../../core/world/process-deployment.ts';
 
-/** A package that a system needs, and the version that is there; null where there is none. */
+/** A package that a system needs, with its installed version, or null if it is missing. */
 export interface FoundPackage {
   readonly package: NpmPackage;
   readonly version: string | null;
 }
 
-/** The test runner. Older ones take no options of a test before its function. */
+/** The test runner. Versions before `oldest` do not accept a test's options before its function. */
 export const VITEST: NpmPackage = { name: 'vitest', version: '4.1.12', oldest: '1.3.0' };
 
-export function examinePackage(one: NpmPackage): FoundPackage {
-  return { package: one, version: installedVersion(one) };
+export function examinePackage(npmPackage: NpmPackage): FoundPackage {
+  return { package: npmPackage, version: installedVersion(npmPackage) };
 }
 
-/** The version of a package that Momus finds beside itself; null where there is none. */
+/** Returns the version of a package as resolved from Momus, or null if it is not installed. */
 export function installedVersion({ name }: NpmPackage): string | null {
   return versionFrom(import.meta.url, name);
 }
 
-/** The version of a package that a file would import; null where none is found. */
+/** Returns the version of a package as resolved from `file`, or null if it is not installed. */
 export function versionFrom(file: string, name: string): string | null {
   const require = createRequire(file);
-  // A package may not export its package.json, so its folder is looked for first.
+  // A package need not export its package.json, so search the node_modules directories first.
   for (const folder of require.resolve.paths(name) ?? []) {
     try {
       const { version } = JSON.parse(readFileSync(join(folder, name, 'package.json'), 'utf8'));
       return String(version);
     } catch {
-      // The next folder may have it.
+      // Try the next directory.
     }
   }
   try {
-    // Yarn's Plug'n'Play has no such folders.
+    // Yarn Plug'n'Play has no node_modules directories.
     return String(require(`${name}/package.json`).version);
   } catch {
     return null;
   }
 }
 
-/** The command that brings packages. */
+/** Returns the command that installs these packages. */
 export function npmInstall(packages: readonly NpmPackage[]): string {
   return `npm install ${packages.map(({ name, version }) => `${name}@${version}`).join(' ')}`;
 }
 
-/** Throws a `UsageError` that says how to get them where packages of a system are missing, or too old for it. */
+/** Throws a `UsageError` with installation advice if any of a system's packages is missing or too old. */
 export function refuseMissing(system: string, packages: readonly NpmPackage[] = []): void {
-  const absent = packages.filter((one) => installedVersion(one) === null);
+  const absent = packages.filter((npmPackage) => installedVersion(npmPackage) === null);
   if (absent.length > 0) {
     const list = absent.map(({ name }) => name).join(', ');
     throw new UsageError(
@@ -59,22 +59,27 @@ export function refuseMissing(system: string, packages: readonly NpmPackage[] = 
   refuseOld(system, packages);
 }
 
-/** Throws a `UsageError` where one of the packages is there, but older than `what` needs. */
+/** Throws a `UsageError` if an installed package is older than `what` needs. */
 export function refuseOld(what: string, packages: readonly NpmPackage[]): void {
   const old = packages.map(examinePackage).filter(isTooOld);
   if (old.length === 0) return;
   const list = old.map(
     ({ package: { name, oldest }, version }) => `${name} ${oldest} or newer, and ${version} is installed`,
   );
-  throw new UsageError(`${what} needs ${list.join('; ')}: ${npmInstall(old.map((one) => one.package))}`);
+  throw new UsageError(
+    `${what} needs ${list.join('; ')}: ${npmInstall(old.map((npmPackage) => npmPackage.package))}`,
+  );
 }
 
-/** Whether a package is there, in a version that doesn't work. Installing never refuses one: it may be there for something else. */
+/**
+ * Whether a package is installed in an unsupported version. This is not checked when Momus is installed, because the
+ * project may use the package for something else.
+ */
 export function isTooOld({ package: { oldest }, version }: FoundPackage): boolean {
   return version !== null && oldest !== undefined && isOlder(version, oldest);
 }
 
-/** Whether one version comes before another. */
+/** Whether `version` is older than `than`. */
 export function isOlder(version: string, than: string): boolean {
   return version.localeCompare(than, 'en', { numeric: true }) < 0;
 }

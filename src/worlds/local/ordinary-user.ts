@@ -3,25 +3,25 @@ import { readFileSync } from 'node:fs';
 import { writable } from './writable.ts';
 
 /**
- * Command that gives ordinary users the linux world: it runs this program again as root of namespaces of its own
- * (user_namespaces(7)), where it may make networks, mounts and processes that nobody else sees. They are gone with its
- * last process, whatever ended it.
+ * The command prefix that gives non-root users the linux world. It makes a command root in new namespaces
+ * (user_namespaces(7)), where it can create private networks, mounts and processes. The kernel removes them all when
+ * the last process exits.
  */
 const NAMESPACES = [
   ...['unshare', '--user', '--map-root-user', '--net', '--mount', '--propagation', 'private'],
-  // The first process of a namespace takes all others with it, and `sh` reaps orphans.
+  // When PID 1 of the namespace exits, all other processes are killed. `sh` reaps orphans.
   ...['--pid', '--fork', '--kill-child', '--mount-proc', '--', 'sh', '-ec'],
 ];
 
-/** Places of its own for what runs write down, and the devices of its own network. */
-const SURROUNDINGS = `
+/** Mounts private directories for run state, and sets up the new network namespace. */
+const SETUP_SCRIPT = `
 mount -t tmpfs -o mode=755 tmpfs /run
 mount -t tmpfs -o mode=1777 tmpfs /dev/shm
 mount -t sysfs sysfs /sys
 ip link set lo up
 `;
 
-/** Settings that forbid such namespaces to ordinary users, with the value that permits them. */
+/** The sysctls that can forbid unprivileged user namespaces, each with the value that allows them. */
 const SETTINGS = {
   // Ubuntu 23.10 and later.
   'kernel.apparmor_restrict_unprivileged_userns': '0',
@@ -29,11 +29,11 @@ const SETTINGS = {
   'kernel.unprivileged_userns_clone': '1',
 } as const;
 
-/** Whether this user can have namespaces of its own, or why not and the command that mends it. */
+/** Returns true if this user can create the namespaces, or else a message with the reason and a fix. */
 export function namespacesSupport(): true | string {
   if (!writable('/dev/net/tun'))
     return 'only root may open /dev/net/tun here: sudo chmod 666 /dev/net/tun, or run it with sudo';
-  const { status, stderr, error } = spawnSync(NAMESPACES[0]!, [...NAMESPACES.slice(1), SURROUNDINGS], {
+  const { status, stderr, error } = spawnSync(NAMESPACES[0]!, [...NAMESPACES.slice(1), SETUP_SCRIPT], {
     encoding: 'utf8',
   });
   if (status === 0) return true;
@@ -46,7 +46,7 @@ export function namespacesSupport(): true | string {
   return `needs root or user namespaces, which this machine does not allow (${why}); run it with sudo`;
 }
 
-/** The value of a setting of the kernel; null where there is none. */
+/** Reads a sysctl. Returns null if it does not exist. */
 function settingOf(name: string): string | null {
   try {
     return readFileSync(`/proc/sys/${name.replaceAll('.', '/')}`, 'utf8').trim();
@@ -55,19 +55,19 @@ function settingOf(name: string): string | null {
   }
 }
 
-/** Runs this very command line again, as root of namespaces of its own, and gives its exit code. */
+/** Reruns this process's command line as root in new namespaces, and returns its exit code. */
 export function runAgainAsRoot(): Promise<number> {
-  const own = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  const command = [...NAMESPACES, `${SURROUNDINGS}"$@"`, 'sh', ...own];
-  // If this process is killed, so is all that it has begun.
+  const commandLine = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  const command = [...NAMESPACES, `${SETUP_SCRIPT}"$@"`, 'sh', ...commandLine];
+  // --pdeathsig kills the child, and so its namespace, if this process is killed.
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], { stdio: 'inherit' });
-  // A terminal interrupts all of its processes. Any other sender of a signal reaches only this one.
-  const bear = () => {};
-  const pass = () => void process.kill(childOf(childOf(child.pid!)), 'SIGTERM');
-  process.on('SIGINT', bear).on('SIGTERM', pass);
+  // A terminal sends SIGINT to the whole process group, so it needs no forwarding. SIGTERM reaches only this process.
+  const ignore = () => {};
+  const forward = () => void process.kill(childOf(childOf(child.pid!)), 'SIGTERM');
+  process.on('SIGINT', ignore).on('SIGTERM', forward);
   return new Promise((resolve, reject) => {
     child.on('error', reject).on('exit', (code) => {
-      process.off('SIGINT', bear).off('SIGTERM', pass);
+      process.off('SIGINT', ignore).off('SIGTERM', forward);
       resolve(code ?? 1);
     });
   });

@@ -34,30 +34,30 @@ export interface LinuxOptions {
   readonly random: RandomStream;
   /** The model of the fault-injecting disks; default: ext4. */
   readonly fileSystem?: FileSystemKind | undefined;
-  /** Every kind of fault that the run may want: what it won't want is not set up. */
+  /** The fault kinds that the run may inject. Support for other kinds is not set up. */
   readonly faults: ReadonlySet<FaultKind>;
-  /** Whether network faults hit clients as if they stood beside the first node. */
+  /** Whether clients share the network faults of the first node. */
   readonly faultyClients: boolean;
-  /** Whether data lie on the machine's own disk, which no fault hits. */
+  /** Whether data is stored on the machine's own disk, without disk faults. */
   readonly plainDisks: boolean;
-  /** Whether packets are kept. */
+  /** Whether to capture packets. */
   readonly capture: boolean;
-  /** Folder for logs, samples and captured packets; null: none of it is kept. */
+  /** Directory for logs, samples and captured packets, or null to discard them. */
   readonly folder: string | null;
-  /** When an operation is given up by the controller, ns. */
+  /** The controller's timeout for an operation, in ns. */
   readonly timeout: Nanos;
-  /** Ends the run before its time. */
+  /** Aborts the run. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** How often the offsets of clocks are recorded, ms. */
-const OFFSETS_EVERY = 5_000;
+/** Interval for recording clock offsets. */
+const OFFSETS_INTERVAL_MS = 5_000;
 
-/** How long a server may take to report its time, ms. */
-const ANSWERS_WITHIN = 30_000;
+/** Time allowed for a server to report its clock. */
+const CLOCK_TIMEOUT_MS = 30_000;
 
-/** How far a clock is moved to see whether its server sees it. */
-const PROOF: Nanos = 10 * MINUTE;
+/** The clock step used to verify that a server sees skew. */
+const PROBE_STEP: Nanos = 10 * MINUTE;
 
 /** A cluster of real servers on this machine. */
 export class LinuxRun extends ClusterRun<NodeProcesses> {
@@ -110,7 +110,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     return disk;
   }
 
-  /** Makes a node lie to its peers, or stop it. */
+  /** Makes a node lie to its peers, or makes it honest again if `policy` is null. */
   async lie(node: NodeId, policy: LiePolicy | null): Promise<void> {
     const { lie } = this.options.deployment;
     if (lie === undefined) throw new Error(HONEST_PROGRAMS);
@@ -153,7 +153,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
 
   protected async tearDown(): Promise<Artifacts> {
     const { deployment, capture } = this.options;
-    // An interrupted setup must finish its current step, or what that creates would be left behind.
+    // Let an interrupted setup finish its current step, or the resources of that step would leak.
     await this.setup?.catch(() => {});
     await this.testbed.tearDown({
       kill: () => this.cluster.all().map(({ processes }) => processes.kill()),
@@ -163,7 +163,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
     return { counts: this.testbed.counts, images: deployment.images?.() };
   }
 
-  /** Whether the run may want faults of this kind; what it won't want costs nothing. */
+  /** Whether the run may inject faults of this kind. */
   private mayInject(kind: 'clock/' | 'disk/'): boolean {
     return [...this.options.faults].some((fault) => fault.startsWith(kind));
   }
@@ -181,21 +181,21 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
         clock,
         () =>
           within(
-            ANSWERS_WITHIN,
+            CLOCK_TIMEOUT_MS,
             wallClock.ask(site, this.cluster),
             () => `${site.id} does not report its time`,
           ),
         wallClock.granularity,
-        PROOF,
+        PROBE_STEP,
       );
       this.report({ f: 'clock/proof', node: site.id, value: skewed });
       if (!skewed.sees)
         throw new UsageError(
-          `${site.id} does not see its skewed clock: moved by ${PROOF / SECOND} s it says it is ${skewed.seen / SECOND} s ahead; a program that asks the kernel itself can't be deceived, so leave clock faults out`,
+          `${site.id} does not see its skewed clock: moved by ${PROBE_STEP / SECOND} s it says it is ${skewed.seen / SECOND} s ahead; a program that asks the kernel itself can't be deceived, so leave clock faults out`,
         );
     }
     this.monitors.push(
-      every(OFFSETS_EVERY, () => {
+      every(OFFSETS_INTERVAL_MS, () => {
         const offsets = [...this.testbed.clocks].map(
           ([node, clock]) => [node, clock.reading().wall] as const,
         );
@@ -211,7 +211,7 @@ export class LinuxRun extends ClusterRun<NodeProcesses> {
         try {
           cpSync(log, join(this.folder, 'logs', site.id, basename(log)), { recursive: true });
         } catch {
-          // A server that never came so far has no log.
+          // The server may have stopped before it created this log.
         }
       }
     }

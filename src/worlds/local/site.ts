@@ -6,18 +6,18 @@ import type { NodeSite, ProcessDeployment } from '../../core/world/process-deplo
 import { addressOf, folderOf, type Lease } from './lease.ts';
 import { give, type Owner, userOf } from './users.ts';
 
-/** Where a node of a run lives. Nothing is made yet. */
+/** Returns a node's address and directories, without creating them. */
 export function siteOf(lease: Lease, id: NodeId, number: number): NodeSite {
   const folder = join(folderOf(lease), id);
   const address = addressOf(lease, number);
   return { id, number, address, data: join(folder, 'data'), home: join(folder, 'home') };
 }
 
-/** Makes the folders of a node, and writes the files that its deployment wants there; all belong to its user. */
+/** Creates a node's directories and the files that its deployment specifies, all owned by the deployment's user. */
 export function makeSite(site: NodeSite, sites: readonly NodeSite[], deployment: ProcessDeployment): void {
   const owner = userOf(deployment.user ?? 'root');
   for (const folder of [site.data, site.home]) makeFolder(folder, owner);
-  // A power loss must not take the ownership away.
+  // Make the ownership durable, so that a power loss cannot revert it.
   sync(site.data);
   for (const [path, content] of Object.entries(deployment.files?.(site, sites) ?? {})) {
     const file = join(site.home, path);

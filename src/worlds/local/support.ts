@@ -1,7 +1,7 @@
 import { namespacesSupport } from './ordinary-user.ts';
 import { writable } from './writable.ts';
 
-/** Whether this machine and this user can have the linux world at all, or why not and what would help. */
+/** Returns true if this machine and user can run the linux world, or else a message that explains why not. */
 export function linuxSupport(): true | string {
   if (process.platform !== 'linux') return `needs Linux; this is ${process.platform}`;
   if (process.getuid?.() !== 0) {

@@ -20,7 +20,7 @@ export interface TestbedOptions {
   fail(error: Error): void;
 }
 
-/** The owner's steps of a teardown, in the order in which they are taken. */
+/** The caller's teardown steps, in execution order. */
 export interface Teardown {
   /** Kills the processes of all nodes. */
   kill(): readonly Promise<unknown>[];
@@ -64,7 +64,7 @@ export class Testbed {
     this.switch.failure.catch(this.options.fail);
   }
 
-  /** Mounts the disk for a node's data. `slot`: the name of the node's directory. */
+  /** Mounts the disk for a node's data. `slot` is the name of the node's directory. */
   async mountDisk(node: NodeId, slot: string = node): Promise<NodeDisk> {
     const folder = join(folderOf(this.lease), slot);
     const disk = await NodeDisk.mount({
@@ -79,7 +79,7 @@ export class Testbed {
     return disk;
   }
 
-  /** Opens the clock that a node's processes see. `frozen`: whether the node is paused. */
+  /** Opens the clock that a node's processes see. `frozen` returns whether the node is paused. */
   async openClock(node: NodeId, processes: () => number[], frozen: () => boolean): Promise<NodeClock> {
     const { now, observe } = this.options;
     const clock = await NodeClock.open({

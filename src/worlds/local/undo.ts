@@ -6,24 +6,24 @@ import { Deadline, stretched } from '../../core/watchdog/deadline.ts';
 import { cgroupOf, deviceOf, folderOf, isOwn, type Lease, leases, markOf, prefix, release } from './lease.ts';
 import { describeProcess, processesInNetwork, processesMarked } from './process/process-table.ts';
 
-/** How long killed processes may take to be gone, and a step that fails may be tried again, ms. */
-const PATIENCE = 5_000;
+/** Time allowed for killed processes to exit, and for retrying a failed cleanup. */
+const TIMEOUT_MS = 5_000;
 
-/** How long a command that takes something away may take, ms. */
-const COMMAND_WITHIN = 10_000;
+/** Timeout for one cleanup command. */
+const COMMAND_TIMEOUT_MS = 10_000;
 
-/** Between two tries, ms. */
-const AGAIN = 20;
+/** Delay between retries. */
+const RETRY_DELAY_MS = 20;
 
 /**
- * Takes away everything of a run: processes, mounts, namespaces, devices, control groups, files, and at last the lease.
- * What is gone already is no mistake, so it may be repeated. Synchronous, to be of use while a process exits; meanwhile a
- * thread of that process may still be at the same work, or be writing its logs, so what fails is tried again for a while.
+ * Removes all resources of a run: processes, mounts, namespaces, devices, cgroups, files, and finally the lease. It is
+ * idempotent, and synchronous so that it works in an exit handler. Failures are retried for a while, because another
+ * thread may still be cleaning up or writing logs.
  */
 export function undo(lease: Lease): void {
-  for (const deadline = new Deadline(PATIENCE); ; pause(AGAIN)) {
+  for (const deadline = new Deadline(TIMEOUT_MS); ; pause(RETRY_DELAY_MS)) {
     try {
-      takeAway(lease);
+      removeResources(lease);
       return;
     } catch (cause) {
       if (deadline.isOver)
@@ -32,7 +32,7 @@ export function undo(lease: Lease): void {
   }
 }
 
-function takeAway(lease: Lease): void {
+function removeResources(lease: Lease): void {
   killAll(lease);
   for (const namespace of namespacesOf(lease)) run('ip', 'netns', 'delete', namespace);
   if (existsSync(`/sys/class/net/${deviceOf(lease, 0)}`)) run('ip', 'link', 'delete', deviceOf(lease, 0));
@@ -41,7 +41,7 @@ function takeAway(lease: Lease): void {
   release(lease);
 }
 
-/** Undoes the runs of this very process, while it exits. One that can't be undone is reported, and stands in the way of no other. */
+/** Cleans up this process's runs at exit. A failure is reported and does not stop the other cleanups. */
 export function undoOwn(): void {
   for (const lease of leases().filter(isOwn)) {
     try {
@@ -53,15 +53,15 @@ export function undoOwn(): void {
 }
 
 /**
- * Ends all processes. One that waits for a disk whose own process hangs or is dead ends only when that is taken away, so both
- * are done until there is nothing left of either.
+ * Kills all processes of a run. A process blocked on a hung or dead FUSE disk exits only after the unmount, so the loop
+ * kills and unmounts until no process is left.
  */
 function killAll(lease: Lease): void {
   const group = cgroupOf(lease);
-  for (const deadline = new Deadline(PATIENCE); ; pause()) {
+  for (const deadline = new Deadline(TIMEOUT_MS); ; pause()) {
     const grouped = group !== null && existsSync(group);
     if (grouped) writeFileSync(join(group, 'cgroup.kill'), '1');
-    // Helpers of the run outside the groups, and all of them where there are no groups.
+    // Also kill helper processes outside the cgroups. Without cgroups, this finds all processes.
     const left = processesOf(lease);
     for (const pid of left) kill(pid);
     unmountAll(folderOf(lease));
@@ -78,23 +78,29 @@ function kill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // Gone meanwhile.
+    // The process has already exited.
   }
 }
 
-/** Servers may write over their marks. This very process may have been started from within a run. */
+/**
+ * Finds a run's processes by mark and by network namespace, since servers may overwrite their environment. Excludes
+ * this process, which may itself have been started from within a run.
+ */
 function processesOf(lease: Lease): number[] {
   const inNodes = namespacesOf(lease).flatMap((name) => processesInNetwork(`/run/netns/${name}`));
   const all = new Set([...processesMarked(markOf(lease)), ...inNodes]);
   return [...all].filter((pid) => pid !== process.pid && describeProcess(pid) !== null);
 }
 
-/** The names of the network namespaces that a run has now. */
+/** Lists a run's existing network namespaces. */
 export function namespacesOf(lease: Lease): string[] {
   return entries('/run/netns').filter((name) => name.startsWith(`${prefix(lease)}-`));
 }
 
-/** Everything mounted below a folder, the deepest first; lazily, because a killed file system no longer answers. */
+/**
+ * Unmounts everything below a directory, deepest first. The unmount is lazy, because a killed file system does not
+ * respond.
+ */
 function unmountAll(folder: string): void {
   const mounts = readFileSync('/proc/self/mounts', 'utf8')
     .split('\n')
@@ -111,17 +117,17 @@ function removeGroups(lease: Lease): void {
   rmdirSync(group);
 }
 
-/** Nothing where there is no such folder. */
+/** Lists a directory. Returns an empty array if it does not exist. */
 export function entries(folder: string): string[] {
   return existsSync(folder) ? readdirSync(folder) : [];
 }
 
-/** Throws what it prints when it fails. */
+/** Runs a command, and throws with its stderr if it fails. */
 function run(command: string, ...args: string[]): void {
   const { error, status, stderr } = spawnSync(command, args, {
     encoding: 'utf8',
     stdio: ['ignore', 'ignore', 'pipe'],
-    timeout: stretched(COMMAND_WITHIN),
+    timeout: stretched(COMMAND_TIMEOUT_MS),
     killSignal: 'SIGKILL',
   });
   if (status !== 0) throw new Error(`${command} ${args.join(' ')}: ${error?.message ?? stderr.trim()}`);

@@ -6,7 +6,7 @@ export interface Owner {
   readonly gid: number;
 }
 
-/** The numbers of a Unix user. */
+/** Looks up the UID and GID of a Unix user. */
 export function userOf(name: string): Owner {
   const line = readFileSync('/etc/passwd', 'utf8')
     .split('\n')
@@ -17,21 +17,21 @@ export function userOf(name: string): Owner {
   return { uid: Number(line[2]), gid: Number(line[3]) };
 }
 
-/** Gives a file to a user; does nothing where root is the only one (`isRootAlone`). */
+/** Changes a file's owner. Does nothing if root is the only mapped user (see `isRootAlone`). */
 export function give(path: string, { uid, gid }: Owner): void {
   if (!isRootAlone()) chownSync(path, uid, gid);
 }
 
-/** A command line that goes on as this user. */
+/** Wraps a command so that it runs as the given user. */
 export function asUser({ uid, gid }: Owner, command: readonly string[]): string[] {
   const become = isRootAlone()
-    ? // Another name for the same one, which is all that servers ask for that refuse to run as root.
+    ? // Maps the only user to another ID, which satisfies servers that refuse to run as root.
       ['unshare', '--user', `--map-user=${uid}`, `--map-group=${gid}`]
     : ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--init-groups'];
   return [...become, '--', ...command];
 }
 
-/** Whether there are no other users here: so it is in a namespace that an ordinary user has made. */
+/** Whether root is the only mapped user, as in a user namespace created by a non-root user. */
 export function isRootAlone(): boolean {
   const ranges = readFileSync('/proc/self/uid_map', 'utf8').trim().split('\n');
   return ranges.length === 1 && ranges[0]!.trim().split(/\s+/)[2] === '1';

@@ -6,7 +6,10 @@ import type { ServerCluster } from '../servers/server-cluster.ts';
 import type { NodeProcesses } from './process/node-processes.ts';
 import { usageOf } from './process/process-table.ts';
 
-/** Writes what is known of each node to a file, a line of JSON each second and node: CPU seconds so far, bytes in RAM, whether it leads. */
+/**
+ * Every second, appends one JSON line per node to `file`: total CPU seconds, resident bytes, and whether it is a
+ * leader. Returns a function that stops the sampling.
+ */
 export function sampleNodes(
   cluster: ServerCluster<NodeProcesses>,
   leaders: () => readonly NodeId[],
@@ -22,7 +25,7 @@ export function sampleNodes(
       const leads = leading.includes(site.id);
       return `${JSON.stringify({ time: now(), node: site.id, cpu, memory, leads })}\n`;
     });
-    // A full disk costs the samples and not the run.
+    // A write error, such as a full disk, must not fail the run.
     try {
       appendFileSync(file, lines.join(''));
     } catch {}

@@ -1,17 +1,20 @@
 import { stretched } from '../../core/watchdog/deadline.ts';
 
-/** The result of a promise; rejects with an `Error` of `complaint` if it takes longer than so many milliseconds on a free machine. */
+/**
+ * Awaits a promise with a timeout, which is stretched on a busy machine. On timeout, rejects with the message from
+ * `timeoutMessage`.
+ */
 export async function within<T>(
   milliseconds: number,
   promise: Promise<T>,
-  complaint: () => string,
+  timeoutMessage: () => string,
 ): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(complaint())), stretched(milliseconds));
+  const timeout = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error(timeoutMessage())), stretched(milliseconds));
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timeout]);
   } finally {
     clearTimeout(timer);
   }

@@ -16,18 +16,18 @@ import { linuxSupport } from './support.ts';
 export type { LinuxOptions } from './run.ts';
 
 /**
- * Real servers on this machine, each node in a network namespace of its own. Throws a `UsageError` when the machine lacks
- * something, with what would help. Until `stop` the machine holds things of this run; `undo` finds all of them.
+ * Creates a world of real servers on this machine, with a network namespace per node. Throws a `UsageError` with advice
+ * if the machine lacks support. `stop` releases the run's resources; after a crash, `undo` does.
  */
 export async function linuxWorld(options: LinuxOptions): Promise<World> {
   const { deployment, timeout, random, signal } = options;
-  refuseMachine(options);
+  checkMachine(options);
   const clocks = await clockSupport();
   const run = new LinuxRun(await beginRun(), options);
   return run.asWorld(
     {
       kind: 'linux',
-      can: (fault) => whyNot(fault, clocks, options),
+      can: (fault) => faultSupport(fault, clocks, options),
       client: (process) =>
         deployment.newClient({
           process,
@@ -42,7 +42,7 @@ export async function linuxWorld(options: LinuxOptions): Promise<World> {
   );
 }
 
-function refuseMachine({ system, deployment, nodes }: LinuxOptions): void {
+function checkMachine({ system, deployment, nodes }: LinuxOptions): void {
   const support = linuxSupport();
   if (support !== true) throw new UsageError(`the linux world: ${support}`);
   if (nodes.length > MAX_NODES)
@@ -52,7 +52,7 @@ function refuseMachine({ system, deployment, nodes }: LinuxOptions): void {
   refuseMissing(system, deployment.npm);
 }
 
-function whyNot(
+function faultSupport(
   fault: FaultKind,
   clocks: Awaited<ReturnType<typeof clockSupport>>,
   { plainDisks, deployment }: LinuxOptions,

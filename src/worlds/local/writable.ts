@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 
-/** Whether this process may read and write a file or folder. */
+/** Whether this process can read and write a file or directory. */
 export function writable(path: string): boolean {
   try {
     accessSync(path, constants.R_OK | constants.W_OK);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { writable } from '../writable.ts';
 
-/** Where control groups of version 2 are mounted, alone or beside those of version 1; null: nowhere, or this user may make none. */
+/** Returns the cgroup v2 mount point (unified or hybrid layout), or null if there is none that this user can write. */
 export function cgroupRoot(): string | null {
   const mount = readFileSync('/proc/self/mounts', 'utf8')
     .split('\n')

@@ -5,46 +5,46 @@ import { Deadline } from '../../../core/watchdog/deadline.ts';
 import { cgroupOf, type Lease, namespaceOf } from '../lease.ts';
 import { describeProcess, processesInNetwork } from './process-table.ts';
 
-/** All processes of a node, also those that its processes start. */
+/** All processes of a node, including their descendants. */
 export interface NodeGroup {
-  /** A command line that joins the group and becomes `command`; its pid is that of the command. */
+  /** Wraps a command so that it joins the group and then execs, keeping the PID. */
   joining(command: readonly string[]): readonly string[];
   pids(): number[];
-  /** Stops every process where it stands; resolves when all stand still, and rejects if some won't for long. */
+  /** Suspends every process. Resolves when all have stopped; rejects on timeout. */
   freeze(): Promise<void>;
   thaw(): Promise<void>;
-  /** Ends every process at once (SIGKILL), frozen or not; resolves when none is left, and rejects if some won't go for long. */
+  /** Kills every process with SIGKILL, even if frozen. Resolves when none is left; rejects on timeout. */
   kill(): Promise<void>;
   /** Deletes the group, which must be empty. */
   remove(): void;
 }
 
-/** How often a change that takes a moment is looked for (ms). */
-const LOOK_EVERY = 2;
+/** Interval for polling the state of a group. */
+const POLL_INTERVAL_MS = 2;
 
 /**
- * How long processes may take to stop or end, ms: one that waits for a disk in the kernel reacts to no signal until
- * then.
+ * Time allowed for processes to stop or exit. A process in uninterruptible disk sleep handles no signals until it
+ * wakes.
  */
-const PATIENCE = 10_000;
+const TIMEOUT_MS = 10_000;
 
-/** The processes that are started as `name` on a node; where there are no control groups, all of that node. */
+/** Returns the group called `name` on a node. Without cgroups, the group contains all processes of the node. */
 export function groupOf(lease: Lease, name: string, number: number): NodeGroup {
   const group = cgroupOf(lease);
   if (group !== null) return controlGroup(join(group, name));
   return networkGroup(`/run/netns/${namespaceOf(lease, number)}`);
 }
 
-/** A group that nothing leaves: a control group of version 2 (Linux 5.14, for `cgroup.kill`). */
+/** A group backed by a cgroup v2, which processes cannot escape. `cgroup.kill` needs Linux 5.14. */
 export function controlGroup(path: string): NodeGroup {
   mkdirSync(path, { recursive: true });
   const file = (name: string) => join(path, name);
   const pids = () => readFileSync(file('cgroup.procs'), 'utf8').split('\n').filter(Boolean).map(Number);
-  const state = async (line: string, what: string): Promise<void> => {
-    const patience = new Deadline(PATIENCE);
+  const waitForState = async (line: string, what: string): Promise<void> => {
+    const deadline = new Deadline(TIMEOUT_MS);
     while (!readFileSync(file('cgroup.events'), 'utf8').includes(line)) {
-      if (patience.isOver) throw defiance(what, pids());
-      await sleep(LOOK_EVERY);
+      if (deadline.isOver) throw timeoutError(what, pids());
+      await sleep(POLL_INTERVAL_MS);
     }
   };
   return {
@@ -52,16 +52,16 @@ export function controlGroup(path: string): NodeGroup {
     pids,
     async freeze() {
       writeFileSync(file('cgroup.freeze'), '1');
-      await state('frozen 1', 'stand still');
+      await waitForState('frozen 1', 'stand still');
     },
     async thaw() {
       writeFileSync(file('cgroup.freeze'), '0');
-      await state('frozen 0', 'go on');
+      await waitForState('frozen 0', 'go on');
     },
     async kill() {
       writeFileSync(file('cgroup.kill'), '1');
-      await state('populated 0', 'end');
-      // A frozen group stays frozen, and would freeze processes that join it.
+      await waitForState('populated 0', 'end');
+      // Otherwise the group would stay frozen and freeze the next process that joins it.
       writeFileSync(file('cgroup.freeze'), '0');
     },
     remove: () => rmdirSync(path),
@@ -69,8 +69,8 @@ export function controlGroup(path: string): NodeGroup {
 }
 
 /**
- * A group by signals, where there are no control groups: all processes in the network namespace of the node, which only root leaves. New
- * processes are born between two looks, so it looks until there is nothing new.
+ * The fallback without cgroups: signals all processes in the node's network namespace, which only root can leave.
+ * Processes can fork between scans, so it scans until it finds no new ones.
  */
 export function networkGroup(namespace: string): NodeGroup {
   const pids = () => processesInNetwork(namespace);
@@ -88,31 +88,31 @@ export function networkGroup(namespace: string): NodeGroup {
     pids,
     async freeze() {
       const frozen = new Set<number>();
-      for (const patience = new Deadline(PATIENCE); ; ) {
+      for (const deadline = new Deadline(TIMEOUT_MS); ; ) {
         const more = pids().filter((pid) => !frozen.has(pid));
         if (more.length === 0) return;
         signal('SIGSTOP', more);
         for (const pid of more) frozen.add(pid);
-        if (patience.isOver) throw defiance('stand still', more);
-        await sleep(LOOK_EVERY);
+        if (deadline.isOver) throw timeoutError('stand still', more);
+        await sleep(POLL_INTERVAL_MS);
       }
     },
     async thaw() {
       signal('SIGCONT', pids());
     },
     async kill() {
-      const patience = new Deadline(PATIENCE);
+      const deadline = new Deadline(TIMEOUT_MS);
       for (let left = pids(); left.length > 0; left = pids()) {
-        if (patience.isOver) throw defiance('end', left);
+        if (deadline.isOver) throw timeoutError('end', left);
         signal('SIGKILL', left);
-        await sleep(LOOK_EVERY);
+        await sleep(POLL_INTERVAL_MS);
       }
     },
     remove() {},
   };
 }
 
-function defiance(what: string, pids: readonly number[]): Error {
+function timeoutError(what: string, pids: readonly number[]): Error {
   const who = pids.flatMap((pid) => describeProcess(pid) ?? []).join(', ');
-  return new Error(`asked to ${what}, these processes have not for ${PATIENCE / 1e3} s: ${who}`);
+  return new Error(`asked to ${what}, these processes have not for ${TIMEOUT_MS / 1e3} s: ${who}`);
 }

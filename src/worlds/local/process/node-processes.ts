@@ -14,21 +14,21 @@ export interface NodeProcessesOptions {
   /** The network namespace. */
   readonly namespace: string;
   readonly findCommand: FindCommand;
-  /** Unix user of the servers; root without. */
+  /** The Unix user of the servers; root by default. */
   readonly user: string | undefined;
-  /** Marks in the environment of every process. */
+  /** Environment variables that mark every process of the run. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Folder of the node's logs. */
+  /** Directory for the node's logs. */
   readonly logs: string;
   onExit(exit: UnexpectedExit): void;
 }
 
-/** How long a command may take on a node, ms: what sets up a database takes its time on a busy machine. */
-const COMMAND_WITHIN = 180_000;
+/** Timeout for a command on a node. Initializing a database can be slow on a busy machine. */
+const COMMAND_TIMEOUT_MS = 180_000;
 
 type Command = readonly string[];
 
-/** The processes of one node of this machine. */
+/** The processes of one local node. */
 export class NodeProcesses extends CommandProcesses {
   private readonly group: NodeGroup;
 
@@ -50,7 +50,10 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
     const { PATH } = findCommand(program!, version);
     return { PATH, LANG: 'C.UTF-8', HOME: home, TMPDIR: home, ...options.environment, ...more };
   };
-  /** A command line that runs in the node's network as its user; each step becomes the next, so the pid is the server's. */
+  /**
+   * Wraps a command to run in the node's network namespace as `user`. Each wrapper execs the next, so the PID is the
+   * server's.
+   */
   const inNode = ([program, ...args]: Command, user: string | undefined, version?: string): Command => {
     const command = [findCommand(program!, version).file ?? program!, ...args];
     const enter = ['nsenter', `--net=/run/netns/${options.namespace}`, '--'];
@@ -59,7 +62,7 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
   };
   return {
     start({ command, env, folder = site.home, installedIn }, log) {
-      // Output goes straight to the file: a controller that dies or stalls breaks no pipe of a server.
+      // Write straight to the file, so that a dead or stalled controller cannot break or block a server's output.
       const logging = [
         'sh',
         '-c',
@@ -73,13 +76,13 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
         extendEnv: false,
         cwd: folder,
         stdio: 'ignore',
-        // A session of its own: Ctrl-C at the terminal is for the controller.
+        // A separate session keeps Ctrl-C from reaching the server.
         detached: true,
         cleanup: false,
         reject: false,
       });
     },
-    // Without a folder to begin in, the program itself is said to be missing.
+    // With a missing working directory, spawn would misleadingly report that the program is missing.
     whyNot: ({ folder = site.home }) => (existsSync(folder) ? undefined : `there is no folder ${folder}`),
     run(command, { user = options.user, env, input }) {
       const [program, ...args] = group.joining(inNode(command, user));
@@ -89,7 +92,7 @@ function commandsOn(options: NodeProcessesOptions): NodeCommands {
         cwd: site.home,
         cleanup: false,
         reject: false,
-        timeout: stretched(COMMAND_WITHIN),
+        timeout: stretched(COMMAND_TIMEOUT_MS),
         ...(input === undefined ? {} : { input }),
       });
     },

@@ -1,12 +1,15 @@
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { processStat } from '../../../core/runtime/process-stat.ts';
 
-/** The processes whose environment holds this mark. Root sees all. */
+/** Lists the processes whose environment contains the entry `mark`. Only root can see all processes. */
 export function processesMarked(mark: string): number[] {
   return processes().filter((pid) => read(`/proc/${pid}/environ`)?.split('\0').includes(mark));
 }
 
-/** The processes in the network namespace that this file stands for, without this one, which may be there for a moment; none if there is no such file. */
+/**
+ * Lists the processes in the network namespace at this path, or none if it does not exist. Excludes this process, which
+ * may enter the namespace briefly.
+ */
 export function processesInNetwork(namespace: string): number[] {
   const inode = statSync(namespace, { throwIfNoEntry: false })?.ino;
   return processes().filter((pid) => pid !== process.pid && networkOf(pid) === `net:[${inode}]`);
@@ -18,7 +21,7 @@ function processes(): number[] {
     .map(Number);
 }
 
-/** `net:[4026531840]`; undefined when the process is gone. */
+/** Returns a link target such as `net:[4026531840]`, or undefined if the process has exited. */
 function networkOf(pid: number): string | undefined {
   try {
     return readlinkSync(`/proc/${pid}/ns/net`);
@@ -27,15 +30,15 @@ function networkOf(pid: number): string | undefined {
   }
 }
 
-/** The usage of a process: CPU time (s) and memory that is in RAM (bytes); null when it is gone. */
+/** Returns a process's CPU time in seconds and resident memory in bytes, or null if it has exited. */
 export function usageOf(pid: number): { readonly cpu: number; readonly memory: number } | null {
   const stat = processStat(pid);
-  // Pages have 4 KiB on every Linux that Node runs on.
+  // Assumes 4 KiB pages.
   return stat && { cpu: stat.cpu / 1_000, memory: stat.residentPages * 4096 };
 }
 
 /**
- * `etcd (7312)`, and `, which waits for the kernel` where no signal reaches it yet; null when it is gone, or a zombie.
+ * Describes a process, as in `etcd (7312)`, noting uninterruptible sleep. Returns null if it has exited or is a zombie.
  */
 export function describeProcess(pid: number): string | null {
   const { name, state } = processStat(pid) ?? {};

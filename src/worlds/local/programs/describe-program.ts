@@ -3,13 +3,19 @@ import { closeSync, openSync, readFileSync, readSync, realpathSync, statSync } f
 import { basename, join } from 'node:path';
 import type { UsedProgram } from '../../../core/world/used-program.ts';
 
-/** Bytes that are hashed at each end of a file. Of a larger file the middle is left out: a binary has its build ID at the start. */
-const HASHED = 2 << 20;
+/**
+ * Bytes hashed at each end of a file. Skipping the middle of a large file is safe, since a binary's build ID is at the
+ * start.
+ */
+const HASHED_BYTES = 2 << 20;
 
-/** Descriptions by path, size and time of the last change, since each run asks again. */
-const known = new Map<string, UsedProgram>();
+/** Cache of descriptions, keyed by path, size and ctime. Every run asks for them. */
+const cache = new Map<string, UsedProgram>();
 
-/** Describes programs by their files, without running any. `versions`: the paths, each with the version if the caller knows it. Unreadable files are left out. */
+/**
+ * Describes programs from their files, without running them. `versions` maps each path to its version, if known.
+ * Unreadable files are omitted.
+ */
 export function describePrograms(versions: ReadonlyMap<string, string | undefined>): UsedProgram[] {
   return [...versions].flatMap(([path, version]) => {
     const program = describe(path);
@@ -19,19 +25,19 @@ export function describePrograms(versions: ReadonlyMap<string, string | undefine
 
 function describe(path: string): UsedProgram | null {
   try {
-    const about = statSync(path);
-    if (!about.isFile()) return null;
-    const key = `${path} ${about.size} ${about.ctimeMs}`;
-    if (!known.has(key)) {
+    const stats = statSync(path);
+    if (!stats.isFile()) return null;
+    const key = `${path} ${stats.size} ${stats.ctimeMs}`;
+    if (!cache.has(key)) {
       const version = versionOfFile(realpathSync(path));
-      known.set(key, {
+      cache.set(key, {
         name: basename(path),
         path,
         ...(version && { version }),
-        hash: hashOf(path, about.size),
+        hash: hashOf(path, stats.size),
       });
     }
-    return known.get(key)!;
+    return cache.get(key)!;
   } catch {
     return null;
   }
@@ -52,10 +58,10 @@ function versionOfFile(real: string): string | undefined {
 
 function hashOf(path: string, size: number): string {
   const hash = createHash('sha256');
-  const bytes = Buffer.alloc(Math.min(size, HASHED));
+  const bytes = Buffer.alloc(Math.min(size, HASHED_BYTES));
   const file = openSync(path, 'r');
   try {
-    for (const start of [0, Math.max(HASHED, size - HASHED)])
+    for (const start of [0, Math.max(HASHED_BYTES, size - HASHED_BYTES)])
       hash.update(bytes.subarray(0, readSync(file, bytes, 0, bytes.length, start)));
   } finally {
     closeSync(file);

@@ -5,10 +5,10 @@ import { condaCommand, debianPackages } from '../../servers/packages.ts';
 import { placeInInstallation, placeOf } from './required.ts';
 import { findProgram } from './search-path.ts';
 
-/** Throws a `UsageError` that says how to get them where programs of a system are missing. */
+/** Throws a `UsageError` with installation advice if any of a system's programs is missing. */
 export function refuseMissingPrograms(requires: readonly ServerBinary[] = []): void {
   const installation = requires[0]?.installedIn;
-  // Otherwise the machine's own version would be tested in its place.
+  // Without this check, the machine's own version would silently be tested instead.
   if (installation !== undefined && requires.every((required) => placeInInstallation(required) === null))
     throw new UsageError(
       `version: ${inQuotes(installation)} has no ${requires.map(({ binary }) => binary).join(' or ')}; name a conda prefix or the directory of an unpacked Debian package`,
@@ -17,7 +17,7 @@ export function refuseMissingPrograms(requires: readonly ServerBinary[] = []): v
   if (missing.length > 0) throw new UsageError(howToGet(missing));
 }
 
-/** Says that these are missing, and how to get them. */
+/** Returns a message that names the missing programs and explains how to install them. */
 export function howToGet(missing: readonly ServerBinary[]): string {
   for (const { binary, beside = [] } of missing) {
     const found = findProgram(binary);

@@ -4,48 +4,48 @@ import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { isOfDistribution, pathTo, SYSTEM_FOLDERS } from '../../servers/program-folders.ts';
 import { findProgram, inFolders, installedProgram, isExecutable } from './search-path.ts';
 
-/** Where something is that a system requires; null: it is missing, or what must stand beside it is. */
+/** Returns the path of a required file, or null if it or one of its companions (`beside`) is missing. */
 export function placeOf(required: ServerBinary): string | null {
   const { binary, neededBy } = required;
   const installed = placeInInstallation(required);
   if (installed !== null) return installed;
-  // A library, or a folder of them.
+  // An absolute path names a library or a directory of libraries.
   if (isAbsolute(binary)) {
-    const user = neededBy === undefined ? null : programIn(required.installedIn, neededBy);
-    if (user !== null && !isOfDistribution(user)) return user;
+    const dependent = neededBy === undefined ? null : programIn(required.installedIn, neededBy);
+    if (dependent !== null && !isOfDistribution(dependent)) return dependent;
     return existsSync(binary) ? binary : null;
   }
   const found = findProgram(binary);
   if (found === null) return null;
-  // Only some programs of a package may have links on the PATH.
+  // The PATH may have symlinks to only some of a package's programs, so also try the link's target directory.
   const places = [found, join(dirname(realpathSync(found)), basename(found))];
   return places.find((place) => programsAt(place, required).every(isExecutable)) ?? null;
 }
 
-/** Where the selected installation has a required file; null if it lacks the file, or none is selected. */
+/** Returns the path of a required file in the selected installation. Null if it is missing or none is selected. */
 export function placeInInstallation({ binary, installedIn }: ServerBinary): string | null {
   if (installedIn === undefined) return null;
   if (!isAbsolute(binary)) return installedProgram(binary, installedIn);
   return existsSync(join(installedIn, binary)) ? join(installedIn, binary) : null;
 }
 
-/** A program of an installation, or else of this machine. */
+/** Finds a program in an installation, falling back to this machine. */
 export function programIn(installation: string | undefined, name: string): string | null {
   const installed =
     installation === undefined || isAbsolute(name) ? null : installedProgram(name, installation);
   return installed ?? findProgram(name);
 }
 
-/** The file of a program, null where it is not on this machine, and the PATH that it has when it runs. */
+/** Resolves a program to its file (null if it is missing) and the PATH to run it with. */
 export type FindCommand = (
   program: string,
   upgradedTo?: string,
 ) => { readonly file: string | null; readonly PATH: string };
 
 /**
- * Finds the commands of a system, and the PATH for them. A required program is the first on the user's PATH, and those
- * that belong to it come from the same folder, so that versions never mix. Otherwise the PATH of servers has only the
- * machine's own folders: no run depends on what else a user has on the PATH.
+ * Returns a resolver for a system's commands. A required program is the first match on the user's PATH, and its
+ * companions come from the same directory, so versions never mix. Apart from those directories, a server's PATH has
+ * only the system directories, so runs do not depend on the rest of the user's PATH.
  */
 export function commandsWith(requires: readonly ServerBinary[] = []): FindCommand {
   const files = requires.flatMap((required) => {
@@ -61,14 +61,14 @@ export function commandsWith(requires: readonly ServerBinary[] = []): FindComman
   };
 }
 
-/** Copies of the requirements, taken from the installation in this directory; empty: from the machine's own. */
+/** Copies the requirements, pointing them at the installation in `directory`, or at this machine's if it is empty. */
 export function installedIn(directory: string, requires: readonly ServerBinary[] = []): ServerBinary[] {
   return requires.map(({ installedIn: _, ...required }) =>
     directory === '' ? required : { ...required, installedIn: directory },
   );
 }
 
-/** A required program, and those that must stand beside it. */
+/** Returns the paths of a required program and its companions. */
 function programsAt(place: string, { beside = [] }: ServerBinary): string[] {
   return [place, ...beside.map((other) => join(dirname(place), other))];
 }

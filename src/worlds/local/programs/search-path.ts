@@ -25,19 +25,19 @@ function packageCommands(folder: string): string[] {
 }
 
 /**
- * Where a program is, by its name or path; null when it is not on this machine. Debian keeps some servers apart; on the PATH are scripts
- * in their place, which want to be root and choose the version themselves, or nothing.
+ * Finds a program by name or path. Returns null if it is not installed. Debian keeps some servers off the PATH, or puts
+ * wrapper scripts there that need root and pick their own version, so the real binaries take precedence.
  */
 export function findProgram(name: string): string | null {
   if (isAbsolute(name)) return isExecutable(name) ? name : null;
   const found = firstOf(name);
   const isChosen = found !== null && !DISTRIBUTION.includes(dirname(found));
-  return isChosen ? found : (inFolders(name, keptApart()) ?? found);
+  return isChosen ? found : (inFolders(name, offPathFolders()) ?? found);
 }
 
 /**
- * The first program of this name. Where the machine's own folders have the same file, its path there is given, so that
- * runs don't depend on the order of `/bin` and `/usr/bin` in a PATH.
+ * Returns the first match in the search path. If a system directory has the same file, returns that path instead, so
+ * that runs do not depend on the order of `/bin` and `/usr/bin` in the PATH.
  */
 function firstOf(name: string): string | null {
   const found = inFolders(name, searchPath());
@@ -47,14 +47,14 @@ function firstOf(name: string): string | null {
 
 /** A program of the installation in `root`, which is a conda prefix or an unpacked Debian package; null if it has none. */
 export function installedProgram(name: string, root: string): string | null {
-  return inFolders(name, [...keptApart(root), ...SYSTEM_FOLDERS.map((folder) => join(root, folder))]);
+  return inFolders(name, [...offPathFolders(root), ...SYSTEM_FOLDERS.map((folder) => join(root, folder))]);
 }
 
-function keptApart(root = '/'): string[] {
+function offPathFolders(root = '/'): string[] {
   return [...postgresFolders(root), ...KEPT_APART.map((folder) => join(root, folder))];
 }
 
-/** The newest first. */
+/** Lists the `bin` directories of the installed PostgreSQL versions, newest first. */
 function postgresFolders(root: string): string[] {
   try {
     return readdirSync(join(root, POSTGRES_VERSIONS))
@@ -65,12 +65,12 @@ function postgresFolders(root: string): string[] {
   }
 }
 
-/** The first program of this name; null: there is none. */
+/** Returns the first executable of this name in `folders`, or null. */
 export function inFolders(name: string, folders: readonly string[]): string | null {
   return folders.map((folder) => join(folder, name)).find(isExecutable) ?? null;
 }
 
-/** Folders can be searched, which is no reason to run them. */
+/** Whether the path is an executable regular file. Directories also have execute permission. */
 export function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);

@@ -2,7 +2,9 @@ import type { ServerBinary } from '../../../core/world/process-deployment.ts';
 import { isOfDistribution } from '../../servers/program-folders.ts';
 import { placeOf, programIn } from './required.ts';
 
-/** The command that prints the version of a program: its own, or that of its package. Null where neither can. */
+/**
+ * Returns the command that prints a program's version, or else its Debian package's version. Null if there is neither.
+ */
 export function versionCommand(required: ServerBinary): readonly string[] | null {
   const { binary, version, package: name } = required;
   const place = placeOf(required);
@@ -15,7 +17,7 @@ export function versionCommand(required: ServerBinary): readonly string[] | null
   return isOfDistribution(place) ? ['dpkg-query', '--show', '--showformat=${Version}', name] : null;
 }
 
-/** The version in what such a command prints; null where there is none. */
+/** Extracts the version from the output of a version command. Returns null if there is none. */
 export function versionIn(printed: string): string | null {
   return /\d+\.\d+[\w.+~-]*/.exec(printed)?.[0] ?? null;
 }

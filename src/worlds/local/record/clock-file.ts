@@ -1,13 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Says when a run began by this machine's clock: packets and logs know no other. */
+/** Records the wall-clock start of a run, which is needed to align the timestamps of packets and logs. */
 const CLOCK_FILE = 'clock.json';
 
-/**
- * Writes that file, at the moment from which the times of the run are counted. A full disk costs the file and not the
- * run.
- */
+/** Writes the clock file. Call it at the run's time zero. Write errors, such as a full disk, do not fail the run. */
 export function writeClock(folder: string): void {
   const began = performance.timeOrigin + performance.now();
   try {
@@ -15,7 +12,7 @@ export function writeClock(folder: string): void {
   } catch {}
 }
 
-/** When the run in this folder began, ms since 1970; undefined where it doesn't say. */
+/** Returns the start of the run in `folder`, in ms since the epoch, or undefined if it was not recorded. */
 export function readClock(folder: string): number | undefined {
   try {
     const { began } = JSON.parse(readFileSync(join(folder, CLOCK_FILE), 'utf8')) as {

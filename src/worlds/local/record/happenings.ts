@@ -7,8 +7,8 @@ import { logLines } from './log-lines.ts';
 import { packetsOf } from './packets.ts';
 
 /**
- * Events that a run on this machine has left in its folder besides its history: logs of servers, packets where they were kept, and the resources that nodes
- * used. In no order. `isCut`: whether the network let nothing through from one node to another at that time.
+ * Reads the events that a local run stored besides its history, unsorted: server logs, captured packets and resource
+ * samples. `isCut` returns whether a link was cut at a given time.
  */
 export function recordedHappenings(
   folder: string,
@@ -30,7 +30,7 @@ export function recordedHappenings(
   return [...samples(folder), ...nodes.flatMap((node) => logLines(folder, node, began)), ...packets];
 }
 
-/** CPU, memory and who led, as they were sampled each second. */
+/** Reads the per-second samples of CPU time, memory and leadership. */
 function samples(folder: string): Happening[] {
   return linesOf(join(folder, 'samples.jsonl')).map((line): Happening => {
     const { time, node, cpu, memory, leads } = line as Sample;

@@ -3,23 +3,26 @@ import { join } from 'node:path';
 import type { NodeId } from '../../../core/faults/fault.ts';
 import type { Happening } from '../../../core/world/happening.ts';
 
-/** Lines of one file that are taken; of more, the last ones. */
-const MOST = 20_000;
-/** Characters of a line that are kept. */
-const LONGEST = 2_000;
+/** Only this many lines from the end of each file are used. */
+const MAX_LINES = 20_000;
+/** Longer lines are truncated. */
+const MAX_LINE_LENGTH = 2_000;
 
-/** The log lines of a node's servers, each at the time that it says; `began`: when the run did, ms since 1970. */
+/**
+ * Reads the log lines of a node's servers, timed by their own timestamps. `began` is the start of the run in ms since
+ * the epoch.
+ */
 export function logLines(folder: string, node: NodeId, began: number): Happening[] {
   return filesIn(join(folder, 'logs', node)).flatMap((file) => {
     let time = 0;
     const lines = readFileSync(file, 'utf8')
       .split('\n')
       .filter((line) => line !== '');
-    return lines.slice(-MOST).map((line): Happening => {
-      // A line without a time belongs to the one before it.
+    return lines.slice(-MAX_LINES).map((line): Happening => {
+      // A line without a timestamp inherits that of the previous line.
       time = timeIn(line, began) ?? time;
       const level = /\b(ERROR|FATAL|PANIC|panic|fatal)\b/.test(line) ? 'error' : 'log';
-      return { time, what: 'console', node, level, text: line.slice(0, LONGEST) };
+      return { time, what: 'console', node, level, text: line.slice(0, MAX_LINE_LENGTH) };
     });
   });
 }
@@ -35,14 +38,15 @@ function filesIn(folder: string): string[] {
 }
 
 /** `2026-12-18T18:48:01.123Z`, `2026/12/18 18:48:01.123456`, `2026-12-18 20:13:36,998`, `2026-12-18 18:48:01.123 UTC`. */
-const DATED = /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)[.,]?(\d*)\s?(Z|UTC|[+-]\d\d:?\d\d)?/;
+const NUMERIC_TIMESTAMP =
+  /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)[.,]?(\d*)\s?(Z|UTC|[+-]\d\d:?\d\d)?/;
 /** `18 Dec 2026 18:48:01.123`, as Redis writes it. */
-const NAMED = /(\d\d) ([A-Z][a-z]{2}) (\d{4}) (\d\d:\d\d:\d\d)\.?(\d*)/;
+const REDIS_TIMESTAMP = /(\d\d) ([A-Z][a-z]{2}) (\d{4}) (\d\d:\d\d:\d\d)\.?(\d*)/;
 
-/** Time since the run began, ns, never before that; undefined where the line has none. */
+/** Parses a line's timestamp into ns since the start of the run, clamped at 0. Returns undefined if there is none. */
 function timeIn(line: string, began: number): number | undefined {
-  const dated = DATED.exec(line);
-  const named = dated === null ? NAMED.exec(line) : null;
+  const dated = NUMERIC_TIMESTAMP.exec(line);
+  const named = dated === null ? REDIS_TIMESTAMP.exec(line) : null;
   const [date, clock, fraction = '', zone = ''] =
     dated !== null
       ? [`${dated[1]}-${dated[2]}-${dated[3]}`, dated[4], dated[5], dated[6]]
@@ -50,7 +54,7 @@ function timeIn(line: string, began: number): number | undefined {
         ? [`${named[1]} ${named[2]} ${named[3]}`, named[4], named[5]]
         : [];
   if (date === undefined) return undefined;
-  // Without a zone it is that of this machine.
+  // A timestamp without a zone is in local time.
   const time = Date.parse(
     dated === null ? `${date} ${clock}` : `${date}T${clock}${zone === 'UTC' ? 'Z' : zone}`,
   );

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { CLIENTS, type NodeId } from '../../../core/faults/fault.ts';
 
-/** A packet with something in it, as it came to the switch. */
+/** A captured packet with a payload or a SYN, FIN or RST flag, as it arrived at the switch. */
 export interface Packet {
-  /** Since the run began, ns. */
+  /** Time since the start of the run, in ns. */
   readonly time: number;
   readonly from: NodeId;
   readonly to: NodeId;
@@ -15,10 +15,10 @@ const PACKET_HEADER = 16;
 const TCP = 6;
 const UDP = 17;
 const FLAGS = ['FIN', 'SYN', 'RST'] as const;
-/** Characters kept of what travels as text. */
-const LONGEST = 400;
+/** Text payloads are truncated to this length. */
+const MAX_TEXT_LENGTH = 400;
 
-/** The packets of a capture, but for bare acknowledgements. `began`: when the run did, ms since 1970. */
+/** Reads the packets of a pcap file, except bare ACKs. `began` is the start of the run in ms since the epoch. */
 export function packetsOf(file: string, nodes: readonly NodeId[], began: number): Packet[] {
   if (!existsSync(file)) return [];
   const bytes = readFileSync(file);
@@ -37,7 +37,7 @@ export function packetsOf(file: string, nodes: readonly NodeId[], began: number)
   return packets;
 }
 
-/** The last number of an address is that of the node, from 1 on. */
+/** Maps the address at offset `at` to its host. The last octet is the node's 1-based number. */
 function hostAt(packet: Buffer, at: number, nodes: readonly NodeId[]): NodeId {
   return nodes[packet[at + 3]! - 1] ?? CLIENTS;
 }
@@ -55,9 +55,9 @@ function contentOf(packet: Buffer): unknown {
   return flag === undefined ? undefined : { protocol: name, ports, flag };
 }
 
-/** Shows bytes that are mostly text as such. */
+/** Returns the payload as text if it is mostly printable. */
 function textOf(payload: Buffer): { readonly text?: string } {
-  const text = payload.subarray(0, LONGEST).toString('latin1');
+  const text = payload.subarray(0, MAX_TEXT_LENGTH).toString('latin1');
   const printable = text.match(/[\x20-\x7e\r\n\t]/g)?.length ?? 0;
   return printable > text.length * 0.85 ? { text } : {};
 }

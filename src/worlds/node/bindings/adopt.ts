@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import type { YoungRealm } from '../realm/realm.ts';
 
-/** Classes that copied data may consist of, the more special ones first. */
+/** Built-in classes that can occur in cloned data, most specific first. */
 const KINDS: readonly (readonly [name: string, is: (value: object) => boolean])[] = [
   ['Array', Array.isArray],
   ['Map', types.isMap],
@@ -18,8 +18,8 @@ const KINDS: readonly (readonly [name: string, is: (value: object) => boolean])[
 ];
 
 /**
- * Gives the objects of a fresh copy the prototypes of a realm. Native code makes copies of data in the host's realm, for which
- * `instanceof` is false in a simulated process. Returns the copy.
+ * Gives the objects of a fresh clone the prototypes of a realm, and returns the clone. Native code creates clones in
+ * the host's realm, so `instanceof` would otherwise fail in a simulated process.
  */
 export function adopt<T>(realm: Pick<YoungRealm, 'global' | 'requireBuiltin'>, copy: T): T {
   const seen = new Set<object>();
@@ -37,7 +37,9 @@ export function adopt<T>(realm: Pick<YoungRealm, 'global' | 'requireBuiltin'>, c
   return copy;
 }
 
-/** Prototype in the realm; undefined if the object has it already, or its class exists only once. */
+/**
+ * Returns the realm's prototype for a value, or undefined if it already has it or its class is shared by all realms.
+ */
 function prototypeFor(
   value: object,
   { global, requireBuiltin }: Pick<YoungRealm, 'global' | 'requireBuiltin'>,
@@ -49,7 +51,7 @@ function prototypeFor(
 
 function nameOf(value: object): string | undefined {
   if (Object.getPrototypeOf(value) === Object.prototype) return 'Object';
-  // The names of errors are those of their classes.
+  // An error's name identifies its built-in class.
   if (types.isNativeError(value))
     return /^(Eval|Range|Reference|Syntax|Type|URI)Error$/.exec(value.name)?.[0] ?? 'Error';
   if (types.isTypedArray(value)) return value[Symbol.toStringTag];

@@ -4,9 +4,9 @@ import { adopt as adoptCopy } from './adopt.ts';
 import { changed } from './lent.ts';
 import type { Owner } from './owner.ts';
 
-/** Time that a job takes on a thread of a real machine (ns): for random bytes, and for all else. */
-const DRAWS = 10_000;
-const COMPUTES = 100_000;
+/** Virtual duration of a thread pool job: generating random bytes, and any other job. */
+const RANDOM_JOB_NS = 10_000;
+const OTHER_JOB_NS = 100_000;
 
 /** Classes whose methods return bytes. */
 const RETURN_BYTES = [
@@ -20,10 +20,13 @@ const RETURN_BYTES = [
   'KeyObjectHandle',
 ] as const;
 
-/** `internalBinding('crypto')`: the real code, run synchronously instead of on the host's threads, with random numbers from the seed. */
+/**
+ * `internalBinding('crypto')`: the real binding, except that jobs run synchronously and random bytes come from the
+ * seed.
+ */
 export function crypto(owner: Owner, real: Binding): Binding {
   const adoptBytes = (value: unknown) => adopted(owner, value);
-  const adopt = (answer: unknown) => adoptCopy(owner.realm, answer);
+  const adopt = (result: unknown) => adoptCopy(owner.realm, result);
   const changes: Binding = {};
   for (const [name, base] of Object.entries(nativeBases(real)))
     changes[name] = (define: (base: unknown) => unknown) => define(base);
@@ -33,9 +36,9 @@ export function crypto(owner: Owner, real: Binding): Binding {
     changes.oneShotDigest = (...args: unknown[]) => adoptBytes(real.oneShotDigest(...args));
   for (const name of Object.getOwnPropertyNames(real))
     if (name.endsWith('Job') && typeof real[name] === 'function')
-      changes[name] = jobAtOnce(owner, real, name, (answer) => keysAdopted(adopt(answer), real, changes));
+      changes[name] = jobAtOnce(owner, real, name, (result) => keysAdopted(adopt(result), real, changes));
   changes.RandomBytesJob = randomBytesJob(owner, real);
-  // In newer versions native code keeps the parts of a key.
+  // In newer versions, native code stores a key's fields.
   if (real.getKeyObjectSlots !== undefined)
     changes.getKeyObjectSlots = (key: unknown) => keysAdopted(real.getKeyObjectSlots(key), real, changes);
   return changed(real, changes);
@@ -43,7 +46,7 @@ export function crypto(owner: Owner, real: Binding): Binding {
 
 let bases: Readonly<Record<string, Untyped>> | undefined;
 
-/** Base classes that native code makes only once in a thread: those that the host's library has. */
+/** Returns the base classes that native code creates only once per thread, taken from the host's library. */
 function nativeBases(real: Binding): Readonly<Record<string, Untyped>> {
   if (bases !== undefined) return bases;
   const { require } = internals();
@@ -60,14 +63,17 @@ function nativeBases(real: Binding): Readonly<Record<string, Untyped>> {
   return made;
 }
 
-/** Turns a Buffer of the host's realm, as native code makes them, into one of the process's, on the same memory. */
+/**
+ * Converts a Buffer of the host's realm, as native code returns it, to a Buffer of the process's realm on the same
+ * memory.
+ */
 function adopted({ realm }: Owner, value: unknown): unknown {
   if (!Buffer.isBuffer(value)) return value;
   const { FastBuffer } = realm.requireBuiltin!('internal/buffer');
   return new FastBuffer(value.buffer, value.byteOffset, value.length);
 }
 
-/** Makes a subclass of a native class whose methods pass what they return through `adopt`. */
+/** Subclasses a native class so that its methods pass their results through `adopt`. */
 function adopting(Native: Untyped, adopt: (value: unknown) => unknown): Untyped {
   const Adopting = class extends Native {} as Untyped;
   for (const name of Object.getOwnPropertyNames(Native.prototype)) {
@@ -80,23 +86,27 @@ function adopting(Native: Untyped, adopt: (value: unknown) => unknown): Untyped 
   return Adopting;
 }
 
-/** Gives keys that native code made, one or a pair, the class of this binding, which is the only one that the library accepts. */
-function keysAdopted(answer: unknown, real: Binding, { KeyObjectHandle }: Binding): unknown {
-  for (const one of Array.isArray(answer) ? answer : [answer])
+/**
+ * Gives a natively created key or key pair this binding's `KeyObjectHandle` class, the only one that the library
+ * accepts.
+ */
+function keysAdopted(result: unknown, real: Binding, { KeyObjectHandle }: Binding): unknown {
+  for (const one of Array.isArray(result) ? result : [result])
     if (one instanceof real.KeyObjectHandle) Object.setPrototypeOf(one, KeyObjectHandle.prototype);
-  return answer;
+  return result;
 }
 
-/** Jobs that make a key, or a pair. */
-const MAKES_KEY = /^SecretKeyGen(erate)?Job$/;
-const MAKES_PAIR = /KeyPairGenJob$/;
+/** Names of the jobs that generate a secret key or a key pair. */
+const SECRET_KEY_JOB = /^SecretKeyGen(erate)?Job$/;
+const KEY_PAIR_JOB = /KeyPairGenJob$/;
 
-/** Arguments of `generateKeyPairSync` for keys that are objects and not encoded. */
+/** The encoding arguments with which `generateKeyPairSync` returns key objects. */
 const NOT_ENCODED = [undefined, undefined, undefined, undefined, undefined, undefined] as const;
 
 /**
- * Arguments and conversion for jobs that make keys of `crypto.subtle`. In newer versions native code makes those itself, with a
- * promise of the host; here it makes plain keys synchronously, and the library's own class wraps them.
+ * Adapts a job that generates `crypto.subtle` keys, and returns null for other jobs. In newer versions, native code
+ * creates these keys itself and returns a promise of the host's realm. Instead, `args` makes the job generate plain
+ * keys synchronously, and `wrap` wraps them in the library's class.
  */
 function webKeys(
   { realm }: Owner,
@@ -104,16 +114,16 @@ function webKeys(
   given: readonly Untyped[],
 ): { readonly args: readonly unknown[]; wrap(made: Untyped): unknown } | null {
   const { InternalCryptoKey } = realm.requireBuiltin!('internal/crypto/keys');
-  if (MAKES_KEY.test(name)) {
+  if (SECRET_KEY_JOB.test(name)) {
     const [algorithm, usages, extractable] = given.slice(-3);
     const wrap = (key: unknown) => new InternalCryptoKey(key, algorithm, usages, extractable);
     return { args: given.slice(0, -3), wrap };
   }
-  if (!MAKES_PAIR.test(name)) return null;
+  if (!KEY_PAIR_JOB.test(name)) return null;
   const [algorithm, publicUsages, privateUsages, extractable] = given.slice(-4);
   const own = given.slice(0, -4);
   return {
-    // Plain keys have names in lower case: `ed25519`.
+    // Plain key types have lower-case names, such as `ed25519`.
     args: [...(name === 'NamedKeyPairGenJob' ? [own[0].toLowerCase()] : own), ...NOT_ENCODED],
     wrap: ([publicKey, privateKey]) =>
       Object.assign(new realm.global.Object(), {
@@ -123,8 +133,8 @@ function webKeys(
   };
 }
 
-/** Makes a job class that computes synchronously. The program gets the answer later in virtual time, as from a thread. */
-function jobAtOnce(owner: Owner, real: Binding, name: string, adopt: (answer: unknown) => unknown): Untyped {
+/** Creates a job class that computes synchronously, but delivers an asynchronous job's result later in virtual time. */
+function jobAtOnce(owner: Owner, real: Binding, name: string, adopt: (result: unknown) => unknown): Untyped {
   const Job: Untyped = real[name];
   return class extends Job {
     private readonly mode: unknown;
@@ -142,14 +152,14 @@ function jobAtOnce(owner: Owner, real: Binding, name: string, adopt: (answer: un
     run(): unknown {
       const [error, native] = super.run();
       const adopted = adopt(native);
-      const answer = error || this.keys === null ? adopted : this.keys.wrap(adopted);
-      if (this.mode === real.kCryptoJobSync) return [error, answer];
+      const result = error || this.keys === null ? adopted : this.keys.wrap(adopted);
+      if (this.mode === real.kCryptoJobSync) return [error, result];
       // Only newer versions have this mode.
       if (real.kCryptoJobWebCrypto !== undefined && this.mode === real.kCryptoJobWebCrypto)
         return new owner.realm.global.Promise((resolve: Untyped, reject: Untyped) =>
-          owner.later(COMPUTES, () => (error ? reject(error) : resolve(answer))),
+          owner.later(OTHER_JOB_NS, () => (error ? reject(error) : resolve(result))),
         );
-      owner.later(COMPUTES, () => owner.async.as(this, () => (this as Untyped).ondone(error, answer)));
+      owner.later(OTHER_JOB_NS, () => owner.async.as(this, () => (this as Untyped).ondone(error, result)));
       return undefined;
     }
   };
@@ -171,7 +181,9 @@ function randomBytesJob(owner: Owner, real: Binding): Untyped {
     run(): unknown {
       fillRandomly(this.bytes, owner.random);
       if (this.mode === real.kCryptoJobSync) return [undefined, undefined];
-      owner.later(DRAWS, () => owner.async.as(this, () => (this as Untyped).ondone(undefined, undefined)));
+      owner.later(RANDOM_JOB_NS, () =>
+        owner.async.as(this, () => (this as Untyped).ondone(undefined, undefined)),
+      );
       return undefined;
     }
   };

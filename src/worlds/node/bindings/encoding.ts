@@ -2,7 +2,10 @@ import type { Binding } from '../realm/internals.ts';
 import { changed } from './lent.ts';
 import type { Owner } from './owner.ts';
 
-/** `internalBinding('encoding_binding')`: `TextEncoder` returns a `Uint8Array` of the program's realm, as packages check by `instanceof`. */
+/**
+ * `internalBinding('encoding_binding')`: makes `TextEncoder` return a `Uint8Array` of the program's realm, because
+ * packages check it with `instanceof`.
+ */
 export function encoding({ realm }: Owner, real: Binding): Binding {
   const { Uint8Array: Bytes } = realm.global;
   return changed(real, { encodeUtf8String: (text: string) => new Bytes(real.encodeUtf8String(text)) });

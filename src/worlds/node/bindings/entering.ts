@@ -2,8 +2,8 @@ import type { Untyped } from '../realm/internals.ts';
 import type { Owner } from './owner.ts';
 
 /**
- * Lets callbacks that Node's library sets on native objects enter the process. The event loop of the host may call them, too; once the
- * process has ended they are dropped.
+ * Wraps the named callback properties of a native class so that the callbacks run inside `owner.enter`. The host's
+ * event loop may call them too. After the process has exited, they are not called.
  */
 export function entering(owner: Owner, { prototype }: Untyped, names: readonly string[]): void {
   for (const name of names) {

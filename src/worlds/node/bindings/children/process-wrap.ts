@@ -7,13 +7,16 @@ import type { Handle, Owner } from '../owner.ts';
 import { Referenced } from '../referenced.ts';
 import { type ChildEnd, startChild } from './start-child.ts';
 
-/** Time from the end of a process to the event `exit`: its last output and the ends of its connections come first. */
-const END = 40_000;
+/**
+ * Delay from a child's exit to the `exit` event, so that its last output and the closing of its connections arrive
+ * first.
+ */
+const EXIT_DELAY_NS = 40_000;
 
-/** `internalBinding('process_wrap')`: other programs run as simulated processes of the same machine. */
+/** `internalBinding('process_wrap')`: runs child processes as simulated processes on the same machine. */
 export function processWrap(owner: Owner, real: Binding): Binding {
   class Process extends Referenced implements Handle {
-    /** Undefined if it could not be started. */
+    /** Undefined if the child could not be started. */
     pid: number | undefined;
     onexit: ((code: number, signal: string) => void) | null = null;
     private child: Child | null = null;
@@ -22,7 +25,7 @@ export function processWrap(owner: Owner, real: Binding): Binding {
       return this.isRefed && this.child !== null;
     }
 
-    /** The newest versions give the options one by one. */
+    /** Recent versions of Node pass the options as separate arguments. */
     spawn(given: Untyped, ...more: readonly Untyped[]): number {
       const [args, cwd, envPairs, stdio, flags] = more;
       const options =
@@ -41,15 +44,15 @@ export function processWrap(owner: Owner, real: Binding): Binding {
     private ended({ code, signal }: ChildEnd): void {
       this.child = null;
       if (!owner.alive) return;
-      owner.later(END, () => {
+      owner.later(EXIT_DELAY_NS, () => {
         owner.handles.delete(this);
         this.onexit?.(signal === '' ? code : 0, signal);
       });
     }
 
     kill(signal: number): number {
-      const isThere = this.child !== null && owner.kernel.signal(this.pid!, signal);
-      return isThere ? OK : -constants.errno.ESRCH;
+      const exists = this.child !== null && owner.kernel.signal(this.pid!, signal);
+      return exists ? OK : -constants.errno.ESRCH;
     }
 
     close(closed?: () => void): void {

@@ -8,14 +8,17 @@ import type { Owner } from '../owner.ts';
 import { type ChildEnd, startChild } from './start-child.ts';
 import type { Stdio } from './stdio.ts';
 
-/** Output of a child that is awaited, from one descriptor. */
+/** The output collected from one descriptor of a child. */
 interface Output {
   readonly pieces: Uint8Array[];
   size: number;
   isOver: boolean;
 }
 
-/** `internalBinding('spawn_sync')`: a child that its process awaits, while the other processes go on. */
+/**
+ * `internalBinding('spawn_sync')`: blocks the calling process until the child exits, while other processes keep
+ * running.
+ */
 export function spawnSync(owner: Owner, real: Binding): Binding {
   const { kernel, realm } = owner;
   return changed(real, {
@@ -71,8 +74,8 @@ function giveInput(pipe: SocketPairEnd, { input }: Stdio): void {
   pipe.close();
 }
 
-/** Reads a pipe to its end, or until more than `most` bytes came: then `tooMuch` is called. */
-function collect(pipe: SocketPairEnd, most: number | undefined, tooMuch: () => void): Output {
+/** Reads a pipe until EOF. If it yields more than `maxBytes`, stops and calls `onOverflow`. */
+function collect(pipe: SocketPairEnd, maxBytes: number | undefined, onOverflow: () => void): Output {
   const output: Output = { pieces: [], size: 0, isOver: false };
   pipe.onReady = () => {
     while (pipe.isReadable && !output.isOver) {
@@ -81,9 +84,9 @@ function collect(pipe: SocketPairEnd, most: number | undefined, tooMuch: () => v
       else {
         output.pieces.push(got);
         output.size += got.length;
-        if (!most || output.size <= most) continue;
+        if (!maxBytes || output.size <= maxBytes) continue;
         output.isOver = true;
-        tooMuch();
+        onOverflow();
       }
     }
   };

@@ -12,20 +12,23 @@ import type { Owner } from '../owner.ts';
 import { refusal } from '../refused.ts';
 import { openStdio, printTo, type Stdio } from './stdio.ts';
 
-/** End of a child, as Node's library expects it. */
+/** A child's exit status, in the form that Node's library expects. */
 export interface ChildEnd {
   readonly code: number;
-  /** Name of the signal that ended it; empty if it ended by itself. */
+  /** Name of the terminating signal; empty after a normal exit. */
   readonly signal: string;
 }
 
 export interface ChildCallbacks {
-  /** Gets this process's end of each pipe. */
+  /** Receives the parent's end of each pipe. */
   connect(end: SocketPairEnd, stdio: Stdio, fd: number): void;
   ended(end: ChildEnd): void;
 }
 
-/** Starts a program with the options of `ChildProcess.spawn`. Returns an error number if there is no such program or folder. */
+/**
+ * Starts a program with the options of `ChildProcess.spawn`. Returns an errno if the program or its working directory
+ * does not exist.
+ */
 export function startChild(
   owner: Owner,
   options: Untyped,
@@ -41,7 +44,7 @@ export function startChild(
     throw refusal(owner, `child_process: ${found.refused}`);
   const inherited = openStdio(owner, options.stdio ?? [], connect);
   if (found === 'ENOENT') {
-    // Its pipes end at once.
+    // Close the child's ends of the pipes, so that the parent sees EOF.
     for (const end of inherited.values()) if (end instanceof SocketPairEnd) end.close();
     return errnoOf('ENOENT');
   }
@@ -54,14 +57,14 @@ export function startChild(
       onRefused: () => owner.refused(null),
       onExit({ code, signal, unsupported }) {
         if (unsupported !== undefined) owner.refusals.addOfChild(unsupported);
-        // The kernel keeps one byte of the code.
+        // An exit status has only 8 bits.
         ended({ code: code & 255, signal: signal === undefined ? '' : nameOf(signal) });
       },
     },
   );
 }
 
-/** Working folder of a new process: the given one, or else that of the process which starts it. An error number if there is none. */
+/** Resolves a child's working directory, which defaults to the parent's. Returns an errno if it does not exist. */
 function folderFor(owner: Owner, given: unknown): string | number {
   return given == null ? owner.group.cwd : orErrno(() => filesOf(owner).folderAt(String(given)));
 }

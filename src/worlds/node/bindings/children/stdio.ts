@@ -6,17 +6,17 @@ import { filesOf } from '../fs/process-files.ts';
 import type { Owner } from '../owner.ts';
 import { refusal } from '../refused.ts';
 
-/** Standard input, output or another descriptor of a new process, as Node's library asks for it. */
+/** One entry of the `stdio` option, as Node's library passes it to the binding. */
 export interface Stdio {
   readonly type: 'pipe' | 'overlapped' | 'ignore' | 'inherit' | 'fd' | 'wrap';
-  /** `Pipe` of the process that starts it, or a stream that it gives away. */
+  /** The parent's `Pipe`, or a stream handle to pass to the child. */
   readonly handle?: Untyped;
   readonly fd?: number;
-  /** Data for a process that is awaited. */
+  /** Input data, for `spawnSync`. */
   readonly input?: ArrayBufferView;
 }
 
-/** Opens the descriptors of a new process. `connect` gets this process's end of each pipe. */
+/** Opens the descriptors of a new process. `connect` receives the parent's end of each pipe. */
 export function openStdio(
   owner: Owner,
   all: readonly Stdio[],
@@ -27,9 +27,9 @@ export function openStdio(
   all.forEach((stdio, fd) => {
     const { type, handle, fd: own = fd } = stdio;
     if (type === 'pipe' || type === 'overlapped') {
-      const [here, there] = SocketPairEnd.pair(owner.kernel);
-      connect(here, stdio, fd);
-      opened.set(fd, there);
+      const [parentEnd, childEnd] = SocketPairEnd.pair(owner.kernel);
+      connect(parentEnd, stdio, fd);
+      opened.set(fd, childEnd);
     } else if (type === 'ignore') {
       opened.set(fd, open(files.disk, '/dev/null', constants.O_RDWR, 0));
     } else if (type === 'wrap') {
@@ -41,7 +41,7 @@ export function openStdio(
   return opened;
 }
 
-/** Writes text of the process itself, such as its last error, to one of its descriptors. */
+/** Writes output that the runtime produces for a process, such as its fatal error, to one of its descriptors. */
 export function printTo(file: OpenFile | SocketPairEnd | undefined, text: string): void {
   const bytes = Buffer.from(text);
   if (file instanceof SocketPairEnd) file.writeAll(bytes);

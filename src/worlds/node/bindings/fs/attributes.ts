@@ -7,13 +7,16 @@ import { requirePermission } from '../../files/permissions.ts';
 import { type FileCalls, fileCall } from './call.ts';
 import type { PathArgument, ProcessFiles } from './process-files.ts';
 
-/** Length of the array of numbers from which Node makes a `Stats`. */
+/** Length of the array from which Node builds a `Stats` object. */
 export const STATS_FIELDS = 18;
 
-/** Answer of statfs for a disk of 100 GB that is half full: type, block size, blocks, free, available, files, free files, fragment size. */
+/**
+ * The statfs result for a half-full 100 GB disk: type, block size, blocks, free, available, files, free files, fragment
+ * size.
+ */
 const FILE_SYSTEM = [0xef53, 4096, 25e6, 12.5e6, 12.5e6, 6.5e6, 6e6, 4096];
 
-/** Calls for the attributes of files. */
+/** Returns the file system calls that read and change file attributes. */
 export function attributeCalls(files: ProcessFiles): FileCalls {
   const at = (path: PathArgument, lastLink: LastLink = 'follow') =>
     find(files.disk.root, files.absolute(path), lastLink);
@@ -52,14 +55,14 @@ export function attributeCalls(files: ProcessFiles): FileCalls {
   };
 }
 
-/** Whether an error means that there is no such file, which differs between versions of Node. */
+/** Whether an error counts as a missing file for `throwIfNoEntry: false`. This differs between Node versions. */
 function isMissing(error: unknown, lastLink: LastLink): boolean {
   if (!(error instanceof FileError)) return false;
-  const sameForFiles = lastLink === 'follow' && Number.parseInt(process.versions.node, 10) >= 22;
-  return error.code === 'ENOENT' || (sameForFiles && error.code === 'ENOTDIR');
+  const includesNotDir = lastLink === 'follow' && Number.parseInt(process.versions.node, 10) >= 22;
+  return error.code === 'ENOENT' || (includesNotDir && error.code === 'ENOTDIR');
 }
 
-/** Numbers of a file's `Stats`. */
+/** Returns the numeric fields of a file's `Stats`. */
 export function statsOf(inode: Inode, bigint: boolean): Float64Array | BigInt64Array {
   const size = sizeOf(inode);
   const { id, mode, uid, gid, accessed, modified, changed, born } = inode;
@@ -71,10 +74,13 @@ export function statsOf(inode: Inode, bigint: boolean): Float64Array | BigInt64A
   return bigint ? BigInt64Array.from(fields, BigInt) : Float64Array.from(fields);
 }
 
-/** Device number of a machine's one disk. */
+/** Device number of a machine's only disk. */
 const DEVICE = 2049;
 
-/** Splits a time in ms, which is exact to a quarter of a microsecond, into seconds and nanoseconds. */
+/**
+ * Splits a time in ms into seconds and nanoseconds. It rounds to microseconds, since the input is precise only to 0.25
+ * µs.
+ */
 function timespec(ms: number): [number, number] {
   const seconds = Math.floor(ms / 1000);
   return [seconds, Math.round((ms - seconds * 1000) * 1000) * 1000];

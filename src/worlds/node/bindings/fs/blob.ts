@@ -7,19 +7,22 @@ import { callable, fileCall } from './call.ts';
 import { readAll } from './contents.ts';
 import { filesOf, type PathArgument } from './process-files.ts';
 
-/** `internalBinding('blob')`: the real one, except that `fs.openAsBlob` copies the simulated file, and results belong to the realm. */
+/**
+ * `internalBinding('blob')`: the real binding, except that `fs.openAsBlob` copies the simulated file and results belong
+ * to the program's realm.
+ */
 export function blob(owner: Owner, real: Binding): Binding {
   const files = filesOf(owner);
   const create = (path: PathArgument) => {
     const bytes = readAll(open(files.disk, files.absolute(path), constants.O_RDONLY, 0));
-    // The blob takes over the memory, so the length must be read before.
+    // Read the length first, because `createBlob` detaches the buffer.
     const { length } = bytes;
     return [real.createBlob([bytes], length), length];
   };
   const { Uint8Array: Bytes } = owner.realm.global;
   return changed(real, {
     createBlobFromFilePath: callable(files, fileCall('stat', 1, 'path', create)),
-    // An `ArrayBuffer` of the program's realm.
+    // Return an `ArrayBuffer` of the program's realm.
     concat: (parts: unknown) => new Bytes(new Uint8Array(real.concat(parts))).buffer,
   });
 }

@@ -8,15 +8,17 @@ import { isSyncing, type Outcome, outcomeOf } from './thread-pool.ts';
 
 /** A function of `internalBinding('fs')`. */
 export interface FileCall {
-  /** Number of arguments before the request, which says how the answer is returned. */
+  /** Number of arguments before the request argument, which selects how the result is returned. */
   readonly count: number;
-  /** Name in errors. */
+  /** The system call name for error messages. */
   readonly syscall: string;
-  /** Kind of its first arguments: a descriptor, which must be a number, or one or two paths, which errors name. */
+  /**
+   * The type of the leading arguments: a descriptor, which is validated, or one or two paths, which appear in errors.
+   */
   readonly subject: Subject;
-  /** Index of an argument that must be a number from 0 to 7, if there is one. */
+  /** Index of an access mode argument (0 to 7) to validate, if any. */
   readonly mode?: number;
-  /** Carries it out. May return a `Syncing`. Throws a `FileError` or `StepError`. */
+  /** Performs the call. May return a `Syncing`. Throws a `FileError` or `StepError`. */
   readonly run: (...args: Untyped[]) => unknown;
 }
 
@@ -36,15 +38,18 @@ export function fileCall(
 const MAX_DESCRIPTORS = 2 ** 31 - 1;
 
 /** Throws Node's error for a bad argument. Newer versions leave this check to C++. */
-function requireInteger({ realm }: Owner, value: unknown, name: string, most: number): void {
-  if (Number.isInteger(value) && (value as number) >= 0 && (value as number) <= most) return;
-  realm.requireBuiltin!('internal/validators').validateInteger(value, name, 0, most);
+function requireInteger({ realm }: Owner, value: unknown, name: string, max: number): void {
+  if (Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max) return;
+  realm.requireBuiltin!('internal/validators').validateInteger(value, name, 0, max);
 }
 
-/** Time of a system call that needs no disk. */
+/** Latency of a system call that does not touch the disk. */
 const SYSCALL: Latency = { base: 2_000, tail: 3_000 };
 
-/** Makes the function that Node's library calls. It answers synchronously, by a promise, or by the callback of a request. */
+/**
+ * Creates the function that Node's library calls. It returns its result synchronously, as a promise, or through the
+ * request's callback.
+ */
 export function callable(files: ProcessFiles, call: FileCall): Untyped {
   const { owner, pool } = files;
   const { kUsePromises } = internals().binding('fs');
@@ -61,7 +66,7 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
       const outcome = isFree ? outcomeOf(act) : unlessCutOff(files, act);
       if ('value' in outcome) return outcome.value;
       const error = fault(outcome.error) as Untyped;
-      // Older versions pass an object for some errors.
+      // Older versions pass a context object to receive the error.
       const context = args[call.count + 1];
       if (typeof context !== 'object' || context === null)
         throw withStackOf(callee, error, owner.realm.global);
@@ -83,7 +88,10 @@ export function callable(files: ProcessFiles, call: FileCall): Untyped {
   return callee;
 }
 
-/** A synchronous call of a function whose host has crashed fails, and has no effect unless it began before. */
+/**
+ * Performs a synchronous call, which fails with EIO if the calling function's host has crashed. The call takes effect
+ * only if it began before the crash.
+ */
 function unlessCutOff(files: ProcessFiles, act: () => unknown): Outcome {
   const isCutOff = files.takesTime ? files.owner.cutOff?.() : undefined;
   if (isCutOff === undefined) return atOnce(files, act);
@@ -91,7 +99,7 @@ function unlessCutOff(files: ProcessFiles, act: () => unknown): Outcome {
   return isCutOff() ? { error: new FileError('EIO') } : outcome;
 }
 
-/** Carries out a synchronous call: the process waits for it, also until a sync is done. */
+/** Performs a synchronous call. The process blocks for its duration, including any sync to disk. */
 function atOnce({ owner, takesTime }: ProcessFiles, act: () => unknown): Outcome {
   if (!takesTime) return outcomeOf(act);
   owner.clock.work(drawLatency(SYSCALL, owner.random));
@@ -118,7 +126,7 @@ function namesOf({ syscall, subject }: FileCall, args: readonly PathArgument[]):
   };
 }
 
-/** Makes the stack of an error begin at the caller of `callee`. */
+/** Makes an error's stack start at the caller of `callee`. */
 function withStackOf(callee: Untyped, error: Untyped, global: Untyped): unknown {
   if (error instanceof global.Error) global.Error.captureStackTrace(error, callee);
   return error;
