@@ -4,16 +4,16 @@ import { changed } from './lent.ts';
 import type { Handle, Owner } from './owner.ts';
 
 /**
- * `internalBinding('http_parser')`: the real parser. The list of connections by which servers end slow requests would read the
- * host's clock, so it is replaced by one in virtual time.
+ * `internalBinding('http_parser')`: the real parser. `ConnectionsList`, which servers use to time out slow requests,
+ * would read the host's clock, so it is reimplemented in virtual time.
  */
 export function httpParser(owner: Owner, real: Binding): Binding {
   const { HTTPParser: Native } = real;
   const { kOnMessageBegin, kOnHeaders, kOnHeadersComplete, kOnMessageComplete } = Native;
   const { clock, handles, realm } = owner;
-  /** Copies arrays of native code into the realm, so that they compare equal with the program's. */
+  /** Copies a native array into the realm, so that it compares equal to the program's arrays. */
   const ofRealm = (value: unknown) => (Array.isArray(value) ? realm.global.Array.from(value) : value);
-  /** Present time, ms, but never 0, which means that no message is under way. */
+  /** Returns the current time in ms, but never 0, which means that no message is in progress. */
   const now = () => clock.loopTime() || 1;
 
   class ConnectionsList {
@@ -31,11 +31,11 @@ export function httpParser(owner: Owner, real: Binding): Binding {
       return this.all().filter(({ since }) => since !== 0);
     }
 
-    /** Removes and returns the parsers whose headers, or whole requests, have taken longer than so many ms. */
+    /** Removes and returns the parsers that exceeded the timeout for headers or for the whole request, both in ms. */
     expired(headers: number, request: number): HTTPParser[] {
       const late = this.active().filter(({ since, hasHeaders }) => {
-        const took = now() - since;
-        return (headers > 0 && !hasHeaders && took > headers) || (request > 0 && took > request);
+        const elapsed = now() - since;
+        return (headers > 0 && !hasHeaders && elapsed > headers) || (request > 0 && elapsed > request);
       });
       for (const parser of late) this.parsers.delete(parser);
       return late;
@@ -44,7 +44,7 @@ export function httpParser(owner: Owner, real: Binding): Binding {
 
   class HTTPParser extends Native implements Handle {
     readonly keepsAlive = false;
-    /** Beginning of the message under way, ms; 0 if there is none. */
+    /** Start time of the current message in ms, or 0 if there is none. */
     since = 0;
     hasHeaders = false;
     private list: ConnectionsList | undefined;
@@ -77,12 +77,18 @@ export function httpParser(owner: Owner, real: Binding): Binding {
       });
     }
 
-    initialize(type: number, resource: object, most = 0, lenient = 0, list?: ConnectionsList): unknown {
+    initialize(
+      type: number,
+      resource: object,
+      maxHeaderSize = 0,
+      lenient = 0,
+      list?: ConnectionsList,
+    ): unknown {
       this.list = list;
       list?.parsers.add(this);
       this.since = list ? now() : 0;
       this.hasHeaders = false;
-      return super.initialize(type, resource, most, lenient);
+      return super.initialize(type, resource, maxHeaderSize, lenient);
     }
 
     remove(): void {

@@ -5,28 +5,31 @@ import { entering } from './entering.ts';
 import { changed } from './lent.ts';
 import type { Handle, Owner } from './owner.ts';
 
-/** Functions of a process's library that native code calls. */
+/** The functions of a process's library that native code calls. */
 interface Callbacks {
   readonly owner: Owner;
   functions: readonly Untyped[];
 }
 
-/** Open sessions of all processes, with their machines. They need the event loop of the host, which stands still while a simulated process blocks. */
+/**
+ * The open sessions of all processes, with their machines. Sessions need the host's event loop, which does not run
+ * while a simulated process blocks.
+ */
 const open = new Map<object, Kernel>();
 
-/** Whether any session is open. Those that earlier runs in this thread have left open don't count. */
+/** Whether any session is open, ignoring sessions left over from earlier runs in this thread. */
 export function hasHttp2(): boolean {
   for (const [session, machine] of open) if (machine.isOver) open.delete(session);
   return open.size > 0;
 }
 
-/** Callbacks for each native session and stream, by the process that made it. */
+/** Maps each native session and stream to the callbacks of the process that created it. */
 const callbacksOf = new WeakMap<object, Callbacks>();
 let isHooked = false;
 
 /**
- * `internalBinding('http2')`: the real protocol code. Its callbacks can be registered only once in a thread, so they are forwarded
- * to the process that has the session.
+ * `internalBinding('http2')`: the real protocol code. Its callbacks can be registered only once per thread, so they are
+ * forwarded to the process that owns the session.
  */
 export function http2(owner: Owner, real: Binding): Binding {
   const own: Callbacks = { owner, functions: [] };
@@ -50,7 +53,7 @@ export function http2(owner: Owner, real: Binding): Binding {
 
     request(...args: unknown[]): unknown {
       const stream = super.request(...args);
-      // The answer may also be the number of an error.
+      // On failure, the result is an error number.
       if (typeof stream === 'object') callbacksOf.set(stream, own);
       return stream;
     }
@@ -71,7 +74,9 @@ export function http2(owner: Owner, real: Binding): Binding {
   });
 }
 
-/** Makes callback number `i` of native code. It is called on a session or a stream; a new stream comes as an argument. */
+/**
+ * Creates native callback number `i`. `this` is a session or a stream; a new stream is passed as the first argument.
+ */
 function forwarded(i: number) {
   return function (this: Untyped, ...args: Untyped[]): unknown {
     const callbacks = callbacksOf.get(this);
@@ -87,7 +92,10 @@ function forwarded(i: number) {
   };
 }
 
-/** Gives pushed streams the callbacks of the stream that they belong to. Native code makes both, so there is one class for all processes. */
+/**
+ * Makes pushed streams inherit the callbacks of their parent stream. This patches the prototype that all processes
+ * share, because native code creates the streams.
+ */
 function followPushes(streams: Untyped): void {
   const { pushPromise } = streams;
   streams.pushPromise = function (this: object, ...args: unknown[]): unknown {
@@ -98,7 +106,7 @@ function followPushes(streams: Untyped): void {
   };
 }
 
-/** Gives headers and bytes the classes of the program, so that they compare equal with its own. */
+/** Gives headers and bytes the classes of the program's realm, so that they compare equal to the program's values. */
 function ofRealm({ realm }: Owner, value: unknown): unknown {
   return Array.isArray(value) || ArrayBuffer.isView(value) ? adopt(realm, value) : value;
 }

@@ -38,15 +38,15 @@ import { tls } from './tls.ts';
 import { webStorage } from './web-storage.ts';
 import { zlib } from './zlib.ts';
 
-type Maker = (owner: Owner, real: Binding) => Binding;
+type BindingFactory = (owner: Owner, real: Binding) => Binding;
 
-/** Bindings that are made for the simulation. */
-const MADE: Readonly<Record<string, Maker>> = {
-  // Its setters change V8's present context and no setting of the host.
+/** Factories of the simulated bindings. */
+const MADE: Readonly<Record<string, BindingFactory>> = {
+  // Its setters are safe: they change only V8's current context, not a setting of the host.
   async_context_frame: (_, real) => ({ ...real }),
   async_wrap: asyncWrap,
   blob,
-  // The host's library removes this function after its own use.
+  // The host's library deletes this function after using it.
   buffer: (_, real) => changed(real, { setBufferPrototype() {} }),
   cares_wrap: names,
   fs: (owner, real) => withModuleLookups(owner, fs(owner, real)),
@@ -72,7 +72,7 @@ const MADE: Readonly<Record<string, Maker>> = {
   http_parser: httpParser,
   inspector,
   js_stream: jsStream,
-  // Messages between processes, in newer versions.
+  // Serializes IPC messages in newer versions.
   ipc_serdes: ({ realm }, real) =>
     changed(real, { deserialize: (bytes: unknown) => adopt(realm, real.deserialize(bytes)) }),
   messaging,
@@ -94,7 +94,9 @@ const MADE: Readonly<Record<string, Maker>> = {
   zlib,
 };
 
-/** Bindings that packages may load, but not use: the error has this name. To support one, add it to `MADE`. */
+/**
+ * Bindings that packages may load but not use, with the feature name for the error. To support one, add it to `MADE`.
+ */
 const UNUSABLE: Readonly<Record<string, string>> = {
   heap_utils: 'a heap snapshot',
   locks: 'navigator.locks',
@@ -104,7 +106,7 @@ const UNUSABLE: Readonly<Record<string, string>> = {
   watchdog: 'a watchdog',
 };
 
-/** Real bindings that only compute, and have no access to the machine. */
+/** Bindings that are used unchanged, because they only compute and do not access the machine. */
 const LENT = new Set([
   'block_list',
   'cjs_lexer',
@@ -123,7 +125,9 @@ const LENT = new Set([
   'wasm_web_api',
 ]);
 
-/** Makes `internalBinding(name)` for Node's library in a simulated process. No binding leads to the host. */
+/**
+ * Implements `internalBinding(name)` for Node's library in a simulated process. No binding gives access to the host.
+ */
 export function bindingFor(name: string, owner: Owner): Binding {
   // Not accessible even with `--expose-internals`.
   if (name === 'internal_only_v8') return { queryObjects: () => [] };

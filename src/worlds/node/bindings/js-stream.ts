@@ -4,13 +4,13 @@ import { entering } from './entering.ts';
 import { changed } from './lent.ts';
 import type { Owner } from './owner.ts';
 
-/** Functions of Node's library that native code calls to read and write, as TLS and HTTP/2 do. */
+/** The library functions through which native code, such as TLS and HTTP/2, reads and writes. */
 const CALLBACKS = ['isClosing', 'onreadstart', 'onreadstop', 'onshutdown', 'onwrite'] as const;
 
-/** Methods of a socket's handle that TLS and HTTP/2 pass on to it. */
-const OF_SOCKET = ['getpeername', 'getsockname', 'ref', 'setKeepAlive', 'setNoDelay', 'unref'] as const;
+/** Methods that TLS and HTTP/2 forward to the underlying socket's handle. */
+const SOCKET_METHODS = ['getpeername', 'getsockname', 'ref', 'setKeepAlive', 'setNoDelay', 'unref'] as const;
 
-/** `internalBinding('js_stream')`: the real code, through which TLS and HTTP/2 reach the sockets of the simulation. */
+/** `internalBinding('js_stream')`: the real binding, through which TLS and HTTP/2 use simulated sockets. */
 export function jsStream(owner: Owner, real: Binding): Binding {
   class JSStream extends real.JSStream {
     constructor() {
@@ -20,7 +20,7 @@ export function jsStream(owner: Owner, real: Binding): Binding {
   }
   entering(owner, JSStream, CALLBACKS);
   const { owner_symbol: socket } = owner.realm.internalBinding!('symbols');
-  for (const name of OF_SOCKET)
+  for (const name of SOCKET_METHODS)
     JSStream.prototype[name] = function (this: Untyped, ...args: unknown[]): unknown {
       return this[socket].stream._handle?.[name]?.(...args);
     };

@@ -3,17 +3,18 @@ import type { Binding } from '../realm/internals.ts';
 /** Names of functions that would change settings of the host. */
 const CHANGES_HOST = /^(set[A-Z]|setup)/;
 
-/** Copies a real binding, without the functions that would change settings of the host. */
+/** Copies a real binding, replacing the functions that would change the host's settings with no-ops. */
 export function lent(real: Binding): Binding {
   const copy: Binding = {};
   for (const name of Reflect.ownKeys(real)) {
-    const own = Object.getOwnPropertyDescriptor(real, name)!;
-    const isSetter = typeof name === 'string' && CHANGES_HOST.test(name) && typeof own.value === 'function';
+    const descriptor = Object.getOwnPropertyDescriptor(real, name)!;
+    const isSetter =
+      typeof name === 'string' && CHANGES_HOST.test(name) && typeof descriptor.value === 'function';
     Object.defineProperty(copy, name, {
-      ...own,
+      ...descriptor,
       ...(isSetter ? { value: () => {} } : {}),
       configurable: true,
-      ...('value' in own ? { writable: true } : {}),
+      ...('value' in descriptor ? { writable: true } : {}),
     });
   }
   return copy;

@@ -6,7 +6,7 @@ import type { Owner } from './owner.ts';
 import { MEMORY } from './process/process-methods.ts';
 import { refusedClass } from './refused.ts';
 
-/** `internalBinding('errors')`: uncaught errors that the library reports, and the text of stacks. */
+/** `internalBinding('errors')`: reporting of uncaught errors, and formatting of stacks. */
 export function errors(owner: Owner, real: Binding): Binding {
   return changed(real, {
     setPrepareStackTraceCallback: (describe: Untyped) => owner.setStackDescriber(describe),
@@ -14,7 +14,7 @@ export function errors(owner: Owner, real: Binding): Binding {
       owner.fail(error, isRejection);
       if (!owner.alive) owner.exit(1);
     },
-    // V8 knows plain objects only in the realm of this function.
+    // V8 recognizes plain objects only if they belong to the native function's realm.
     noSideEffectsToString(value: Untyped) {
       const text = real.noSideEffectsToString(value);
       return text === '[object Object]' && value.constructor?.name ? `#<${value.constructor.name}>` : text;
@@ -22,11 +22,14 @@ export function errors(owner: Owner, real: Binding): Binding {
   });
 }
 
-/** Types of descriptors. Standard outputs are files, so that they are written synchronously. Newer versions use numbers. */
+/**
+ * Handle types, by name and, for newer versions, by number. stdout and stderr are files, so that writes are
+ * synchronous.
+ */
 const FILE = { name: 'FILE', number: 3 } as const;
 const PIPE = { name: 'PIPE', number: 4 } as const;
 
-/** `internalBinding('util')`: outputs that are files, and built-in modules of the realm. */
+/** `internalBinding('util')`: reports standard streams as files, and loads built-in modules from the realm. */
 export function util(owner: Owner, real: Binding): Binding {
   const { realm } = owner;
   const isNamed = typeof real.guessHandleType === 'function' && typeof real.guessHandleType(1) === 'string';
@@ -36,7 +39,7 @@ export function util(owner: Owner, real: Binding): Binding {
       return isNamed ? name : number;
     },
     sleep() {},
-    // The real one sees the simulator, which is a package itself, and hides warnings.
+    // The real function would see the simulator's frames, which are in node_modules, and suppress warnings.
     isInsideNodeModules(depth = 10) {
       const { stack } = new realm.global.Error();
       const frames = String(stack)
@@ -44,7 +47,7 @@ export function util(owner: Owner, real: Binding): Binding {
         .slice(1, depth + 1);
       return frames.some((frame) => /[\\/]node_modules[\\/]/.test(frame));
     },
-    // Native in newer versions, where it would crash in a simulated realm.
+    // Newer versions implement this natively, which would crash in a simulated realm.
     defineLazyProperties(target: object, id: Untyped, names: readonly string[], enumerable = true) {
       // In some calls `id` maps each name to a whole module.
       const load = (name: string) =>
@@ -70,7 +73,7 @@ export function terminal(owner: Owner, real: Binding): Binding {
   return changed(real, { isTTY: () => false, TTY: refusedClass(owner, 'a terminal') });
 }
 
-/** `internalBinding('serdes')`: `v8.deserialize` gives the realm's own objects. */
+/** `internalBinding('serdes')`: makes `v8.deserialize` return objects of the program's realm. */
 export function serdes({ realm }: Owner, real: Binding): Binding {
   return changed(real, {
     Deserializer: class extends real.Deserializer {
@@ -81,7 +84,7 @@ export function serdes({ realm }: Owner, real: Binding): Binding {
   });
 }
 
-/** `internalBinding('v8')`: a heap that is always the same. */
+/** `internalBinding('v8')`: constant heap statistics. */
 export function v8(_: Owner, real: Binding): Binding {
   const { heapStatisticsBuffer, heapCodeStatisticsBuffer, heapSpaceStatisticsBuffer } = real;
   const steady = (buffer: Float64Array) => buffer.slice().fill(MEMORY.used);

@@ -8,23 +8,23 @@ import { step } from './errors.ts';
 import { type PathArgument, type ProcessFiles, textOf } from './process-files.ts';
 import { Syncing } from './thread-pool.ts';
 
-/** Calls for the contents of files. */
+/** Returns the file system calls that read and write file contents. */
 export function contentCalls(files: ProcessFiles): FileCalls {
   const sync = (dataOnly: boolean) => (fd: number) => new Syncing(files.file(fd), { dataOnly });
   const write = (fd: number, bytes: Uint8Array, position: Position) => {
     const file = files.file(fd);
-    const value = writeSome(files, file, bytes, placeOf(position));
+    const value = writeSome(files, file, bytes, offsetOf(position));
     return file.syncsWrites ? new Syncing(file, { value }) : value;
   };
   return {
     open: fileCall('open', 3, 'path', (path, flags, mode) => files.open(path, flags, mode)),
     close: fileCall('close', 1, 'fd', (fd) => files.close(fd)),
     read: fileCall('read', 5, 'fd', (fd, buffer, offset, length, position) =>
-      files.file(fd).read(bytesOf(buffer).subarray(offset, offset + length), placeOf(position)),
+      files.file(fd).read(bytesOf(buffer).subarray(offset, offset + length), offsetOf(position)),
     ),
     readBuffers: fileCall('read', 3, 'fd', (fd, buffers: readonly ArrayBufferView[], position) => {
       const whole = new Uint8Array(buffers.reduce((sum, { byteLength }) => sum + byteLength, 0));
-      const count = files.file(fd).read(whole, placeOf(position));
+      const count = files.file(fd).read(whole, offsetOf(position));
       let from = 0;
       for (const buffer of buffers) {
         const end = Math.min(count, from + buffer.byteLength);
@@ -61,21 +61,21 @@ export function contentCalls(files: ProcessFiles): FileCalls {
   };
 }
 
-/** Position for a read or write. Negative or missing: that of the open file. */
+/** The offset of a read or write. A negative or missing value means the file's current position. */
 type Position = number | bigint | null | undefined;
 
-function placeOf(position: Position): number | null {
+function offsetOf(position: Position): number | null {
   // After a short write, a `WriteStream` without a position passes NaN.
   return position == null || position < 0 || Number.isNaN(position) ? null : Number(position);
 }
 
-/** Piece size of long writes (bytes). A process that is killed between two pieces leaves the first part of its data in the file. */
-const LONG = 65_536;
+/** Long writes are split into pieces of this size. A process killed between two pieces leaves a partial write. */
+const PIECE_BYTES = 65_536;
 
-/** Writes as many bytes as fit on the disk, and returns their number. */
+/** Writes as many bytes as fit on the disk, and returns the count. */
 function writeSome(files: ProcessFiles, file: OpenFile, bytes: Uint8Array, at: number | null): number {
   for (let done = 0; ; files.nextCall()) {
-    const piece = bytes.subarray(done, done + LONG);
+    const piece = bytes.subarray(done, done + PIECE_BYTES);
     const count = file.write(piece, at === null ? null : at + done);
     done += count;
     if (count < piece.length || done === bytes.length) return done;
@@ -88,7 +88,7 @@ export function writeAll(files: ProcessFiles, file: OpenFile, bytes: Uint8Array,
   file.writeFully(bytes.subarray(done), at === null ? null : at + done);
 }
 
-/** Calls `use` with an open file, given by its descriptor, or by a path for which it is opened and closed. */
+/** Calls `use` with an open file. `path` is either a descriptor, or a path that is opened and then closed. */
 function withFile<T>(
   files: ProcessFiles,
   path: PathArgument | number,
@@ -100,15 +100,15 @@ function withFile<T>(
   const fd = step({ syscall: 'open', path: textOf(path) }, () => files.open(path, flags, mode));
   try {
     files.nextCall();
-    const answer = use(files.file(fd));
+    const result = use(files.file(fd));
     files.nextCall();
-    return answer;
+    return result;
   } finally {
     files.close(fd);
   }
 }
 
-/** Reads a file from its position to its end. */
+/** Reads a file from its current position to its end. */
 export function readAll(file: OpenFile): Uint8Array {
   const { data } = file.inode;
   if (isDirectory(file.inode)) throw new FileError('EISDIR');
@@ -118,21 +118,21 @@ export function readAll(file: OpenFile): Uint8Array {
   return bytes;
 }
 
-/** Reads all that comes through a pipe, until the other end is closed. */
+/** Reads a pipe until EOF. */
 function readPipe(file: OpenFile): Uint8Array {
   const pieces: Uint8Array[] = [];
   for (;;) {
-    const piece = new Uint8Array(LONG);
+    const piece = new Uint8Array(PIECE_BYTES);
     const count = file.read(piece, null);
     if (count === 0) return Buffer.concat(pieces);
     pieces.push(piece.subarray(0, count));
   }
 }
 
-/** Piece size of copies (bytes): between two pieces other events may happen. */
+/** Copies proceed in pieces of this many bytes. Other events can happen between pieces. */
 const CHUNK = 2 ** 20;
 
-/** Copies a file as libuv does: the new one gets the mode of the old one. */
+/** Copies a file as libuv does, including its mode. */
 export function copyFile(files: ProcessFiles, from: PathArgument, to: PathArgument, mode: number): void {
   const { COPYFILE_EXCL, COPYFILE_FICLONE_FORCE, O_CREAT, O_EXCL, O_RDONLY, O_WRONLY } = constants;
   if ((mode & COPYFILE_FICLONE_FORCE) !== 0) throw new FileError('ENOTSUP');

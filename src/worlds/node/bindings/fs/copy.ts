@@ -18,12 +18,12 @@ export interface CopyOptions {
   readonly mode?: number;
 }
 
-/** Error of `fs.cpSync`, as Node's C++ throws it: with a code only. */
+/** Creates an error of `fs.cpSync` as Node's C++ does, with a `code` and no other fields. */
 function copyError({ owner }: ProcessFiles, code: string, message: string): Error {
   return Object.assign(new owner.realm.global.Error(message), { code });
 }
 
-/** Checks that a copy is possible, and makes the folder for it. */
+/** Validates a copy and creates the target's parent directory. */
 export function checkCopy(
   files: ProcessFiles,
   from: PathArgument,
@@ -36,17 +36,17 @@ export function checkCopy(
   const link = dereference ? 'follow' : 'keep';
   const names = { syscall: dereference ? 'stat' : 'lstat', path: source };
   const inode = step(names, () => find(disk.root, files.absolute(source), link));
-  const there = existing(files, target, link);
+  const existingTarget = existing(files, target, link);
   const refuse = (code: string, message: string): never => {
     throw copyError(files, `ERR_FS_${code}`, message);
   };
   const isFolder = isDirectory(inode);
-  if (there !== null) {
+  if (existingTarget !== null) {
     if (existing(files, target) === find(disk.root, files.absolute(source)))
       refuse('CP_EINVAL', `src and dest cannot be the same ${target}`);
-    if (isFolder && !isDirectory(there))
+    if (isFolder && !isDirectory(existingTarget))
       refuse('CP_DIR_TO_NON_DIR', `Cannot overwrite non-directory ${target} with directory ${source}`);
-    if (!isFolder && isDirectory(there))
+    if (!isFolder && isDirectory(existingTarget))
       refuse('CP_NON_DIR_TO_DIR', `Cannot overwrite directory ${target} with non-directory ${source}`);
   }
   const shown = source.endsWith('/') ? source : `${source}/`;
@@ -57,7 +57,7 @@ export function checkCopy(
   makeFolders(files, dirname(files.absolute(target)));
 }
 
-/** Copies the contents of a folder into another, which is made if it is missing. */
+/** Copies the contents of a directory into another, which is created if needed. */
 export function copyFolder(
   files: ProcessFiles,
   from: PathArgument,
@@ -82,14 +82,14 @@ function copyEntry(files: ProcessFiles, from: string, to: string, options: CopyO
     copyFolder(files, from, to, options);
     return;
   }
-  const { inode: there } = lookup(disk.root, to, 'keep');
+  const { inode: existingTarget } = lookup(disk.root, to, 'keep');
   if (inode.target !== null) {
-    if (there !== null) unlink(disk, to);
+    if (existingTarget !== null) unlink(disk, to);
     const target = readlink(disk, from);
     symlink(disk, options.verbatimSymlinks ? target : resolve(dirname(from), target), to);
     return;
   }
-  if (there !== null && !options.force) {
+  if (existingTarget !== null && !options.force) {
     if (!options.errorOnExist) return;
     throw copyError(
       files,
@@ -100,7 +100,7 @@ function copyEntry(files: ProcessFiles, from: string, to: string, options: CopyO
   overwrite(files, from, to, options.mode ?? 0, options.preserveTimestamps);
 }
 
-/** Copies a file, and replaces one that is there. */
+/** Copies a file, replacing any existing target. */
 export function overwrite(
   files: ProcessFiles,
   from: PathArgument,
@@ -134,10 +134,11 @@ function existing(files: ProcessFiles, path: string, lastLink: LastLink = 'follo
   }
 }
 
-/** Whether a path, whose end may not exist yet, is within a folder. */
+/** Whether a path, which need not exist yet, is inside a directory. */
 function isBelow(files: ProcessFiles, path: string, folder: Inode): boolean {
-  let above = files.absolute(path);
-  while (existing(files, above) === null) above = dirname(above);
-  for (let at: Untyped = existing(files, above); at !== null; at = at.parent) if (at === folder) return true;
+  let ancestor = files.absolute(path);
+  while (existing(files, ancestor) === null) ancestor = dirname(ancestor);
+  for (let at: Untyped = existing(files, ancestor); at !== null; at = at.parent)
+    if (at === folder) return true;
   return false;
 }

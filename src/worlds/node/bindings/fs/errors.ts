@@ -3,14 +3,14 @@ import { internals } from '../../realm/internals.ts';
 import { errnoOf } from '../errno.ts';
 import type { Owner } from '../owner.ts';
 
-/** Names in the error of a failed call. */
+/** The system call and paths that an error message names. */
 export interface CallNames {
   readonly syscall: string;
   readonly path?: string | undefined;
   readonly dest?: string | undefined;
 }
 
-/** `FileError` of one of the system calls that a function of Node consists of. */
+/** A `FileError` from one of the several system calls that a Node function makes. */
 export class StepError extends Error {
   readonly code: FileErrorCode;
   readonly names: CallNames;
@@ -22,7 +22,7 @@ export class StepError extends Error {
   }
 }
 
-/** Calls `act` as one of several system calls; its error has the names of this one. */
+/** Runs `act` as one system call of a larger operation. An error is labelled with `names`. */
 export function step<T>(names: CallNames, act: () => T): T {
   try {
     return act();
@@ -31,7 +31,7 @@ export function step<T>(names: CallNames, act: () => T): T {
   }
 }
 
-/** Answer of `act`, or the number of the `FileError` that it throws. */
+/** Returns the result of `act`, or the errno of the `FileError` that it throws. */
 export function orErrno<T>(act: () => T): T | number {
   try {
     return act();
@@ -41,7 +41,7 @@ export function orErrno<T>(act: () => T): T | number {
   }
 }
 
-/** Turns a `FileError` into the error that Node's C++ makes for a program. Other errors stay as they are. */
+/** Converts a `FileError` or `StepError` to the error that Node's C++ would throw. Returns other errors unchanged. */
 export function errorFor({ realm }: Owner, error: unknown, call: CallNames): unknown {
   if (!(error instanceof FileError || error instanceof StepError)) return error;
   const { syscall, path, dest } = error instanceof StepError ? error.names : call;
@@ -49,9 +49,9 @@ export function errorFor({ realm }: Owner, error: unknown, call: CallNames): unk
   const errno = errnoOf(code);
   const [, text] = internals().binding('uv').getErrorMap().get(errno);
   const where = path === undefined ? '' : ` '${path}'${dest === undefined ? '' : ` -> '${dest}'`}`;
-  const made = new realm.global.Error(`${code}: ${text}, ${syscall}${where}`);
-  Object.assign(made, { errno, code, syscall });
-  if (path !== undefined) made.path = path;
-  if (dest !== undefined) made.dest = dest;
-  return made;
+  const converted = new realm.global.Error(`${code}: ${text}, ${syscall}${where}`);
+  Object.assign(converted, { errno, code, syscall });
+  if (path !== undefined) converted.path = path;
+  if (dest !== undefined) converted.dest = dest;
+  return converted;
 }

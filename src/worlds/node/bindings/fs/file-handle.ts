@@ -2,7 +2,7 @@ import { internals, type Untyped } from '../../realm/internals.ts';
 import { callable, fileCall } from './call.ts';
 import type { ProcessFiles } from './process-files.ts';
 
-/** Makes the class of the native handles in `fs.promises`. */
+/** Creates the native handle class behind `fs.promises` file handles. */
 export function fileHandleClass(files: ProcessFiles): Untyped {
   const { kUsePromises } = internals().binding('fs');
   const close = callable(
@@ -13,7 +13,7 @@ export function fileHandleClass(files: ProcessFiles): Untyped {
   return class FileHandle {
     fd: number;
     onread?: Untyped;
-    /** Position at which a stream of it reads next, and the bytes that are left. */
+    /** The next read position when the file is streamed, and the number of bytes remaining. */
     private at: number | null;
     private left: number;
 
@@ -38,9 +38,9 @@ export function fileHandleClass(files: ProcessFiles): Untyped {
       return fd;
     }
 
-    /** Reads the next bytes for a stream; none at its end. */
-    readChunk(most: number): Uint8Array {
-      const bytes = new Uint8Array(Math.min(most, this.left));
+    /** Reads the next chunk for a stream. Returns an empty array at the end. */
+    readChunk(maxBytes: number): Uint8Array {
+      const bytes = new Uint8Array(Math.min(maxBytes, this.left));
       const count = files.file(this.fd).read(bytes, this.at);
       if (this.at !== null) this.at += count;
       this.left -= count;

@@ -9,7 +9,10 @@ import { EmptyPipe } from './thread-pool.ts';
 
 const { O_RDONLY, O_RDWR, O_WRONLY } = constants;
 
-/** Opens what a process has from its beginning: the files and pipes of the process that has started it, or else the outputs of its machine. */
+/**
+ * Opens a process's initial descriptors: the files and pipes inherited from its parent, or else standard streams
+ * connected to its machine's output.
+ */
 export function firstFiles(owner: Owner, disk: FileSystem): Map<number, OpenFile> {
   const { inherited } = owner.program;
   const fileFor = (device: Device, mode: number, flags: number) =>
@@ -23,9 +26,9 @@ export function firstFiles(owner: Owner, disk: FileSystem): Map<number, OpenFile
     ]);
   }
   return new Map(
-    [...inherited].map(([fd, one]) => [
+    [...inherited].map(([fd, file]) => [
       fd,
-      one instanceof SocketPairEnd ? fileFor(pipe(owner, one), FIFO | 0o600, O_RDWR) : one,
+      file instanceof SocketPairEnd ? fileFor(pipe(owner, file), FIFO | 0o600, O_RDWR) : file,
     ]),
   );
 }
@@ -39,7 +42,10 @@ function output(owner: Owner, stream: OutputStream): Device {
   };
 }
 
-/** Makes a pipe usable by functions for files: a read waits for data, in the program or on a thread of the pool, and a write takes all of them. */
+/**
+ * Wraps a pipe as a device for the `fs` functions. A read waits for data, blocking either the program or a pool thread.
+ * A write always accepts all bytes.
+ */
 function pipe(owner: Owner, end: SocketPairEnd): Device {
   return {
     read(out) {
@@ -47,10 +53,10 @@ function pipe(owner: Owner, end: SocketPairEnd): Device {
         if (isAnyRunning()) owner.block('a read from a pipe', () => end.isReadable);
         else throw new EmptyPipe(end);
       }
-      const got = end.read(out.length);
-      if (typeof got === 'string') return 0;
-      out.set(got);
-      return got.length;
+      const received = end.read(out.length);
+      if (typeof received === 'string') return 0;
+      out.set(received);
+      return received.length;
     },
     write: (bytes) => void end.writeAll(bytes),
     close: () => end.close(),

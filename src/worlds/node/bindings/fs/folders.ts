@@ -6,7 +6,7 @@ import { callable, fileCall } from './call.ts';
 import { direntType, inRealm } from './names.ts';
 import { encoded, filesOf, type PathArgument } from './process-files.ts';
 
-/** `internalBinding('fs_dir')`: directories that are read in parts. */
+/** `internalBinding('fs_dir')`: incremental directory reads for `fs.opendir`. */
 export function folders(owner: Owner, real: Binding): Binding {
   const files = filesOf(owner);
 
@@ -42,7 +42,7 @@ export function folders(owner: Owner, real: Binding): Binding {
   return changed(real, {
     DirHandle,
     opendir: callable(files, fileCall('opendir', 2, 'path', open)),
-    // Errors of this function have no path.
+    // In Node, errors of `opendirSync` have no `path`.
     opendirSync: callable(files, fileCall('opendir', 1, 'nothing', open)),
   });
 }

@@ -2,7 +2,10 @@ import type { WebAssemblyFiles } from '../../realm/web-assembly.ts';
 import type { Owner } from '../owner.ts';
 import { filesOf } from './process-files.ts';
 
-/** File calls for the WebAssembly of a process. Emscripten's runtime ignores fsync, so the simulator syncs the files itself. */
+/**
+ * Returns the file hooks for a process's WebAssembly. Emscripten's runtime ignores fsync, so the simulator syncs the
+ * files itself.
+ */
 export function filesForWebAssembly(owner: Owner): WebAssemblyFiles {
   return {
     opening(open) {

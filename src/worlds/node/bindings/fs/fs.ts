@@ -16,11 +16,14 @@ import { nameCalls, removeAll } from './names.ts';
 import { filesOf, type PathArgument, type ProcessFiles } from './process-files.ts';
 import { statWatcherClass } from './watch.ts';
 
-/** Time of a look for a file, which is counted for so many at once. */
-const LOOK: Nanos = 1_000;
-const LOOKS = 1_000;
+/** Virtual duration of one `existsSync` call, and the number of calls that are charged together. */
+const LOOKUP_NS: Nanos = 1_000;
+const LOOKUPS_PER_CHARGE = 1_000;
 
-/** `internalBinding('fs')`: files of the simulated machine. Functions of the real binding that are missing here are refused. */
+/**
+ * `internalBinding('fs')`: the simulated machine's file system. Functions that are not implemented here throw an
+ * unsupported-feature error.
+ */
 export function fs(owner: Owner, real: Binding): Binding {
   const files = filesOf(owner);
   const FileHandle = fileHandleClass(files);
@@ -71,7 +74,7 @@ function refused(owner: Owner, name: string): () => never {
   };
 }
 
-/** Calls for whole directory trees, which newer versions of Node have. */
+/** Returns the calls on whole directory trees that newer versions of Node have. */
 function wholeTrees(files: ProcessFiles): FileCalls {
   return {
     rmSync: fileCall('rm', 4, 'path', (path) => removeAll(files, files.absolute(path))),
@@ -87,13 +90,17 @@ function wholeTrees(files: ProcessFiles): FileCalls {
       'paths',
       (from, to, force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps) =>
         copyFolder(files, from, to, {
-          ...{ force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps },
+          force,
+          dereference,
+          errorOnExist,
+          verbatimSymlinks,
+          preserveTimestamps,
         }),
     ),
   };
 }
 
-/** Functions that never throw. */
+/** Returns the lookup functions, which do not throw for missing files. */
 function lookups(files: ProcessFiles): Binding {
   const found = (path: PathArgument) => {
     const { root } = files.disk;
@@ -108,17 +115,20 @@ function lookups(files: ProcessFiles): Binding {
     }
   };
   const { owner } = files;
-  let looks = 0;
+  let lookupCount = 0;
   return {
     existsSync(path: PathArgument) {
-      const isThere = found(path) !== null;
-      if (!files.takesTime) return isThere;
-      // Some programs wait for a file in a loop.
-      if (++looks % LOOKS === 0) owner.clock.work(LOOKS * LOOK);
+      const exists = found(path) !== null;
+      if (!files.takesTime) return exists;
+      // Charge time, because some programs busy-wait for a file.
+      if (++lookupCount % LOOKUPS_PER_CHARGE === 0) owner.clock.work(LOOKUPS_PER_CHARGE * LOOKUP_NS);
       owner.wait();
-      return isThere;
+      return exists;
     },
-    /** Returns 1 for a directory, 0 for another file, negative for none. Some versions pass the binding before the path. */
+    /**
+     * Returns 1 for a directory, 0 for any other file, and a negative number if the path does not exist. Some versions
+     * pass the binding before the path.
+     */
     internalModuleStat(...args: Untyped[]) {
       const inode = found(args.at(-1));
       if (inode === null) return -2;

@@ -5,7 +5,10 @@ import { type CallNames, errorFor, step } from './errors.ts';
 import { type PathArgument, type ProcessFiles, textOf } from './process-files.ts';
 import { type Outcome, Syncing } from './thread-pool.ts';
 
-/** Jobs of newer versions of Node, which make several system calls on a thread: `run` begins one, and `ondone` is called at its end. */
+/**
+ * Creates the job classes of newer Node versions, which make several system calls on a pool thread. `run` starts a job,
+ * and `ondone` is called when it completes.
+ */
 export function jobClasses(files: ProcessFiles): Untyped {
   const { owner, pool } = files;
 
@@ -27,21 +30,21 @@ export function jobClasses(files: ProcessFiles): Untyped {
   }
 
   class ReadFileJob extends Job {
-    private readonly args: readonly [path: PathArgument, flags: number, most: number];
+    private readonly args: readonly [path: PathArgument, flags: number, maxBytes: number];
 
     constructor(...args: [PathArgument, number, number]) {
       super();
       this.args = args;
     }
 
-    /** Reads a small file. For a larger one the answer is its descriptor and size. */
+    /** Reads a small file. For a larger or empty file, the result is its descriptor and size instead. */
     run(): void {
-      const [path, flags, most] = this.args;
+      const [path, flags, maxBytes] = this.args;
       const act = () => {
         const fd = step({ syscall: 'open', path: textOf(path) }, () => files.open(path, flags, 0o666));
         const file = files.file(fd);
         const size = file.inode.data?.size ?? 0;
-        if (size === 0 || size > most) return [undefined, fd, size];
+        if (size === 0 || size > maxBytes) return [undefined, fd, size];
         const bytes = new Uint8Array(size);
         try {
           files.nextCall();

@@ -1,9 +1,12 @@
-/** Code that stands for byte 0 of a name that isn't UTF-8: a lone surrogate, which no valid text has (PEP 383). */
+/**
+ * In a file name that is not UTF-8, a non-ASCII byte `b` is represented as the lone surrogate `ESCAPE + b`, which never
+ * occurs in valid text (PEP 383).
+ */
 const ESCAPE = 0xdc00;
 
 const STRICT = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Converts a path of bytes to text. `bytesOfPath` restores it exactly, even names that aren't UTF-8. */
+/** Converts a path from bytes to text. `bytesOfPath` restores it exactly, even if it is not UTF-8. */
 export function pathOfBytes(bytes: Uint8Array): string {
   try {
     return STRICT.decode(bytes);

@@ -11,7 +11,7 @@ import { encoded, type PathArgument, type ProcessFiles, textOf } from './process
 
 const { O_CREAT, O_EXCL, O_RDWR } = constants;
 
-/** Calls for the names of files, directories and links. */
+/** Returns the file system calls that create, list, rename and remove directory entries. */
 export function nameCalls(files: ProcessFiles): FileCalls {
   const { owner } = files;
   const at = files.absolute.bind(files);
@@ -60,8 +60,8 @@ export function nameCalls(files: ProcessFiles): FileCalls {
 }
 
 /**
- * Lists a directory and all below it, one directory after another: relative paths, or names with their types, the number of
- * entries in each directory, and the relative paths of the directories.
+ * Lists a directory tree breadth-first. Without `withTypes`, returns relative paths. With it, returns four arrays:
+ * names, types, the number of entries per directory, and the directories' relative paths.
  */
 function readTree(files: ProcessFiles, path: string, encoding: string, withTypes: boolean): unknown {
   const { disk, owner } = files;
@@ -91,7 +91,7 @@ function readTree(files: ProcessFiles, path: string, encoding: string, withTypes
   return inRealm(files, [shown(names), Uint8Array.from(types), Uint32Array.from(counts), shown(folders)]);
 }
 
-/** Canonical path of a file, without links and dots. */
+/** Returns the canonical path, without symbolic links, `.` or `..`. */
 function realpath(root: Inode, path: string): string {
   const { directory, name, inode } = lookup(root, path, 'follow');
   if (inode === null) throw new FileError('ENOENT');
@@ -99,7 +99,7 @@ function realpath(root: Inode, path: string): string {
   return `${pathOf(directory).replace(/\/$/, '')}/${name}`;
 }
 
-/** Makes a directory and those above it. Returns the first that was made. */
+/** Creates a directory and its missing ancestors. Returns the first directory created. */
 function makeAll(files: ProcessFiles, path: string, make: (path: string) => void): string | undefined {
   const todo = [path];
   const { disk, absolute } = files;
@@ -111,8 +111,8 @@ function makeAll(files: ProcessFiles, path: string, make: (path: string) => void
       if (todo.length > 0) files.nextCall();
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
-      const above = /^(.*[^/])\/+[^/]+\/*$/.exec(next)?.[1];
-      if (error.code === 'ENOENT' && above !== undefined) todo.push(next, above);
+      const parent = /^(.*[^/])\/+[^/]+\/*$/.exec(next)?.[1];
+      if (error.code === 'ENOENT' && parent !== undefined) todo.push(next, parent);
       else if (error.code !== 'EEXIST') throw error;
       else if (!isDirectory(find(disk.root, absolute(next))))
         throw new FileError(todo.length > 0 ? 'ENOTDIR' : 'EEXIST');
@@ -123,7 +123,7 @@ function makeAll(files: ProcessFiles, path: string, make: (path: string) => void
 
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
 
-/** Makes a file or directory whose name is the prefix with six random letters. Returns its path. */
+/** Creates a file or directory whose name is `prefix` plus six random characters, and returns its path. */
 function withFreeName(
   { owner }: ProcessFiles,
   syscall: string,
@@ -151,7 +151,7 @@ export function sorted(
   return [...entries].sort(([a], [b]) => Buffer.compare(bytesOfPath(a), bytesOfPath(b)));
 }
 
-/** libuv's number for the type of an entry. */
+/** Returns libuv's `UV_DIRENT_*` type of an inode. */
 export function direntType(inode: Inode): number {
   const { fs } = internals().binding('constants');
   if (isDirectory(inode)) return fs.UV_DIRENT_DIR;
@@ -159,12 +159,12 @@ export function direntType(inode: Inode): number {
   return (inode.mode & TYPE_MASK) === CHARACTER_DEVICE ? fs.UV_DIRENT_CHAR : fs.UV_DIRENT_FILE;
 }
 
-/** Makes an array of the program's realm. */
+/** Copies items into an array of the program's realm. */
 export function inRealm({ owner }: ProcessFiles, items: readonly unknown[]): unknown {
   return owner.realm.global.Array.from(items);
 }
 
-/** Removes a file, or a directory with all that is in it. Does nothing if there is none. */
+/** Removes a file or a directory tree. Does nothing if the path does not exist. */
 export function removeAll(files: ProcessFiles, path: string): void {
   const { inode } = lookup(files.disk.root, path, 'keep');
   if (inode === null) return;

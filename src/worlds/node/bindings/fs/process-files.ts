@@ -16,22 +16,22 @@ export type PathArgument = string | Uint8Array;
 
 const STDERR = 2;
 
-/** First descriptor for a program's files: Node itself uses those before it, for epoll, pipes and signals. */
+/** The first descriptor available to a program. Real Node uses the lower ones for epoll, pipes and signals. */
 const FIRST_DESCRIPTOR = 17;
 
-/** Open files of each process, by their descriptors. Its threads share them. */
+/** The descriptor table of each process, shared by its threads. */
 const descriptorsOf = new WeakMap<ThreadGroup, Map<number, OpenFile>>();
 
-/** Open files of a process, with its umask. All bindings of the process share them (`filesOf`). */
+/** The open files and umask of a process, shared by all its bindings (see `filesOf`). */
 export class ProcessFiles implements Handle {
   readonly owner: Owner;
   readonly pool: ThreadPool;
   umask = 0o22;
   /** Whether synchronous calls take time. */
   takesTime = true;
-  /** Descriptor that was opened last. */
+  /** The most recently opened descriptor. */
   lastOpened: number | null = null;
-  /** Disk of the call under way, chosen when the program made the call (`here`); null outside calls. */
+  /** The disk of the call in progress, as captured by `here`; null between calls. */
   private acting: FileSystem | null = null;
   private readonly descriptors: Map<number, OpenFile>;
 
@@ -44,12 +44,12 @@ export class ProcessFiles implements Handle {
     if (shared === undefined) descriptorsOf.set(owner.group, this.descriptors);
   }
 
-  /** Disk of the machine on whose behalf the process runs now. */
+  /** The disk of the machine on whose behalf the process is running. */
   get disk(): FileSystem {
     return this.acting ?? this.owner.here.files;
   }
 
-  /** Binds a call to the present `disk`, which may be another one by the time a thread carries the call out. */
+  /** Binds `act` to the current `disk`, which may have changed by the time a pool thread runs it. */
   here<T>(act: () => T): () => T {
     const { disk } = this;
     return () => {
@@ -63,7 +63,7 @@ export class ProcessFiles implements Handle {
     };
   }
 
-  /** Calls `act`, whose calls for files take no time and draw no random numbers. */
+  /** Runs `act` so that its file calls use no virtual time and no random numbers. */
   inNoTime<T>(act: () => T): T {
     const before = this.takesTime;
     this.takesTime = false;
@@ -75,8 +75,8 @@ export class ProcessFiles implements Handle {
   }
 
   /**
-   * To be called between the system calls that one of Node's functions consists of. Other events may happen there, and a fault may
-   * end the process: then this throws.
+   * Marks the boundary between two system calls of one Node function. Other events may happen here. Throws if a fault
+   * kills the process.
    */
   nextCall(): void {
     if (!this.takesTime) return;
@@ -100,19 +100,22 @@ export class ProcessFiles implements Handle {
     this.descriptors.clear();
   }
 
-  /** Whether a write to this descriptor is only seen by people, and takes no time. */
+  /** Whether a write to this descriptor is only log output, which takes no virtual time. */
   isFreePrint(fd: unknown): boolean {
     const { device } = this.descriptors.get(fd as number)?.inode ?? {};
     return device?.isOutput === true && this.owner.clock.isFreeLook();
   }
 
-  /** Pipe to another process that a descriptor stands for. */
+  /** Returns the pipe to another process that is behind a descriptor, or null. */
   pipeAt(fd: number): SocketPairEnd | null {
     const end = this.owner.program.inherited?.get(fd);
     return end instanceof SocketPairEnd && isPipe(this.descriptors.get(fd)) ? end : null;
   }
 
-  /** Takes the pipe from its descriptor, for a handle that closes it from now on. Standard inputs and outputs stay open, as in libuv. */
+  /**
+   * Transfers a descriptor's pipe to a handle, which becomes responsible for closing it. As in libuv, the standard
+   * streams stay open.
+   */
   takePipe(fd: number): SocketPairEnd | null {
     const end = this.pipeAt(fd);
     if (fd <= STDERR) return end?.share() ?? null;
@@ -120,20 +123,20 @@ export class ProcessFiles implements Handle {
     return end;
   }
 
-  /** Makes a path absolute, by the working folder. */
+  /** Resolves a path against the working directory. */
   readonly absolute = (path: PathArgument): string => {
     const text = textOf(path);
     return text.startsWith('/') || text === '' ? text : `${this.owner.group.cwd}/${text}`;
   };
 
-  /** Absolute path of a folder, without symbolic links. Throws a `FileError` if there is none. */
+  /** Returns the canonical path of a directory. Throws a `FileError` if it does not exist. */
   folderAt(path: string): string {
     const folder = find(this.disk.root, this.absolute(path));
     if (!isDirectory(folder)) throw new FileError('ENOTDIR');
     return pathOf(folder);
   }
 
-  /** Changes the working folder, as chdir(2) does. */
+  /** Changes the working directory, as chdir(2) does. */
   changeFolder(path: string): void {
     const { owner } = this;
     try {
@@ -165,12 +168,12 @@ export class ProcessFiles implements Handle {
   }
 }
 
-const known = new WeakMap<Owner, ProcessFiles>();
+const filesByOwner = new WeakMap<Owner, ProcessFiles>();
 
-/** Open files of a process. */
+/** Returns a process's open files, creating the table on first use. */
 export function filesOf(owner: Owner): ProcessFiles {
-  let files = known.get(owner);
-  if (files === undefined) known.set(owner, (files = new ProcessFiles(owner)));
+  let files = filesByOwner.get(owner);
+  if (files === undefined) filesByOwner.set(owner, (files = new ProcessFiles(owner)));
   return files;
 }
 
@@ -178,7 +181,7 @@ export function textOf(path: PathArgument): string {
   return typeof path === 'string' ? path : pathOfBytes(path);
 }
 
-/** Converts a name or path to the encoding that a program asked for. */
+/** Converts a name or path to the encoding that the program requested. */
 export function encoded({ realm }: Owner, text: string, encoding?: string | null): unknown {
   if (encoding === 'buffer') return realm.requireBuiltin!('buffer').Buffer.from(bytesOfPath(text));
   if (encoding == null || encoding === 'utf8' || encoding === 'utf-8') return text;

@@ -51,7 +51,7 @@ export function streamPipe(owner: Owner, real: Binding): Binding {
       if (this.isOver) return;
       if ('error' in outcome) {
         if (!(outcome.error instanceof FileError)) throw outcome.error;
-        // The library reads the error of its source here.
+        // Node's library reads the source's error from this shared array.
         streamBaseState[kReadBytesOrError] = errnoOf(outcome.error.code);
         this.source.onread?.();
       }

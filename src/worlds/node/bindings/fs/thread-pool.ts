@@ -5,10 +5,13 @@ import type { OpenFile } from '../../files/open-file.ts';
 import type { SocketPairEnd } from '../../machine/socket-pair.ts';
 import type { Owner } from '../owner.ts';
 
-/** Outcome of a call. */
+/** The return value or error of a call. */
 export type Outcome = { readonly value: unknown } | { readonly error: unknown };
 
-/** A sync of a file, begun when this is made. A call that returns one ends when the sync is done, and then returns `value`. */
+/**
+ * A file sync in progress, started by the constructor. A call that returns a `Syncing` completes with `value` when the
+ * sync is done.
+ */
 export class Syncing {
   readonly sync: FileSync;
   private readonly file: OpenFile;
@@ -20,7 +23,7 @@ export class Syncing {
     this.value = value;
   }
 
-  /** To be called when the sync is done. */
+  /** Completes the sync and returns the call's outcome. Call it at the time `sync.done`. */
   finish(): Outcome {
     this.file.files.finishSync(this.sync);
     return this.file.takeSyncError() || this.sync.fails
@@ -34,7 +37,7 @@ interface SyncingOptions {
   readonly value?: unknown;
 }
 
-/** Thrown on a thread that reads from a pipe without data. The call is repeated when there are some. */
+/** Thrown when a pool thread reads from an empty pipe. The call is retried when data arrives. */
 export class EmptyPipe extends Error {
   private readonly pipe: SocketPairEnd;
 
@@ -45,21 +48,24 @@ export class EmptyPipe extends Error {
 
   whenReady(act: () => void): void {
     const { pipe } = this;
-    const others = pipe.onReady;
+    const previous = pipe.onReady;
     pipe.onReady = (what) => {
-      pipe.onReady = others;
-      others(what);
+      pipe.onReady = previous;
+      previous(what);
       act();
     };
   }
 }
 
-/** Threads of libuv, unless `UV_THREADPOOL_SIZE` is set. */
+/** libuv's default pool size, unless `UV_THREADPOOL_SIZE` is set. */
 const THREADS = 4;
 
-/** Thread pool of libuv, which carries out a process's calls for files. It is small, so that slow syncs delay all others. */
+/**
+ * Simulates libuv's thread pool, which runs a process's asynchronous file calls. The pool is small, so slow syncs delay
+ * all other calls.
+ */
 export class ThreadPool {
-  /** Calls whose callback has not yet run. */
+  /** Number of calls whose callback has not run yet. */
   underWay = 0;
   private readonly owner: Owner;
   private free: number;
@@ -70,11 +76,11 @@ export class ThreadPool {
     this.free = Number(owner.program.env.UV_THREADPOOL_SIZE) || THREADS;
   }
 
-  /** Calls `act` on one of the threads, and then `done` in the process, with the outcome. */
+  /** Runs `act` on a pool thread, then calls `done` in the process with the outcome. */
   run(act: () => unknown, done: (outcome: Outcome) => void): void {
     this.underWay++;
     const isCutOff = this.owner.cutOff?.();
-    // The calls of a function whose host has crashed have no effect, and never return.
+    // If the calling function's host has crashed, the call has no effect and never completes.
     const begin =
       isCutOff === undefined
         ? () => this.begin(act, done)
@@ -87,7 +93,10 @@ export class ThreadPool {
     else this.waiting.push(begin);
   }
 
-  /** Calls `act` at once, and `done` later in the same event: for what takes no time and disturbs no other call. */
+  /**
+   * Runs `act` immediately and calls `done` later in the same event. For calls that take no time and must not affect
+   * other calls.
+   */
   runAtOnce(act: () => unknown, done: (outcome: Outcome) => void): void {
     this.underWay++;
     const outcome = outcomeOf(act);

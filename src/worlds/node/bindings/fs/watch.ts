@@ -26,7 +26,7 @@ export function fileEvents(owner: Owner, real: Binding): Binding {
       return this.stop !== null;
     }
 
-    /** Returns 0 or the number of an error. */
+    /** Returns 0 or an errno. */
     start(path: PathArgument, persistent: boolean, _recursive: boolean, encoding?: string): number {
       const files = filesOf(owner);
       const inode = foundOrErrno(owner, path);
@@ -47,7 +47,7 @@ export function fileEvents(owner: Owner, real: Binding): Binding {
       this.stop?.();
     }
 
-    /** Queues an event, unless the last one in the queue is the same change. */
+    /** Queues an event, unless it repeats the last queued change. */
     private queue(event: FileEvent, name: string, encoding?: string): void {
       const last = this.waiting.at(-1);
       if (event === 'change' && last?.event === event && last.name === name) return;
@@ -66,7 +66,7 @@ export function fileEvents(owner: Owner, real: Binding): Binding {
   return changed(real, { FSEvent });
 }
 
-/** Makes the class by which `fs.watchFile` polls. */
+/** Creates the polling class behind `fs.watchFile`. */
 export function statWatcherClass(owner: Owner): Untyped {
   return class StatWatcher extends NativeHandle {
     onchange?: (status: number, stats: unknown) => void;
@@ -83,8 +83,8 @@ export function statWatcherClass(owner: Owner): Untyped {
       const nothing = this.bigint ? new BigInt64Array(STATS_FIELDS) : new Float64Array(STATS_FIELDS);
       let before: Stats | null = null;
       let failure = 0;
-      const look = (): void => {
-        this.alarm = kernel.at(kernel.now + Math.max(1, interval) * 1e6, look);
+      const poll = (): void => {
+        this.alarm = kernel.at(kernel.now + Math.max(1, interval) * 1e6, poll);
         const inode = foundOrErrno(owner, path);
         const status = typeof inode === 'number' ? inode : 0;
         const now = typeof inode === 'number' ? nothing : statsOf(inode, this.bigint);
@@ -94,7 +94,7 @@ export function statWatcherClass(owner: Owner): Untyped {
         failure = status;
         before = now;
       };
-      look();
+      poll();
       return 0;
     }
 
@@ -123,7 +123,7 @@ export function statWatcherClass(owner: Owner): Untyped {
 
 type Stats = Float64Array | BigInt64Array;
 
-/** Whether two `Stats` differ in a field other than links and the time of the last access. */
+/** Whether two `Stats` differ in any field but the link count and the access time. */
 function differ(one: Stats, other: Stats): boolean {
   const LINKS = 2;
   const ACCESSED = [10, 11];

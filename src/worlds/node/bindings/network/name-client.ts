@@ -17,13 +17,16 @@ import type { Handle, Owner } from '../owner.ts';
 /** Address and port of a name server. */
 export type Server = readonly [address: string, port: number];
 
-/** How long a client waits for the answer of a server (ms), twice as long in each round, and how often it asks them all. */
+/**
+ * A DNS client's retry policy: the initial timeout in ms, which doubles each round, and the number of rounds over all
+ * servers.
+ */
 export interface Patience {
   readonly timeout: number;
   readonly tries: number;
 }
 
-/** Errors of c-ares, by the codes of answers. */
+/** c-ares error codes, keyed by DNS response code. */
 const ERRORS: Readonly<Record<string, string>> = {
   FORMERR: 'EFORMERR',
   SERVFAIL: 'ESERVFAIL',
@@ -32,18 +35,21 @@ const ERRORS: Readonly<Record<string, string>> = {
   REFUSED: 'EREFUSED',
 };
 
-/** Codes with which another server is asked. */
-const TRIES_OTHERS = /^E(SERVFAIL|NOTIMP|REFUSED|CONNREFUSED)$/;
+/** Errors after which the next server is tried. */
+const RETRYABLE = /^E(SERVFAIL|NOTIMP|REFUSED|CONNREFUSED)$/;
 
-type Found = (error: string | null, answers: readonly Answer[]) => void;
+type QueryCallback = (error: string | null, answers: readonly Answer[]) => void;
 
-/** Asks name servers that programs of the network are, one after another, as c-ares does. `done` is called as a callback of the process. */
+/**
+ * Queries name servers that run as programs in the simulated network, one after another, as c-ares does. `done` runs as
+ * a callback of the process.
+ */
 export function askServers(
   owner: Owner,
   servers: readonly Server[],
   question: Question,
   patience: Patience,
-  done: Found,
+  done: QueryCallback,
 ): void {
   const inquiry = new Inquiry(owner, servers, question, patience, done);
   owner.handles.add(inquiry);
@@ -56,11 +62,17 @@ class Inquiry implements Handle {
   private readonly servers: readonly Server[];
   private readonly question: Question;
   private readonly patience: Patience;
-  private readonly done: Found;
-  /** Functions that close what the present attempt has opened. */
+  private readonly done: QueryCallback;
+  /** Cleanup functions of the current attempt. */
   private opened: (() => void)[] = [];
 
-  constructor(owner: Owner, servers: readonly Server[], question: Question, patience: Patience, done: Found) {
+  constructor(
+    owner: Owner,
+    servers: readonly Server[],
+    question: Question,
+    patience: Patience,
+    done: QueryCallback,
+  ) {
     this.owner = owner;
     this.servers = servers;
     this.question = question;
@@ -72,7 +84,7 @@ class Inquiry implements Handle {
     for (const close of this.opened.splice(0)) close();
   }
 
-  /** `last`: why the attempt before has failed. */
+  /** Makes the given attempt. `last` is the error of the previous attempt. */
   ask(attempt: number, last = 'ETIMEOUT'): void {
     this.abandon();
     const { owner, servers, patience } = this;
@@ -97,7 +109,7 @@ class Inquiry implements Handle {
     const query: Packet = { type: 'query', id, flags: RECURSION_DESIRED, questions: [this.question] };
     const take = (packet: Packet | null) => {
       const error = packet === null ? 'ECONNREFUSED' : errorIn(packet);
-      if (error !== null && TRIES_OTHERS.test(error)) next(error);
+      if (error !== null && RETRYABLE.test(error)) next(error);
       else this.end(error, packet?.answers ?? []);
     };
     socket.onReady = () => {
@@ -106,7 +118,7 @@ class Inquiry implements Handle {
       const packet = got instanceof Object ? read(() => decode(Buffer.from(got.bytes))) : null;
       if (packet?.id !== id) return;
       if (((packet.flags ?? 0) & TRUNCATED_RESPONSE) === 0) take(packet);
-      else this.opened.push(askWhole(here, { address, port }, query, take));
+      else this.opened.push(queryOverTcp(here, { address, port }, query, take));
     };
     socket.connect({ address, port });
     socket.send(encode(query));
@@ -119,14 +131,17 @@ class Inquiry implements Handle {
   }
 }
 
-/** The error of c-ares for an answer; null: it is none. */
+/** Returns the c-ares error for a response, or null for success. */
 function errorIn(packet: Packet): string | null {
   const { rcode = 'NOERROR' } = packet as { readonly rcode?: string };
   return rcode === 'NOERROR' ? null : (ERRORS[rcode] ?? 'EBADRESP');
 }
 
-/** Asks over TCP, where answers may be long; null: the server doesn't answer there. Returns the function that closes the connection. */
-function askWhole(
+/**
+ * Repeats a query over TCP, which allows long responses. `done` receives null if there is no response. Returns a
+ * function that closes the connection.
+ */
+function queryOverTcp(
   machine: Kernel,
   server: Endpoint,
   query: Packet,
@@ -157,7 +172,7 @@ function askWhole(
   return () => socket.reset();
 }
 
-/** Null for a packet that is damaged. */
+/** Returns the decoded packet, or null if it is malformed. */
 function read(decoded: () => Packet): Packet | null {
   try {
     return decoded();

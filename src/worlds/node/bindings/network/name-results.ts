@@ -1,14 +1,14 @@
 import type { Untyped } from '../../realm/internals.ts';
 
-/** A record of a name server, as it stands in packets. */
+/** A DNS resource record, as decoded from a packet. */
 export interface FoundRecord {
   readonly type: string;
   readonly data: unknown;
-  /** Seconds for which it may be kept. */
+  /** Time to live, in seconds. */
   readonly ttl: number;
 }
 
-/** Data of records as Node gives them, by their types. All others are texts. */
+/** Converts record data to Node's format, keyed by record type. Data of other types is a string. */
 const RESULTS: Readonly<Record<string, (data: Untyped) => unknown>> = {
   MX: ({ exchange, preference }) => ({ exchange, priority: preference }),
   SRV: ({ target, port, priority, weight }) => ({ name: target, port, priority, weight }),
@@ -22,12 +22,12 @@ const RESULTS: Readonly<Record<string, (data: Untyped) => unknown>> = {
   CAA: ({ flags, tag, value }) => ({ critical: flags, [tag]: value }),
 };
 
-/** A record as Node gives it where all are of one type. */
+/** Formats a record as Node does for a query of one type. */
 export function resultOf({ type, data }: FoundRecord): unknown {
   return RESULTS[type]?.(data) ?? data;
 }
 
-/** A record as `resolveAny` gives it. */
+/** Formats a record as `resolveAny` does. */
 export function resultOfAny(record: FoundRecord): object {
   const { type, ttl } = record;
   const result = resultOf(record);

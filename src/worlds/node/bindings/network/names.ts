@@ -12,27 +12,27 @@ import { askServers, type Patience, type Server } from './name-client.ts';
 import { type FoundRecord, resultOf, resultOfAny } from './name-results.ts';
 import { requestClass } from './request.ts';
 
-/** Time of a lookup in /etc/hosts on libuv's threads (ns). */
-const LOOKUP = 100_000;
+/** Virtual duration of a lookup in /etc/hosts on libuv's thread pool. */
+const LOOKUP_NS = 100_000;
 
-/** Time for which a client waits for a name server (ms), and how often it asks, as c-ares does by default. */
-const PATIENCE: Patience = { timeout: 5_000, tries: 4 };
+/** The default timeout and number of tries of c-ares. */
+const DEFAULT_RETRIES: Patience = { timeout: 5_000, tries: 4 };
 
-/** `internalBinding('cares_wrap')`: name lookups, which know the simulated machines only. */
+/** `internalBinding('cares_wrap')`: name resolution, which knows only the simulated machines. */
 export function names(owner: Owner, real: Binding): Binding {
   const lookup = (name: string) => owner.here.network.names.lookup(name, owner.here.name);
   const nameOf = (address: string) => owner.here.network.names.nameOf(address, owner.here.name);
 
-  /** Makes an array of the program's realm. */
+  /** Copies items into an array of the program's realm. */
   const listOf = (items: readonly unknown[]) => owner.realm.global.Array.from(items);
 
   const answer = (request: Untyped, ...result: readonly unknown[]) => {
     owner.async.captured(request);
-    owner.later(LOOKUP, () => owner.async.as(request, () => request.oncomplete(...result)));
+    owner.later(LOOKUP_NS, () => owner.async.as(request, () => request.oncomplete(...result)));
     return OK;
   };
 
-  /** `order`: a number, or in older versions whether the order is kept. */
+  /** `order` is a `DNS_ORDER_*` constant or, in older versions, the `verbatim` flag. */
   const getaddrinfo = (request: Untyped, name: string, family: number, hints = 0, order: unknown = 0) => {
     const all = lookup(name);
     let found = all.filter((address) => family === 0 || isVersion6(address) === (family === 6));
@@ -46,13 +46,13 @@ export function names(owner: Owner, real: Binding): Binding {
   const getnameinfo = (request: Untyped, address: string, port: number) =>
     answer(request, null, nameOf(address) ?? address, serviceAt(port) ?? String(port));
 
-  /** Client of name servers. */
+  /** The DNS client behind `dns.Resolver`. */
   class ChannelWrap {
     private servers: readonly Server[] = [[NAME_SERVER, PORT]];
     private readonly patience: Patience;
 
-    constructor(timeout = -1, tries = PATIENCE.tries) {
-      this.patience = { timeout: timeout > 0 ? timeout : PATIENCE.timeout, tries };
+    constructor(timeout = -1, tries = DEFAULT_RETRIES.tries) {
+      this.patience = { timeout: timeout > 0 ? timeout : DEFAULT_RETRIES.timeout, tries };
     }
 
     getServers(): unknown {
@@ -71,13 +71,13 @@ export function names(owner: Owner, real: Binding): Binding {
       return this.query(request, reverseName(address), 'PTR');
     }
 
-    /** `type`: that of the records to find, or `ANY`. */
+    /** `type` is a record type, or `ANY`. */
     query(request: Untyped, name: string, type: string): number {
-      const others = this.servers.filter(isProgram);
-      if (others.length > 0) {
+      const programServers = this.servers.filter(isProgram);
+      if (programServers.length > 0) {
         owner.async.captured(request);
         const question = { name, type } as Question;
-        askServers(owner, others, question, this.patience, (error, answers) => {
+        askServers(owner, programServers, question, this.patience, (error, answers) => {
           const records = answers.filter((one) => one.type !== 'OPT') as FoundRecord[];
           owner.async.as(request, () => request.oncomplete(...resultsOf(error ?? records, type)));
         });
@@ -90,7 +90,7 @@ export function names(owner: Owner, real: Binding): Binding {
     }
   }
 
-  /** Arguments of a callback: an error, or results and their lifetimes. */
+  /** Returns the callback's arguments: an error, or the results and their TTLs. */
   const resultsOf = (records: readonly FoundRecord[] | string, type: string): readonly unknown[] => {
     if (typeof records === 'string') return [records];
     const found = records.filter((record) => type === 'ANY' || record.type === type);
@@ -120,7 +120,10 @@ function rank(address: string, first: 4 | 6): number {
   return isVersion6(address) === (first === 6) ? 0 : 1;
 }
 
-/** Whether a name server is a program of the network. All others answer as the one of the machine does: nothing else of the internet is there. */
+/**
+ * Whether a name server's address could belong to a simulated program. There is no internet, so all other addresses
+ * respond like the machine's built-in resolver.
+ */
 function isProgram([address, port]: Server): boolean {
   return isNearby(address) || (isLoopback(address) && !(address === NAME_SERVER && port === PORT));
 }

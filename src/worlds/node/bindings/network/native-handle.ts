@@ -2,18 +2,18 @@ import type { Kernel } from '../../machine/kernel.ts';
 import type { Handle, Owner } from '../owner.ts';
 import { Referenced } from '../referenced.ts';
 
-/** Time until the next round of the event loop (ns). */
+/** Virtual time until the next iteration of the event loop, in ns. */
 export const NEXT_ROUND = 1_000;
 
-/** Base of the handles of libuv, as `HandleWrap` presents them to Node's library. */
+/** Base class of simulated libuv handles, with the interface that `HandleWrap` presents to Node's library. */
 export abstract class NativeHandle extends Referenced implements Handle {
   protected readonly process: Owner;
-  /** Machine on which it was made. */
+  /** The machine on which the handle was created. */
   protected readonly machine: Kernel;
   protected isClosed = false;
-  /** Requests under way, which keep the process alive even if the handle doesn't. */
+  /** Number of pending requests, which keep the process alive even if the handle does not. */
   protected requests = 0;
-  /** Whether a fault of its machine has closed it, and not the program. */
+  /** Whether a fault of the machine, rather than the program, closed the handle. */
   private isLost = false;
 
   constructor(owner: Owner) {
@@ -24,12 +24,12 @@ export abstract class NativeHandle extends Referenced implements Handle {
     owner.async.captured(this);
   }
 
-  /** Whether it may still call the program. */
+  /** Whether the handle can still call back into the program. */
   protected abstract readonly isActive: boolean;
-  /** Closes it on its machine. */
+  /** Releases the handle's resources on its machine. */
   protected abstract leave(): void;
 
-  /** Ends the requests that are still under way when the handle is closed. */
+  /** Cancels the requests that are pending when the handle is closed. */
   protected callOff(): void {}
 
   get keepsAlive(): boolean {
@@ -64,7 +64,7 @@ export abstract class NativeHandle extends Referenced implements Handle {
     machine.at(machine.now, () => this.lost());
   }
 
-  /** Notifies the program that its machine has closed it, if there is a way. */
+  /** Notifies the program, where possible, that a fault closed the handle. */
   protected lost(): void {}
 
   override hasRef(): boolean {
@@ -82,7 +82,7 @@ export abstract class NativeHandle extends Referenced implements Handle {
     return -1;
   }
 
-  /** Ends a request, in the async context in which it was made. */
+  /** Completes a request in the async context in which it was made. */
   protected complete(request: object, act: () => void): void {
     this.process.async.as(request, () => {
       this.requests--;

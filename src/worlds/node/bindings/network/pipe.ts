@@ -10,21 +10,21 @@ import { requestClass } from './request.ts';
 import { share } from './sharing.ts';
 import { StreamHandle } from './stream-handle.ts';
 
-/** Longest path of a Unix socket (unix(7)). */
-const LONGEST = 108;
-/** Whether longer paths are refused. Before Node 24 they were cut off silently. */
-const REFUSES_LONG = Number.parseInt(process.versions.node, 10) >= 24;
+/** Maximum length of a Unix socket path (unix(7)). */
+const MAX_PATH_BYTES = 108;
+/** Whether longer paths are rejected. Before Node 24, they were silently truncated. */
+const REJECTS_LONG_PATHS = Number.parseInt(process.versions.node, 10) >= 24;
 
 /** `internalBinding('pipe_wrap')`: Unix sockets of the simulated machine. */
 export function pipe(owner: Owner, real: Binding): Binding {
   const { constants } = real;
 
-  /** Absolute path of a socket; null if it is too long. */
+  /** Resolves a socket path. Returns null if it is rejected as too long. */
   const absolutePath = (path: string) => {
     if (path.startsWith('\0')) return path;
-    const isLong = Buffer.byteLength(path) > LONGEST;
-    if (isLong && REFUSES_LONG) return null;
-    return resolve(owner.group.cwd, isLong ? String(Buffer.from(path).subarray(0, LONGEST)) : path);
+    const isLong = Buffer.byteLength(path) > MAX_PATH_BYTES;
+    if (isLong && REJECTS_LONG_PATHS) return null;
+    return resolve(owner.group.cwd, isLong ? String(Buffer.from(path).subarray(0, MAX_PATH_BYTES)) : path);
   };
 
   class Pipe extends StreamHandle {
@@ -40,7 +40,7 @@ export function pipe(owner: Owner, real: Binding): Binding {
       const absolute = absolutePath(path);
       if (absolute === null) return errnoOf('EINVAL');
       const file = this.machine.network.unix.bind(absolute);
-      // libuv reports a missing folder as EACCES.
+      // libuv reports a missing directory as EACCES.
       if (typeof file === 'string') return errnoOf(file === 'ENOENT' ? 'EACCES' : file);
       this.file = file;
       this.path = absolute;
@@ -70,7 +70,7 @@ export function pipe(owner: Owner, real: Binding): Binding {
       return OK;
     }
 
-    /** Takes a pipe that the process got from the one that has started it. */
+    /** Takes over a pipe inherited from the parent process. */
     open(descriptor: number): number {
       const end = filesOf(owner).takePipe(descriptor);
       if (end === null) return errnoOf('EINVAL');
@@ -78,17 +78,17 @@ export function pipe(owner: Owner, real: Binding): Binding {
       return OK;
     }
 
-    /** Makes it one end of a pipe between two processes. */
+    /** Attaches this handle to one end of a pipe between two processes. */
     become(end: SocketPairEnd): void {
       this.attach(end);
     }
 
-    /** End of a pipe between two processes, if it is one. */
+    /** The pipe end that this handle wraps, or null if it is not a pipe between two processes. */
     get end(): SocketPairEnd | null {
       return this.socket instanceof SocketPairEnd ? this.socket : null;
     }
 
-    /** Only connections can go to another process. */
+    /** Only connections can be sent to another process. */
     override share(): SharedSocket | null {
       const { socket } = this;
       if (socket === null || socket instanceof SocketPairEnd) return null;
@@ -96,7 +96,7 @@ export function pipe(owner: Owner, real: Binding): Binding {
       return { binding: 'pipe_wrap', type: 'Pipe', state, drop: () => Pipe.received(state).close() };
     }
 
-    /** Makes the handle of a connection that another process has sent. */
+    /** Creates a handle for a connection received from another process. */
     static received(socket: StreamSocket): Pipe {
       const pipe = new Pipe(constants.SOCKET);
       pipe.attach(socket);
@@ -105,7 +105,7 @@ export function pipe(owner: Owner, real: Binding): Binding {
 
     setPendingInstances(): void {}
 
-    /** Closes it, and removes its file, which a killed process leaves behind. */
+    /** Closes the handle and removes its socket file. A killed process leaves the file behind. */
     override close(closed?: () => void): void {
       if (!this.isClosed && this.path !== null) this.machine.network.unix.unlink(this.path);
       super.close(closed);

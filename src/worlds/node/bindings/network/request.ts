@@ -1,9 +1,12 @@
-/** Makes an empty class of requests, to which Node's library adds properties. */
+/** Creates an empty request class with the given name. Node's library adds the properties. */
 export function requestClass(name: string): new () => object {
   return { [name]: class {} }[name]!;
 }
 
-/** Converts a port as C++ does: the library passes on any value that a program gave, and a callback becomes 0. */
+/**
+ * Coerces a port as Node's C++ does. The library passes on any value from the program; a callback, for example, becomes
+ * 0.
+ */
 export function portOf(given: unknown): number {
   return Number(given) >>> 0;
 }

@@ -1,23 +1,23 @@
 import type { Kernel } from '../../machine/kernel.ts';
 
-/** Number of further handles, perhaps of other processes, for sockets that have more than one. */
-const others = new WeakMap<object, number>();
+/** For each shared socket, the number of handles beyond the first, which may belong to other processes. */
+const extraHandles = new WeakMap<object, number>();
 
-/** Adds a handle for a socket. Returns the socket. */
+/** Counts another handle for a socket, and returns the socket. */
 export function share<T extends object>(socket: T): T {
-  others.set(socket, (others.get(socket) ?? 0) + 1);
+  extraHandles.set(socket, (extraHandles.get(socket) ?? 0) + 1);
   return socket;
 }
 
-/** Removes a handle; true if it was the last one, so that the socket must be closed. */
+/** Removes a handle. Returns true if it was the last, in which case the caller must close the socket. */
 export function release(socket: object): boolean {
-  const left = others.get(socket) ?? 0;
-  others.set(socket, left - 1);
+  const left = extraHandles.get(socket) ?? 0;
+  extraHandles.set(socket, left - 1);
   return left === 0;
 }
 
-/** A socket of the kernel whose connections or datagrams wait until a process takes them. */
-interface Waited {
+/** A kernel socket that queues connections or datagrams until a process takes them. */
+interface QueueingSocket {
   readonly isReady: boolean;
   onReady: () => void;
 }
@@ -27,10 +27,10 @@ interface Turns {
   next: number;
 }
 
-const turnsOf = new WeakMap<Waited, Turns>();
+const turnsOf = new WeakMap<QueueingSocket, Turns>();
 
-/** Lets a handle get events of a socket: its connections, or datagrams. Of several handles each gets one in turn. */
-export function takeTurns(kernel: Kernel, socket: Waited, onReady: () => void): void {
+/** Subscribes a handle to a socket's connections or datagrams. Several handles receive them round-robin. */
+export function takeTurns(kernel: Kernel, socket: QueueingSocket, onReady: () => void): void {
   const known = turnsOf.get(socket);
   if (known !== undefined) known.handles.push(onReady);
   else {
@@ -41,8 +41,8 @@ export function takeTurns(kernel: Kernel, socket: Waited, onReady: () => void): 
   wakeNext(kernel, socket);
 }
 
-/** Ends what `takeTurns` began. */
-export function leaveTurns(kernel: Kernel, socket: Waited, onReady: () => void): void {
+/** Unsubscribes a handle that `takeTurns` subscribed. */
+export function leaveTurns(kernel: Kernel, socket: QueueingSocket, onReady: () => void): void {
   const handles = turnsOf.get(socket)?.handles;
   const at = handles?.indexOf(onReady) ?? -1;
   if (at < 0) return;
@@ -50,7 +50,7 @@ export function leaveTurns(kernel: Kernel, socket: Waited, onReady: () => void):
   wakeNext(kernel, socket);
 }
 
-/** Passes on what already waits: the socket itself reports only the first of several. */
-function wakeNext(kernel: Kernel, socket: Waited): void {
+/** Delivers input that is already queued. The socket itself signals only the first of several items. */
+function wakeNext(kernel: Kernel, socket: QueueingSocket): void {
   if (socket.isReady) kernel.at(kernel.now, () => socket.isReady && socket.onReady());
 }

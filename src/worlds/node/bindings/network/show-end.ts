@@ -5,7 +5,7 @@ import { type Errno, errnoOf, OK } from '../errno.ts';
 /** IP version of a socket. */
 export type Version = 4 | 6;
 
-/** Writes one end of a socket into an object of Node's library. Returns the error `missing` if there is none. */
+/** Writes a socket endpoint into the library's result object. Returns the errno `missing` if there is no endpoint. */
 export function showEnd(out: Untyped, end: Endpoint | null, version: Version, missing: Errno): number {
   if (end === null) return errnoOf(missing);
   out.address = version === 6 ? mapped(end.address) : end.address;

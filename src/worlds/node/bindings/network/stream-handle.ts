@@ -9,20 +9,20 @@ import { NativeHandle, NEXT_ROUND } from './native-handle.ts';
 import { leaveTurns, release, takeTurns } from './sharing.ts';
 import { WriteQueue } from './write-queue.ts';
 
-/** Most bytes that libuv reads at once. */
-const LONGEST_READ = 65_536;
+/** Size of libuv's read buffer. */
+const READ_BUFFER_BYTES = 65_536;
 
 /** A connection, or a pipe between two processes of a machine. */
 export type Stream = StreamSocket | SocketPairEnd;
 
-/** A handle that can go to another process; `share` returns null if it can't. */
+/** A handle that may be sent to another process. `share` returns null if that is not possible. */
 interface SendableHandle {
   share(): SharedSocket | null;
 }
 
-/** Base of TCP and Unix sockets, as `LibuvStreamWrap` presents them to Node's library. */
+/** Base class of TCP and Unix socket handles, with the interface that `LibuvStreamWrap` presents to Node's library. */
 export abstract class StreamHandle extends NativeHandle {
-  /** False, since native code can't use it as one of its own streams. */
+  /** False, because native code cannot use this handle as a native stream. */
   readonly isStreamBase = false;
   bytesRead = 0;
   bytesWritten = 0;
@@ -30,18 +30,18 @@ export abstract class StreamHandle extends NativeHandle {
   onconnection?: (status: number, client: StreamHandle) => void;
   protected socket: Stream | null = null;
   protected listener: Listener | null = null;
-  /** Handle that came with the bytes that the program gets now. */
+  /** The handle that arrived with the bytes being delivered. */
   pendingHandle: Untyped = null;
   private isReading = false;
-  /** Whether the program has got the end, or an error. */
-  private isOver = false;
-  /** Request to connect, while it is under way. */
-  private calling: Untyped = null;
-  /** Request to shut down, while it is under way. */
-  private ending: Untyped = null;
+  /** Whether EOF or an error was delivered to the program. */
+  private hasEnded = false;
+  /** The pending connect request. */
+  private connectRequest: Untyped = null;
+  /** The pending shutdown request. */
+  private shutdownRequest: Untyped = null;
   /** The value of `bytesWritten` at the last read of an outgoing connection; null for any other stream. */
   private writtenAtLastRead: number | null = null;
-  /** Memory of the program into which data are read, if it has set any. */
+  /** The program's own read buffer, if it has set one. */
   private memory: Uint8Array | null = null;
   private readonly writes = new WriteQueue((request, status) => this.written(request, status));
 
@@ -55,12 +55,12 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   protected get isActive(): boolean {
-    return this.listener !== null || (this.isReading && !this.isOver);
+    return this.listener !== null || (this.isReading && !this.hasEnded);
   }
 
   readStart(): number {
     this.isReading = true;
-    this.readOn();
+    this.scheduleRead();
     return OK;
   }
 
@@ -69,7 +69,7 @@ export abstract class StreamHandle extends NativeHandle {
     return OK;
   }
 
-  /** Sets memory of the program's into which data are read from now on. */
+  /** Sets the buffer that later reads fill. */
   useUserBuffer(memory: Uint8Array): void {
     this.memory = memory;
   }
@@ -78,14 +78,14 @@ export abstract class StreamHandle extends NativeHandle {
     return OK;
   }
 
-  /** Makes the handle ready for another process; null if that can't be. */
+  /** Prepares the handle to be sent to another process. Returns null if that is not possible. */
   share(): SharedSocket | null {
     return null;
   }
 
   writeBuffer(request: Untyped, bytes: Uint8Array, handle?: SendableHandle): Untyped {
     if (handle) return this.writeWith(request, bytes, handle);
-    // A copy, since the program may change its buffer.
+    // Copy the bytes, because the program may reuse its buffer.
     return this.write(request, new Uint8Array(bytes));
   }
 
@@ -106,7 +106,7 @@ export abstract class StreamHandle extends NativeHandle {
     return this.write(request, Buffer.from(text, 'utf16le'));
   }
 
-  /** `chunks`: buffers, or strings and buffers that are each followed by an encoding. */
+  /** `chunks` contains only buffers if `allBuffers` is set, and otherwise alternates data and encodings. */
   writev(request: Untyped, chunks: readonly Untyped[], allBuffers: boolean): Untyped {
     const pieces: Uint8Array[] = [];
     for (let i = 0; i < chunks.length; i += allBuffers ? 1 : 2)
@@ -114,29 +114,29 @@ export abstract class StreamHandle extends NativeHandle {
     return this.write(request, Buffer.concat(pieces));
   }
 
-  /** Sends the end of the data, once the kernel has taken all that was written. */
+  /** Sends EOF once the kernel has accepted all written data. */
   shutdown(request: Untyped): number {
     if (this.socket === null) return errnoOf('ENOTCONN');
     this.requests++;
-    this.ending = this.process.async.captured(request);
+    this.shutdownRequest = this.process.async.captured(request);
     this.endOnceWritten();
     return OK;
   }
 
-  /** Connects the handle with a socket. `request`: that of an outgoing connection. */
+  /** Attaches a socket to the handle. `request` is the connect request of an outgoing connection. */
   protected attach(socket: Stream, request: Untyped = null): void {
     this.socket = socket;
     socket.onReady = (what) => this.onReady(what);
     if (request === null) return;
     this.writtenAtLastRead = 0;
     this.requests++;
-    this.calling = this.process.async.captured(request);
+    this.connectRequest = this.process.async.captured(request);
   }
 
-  /** Makes the handle of a connection that a server accepts. */
+  /** Creates the handle for an accepted connection. */
   protected abstract newClient(): StreamHandle;
 
-  /** Accepts the connections of a listener, and gives each to the program as a handle of its own. */
+  /** Accepts a listener's connections and passes each to the program as a new handle. */
   protected serve(listener: Listener | NetworkError): number {
     if (typeof listener === 'string') return errnoOf(listener);
     this.listener = listener;
@@ -157,15 +157,15 @@ export abstract class StreamHandle extends NativeHandle {
     });
   };
 
-  /** Fails a connection in the next round of the event loop. */
+  /** Fails a connect request in the next iteration of the event loop. */
   protected failLater(request: Untyped, error: NetworkError): void {
     this.requests++;
-    this.calling = this.process.async.captured(request);
+    this.connectRequest = this.process.async.captured(request);
     this.process.later(NEXT_ROUND, () => this.called(errnoOf(error)));
   }
 
   protected leave(): void {
-    // Pipes count themselves who has them open.
+    // Pipes do their own reference counting.
     if (this.socket instanceof SocketPairEnd) this.socket.close();
     else if (this.socket !== null && release(this.socket)) this.socket.close();
     if (this.listener === null) return;
@@ -179,7 +179,7 @@ export abstract class StreamHandle extends NativeHandle {
     this.onReady('broken');
   }
 
-  /** Closes the connection by a reset. */
+  /** Closes the connection with an RST. */
   protected resetAndClose(closed?: () => void): number {
     this.socket?.reset();
     this.close(closed);
@@ -188,42 +188,44 @@ export abstract class StreamHandle extends NativeHandle {
 
   protected override callOff(): void {
     this.writes.cancel();
-    if (this.calling !== null) this.called(errnoOf('ECANCELED'));
-    if (this.ending !== null) this.ended(errnoOf('ECANCELED'));
+    if (this.connectRequest !== null) this.called(errnoOf('ECANCELED'));
+    if (this.shutdownRequest !== null) this.ended(errnoOf('ECANCELED'));
   }
 
   private onReady(what: Readiness): void {
     if (what === 'connected') this.called(OK);
-    else if (what === 'broken' && this.calling !== null) this.called(errnoOf(this.socket!.takeError()!));
+    else if (what === 'broken' && this.connectRequest !== null)
+      this.called(errnoOf(this.socket!.takeError()!));
     else {
       if (what !== 'writable') this.read();
-      // By `enter`, since a paused process writes nothing.
+      // Go through `enter`, so that a paused process does not write.
       if (what !== 'readable' && !this.isClosed) this.process.enter(() => this.flush());
     }
   }
 
   private called(status: number): void {
-    const request = this.calling;
-    this.calling = null;
+    const request = this.connectRequest;
+    this.connectRequest = null;
     if (request !== null) this.complete(request, () => request.oncomplete(status, this, request, true, true));
   }
 
   private readonly read = (): void => {
-    if (this.isReading && !this.isOver && !this.isClosed) this.process.async.as(this, () => this.readOnce());
+    if (this.isReading && !this.hasEnded && !this.isClosed)
+      this.process.async.as(this, () => this.readOnce());
   };
 
-  /** Reads the rest in another callback. */
-  private readOn(): void {
+  /** Schedules another read if more data is available. */
+  private scheduleRead(): void {
     const { kernel } = this.process;
-    if (this.isReading && !this.isOver && this.socket?.isReadable) kernel.at(kernel.now, this.read);
+    if (this.isReading && !this.hasEnded && this.socket?.isReadable) kernel.at(kernel.now, this.read);
   }
 
   private readOnce(): void {
-    if (!this.isReading || this.isOver || this.isClosed) return;
-    const got = this.socket!.read(this.memory?.length ?? LONGEST_READ);
+    if (!this.isReading || this.hasEnded || this.isClosed) return;
+    const got = this.socket!.read(this.memory?.length ?? READ_BUFFER_BYTES);
     if (got === 'EAGAIN') return;
     if (typeof got === 'string') {
-      this.isOver = true;
+      this.hasEnded = true;
       this.passOn(errnoOf(got), undefined);
       return;
     }
@@ -236,10 +238,10 @@ export abstract class StreamHandle extends NativeHandle {
       const next = this.passOn(got.length, undefined);
       if (ArrayBuffer.isView(next)) this.memory = next as Uint8Array;
     }
-    this.readOn();
+    this.scheduleRead();
   }
 
-  /** Copies bytes into an `ArrayBuffer` of the program's realm, which has nothing else in it. */
+  /** Copies bytes into a new `ArrayBuffer` of the program's realm, of exactly their size. */
   private inRealm(bytes: Uint8Array): ArrayBuffer {
     const memory = new this.process.realm.global.ArrayBuffer(bytes.length);
     new Uint8Array(memory).set(bytes);
@@ -253,7 +255,7 @@ export abstract class StreamHandle extends NativeHandle {
     return this.onread?.(memory);
   }
 
-  /** Makes the handle of a socket that came with the bytes read last. */
+  /** Creates a handle for the socket that arrived with the last read, if any. */
   private received(pipe: SocketPairEnd): Untyped {
     const { attached } = pipe;
     pipe.attached = null;
@@ -261,7 +263,7 @@ export abstract class StreamHandle extends NativeHandle {
     return this.process.realm.internalBinding!(attached.binding)[attached.type].received(attached.state);
   }
 
-  /** Writes bytes, with a handle for the process at the other end of the pipe. */
+  /** Writes bytes together with a handle for the process at the other end of the pipe. */
   private writeWith(request: Untyped, bytes: Uint8Array, handle: SendableHandle): Untyped {
     const shared = handle.share();
     if (!(this.socket instanceof SocketPairEnd) || shared === null)
@@ -271,8 +273,8 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   /**
-   * Writes bytes. Some versions pass a request, and read from the state whether it is needed. Others pass null: then the answer is
-   * an error number, or a request if the write has to wait.
+   * Writes bytes. Some Node versions pass a request, and learn from `streamBaseState` whether the write is
+   * asynchronous. Others pass null, and expect either a status code or, for an asynchronous write, a new request.
    */
   private write(given: Untyped, bytes: Uint8Array): Untyped {
     const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } =
@@ -302,14 +304,14 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   private endOnceWritten(): void {
-    if (this.ending === null || !this.writes.isEmpty) return;
+    if (this.shutdownRequest === null || !this.writes.isEmpty) return;
     const error = this.socket!.shutdown();
     this.process.later(NEXT_ROUND, () => this.ended(error === null ? OK : errnoOf(error)));
   }
 
   private ended(status: number): void {
-    const request = this.ending;
-    this.ending = null;
+    const request = this.shutdownRequest;
+    this.shutdownRequest = null;
     if (request !== null) this.complete(request, () => request.oncomplete(status));
   }
 }
