@@ -7,37 +7,47 @@ import type { Untyped } from '../realm/internals.ts';
 import type { Realm, YoungRealm } from '../realm/realm.ts';
 import type { Thread, ThreadGroup, ThreadToRun } from '../threads/thread-group.ts';
 
-/** Something that a process has open: a socket, a listener, a signal handler. */
+/** A resource that a process has open, such as a socket, a listener or a signal handler. */
 export interface Handle {
   /** Whether it keeps the process alive. */
   readonly keepsAlive: boolean;
-  /** The work that it waits for while it keeps the process alive; null if it is idle, as a listening socket is. Default: an asynchronous call. */
+  /**
+   * Describes the work that the handle waits for while it keeps the process alive; null if it is idle, like a listening
+   * socket. Default: an asynchronous call.
+   */
   readonly awaits?: string | null;
-  /** Signal that it handles. */
+  /** The signal that it handles, if it is a signal handler. */
   readonly signal?: number;
   onsignal?(signal: number): void;
-  /** Closes it when the process has ended. */
+  /** Closes the handle after the process has exited. */
   abandon(): void;
-  /** Closes it if it was opened on `machine`, whose programs a fault has killed: a process may run code on behalf of other machines. */
+  /**
+   * Closes the handle if it was opened on `machine`, whose programs a fault has killed. A process can hold handles on
+   * other machines, since it may run code on their behalf.
+   */
   lose?(machine: Kernel): void;
 }
 
-/** A simulated process, as the bindings that replace Node's C++ in it use it. */
+/** A simulated process, as seen by the bindings that replace Node's C++. */
 export interface Owner {
-  /** Machine that it runs on, with its clocks. */
+  /** The machine on which the process runs, with its clocks. */
   readonly kernel: Kernel;
   /**
-   * Machine whose network, files and name its code sees now. That is another one while the process runs a function of a test on
-   * behalf of a host. It changes, so it must not be cached; sockets and open files stay where they were made.
+   * The machine whose network, files and host name the running code sees. It differs from `kernel` while the process
+   * runs a test's function on behalf of a host, so do not cache it. Sockets and open files stay on the machine where
+   * they were opened.
    */
   readonly here: Kernel;
-  /** For a function of a test that runs now on behalf of a host: returns a test of whether that host was killed since. */
+  /**
+   * If a test's function is running on behalf of a host, returns a predicate for whether that host has since been
+   * killed.
+   */
   readonly cutOff?: (() => (() => boolean) | undefined) | undefined;
   readonly alive: boolean;
-  /** Whether its program runs, and not only Node's library starts. */
+  /** Whether the program has started. False while Node's library is booting. */
   readonly hasBegun: boolean;
   readonly random: RandomStream;
-  /** Incomplete while the library starts. */
+  /** Incomplete while the library is booting. */
   readonly realm: YoungRealm & Partial<Realm>;
   readonly clock: OwnerClock;
   readonly loop: OwnerLoop;
@@ -46,46 +56,49 @@ export interface Owner {
   readonly handles: Set<Handle>;
   readonly pid: number;
   readonly program: ProgramToRun;
-  /** State that it shares with the other threads of its process. */
+  /** State shared by all threads of the process. */
   readonly group: ThreadGroup;
   /**
-   * Calls `act` as a callback of libuv, and then runs all microtasks and ticks that follow from it. Exceptions are uncaught ones of
-   * the program. The call is put off while the process is paused or busy, and dropped once it has ended.
+   * Runs `act` as a libuv callback, followed by all resulting ticks and microtasks. An exception becomes an uncaught
+   * exception of the program. The call is deferred while the process is paused or busy, and dropped if it has exited.
    */
   enter<T>(act: () => T): T | undefined;
-  /** Enters the process after `delay`. Until then the request keeps the process alive. */
+  /** Calls `enter` after `delay`, and keeps the process alive until then. */
   later(delay: Nanos, act: () => void): void;
   /**
-   * Waits within a system call, while other events happen: until `done`, or for a drawn time. Throws if one of them has ended the
-   * process.
+   * Waits inside a system call until `done`, or for a random time, while other events run. Throws if the process is
+   * killed meanwhile.
    */
   wait(done?: Nanos): void;
   /**
-   * Blocks until `isOver`, while other events happen. Throws if one of them has ended the process. `call`: name of the function that waits, for
-   * messages.
+   * Blocks until `isOver` returns true, while other events run. Throws if the process is killed meanwhile. `call` names
+   * the blocking function for messages.
    */
   block(call: string, isOver: () => boolean): void;
   /** Starts another thread of the process. `ended` is called with its exit code. */
   startThread(thread: ThreadToRun, program: ProgramToRun, ended: (code: number) => void): Thread;
-  /** Lets the event loop of the real Node process turn after each event of this one, for native code that leaves work to it. */
+  /**
+   * Lets the real Node.js event loop run after each event of this process, for native code that schedules work there.
+   */
   deferToHost(): void;
-  /** Reports that it listens at a port or path. */
+  /** Reports that the process listens on a port or path. */
   listening(): void;
   /**
-   * Reports that the simulator has refused it something. Many programs only try whether that is there: `isMissed` is asked once the event is over, and
-   * says whether this one can't do without. `what`: the feature, or null if a child process used it.
+   * Reports that the process used an unsupported feature. `what` names the feature, or is null if a child process used
+   * it. Many programs only probe for features, so `isMissed` is called after the current event to decide whether the
+   * program needed it.
    */
   refused(what: string | null, isMissed?: () => boolean): void;
-  /** Receives the unsupported API of which a child process died. */
+  /** Records the unsupported API that a child process died of. */
   readonly refusals: { addOfChild(what: string): void };
   /** Handles an uncaught exception or an unhandled rejection, which ends the process unless it has a handler. */
   fail(error: unknown, isRejection?: boolean): void;
-  /** Ends the process. Throws, so that its running code is left. */
+  /** Ends the process, and throws to unwind its running code. */
   exit(code: number): never;
   print(stream: OutputStream, text: string): void;
-  /** Sets the function that makes the text of a stack. */
+  /** Sets the function that formats stack traces. */
   setStackDescriber(describer: Untyped): void;
-  /** Sets the functions that V8 calls when the program's promises are made and settled. */
+  /** Sets the hooks that V8 calls when the program's promises are created and settled. */
   setPromiseHooks(hooks: readonly Untyped[]): void;
 }
 
@@ -93,17 +106,19 @@ export type OutputStream = 'stdout' | 'stderr';
 
 /** Clocks of a process. */
 export interface OwnerClock {
-  /** Elapsed time since the process began, by the machine's clock, ns. Reading it takes a microsecond. */
+  /** Time since the process started, on the machine's clock. Each read takes a microsecond. */
   monotonic(): Nanos;
-  /** Time of day by the machine's clock, ms since 1970, with a fraction. */
+  /** The machine's wall clock, in fractional ms since the epoch. */
   wall(): number;
-  /** Time at which the present event began, whole ms since the process began. */
+  /** Start time of the current event, in whole ms since the process started. */
   loopTime(): number;
-  /** Makes the process busy for so long. */
+  /** Keeps the process busy for `duration`. */
   work(duration: Nanos): void;
-  /** Counts something printed, or a look at a clock, and says whether it takes no time (`FREE_LOOKS`). */
+  /**
+   * Counts a log write or clock read, and returns whether it is free, meaning that it takes no time (see `FREE_LOOKS`).
+   */
   isFreeLook(): boolean;
-  /** True time at which the process is done with its present event. */
+  /** The simulator time at which the process finishes its current event. */
   readonly busyUntil: Nanos;
 }
 
@@ -115,18 +130,18 @@ export interface OwnerLoop {
   setTimerCallbacks(processImmediate: Untyped, processTimers: Untyped): void;
   setTickCallback(tick: Untyped): void;
   setRejectionCallback(callback: Untyped): void;
-  /** Sets the one timer that serves all of the program's, ms from now. */
+  /** Arms the single timer that drives all of the program's timers, `ms` from now. */
   schedule(ms: number): void;
   /** Sets whether timers keep the process alive. */
   refTimers(keepsAlive: boolean): void;
-  /** Calls `act` in the present event, after all ticks and microtasks. */
+  /** Calls `act` within the current event, after all ticks and microtasks. */
   afterTicks(act: () => void): void;
 }
 
 /** Async context of handles and requests, for `AsyncLocalStorage` and `async_hooks`. */
 export interface OwnerAsync {
-  /** Keeps the present context for this handle or request. Returns the same object. */
+  /** Saves the current async context for a handle or request, and returns that object. */
   captured<T extends object>(resource: T): T;
-  /** Enters the process as a callback of this resource, in the context in which it was made. */
+  /** Enters the process as a callback of `resource`, in the async context that was saved for it. */
   as<T>(resource: object, act: () => T): T | undefined;
 }

@@ -1,4 +1,4 @@
-/** Base of native objects that keep their process alive unless the program has called `unref`. */
+/** Base class of native objects that keep their process alive unless the program calls `unref`. */
 export abstract class Referenced {
   protected isRefed = true;
 

@@ -2,20 +2,26 @@ import { worded } from '../../../core/world/semantics.ts';
 import type { Binding } from '../realm/internals.ts';
 import type { Owner } from './owner.ts';
 
-/** The part of a process that it takes to refuse it something. */
+/** The parts of a process needed to report an unsupported feature. */
 type Refusing = Pick<Owner, 'realm' | 'refused' | 'kernel'>;
 
-/** For what many programs only try while they load: they miss it if they ask later, or fail. */
+/**
+ * An `isMissed` callback for features that many programs only probe while loading. Such a feature counts as needed only
+ * if the program uses it later, or fails.
+ */
 export const ONLY_TRIED = () => true;
 
-/** Error for a program that uses something which would reach outside the simulation. Reports it to its process; `isMissed`: see there. */
+/**
+ * Creates the error for a feature that would escape the simulation, and reports it to the process. See `Owner.refused`
+ * for `isMissed`.
+ */
 export function refusal(owner: Refusing, what: string, isMissed?: () => boolean): Error {
   owner.refused(what, isMissed);
   const message = `${what} can't be used in a simulation; programs on hosts have it when they are traced (on Linux, unless the world is sim)`;
   return new owner.realm.global.Error(worded(message, owner.kernel.semantics));
 }
 
-/** Makes a class whose constructor throws. */
+/** Creates a class whose constructor throws an unsupported-feature error. */
 export function refusedClass(owner: Refusing, what: string): Binding[string] {
   return class {
     constructor() {
@@ -24,10 +30,10 @@ export function refusedClass(owner: Refusing, what: string): Binding[string] {
   };
 }
 
-/** Makes a binding that packages may load, but whose functions and classes throw. */
+/** Creates a binding that packages may load, but whose functions and classes throw. */
 export function unusable(what: string, isMissed?: () => boolean): (owner: Owner, real: Binding) => Binding {
   return (owner, real) => {
-    // A function with a prototype, since the library reads those of classes.
+    // Not an arrow function, because the library reads the `prototype` of classes.
     function refuse(): never {
       throw refusal(owner, what, isMissed);
     }

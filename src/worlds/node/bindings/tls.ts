@@ -3,10 +3,13 @@ import { adopt } from './adopt.ts';
 import { changed } from './lent.ts';
 import type { Owner } from './owner.ts';
 
-/** Callbacks that native code calls with bytes. */
-const GET_BYTES = ['onnewsession', 'onclienthello', 'onkeylog', 'onocspresponse'] as const;
+/** Callbacks to which native code passes buffers. */
+const BUFFER_CALLBACKS = ['onnewsession', 'onclienthello', 'onkeylog', 'onocspresponse'] as const;
 
-/** `internalBinding('tls_wrap')`: the real code. Its certificates, sessions and tickets become buffers of the realm. */
+/**
+ * `internalBinding('tls_wrap')`: the real binding, with certificates, sessions and tickets converted to buffers of the
+ * realm.
+ */
 export function tls({ realm }: Owner, real: Binding): Binding {
   return changed(real, {
     wrap(...args: unknown[]) {
@@ -16,7 +19,7 @@ export function tls({ realm }: Owner, real: Binding): Binding {
         const method = connection[name];
         connection[name] = (...given: unknown[]) => adopt(realm, method.apply(connection, given));
       }
-      for (const name of GET_BYTES) convertArguments(connection, name, (value) => adopt(realm, value));
+      for (const name of BUFFER_CALLBACKS) convertArguments(connection, name, (value) => adopt(realm, value));
       return connection;
     },
   });

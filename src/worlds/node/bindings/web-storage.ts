@@ -3,8 +3,8 @@ import { changed } from './lent.ts';
 import type { Owner } from './owner.ts';
 
 /**
- * `internalBinding('webstorage')`: the `sessionStorage` of newer versions, in the memory of its process. Node has a `localStorage`
- * only with a flag that names its file.
+ * `internalBinding('webstorage')`: the in-memory `sessionStorage` of newer versions. Node provides `localStorage` only
+ * with a flag that names its file.
  */
 export function webStorage(_: Owner, real: Binding): Binding {
   /** https://html.spec.whatwg.org/multipage/webstorage.html#the-storage-interface */

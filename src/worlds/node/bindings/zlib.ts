@@ -4,13 +4,16 @@ import type { Owner } from './owner.ts';
 
 const STREAMS = ['Zlib', 'BrotliEncoder', 'BrotliDecoder', 'ZstdCompress', 'ZstdDecompress'] as const;
 
-/** Time that a call takes on a thread of a real machine (ns). */
-const TAKES = 50_000;
+/** Virtual duration of one call on the thread pool. */
+const CALL_NS = 50_000;
 
-/** `internalBinding('zlib')`: the real code, run synchronously instead of on the host's threads. Callbacks come a moment later. */
+/**
+ * `internalBinding('zlib')`: the real code, run synchronously instead of on the host's threads. Callbacks follow after
+ * a short virtual delay.
+ */
 export function zlib(owner: Owner, real: Binding): Binding {
-  const here = STREAMS.filter((name) => real[name] !== undefined);
-  return changed(real, Object.fromEntries(here.map((name) => [name, atOnce(owner, real[name])])));
+  const available = STREAMS.filter((name) => real[name] !== undefined);
+  return changed(real, Object.fromEntries(available.map((name) => [name, atOnce(owner, real[name])])));
 }
 
 function atOnce(owner: Owner, Stream: Untyped): Untyped {
@@ -29,7 +32,7 @@ function atOnce(owner: Owner, Stream: Untyped): Untyped {
 
     write(...args: unknown[]) {
       this.writeSync(...args);
-      owner.later(TAKES, () => owner.async.as(this, () => this.whenDone?.call(this)));
+      owner.later(CALL_NS, () => owner.async.as(this, () => this.whenDone?.call(this)));
     }
   };
 }

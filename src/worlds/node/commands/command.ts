@@ -7,34 +7,37 @@ import { PATH } from '../process/process-fields.ts';
 import type { ProgramToRun } from '../process/program.ts';
 import { readScript, type ShellCommand } from './shell.ts';
 
-/** Files among which commands are looked for. */
+/** The file system in which commands are resolved. */
 export interface CommandFiles {
   isFile(path: string): boolean;
-  /** Text of a file; undefined if there is none. */
+  /** Returns a file's text, or undefined if it does not exist. */
   read(path: string): string | undefined;
   /** Resolves symbolic links. */
   realPath(path: string): string;
 }
 
-/** Surroundings of a command. */
+/** The working directory and environment of a command. */
 export interface Place {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
-  /** Folders of the real disk in which traced programs of the machine find commands, as in `Kernel`. */
+  /** Directories of the real disk in which the machine's traced programs find commands; see `Kernel`. */
   readonly installedIn?: readonly string[] | undefined;
 }
 
-/** A command as a process of a simulated machine: a program for Node, `ENOENT`, or a name for what can't be simulated. */
+/** A resolved command: a Node.js program, `ENOENT`, or a description of something that cannot be simulated. */
 export type Command = ProgramToRun | 'ENOENT' | { readonly refused: string };
 
 const SHELLS = /^(sh|bash|dash)$/;
 const MANAGERS = /^(npm|pnpm|yarn)$/;
-/** Flags of npx that change nothing for a package that is installed. */
-const FOR_INSTALLING = /^(-y|--yes|--no|--no-install|-q|--quiet|--silent)$/;
-/** Compiles as simulated programs are compiled. Others, such as ts-node, read settings of the project, and run as they are. */
+/** npx flags that have no effect on an installed package. */
+const INSTALL_FLAGS = /^(-y|--yes|--no|--no-install|-q|--quiet|--silent)$/;
+/**
+ * tsx compiles as Momus does, so it is treated as `node`. Others, such as ts-node, read project settings and really
+ * run.
+ */
 const TSX = 'tsx';
 
-/** Finds what a command runs, as execvp(3) does on a machine that has Node, a shell and package managers. */
+/** Resolves a command as execvp(3) would on a machine that has Node.js, a shell and package managers. */
 export function commandOf(files: CommandFiles, file: string, args: readonly string[], place: Place): Command {
   const name = basename(file);
   if (file === process.execPath || name === 'node' || name === 'nodejs') return nodeProgram(args, place);
@@ -42,13 +45,13 @@ export function commandOf(files: CommandFiles, file: string, args: readonly stri
     const at = args.findIndex((arg) => /^-[a-z]*c$/.test(arg));
     return at < 0 ? { refused: `${name} without -c` } : shellProgram(files, file, args[at + 1] ?? '', place);
   }
-  if (MANAGERS.test(name)) return managed(files, name, args, place);
+  if (MANAGERS.test(name)) return packageScript(files, name, args, place);
   if (name === TSX) return args[0] === 'watch' ? { refused: `${name} watch` } : nodeProgram(args, place);
-  if (name === 'npx') return ofPackage(files, args, place);
+  if (name === 'npx') return npxCommand(files, args, place);
   const refused = { refused: `${file} is no Node program, and` };
   const paths = pathsOf(file, place);
   const path = paths.find((one) => files.isFile(one));
-  // What the real machine has is refused by name, and not missing.
+  // A program that exists on the real machine is reported as unsupported rather than missing.
   if (path === undefined)
     return [...paths, ...installedPathsOf(file, place)].some((one) => existsSync(one)) ? refused : 'ENOENT';
   const real = files.realPath(path);
@@ -57,7 +60,7 @@ export function commandOf(files: CommandFiles, file: string, args: readonly stri
   return isNode ? nodeProgram([real, ...args], place) : refused;
 }
 
-/** Paths at which a program may be: its own, or one in each folder of the PATH. */
+/** Returns the candidate paths of a program: the given path, or one per directory of the PATH. */
 function pathsOf(file: string, { cwd, env }: Place): string[] {
   const folders = file.includes('/') ? [cwd] : (env.PATH ?? PATH).split(':');
   return folders.map((folder) => resolve(cwd, folder, file));
@@ -65,30 +68,31 @@ function pathsOf(file: string, { cwd, env }: Place): string[] {
 
 function nodeProgram(args: readonly string[], { cwd, env }: Place): Command {
   const command = nodeCommand(args, env);
-  if (typeof command === 'string') return { refused: `node ${[...generalFlags(env), ...args].join(' ')}` };
+  if (typeof command === 'string')
+    return { refused: `node ${[...nodeOptionsFlags(env), ...args].join(' ')}` };
   return { ...command, file: resolve(cwd, command.file), cwd, env };
 }
 
-/** Paths at which a traced process finds a program, unless the PATH was set to other folders. */
+/** Returns the paths at which a traced process would find a program, or none if the PATH was replaced. */
 function installedPathsOf(file: string, { env, installedIn = [] }: Place): string[] {
   const isUsual = !file.includes('/') && (env.PATH ?? PATH).endsWith(PATH);
   return isUsual ? installedIn.map((folder) => join(folder, file)) : [];
 }
 
-/** Parses the arguments of `node` with the flags that its environment has for all programs. Returns a message if the simulator can't honour them. */
+/** Parses the arguments of `node` together with NODE_OPTIONS. Returns a message if the simulator cannot honour them. */
 export function nodeCommand(args: readonly string[], env: Place['env']): NodeCommand | string {
-  const general = generalFlags(env);
+  const general = nodeOptionsFlags(env);
   const command = readNodeCommand([...general, ...args]);
   if (typeof command === 'string') return command;
   return { ...command, flags: { ...command.flags, typed: command.flags.typed.slice(general.length) } };
 }
 
-/** Flags of `node` in NODE_OPTIONS. */
-function generalFlags({ NODE_OPTIONS = '' }: Place['env']): readonly string[] {
+/** Splits NODE_OPTIONS into flags. */
+function nodeOptionsFlags({ NODE_OPTIONS = '' }: Place['env']): readonly string[] {
   return NODE_OPTIONS.match(/("[^"]*"|\S)+/g)?.map((word) => word.replaceAll('"', '')) ?? [];
 }
 
-/** Finds the program of `sh -c`. A single command takes the place of the shell. */
+/** Resolves `sh -c`. A single external command replaces the shell, as with `exec`. */
 function shellProgram(files: CommandFiles, shell: string, text: string, place: Place): Command {
   const script = readScript(text, place.env);
   if (script === null) return { refused: `the command "${text}" needs a shell, which` };
@@ -101,7 +105,7 @@ function shellProgram(files: CommandFiles, shell: string, text: string, place: P
   return textProgram(runScript, [shell, script], place);
 }
 
-/** Makes a program of a function, whose text runs in the new process. */
+/** Creates a program that evaluates the source text of `run` with the given arguments. */
 function textProgram<A extends readonly unknown[]>(
   run: (...args: A) => void,
   args: A,
@@ -117,7 +121,10 @@ function textProgram<A extends readonly unknown[]>(
   };
 }
 
-/** Runs the commands of a script one after another, as a shell does. The text of this function is evaluated **inside** a process. */
+/**
+ * Runs the commands of a script in sequence, as a shell does. This function's source text is evaluated **inside** a
+ * simulated process.
+ */
 function runScript(shell: string, script: readonly ShellCommand[]): void {
   const { spawn } = require('node:child_process');
   const { signals } = require('node:os').constants;
@@ -167,15 +174,15 @@ function runScript(shell: string, script: readonly ShellCommand[]): void {
   next(0, 0);
 }
 
-/** Finds a command of an installed package, as npx does. It would install another one. */
-function ofPackage(files: CommandFiles, args: readonly string[], place: Place): Command {
-  const [name = '', ...own] = args.slice(args.findIndex((arg) => !FOR_INSTALLING.test(arg)));
+/** Resolves `npx` for an installed package. Installing packages is not supported. */
+function npxCommand(files: CommandFiles, args: readonly string[], place: Place): Command {
+  const [name = '', ...own] = args.slice(args.findIndex((arg) => !INSTALL_FLAGS.test(arg)));
   const found = name === '' ? 'ENOENT' : commandOf(files, name, own, inProject(place, place.cwd));
   return found === 'ENOENT' ? { refused: ['npx', ...args].join(' ') } : found;
 }
 
-/** Finds the script of package.json that `npm start` and the like run. */
-function managed(files: CommandFiles, manager: string, args: readonly string[], place: Place): Command {
+/** Resolves `npm start`, `pnpm run` and similar commands to their script in package.json. */
+function packageScript(files: CommandFiles, manager: string, args: readonly string[], place: Place): Command {
   const refused = { refused: [manager, ...args].join(' ') };
   const end = args.indexOf('--');
   const own = end < 0 ? args : args.slice(0, end);
@@ -183,12 +190,12 @@ function managed(files: CommandFiles, manager: string, args: readonly string[], 
   const words = withoutFlags(own);
   const isRun = /^run(-script)?$/.test(words[0] ?? '');
   const [name, ...further] = isRun ? withoutFlags(words.slice(1)) : words;
-  // npm takes flags before `--` for its own.
+  // npm consumes the flags before `--` itself.
   const more = further.filter((arg) => manager !== 'npm' || !arg.startsWith('-'));
   if (end >= 0) more.push(...args.slice(end + 1));
   const isProject = (one: string) => files.isFile(join(one, 'package.json'));
   const folder = foldersAbove(join(place.cwd, 'package.json')).find(isProject) ?? '/';
-  const { name: project = '', scripts = {} } = parsed(files.read(join(folder, 'package.json')));
+  const { name: project = '', scripts = {} } = parseManifest(files.read(join(folder, 'package.json')));
   if (name === undefined || typeof scripts[name] !== 'string') return refused;
   const quoted = more.map((word) => ` ${inShellQuotes(word)}`).join('');
   const steps = [scripts[`pre${name}`], `${scripts[name]}${quoted}`, scripts[`post${name}`]];
@@ -196,8 +203,11 @@ function managed(files: CommandFiles, manager: string, args: readonly string[], 
   return shellProgram(files, 'sh', steps.filter(Boolean).join(' && '), { ...place, cwd: folder, env });
 }
 
-/** Fields of a package.json; none if it can't be read. */
-function parsed(text = ''): { readonly name?: string; readonly scripts?: Readonly<Record<string, unknown>> } {
+/** Parses a package.json. Returns an empty object if it is missing or invalid. */
+function parseManifest(text = ''): {
+  readonly name?: string;
+  readonly scripts?: Readonly<Record<string, unknown>>;
+} {
   try {
     return JSON.parse(text) ?? {};
   } catch {
@@ -205,7 +215,7 @@ function parsed(text = ''): { readonly name?: string; readonly scripts?: Readonl
   }
 }
 
-/** Puts the commands of a project's packages on the PATH. */
+/** Prepends a project's `node_modules/.bin` directories to the PATH. */
 function inProject(place: Place, folder: string): Place {
   const { env } = place;
   const commands = foldersAbove(join(folder, 'package.json')).map((one) => join(one, 'node_modules/.bin'));

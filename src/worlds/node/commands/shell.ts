@@ -1,27 +1,30 @@
 /** One command of a shell script. */
 export interface ShellCommand {
   readonly words: readonly string[];
-  /** Variables that are set for this command alone. */
+  /** Variables set for this command only. */
   readonly env: Readonly<Record<string, string>>;
-  /** Operator before it: it runs always, or after a success or a failure. */
+  /** The preceding operator, which decides whether the command runs always, after success, or after failure. */
   readonly when: ';' | '&&' | '||';
-  /** Whether the shell carries it out itself. */
+  /** Whether it is a shell built-in. */
   readonly isBuiltIn: boolean;
 }
 
 const BUILT_IN = new Set([':', 'true', 'false', 'echo', 'cd', 'exit']);
 
-/** First words that only a real shell understands: its keywords, and commands that change the shell itself. No machine has programs of these names. */
+/** Keywords and built-ins that need a real shell. They do not exist as programs. */
 const OF_SHELL =
   /^(if|then|elif|else|fi|for|while|until|do|done|case|esac|select|function|\.|source|eval|command|builtin|export|readonly|declare|typeset|local|let|set|unset|shopt|alias|unalias|shift|getopts|read|trap|wait|jobs|fg|bg|umask|ulimit|type|hash|times|break|continue|return|pushd|popd)$/;
 
-/** Words, operators, and in the last group everything that takes a real shell: pipes, redirections, patterns, substitutions. */
+/**
+ * Matches whitespace, an operator, a word, or (last group) syntax that needs a real shell: pipes, redirections, globs
+ * and substitutions.
+ */
 const TOKEN =
   /([^\S\n]+)|(&&|\|\||;|\n)|((?:[^\s'"\\$`;&|<>()*?[\]{}#~!]|'[^']*'|"(?:[^"\\$`]|\\.|\$\w+|\$\{\w+\})*"|\\.|\$\w+|\$\{\w+\}|(?<=\S)[#~!])+)|(.)/gsu;
 
 const PIECE = /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|\$\{?(\w+)\}?|([^'"\\$]+)/gsu;
 
-/** Reads a script that consists of simple commands, joined by `&&`, `||` and `;`. Null if it takes a real shell. */
+/** Parses a script of simple commands joined by `&&`, `||` and `;`. Returns null if it needs a real shell. */
 export function readScript(text: string, env: Readonly<Record<string, string>>): ShellCommand[] | null {
   const commands: ShellCommand[] = [];
   let words: string[] = [];
@@ -33,7 +36,8 @@ export function readScript(text: string, env: Readonly<Record<string, string>>):
     if (words[0] === 'exec') words.shift();
     const names = Object.keys(own);
     if (words.length === 0 && names.length > 0) {
-      // Variables of the shell alone, unless other programs know them already.
+      // A bare assignment sets a shell variable. It needs a real shell if it is conditional or changes an exported
+      // variable.
       takesShell ||= when !== ';' || names.some((name) => name in env);
       Object.assign(variables, own);
       words.push(':');
@@ -49,7 +53,7 @@ export function readScript(text: string, env: Readonly<Record<string, string>>):
     if (operator !== undefined) {
       const before = commands.length;
       end();
-      // A line may end after an operator.
+      // A newline after an operator continues the list.
       if (operator !== '\n') when = operator as ShellCommand['when'];
       else if (commands.length > before) when = ';';
       continue;
@@ -62,13 +66,13 @@ export function readScript(text: string, env: Readonly<Record<string, string>>):
   return takesShell ? null : commands;
 }
 
-/** Expands a word. A variable without quotes may make several words of it, or none. */
+/** Expands a word. An unquoted variable can expand to several words, or to none. */
 function wordsOf(word: string, env: Readonly<Record<string, string>>): string[] {
   const all = expanded(word, env, (value) => value.replace(/\s+/g, '\0')).split('\0');
   return /['"]/.test(word) ? all : all.filter((one) => one !== '');
 }
 
-/** Removes quotes from a word, and fills in variables. `unquoted`: changes the values of those without quotes. */
+/** Removes quotes from a word and substitutes variables. `unquoted` transforms the values of unquoted variables. */
 function expanded(
   word: string,
   env: Readonly<Record<string, string>>,

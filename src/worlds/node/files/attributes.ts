@@ -7,7 +7,7 @@ export function chmod(files: FileSystem, inode: Inode, mode: number): void {
   files.setAttributes(inode, { mode: (inode.mode & ~0o7777) | (mode & 0o7777) });
 }
 
-/** Changes owners as chown(2) does for an ordinary user, who can't give files away; -1 leaves an owner as it is. */
+/** chown(2) for an unprivileged user, who cannot give files away. An ID of -1 means no change. */
 export function chown(files: FileSystem, inode: Inode, uid: number, gid: number): void {
   if ([uid, gid].some((id) => id !== USER && id !== UNCHANGED && id !== -1)) throw new FileError('EPERM');
   files.setAttributes(inode, {});
@@ -16,7 +16,7 @@ export function chown(files: FileSystem, inode: Inode, uid: number, gid: number)
 /** -1 as an unsigned number. */
 const UNCHANGED = 0xffff_ffff;
 
-/** Sets times as utimensat(2) does; ms since 1970. */
+/** Sets times as utimensat(2) does, in ms since the epoch. */
 export function setTimes(files: FileSystem, inode: Inode, accessed: number, modified: number): void {
   files.setAttributes(inode, { accessed, modified });
 }

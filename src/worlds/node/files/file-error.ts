@@ -16,7 +16,7 @@ export type FileErrorCode =
   | 'ENOTSUP'
   | 'EPERM';
 
-/** Error of a system call for files, as Linux reports it. */
+/** A failed file system call, with the error code that Linux would report. */
 export class FileError extends Error {
   override readonly name = 'FileError';
   readonly code: FileErrorCode;

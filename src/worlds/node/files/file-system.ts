@@ -27,38 +27,41 @@ import { requirePermission, USER, WRITE } from './permissions.ts';
 import { Watchers } from './watchers.ts';
 
 export interface FileSystemOptions extends MemoryDiskOptions {
-  /** The machine's wall clock, ms since 1970: the times of files. */
+  /** The machine's wall clock in ms since the epoch, used for file timestamps. */
   wallClock(): number;
 }
 
-/** Content of an inode, by its type. */
+/** The content of a new inode. Its type determines which field is used. */
 interface Content {
   readonly data?: FileContent;
   readonly target?: string;
   readonly device?: Device | null;
 }
 
-/** The kind of call that makes these changes; null for a removal. `before`: the inodes that have the names now. */
+/**
+ * Infers the system call that makes these changes, or returns null for a removal. `before` holds the inodes that
+ * currently have the names.
+ */
 function spaceCallOf([from, to]: readonly Naming[], before: readonly (Inode | null)[]): SpaceCall | null {
   if (to !== undefined) return before[1] === null ? 'rename' : 'replace';
   if (!from?.inode) return null;
   return isDirectory(from.inode) ? 'mkdir' : from.inode.links > 0 ? 'link' : 'create';
 }
 
-/** Number of the folder with files that the machine makes up; those of all others are higher. */
-const SHOWN = 1;
+/** The inode number of synthetic directories and devices. All other inode numbers are higher. */
+const SYNTHETIC_INODE = 1;
 
 /**
- * File system of a simulated machine. It outlives the processes; a power loss takes what was not synced
- * (`MemoryDisk`). This class has the basic changes. The system calls, which consist of them, are in `names.ts`,
- * `attributes.ts` and `open-file.ts`. Reading changes no times (`noatime`).
+ * The file system of a simulated machine. It outlives processes, and a power loss discards unsynced changes (see
+ * `MemoryDisk`). This class has the primitive operations; the system calls built on them are in `names.ts`,
+ * `attributes.ts` and `open-file.ts`. Reads do not update timestamps (`noatime`).
  */
 export class FileSystem extends MemoryDisk<FileSystemOptions> {
   readonly root: Inode;
   readonly watchers = new Watchers();
   /** The inodes at which `folders` are mounted. */
   readonly mounts = new Set<Inode>();
-  /** Directories in which programs have made, renamed or removed something. */
+  /** Directories in which programs have created, renamed or removed entries. */
   readonly renamedIn = new WeakSet<Inode>();
   private nextId = 2;
 
@@ -68,7 +71,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     this.root.links = 1;
   }
 
-  /** Makes a directory, a regular file, a symbolic link or a device, which has no name yet. */
+  /** Creates an unlinked directory, regular file, symbolic link or device. */
   newInode(
     mode: number,
     { data = new Pages(), target = '', device = null }: Content = {},
@@ -77,8 +80,17 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     const now = this.options.wallClock();
     const type = mode & ~0o7777;
     return {
-      ...{ id, mode, uid: USER, gid: USER, links: 0, parent: null, name: '' },
-      ...{ accessed: now, modified: now, changed: now, born: now },
+      id,
+      mode,
+      uid: USER,
+      gid: USER,
+      links: 0,
+      parent: null,
+      name: '',
+      accessed: now,
+      modified: now,
+      changed: now,
+      born: now,
       names: type === DIRECTORY ? new Map() : null,
       data: type === REGULAR ? data : null,
       target: type === SYMLINK ? target : null,
@@ -86,7 +98,7 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     };
   }
 
-  /** Mounts a folder of the real disk, at its own path or another. It counts as synced; changes there stay in memory. */
+  /** Mounts a directory of the real disk at `at`. Its contents count as synced, and changes to them stay in memory. */
   mount(folder: HostFolder, at = folder.path): void {
     for (const { path, target } of folder.links)
       this.placeAt(path, () => this.newInode(SYMLINK | 0o777, { target }));
@@ -100,12 +112,13 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
   }
 
   /**
-   * Puts a folder at a path with files whose texts the machine makes up, until programs change them. They are made when a program first looks there, and the
-   * folder has a number of its own, so that all other files have the numbers that they have without it.
+   * Adds a directory of synthetic files, whose text is generated until a program changes them. The files are created on
+   * first access, and the directory has a reserved inode number, so adding it does not change the numbers of other
+   * files.
    */
   show(folder: string, texts: Readonly<Record<string, () => string>>): void {
     this.placeAt(folder, () => {
-      const directory = this.newInode(DIRECTORY | 0o755, {}, SHOWN);
+      const directory = this.newInode(DIRECTORY | 0o755, {}, SYNTHETIC_INODE);
       directory.names = () => {
         directory.names = new Map();
         for (const [path, make] of Object.entries(texts))
@@ -116,12 +129,12 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     });
   }
 
-  /** Puts a device at a path. Like `show`, it does not change the numbers of other files. */
+  /** Adds a device. Like `show`, it does not change the inode numbers of other files. */
   showDevice(path: string, device: Device): void {
-    this.placeAt(path, () => this.newInode(CHARACTER_DEVICE | 0o666, { device }, SHOWN));
+    this.placeAt(path, () => this.newInode(CHARACTER_DEVICE | 0o666, { device }, SYNTHETIC_INODE));
   }
 
-  /** Changes names together: after a power loss either all of these changes are there or none. */
+  /** Changes directory entries atomically: a power loss keeps all of these changes or none. */
   rename(namings: readonly Naming[]): void {
     for (const { directory } of namings) requirePermission(directory, WRITE);
     const before = namings.map(({ directory, name }) => namesIn(directory).get(name) ?? null);
@@ -164,7 +177,10 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     this.watchers.notify(inode, 'change');
   }
 
-  /** Returns the number of bytes written, which is smaller if only those fit. Throws ENOSPC or EIO when the disk is full or fails. */
+  /**
+   * Returns the number of bytes written, which is short if the disk fills up. Throws ENOSPC or EIO if the disk is full
+   * or fails.
+   */
   write(inode: Inode, all: Uint8Array, at: number): number {
     if (all.length === 0) return 0;
     const bytes = this.policy.full ? all.subarray(0, this.admit(inode, at, all.length)) : all;
@@ -243,13 +259,13 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     return this.unsynced.stamp(this.options.now());
   }
 
-  /** Sets the times of a file whose bytes have changed, and notifies its watchers. */
+  /** Updates a file's timestamps after a change to its contents, and notifies its watchers. */
   private touch(inode: Inode): void {
     if (this.outer === null) inode.modified = inode.changed = this.options.wallClock();
     this.watchers.notify(inode, 'change');
   }
 
-  /** Makes an inode at a path, and the folders above it, if nothing is there. It counts as synced. */
+  /** Creates an inode and its parent directories, unless the path exists. They count as synced. */
   private placeAt(path: string, make: (name: string) => Inode): void {
     let directory = this.root;
     const parts = path.split('/').filter((part) => part !== '');
@@ -257,9 +273,9 @@ export class FileSystem extends MemoryDisk<FileSystemOptions> {
     if (last === undefined)
       throw new Error('the root of the real disk can’t be shown to programs; name a folder');
     for (const name of parts) {
-      const there = namesIn(directory).get(name);
-      if (there !== undefined && !isDirectory(there)) throw new FileError('ENOTDIR');
-      directory = there ?? this.placeSafely(directory, name, this.newInode(DIRECTORY | 0o755));
+      const existing = namesIn(directory).get(name);
+      if (existing !== undefined && !isDirectory(existing)) throw new FileError('ENOTDIR');
+      directory = existing ?? this.placeSafely(directory, name, this.newInode(DIRECTORY | 0o755));
     }
     if (!namesIn(directory).has(last)) this.placeSafely(directory, last, make(last));
   }

@@ -1,7 +1,7 @@
 import type { Happening } from '../../../core/world/happening.ts';
 import type { Inode } from './inode.ts';
 
-/** Change, sync or loss of a file in the trace of a run, without its time and machine. */
+/** A trace event for a change, sync or loss of a file, without its time and machine. */
 export type FileTraceEvent =
   Extract<Happening, { what: 'disk' | 'synced' | 'lost' }> extends infer Event
     ? Event extends unknown
@@ -9,13 +9,13 @@ export type FileTraceEvent =
       : never
     : never;
 
-/** Bytes of a write that a trace shows. */
-const LONGEST = 60;
+/** Maximum number of written bytes that a trace shows. */
+const PREVIEW_BYTES = 60;
 
-/** Beginning of written bytes if they are text, else their number. */
+/** Returns the start of the written bytes if they are text, and otherwise their count. */
 export function contentOf(bytes: Uint8Array): string {
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, LONGEST)).toString();
-  // The last character may be cut in two.
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, PREVIEW_BYTES)).toString();
+  // A replacement character at the very end may only be a truncated character.
   return /[^\P{Cc}\s]|\ufffd(?!$)/u.test(text) ? `${bytes.length} bytes` : text.replace(/\s+/g, ' ');
 }
 
@@ -26,7 +26,10 @@ export interface SizedFile {
   readonly size: number;
 }
 
-/** Effects of a power loss: files that are gone, of another size, replaced by an earlier one, or back. */
+/**
+ * Describes the effects of a power loss: files that vanished, changed size, were replaced by an earlier file, or
+ * reappeared.
+ */
 export function lossesOf(before: readonly SizedFile[], after: readonly SizedFile[]): FileTraceEvent[] {
   const left = new Map(after.map((one) => [one.file, one]));
   const had = new Set(before.map(({ file }) => file));

@@ -3,7 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { outside } from '../../../core/determinism/thread-state.ts';
 
-/** An entry of a folder of the real disk. */
+/** A directory entry on the real disk. */
 export interface HostEntry {
   readonly name: string;
   readonly kind: 'file' | 'directory' | 'link';
@@ -14,24 +14,24 @@ export interface HostEntry {
   readonly target: string | null;
 }
 
-/** A symbolic link on the way to a folder. */
+/** A symbolic link in the path to a directory. */
 export interface HostLink {
   readonly path: string;
   readonly target: string;
 }
 
 /**
- * A folder of the real disk that simulated machines see, read only: a project with its packages. Each part is read at first
- * use and cached, so that all machines, and all runs that share it, see the same.
+ * A read-only view of a real directory, typically a project with its packages. Each part is read on first use and
+ * cached, so all machines and all runs that share the view see the same contents.
  */
 export class HostFolder {
-  /** Its path without symbolic links. */
+  /** The canonical path. */
   readonly path: string;
-  /** Symbolic links on the given path, so that programs can use that path as well. */
+  /** The symbolic links in the path as it was given, so that programs can use that path too. */
   readonly links: readonly HostLink[];
   private readonly listings = new Map<string, readonly HostEntry[]>();
   private readonly contents = new Map<string, Uint8Array>();
-  /** Inodes, sizes and times of the project's own files when they were read. Packages are taken not to change. */
+  /** The inode, size and mtime of each project file when it was read. Packages are assumed not to change. */
   private readonly stamps = new Map<string, string>();
 
   constructor(path: string) {
@@ -39,7 +39,10 @@ export class HostFolder {
     this.links = linksOn(resolve(path));
   }
 
-  /** Takes in new hidden folders, and changes to files that no run has read. Returns false if anything else has changed since it was read. Only between runs. */
+  /**
+   * Picks up new hidden directories and changes to files that no run has read. Returns false if anything else has
+   * changed, which makes the cache stale. Call it only between runs.
+   */
   catchUp(): boolean {
     if (![...this.stamps].every(([path, stamp]) => stampOf(path) === stamp || this.addHiddenFolders(path)))
       return false;
@@ -50,8 +53,8 @@ export class HostFolder {
   }
 
   /**
-   * Lists a directory anew; true if only hidden folders are new in it. The first run in a project makes one, `.momus`. No module is
-   * looked for in them, so all that is known of modules stays true.
+   * Refreshes a listing if its only change is new hidden directories, and returns whether it did. The first run in a
+   * project creates `.momus`. Module resolution never searches such directories, so cached resolutions stay valid.
    */
   private addHiddenFolders(path: string): boolean {
     const before = this.listings.get(path);
@@ -67,28 +70,28 @@ export class HostFolder {
     return true;
   }
 
-  /** Entries of one of its directories, in the order of their names, without sockets and devices. */
+  /** Lists a directory, sorted by name, without sockets and devices. */
   list(path: string): readonly HostEntry[] {
     const known = this.listings.get(path);
     if (known !== undefined) return known;
-    this.note(path);
+    this.recordStamp(path);
     const listing = outside(() => listingOf(path));
     this.listings.set(path, listing);
     return listing;
   }
 
-  /** Bytes of a file. They are shared and must not be changed. */
+  /** Returns a file's bytes, which are shared and must not be modified. */
   read(path: string): Uint8Array {
     let bytes = this.contents.get(path);
     if (bytes === undefined) {
-      this.note(path);
+      this.recordStamp(path);
       bytes = outside(() => readFileSync(path));
       this.contents.set(path, bytes);
     }
     return bytes;
   }
 
-  private note(path: string): void {
+  private recordStamp(path: string): void {
     if (!path.includes('node_modules'))
       this.stamps.set(
         path,
@@ -97,7 +100,7 @@ export class HostFolder {
   }
 }
 
-/** Resolves the symbolic links of a path, as far as it exists. */
+/** Resolves the symbolic links in the part of a path that exists. */
 export function realPathOf(path: string): string {
   if (existsSync(path)) return realpathSync(path);
   return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));

@@ -8,29 +8,29 @@ export const CHARACTER_DEVICE = 0o020000;
 export const FIFO = 0o010000;
 export const SOCKET = 0o140000;
 
-/** Driver of a file that is a device. */
+/** The driver of a device file. */
 export interface Device {
-  /** Whether people read what is written there, and no program. */
+  /** Whether writes are log output for people, which no program reads. */
   readonly isOutput?: boolean;
-  /** Fills `out`. Returns the number of bytes read, 0 at the end. */
+  /** Reads into `out`. Returns the number of bytes read, or 0 at EOF. */
   read(out: Uint8Array): number;
   write(bytes: Uint8Array): void;
-  /** To be called when a program closes it. */
+  /** Called when a program closes the device. */
   close?(): void;
 }
 
 /** Bytes of a regular file. */
 export interface FileContent extends FileBytes {
-  /** Whether the file was written on this machine, and isn't just one of the project. */
+  /** Whether the file was written on this machine, as opposed to an unmodified project file. */
   readonly isOwn: boolean;
-  /** Fills `out` from `at` on. Returns the number of bytes read, which is smaller at the end of the file. */
+  /** Reads into `out` from offset `at`. Returns the number of bytes read, which is short at the end of the file. */
   read(out: Uint8Array, at: number): number;
-  /** To be called when a program opens the file, and when it closes it. */
+  /** Called when a program opens or closes the file. */
   open?(): void;
   close?(): void;
 }
 
-/** A file, directory or symbolic link, as programs see it now. Times in ms since 1970. */
+/** The current state of a file, directory or symbolic link. Times are in ms since the epoch. */
 export interface Inode {
   readonly id: number;
   /** Type and permissions. */
@@ -39,10 +39,10 @@ export interface Inode {
   gid: number;
   accessed: number;
   modified: number;
-  /** ctime: last change of its attributes or names. */
+  /** ctime: the last change to its attributes or links. */
   changed: number;
   readonly born: number;
-  /** Number of its names. */
+  /** Number of hard links. */
   links: number;
   /** Entries of a directory, or a function that reads them from the real disk at first use. */
   names: Map<string, Inode> | (() => Map<string, Inode>) | null;
@@ -51,19 +51,19 @@ export interface Inode {
   /** Target of a symbolic link. */
   readonly target: string | null;
   readonly device: Device | null;
-  /** Directory and name that it got last. A directory has no others. */
+  /** The directory and name of its most recent link. A directory has only one. */
   parent: Inode | null;
   name: string;
 }
 
-/** A name of a directory and its new inode; null removes the name. */
+/** Points a directory entry at an inode, or removes the entry if `inode` is null. */
 export interface Naming {
   readonly directory: Inode;
   readonly name: string;
   readonly inode: Inode | null;
 }
 
-/** Attributes that programs set, and that a power loss may take back. */
+/** Attributes that programs can set and a power loss can revert. */
 export type Attributes = Pick<Inode, 'mode' | 'uid' | 'gid' | 'accessed' | 'modified'>;
 
 export function isDirectory(inode: Inode): boolean {
@@ -81,7 +81,7 @@ export function namesIn(directory: Inode): Map<string, Inode> {
   return directory.names!;
 }
 
-/** Gives a name of a directory to an inode, or removes the name. Returns the inode that had it before. */
+/** Sets or, if `inode` is null, removes a directory entry. Returns the inode that the entry pointed to before. */
 export function placeName(directory: Inode, name: string, inode: Inode | null): Inode | null {
   const names = namesIn(directory);
   const before = names.get(name) ?? null;
@@ -103,7 +103,7 @@ export function sizeOf({ data, device, target }: Inode): number {
   return data?.size ?? (target === null ? 4096 : Buffer.byteLength(target));
 }
 
-/** Number of links, as stat(2) counts them: `.` of a directory and `..` of those in it count, too. */
+/** Returns the link count of stat(2), which for a directory includes its `.` and the `..` of each subdirectory. */
 export function linksOf(inode: Inode): number {
   if (!isDirectory(inode)) return inode.links;
   let count = 2;
@@ -111,9 +111,9 @@ export function linksOf(inode: Inode): number {
   return inode.links === 0 ? 0 : count;
 }
 
-/** Path of a file; after its last name was removed, the path that it had. */
+/** Returns a file's path, or its last path if it was deleted. */
 export function pathOf(inode: Inode): string {
   if (inode.parent === null) return '/';
-  const above = pathOf(inode.parent);
-  return above === '/' ? `/${inode.name}` : `${above}/${inode.name}`;
+  const parentPath = pathOf(inode.parent);
+  return parentPath === '/' ? `/${inode.name}` : `${parentPath}/${inode.name}`;
 }

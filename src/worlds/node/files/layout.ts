@@ -3,7 +3,7 @@ import { CHARACTER_DEVICE } from './inode.ts';
 import { find } from './lookup.ts';
 import { mkdir } from './names.ts';
 
-/** Makes the folders and devices that programs expect on a new machine. They count as synced. */
+/** Creates and syncs the directories and devices that programs expect on a new machine. */
 export function layOut(files: FileSystem): void {
   for (const [path, mode] of FOLDERS) mkdir(files, path, mode);
   const device = { read: () => 0, write() {} };

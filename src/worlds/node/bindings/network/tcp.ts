@@ -12,11 +12,11 @@ import { release, share } from './sharing.ts';
 import { showEnd, type Version } from './show-end.ts';
 import { StreamHandle } from './stream-handle.ts';
 
-/** Defaults of Linux for keep-alive, and those of libuv (s). */
+/** Keep-alive defaults of Linux and of libuv. Times are in seconds. */
 const LINUX = { idle: 7200, interval: 75, count: 9 };
 const LIBUV = { interval: 1, count: 10 };
 
-/** Parts of a handle that another process has sent. */
+/** The state of a handle received from another process. */
 interface Received {
   readonly socket: StreamSocket | null;
   readonly claim: Claim<Listener> | null;
@@ -32,7 +32,7 @@ export function tcp(owner: Owner, real: Binding): Binding {
     declare protected socket: StreamSocket | null;
     private version: Version = 4;
     private claim: Claim<Listener> | null = null;
-    /** Whether the port is taken, which libuv reports only when the socket is used. */
+    /** Whether `bind` found the port in use. libuv reports this only when the socket is used. */
     private taken = false;
     private tos = 0;
 
@@ -75,14 +75,14 @@ export function tcp(owner: Owner, real: Binding): Binding {
       return OK;
     }
 
-    /** Times in seconds; without `idle` the defaults of Linux. */
+    /** Times are in seconds. Without `idle`, the Linux defaults apply. */
     setKeepAlive(on: boolean, idle = 0, interval = 0, count = 0): number {
       if (this.socket === null) return errnoOf('EBADF');
-      const usual = idle > 0 ? { idle, ...LIBUV } : LINUX;
+      const defaults = idle > 0 ? { idle, ...LIBUV } : LINUX;
       const options = {
-        idle: usual.idle * 1e9,
-        interval: (interval || usual.interval) * 1e9,
-        count: count || usual.count,
+        idle: defaults.idle * 1e9,
+        interval: (interval || defaults.interval) * 1e9,
+        count: count || defaults.count,
       };
       this.socket.keepAlive(on ? options : null);
       return OK;
@@ -127,7 +127,7 @@ export function tcp(owner: Owner, real: Binding): Binding {
       };
     }
 
-    /** Makes the handle of a socket that another process has sent. */
+    /** Creates a handle for a socket received from another process. */
     static received(state: Received): TCP {
       return new TCP(constants.SOCKET).become(state);
     }

@@ -12,10 +12,10 @@ import { portOf, requestClass } from './request.ts';
 import { leaveTurns, release, share, takeTurns } from './sharing.ts';
 import { showEnd, type Version } from './show-end.ts';
 
-/** Size of a socket's buffers (`net.core.rmem_default`). Linux reports twice the size that was asked for. */
-const BUFFER = 212_992;
+/** Default socket buffer size (`net.core.rmem_default`). When a size is set, Linux reports twice that value. */
+const DEFAULT_BUFFER_BYTES = 212_992;
 
-const ANY_OF = { 4: ANY, 6: ANY6 } as const;
+const WILDCARD_ADDRESS = { 4: ANY, 6: ANY6 } as const;
 
 /** `internalBinding('udp_wrap')`: datagrams on the simulated machine's network. */
 export function udp(owner: Owner, real: Binding): Binding {
@@ -27,7 +27,7 @@ export function udp(owner: Owner, real: Binding): Binding {
     private socket: DatagramSocket | null = null;
     private version: Version = 4;
     private isReceiving = false;
-    private readonly buffers = { receive: BUFFER, send: BUFFER };
+    private readonly buffers = { receive: DEFAULT_BUFFER_BYTES, send: DEFAULT_BUFFER_BYTES };
 
     constructor() {
       super(owner);
@@ -59,7 +59,10 @@ export function udp(owner: Owner, real: Binding): Binding {
       return OK;
     }
 
-    /** Sends a datagram, by default to the socket's peer. Returns its length plus 1, by which Node's library sees that it was sent at once. */
+    /**
+     * Sends a datagram, by default to the connected peer. Returns its length plus 1, which Node's library takes as a
+     * synchronous success.
+     */
     send(request: Untyped, list: readonly Uint8Array[], count: number, ...to: readonly Untyped[]): number {
       return this.sendTo(4, request, list, count, to);
     }
@@ -134,7 +137,9 @@ export function udp(owner: Owner, real: Binding): Binding {
       });
     }
 
-    /** Gets the size of a buffer, or sets it. On an error it fills in `context` and returns undefined. */
+    /**
+     * Gets a buffer's size, after setting it if `size` is positive. On error, fills in `context` and returns undefined.
+     */
     bufferSize(size: number, receive: boolean, context: Untyped): number | undefined {
       const which = receive ? 'receive' : 'send';
       if (this.socket === null || size > 0x7fff_ffff) {
@@ -165,7 +170,7 @@ export function udp(owner: Owner, real: Binding): Binding {
       else leaveTurns(this.machine, this.socket, this.receive);
     }
 
-    /** Makes the handle ready for another process. */
+    /** Prepares the handle to be sent to another process. */
     share(): SharedSocket | null {
       const { socket, version } = this;
       if (socket === null) return null;
@@ -173,7 +178,7 @@ export function udp(owner: Owner, real: Binding): Binding {
       return { binding: 'udp_wrap', type: 'UDP', state, drop: () => UDP.received(state).close() };
     }
 
-    /** Makes the handle of a socket that another process has sent. */
+    /** Creates a handle for a socket received from another process. */
     static received({ socket, version }: { socket: DatagramSocket; version: Version }): UDP {
       const handle = new UDP();
       handle.version = version;
@@ -223,13 +228,17 @@ export function udp(owner: Owner, real: Binding): Binding {
     ): number {
       const address = plainAddress(group);
       if (address === undefined) return errnoOf('EINVAL');
-      if (this.socket === null) this.bindTo(this.version, ANY_OF[this.version], 0, UV_UDP_REUSEADDR);
+      if (this.socket === null)
+        this.bindTo(this.version, WILDCARD_ADDRESS[this.version], 0, UV_UDP_REUSEADDR);
       return this.change((socket) => act(socket, address));
     }
 
-    /** Calls `act` with the socket. `version`: opens it if there is none. */
+    /**
+     * Calls `act` with the socket and returns a status code. If `version` is given, an unbound socket is bound first.
+     */
     private change(act: (socket: DatagramSocket) => NetworkError | null, version?: Version): number {
-      if (this.socket === null && version !== undefined) this.bindTo(version, ANY_OF[version], 0, 0);
+      if (this.socket === null && version !== undefined)
+        this.bindTo(version, WILDCARD_ADDRESS[version], 0, 0);
       if (this.socket === null) return errnoOf('EBADF');
       const error = act(this.socket);
       return error === null ? OK : errnoOf(error);

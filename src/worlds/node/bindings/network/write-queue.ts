@@ -1,25 +1,25 @@
 import type { NetworkError } from '../../../sim/sockets/errors.ts';
 import { errnoOf, OK } from '../errno.ts';
 
-/** The part of a socket that takes data. */
+/** The writable side of a socket. */
 interface Writable {
   write(bytes: Uint8Array): number | NetworkError;
 }
 
-/** A write for which the kernel had no room at once. */
+/** A write that did not fit in the kernel's buffer. */
 interface Write {
   readonly request: object;
   rest: Uint8Array;
 }
 
-/** Data that a process has written and its kernel has not yet taken. They are lost when the process dies, as in libuv. */
+/** Data that a process has written but its kernel has not yet accepted. As in libuv, it is lost if the process dies. */
 export class WriteQueue {
-  /** Bytes that wait. */
+  /** Number of queued bytes. */
   size = 0;
   private readonly writes: Write[] = [];
   private readonly done: (request: object, status: number) => void;
 
-  /** `done` is called at the end of each write that had to wait. */
+  /** `done` is called when a queued write completes. */
   constructor(done: (request: object, status: number) => void) {
     this.done = done;
   }
@@ -28,7 +28,7 @@ export class WriteQueue {
     return this.writes.length === 0;
   }
 
-  /** Offers bytes to the kernel. Returns how many it took. */
+  /** Tries to write immediately, unless earlier writes are queued. Returns the number of bytes accepted. */
   offer(socket: Writable, bytes: Uint8Array): number | NetworkError {
     return this.isEmpty ? socket.write(bytes) : 0;
   }
@@ -38,7 +38,7 @@ export class WriteQueue {
     this.size += rest.length;
   }
 
-  /** Writes on, when the kernel has room again or reports an error. */
+  /** Continues the queued writes. Call it when the socket becomes writable or reports an error. */
   flush(socket: Writable): void {
     for (let first = this.writes[0]; first !== undefined; first = this.writes[0]) {
       const taken = socket.write(first.rest);

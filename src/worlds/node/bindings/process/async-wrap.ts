@@ -2,10 +2,10 @@ import type { Binding } from '../../realm/internals.ts';
 import { changed } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 
-/** Most nested callbacks whose ids are kept. */
+/** Capacity of the async ID stack. */
 const MAX_NESTED = 65_536;
 
-/** `internalBinding('async_wrap')`: ids of async contexts, separate for each process. */
+/** `internalBinding('async_wrap')`: async IDs, separate for each process. */
 export function asyncWrap(owner: Owner, real: Binding): Binding {
   const { constants } = real;
   const fields = new Uint32Array(real.async_hook_fields.length);

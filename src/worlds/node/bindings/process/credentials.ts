@@ -4,16 +4,16 @@ import type { Binding } from '../../realm/internals.ts';
 import { changed } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 
-/** Name of the ordinary user that all programs run as. */
+/** Name of the unprivileged user that all programs run as. */
 export const USER_NAME = 'user';
 
-/** Users and groups that every Linux has. */
-const OTHERS: ReadonlySet<unknown> = new Set(['root', 'daemon', 'nobody', 'nogroup', 'www-data']);
+/** Users and groups that exist on any Linux system. */
+const SYSTEM_ACCOUNTS: ReadonlySet<unknown> = new Set(['root', 'daemon', 'nobody', 'nogroup', 'www-data']);
 
-/** Answer of Node's C++ for a name that no user or group has. */
+/** The value that Node's C++ returns for an unknown user or group name. */
 const UNKNOWN = 1;
 
-/** `internalBinding('credentials')`: an ordinary user, which can become no other, and the environment of the program. */
+/** `internalBinding('credentials')`: an unprivileged user that cannot change its IDs, and the program's environment. */
 export function credentials(owner: Owner, real: Binding): Binding {
   const user = () => USER;
   const denied = (syscall: string): never => {
@@ -22,9 +22,9 @@ export function credentials(owner: Owner, real: Binding): Binding {
   };
   const become = (syscall: string) => (id: unknown) => {
     if (id === USER || id === USER_NAME) return 0;
-    return typeof id === 'string' && !OTHERS.has(id) ? UNKNOWN : denied(syscall);
+    return typeof id === 'string' && !SYSTEM_ACCOUNTS.has(id) ? UNKNOWN : denied(syscall);
   };
-  const own = ['setuid', 'seteuid', 'setgid', 'setegid'].map((syscall) => [syscall, become(syscall)]);
+  const setters = ['setuid', 'seteuid', 'setgid', 'setegid'].map((syscall) => [syscall, become(syscall)]);
   return changed(real, {
     safeGetenv: (name: string) => owner.program.env[name],
     getTempDir: () => owner.program.env.TMPDIR ?? '/tmp',
@@ -33,7 +33,7 @@ export function credentials(owner: Owner, real: Binding): Binding {
     getgid: user,
     getegid: user,
     getgroups: () => [USER],
-    ...Object.fromEntries(own),
+    ...Object.fromEntries(setters),
     setgroups: () => denied('setgroups'),
     initgroups: () => denied('initgroups'),
   });

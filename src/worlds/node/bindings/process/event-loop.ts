@@ -6,7 +6,7 @@ import type { Owner } from '../owner.ts';
 export function timers({ loop, clock }: Owner, real: Binding): Binding {
   return changed(real, {
     immediateInfo: loop.immediateInfo,
-    // The name depends on the version.
+    // The property's name depends on the Node version.
     timerInfo: loop.timerInfo,
     timeoutInfo: loop.timerInfo,
     setupTimers: loop.setTimerCallbacks.bind(loop),
@@ -20,7 +20,7 @@ export function timers({ loop, clock }: Owner, real: Binding): Binding {
 /** `internalBinding('task_queue')`: ticks, microtasks and rejected promises, separate for each process. */
 export function taskQueue(owner: Owner, real: Binding): Binding {
   const { loop, realm } = owner;
-  // Made in the realm, since a microtask goes to the queue of the context in which its function was made.
+  // Evaluated in the realm, because a microtask is queued in the context in which its function was created.
   const later = realm.evaluate(
     '(() => { const done = Promise.resolve(); return (f, fail) => { done.then(() => { try { f(); } catch (error) { fail(error); } }); }; })()',
   );

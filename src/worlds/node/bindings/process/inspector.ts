@@ -3,16 +3,21 @@ import { lent } from '../lent.ts';
 import type { Owner } from '../owner.ts';
 import { unusable } from '../refused.ts';
 
-/** `internalBinding('config')`: there is an inspector for programs, which may ask whether one is open, but none for Node's library while it starts. */
+/**
+ * `internalBinding('config')`: `hasInspector` is false while Node's library boots, and true afterwards, so that
+ * programs can ask whether an inspector is open.
+ */
 export function config(owner: Owner, real: Binding): Binding {
   return Object.defineProperty(lent(real), 'hasInspector', { get: () => owner.hasBegun });
 }
 
-/** `internalBinding('inspector')`: nobody inspects a simulated process, and no session can be opened. */
+/** `internalBinding('inspector')`: reports that no inspector is attached. Opening a session is not supported. */
 export function inspector(owner: Owner, real: Binding): Binding {
   const console = Object.fromEntries(Object.keys(real.console).map((name) => [name, () => {}]));
   return {
     ...unusable('node:inspector')(owner, real),
-    ...{ url: () => undefined, isEnabled: () => false, console },
+    url: () => undefined,
+    isEnabled: () => false,
+    console,
   };
 }

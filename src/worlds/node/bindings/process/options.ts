@@ -9,19 +9,19 @@ interface Info {
   readonly defaultIsTrue: boolean;
 }
 
-/** Options with a text, which the program must not get from the flags of Momus's own process. */
-const TEXTS = [
+/** String options that the program must not inherit from the flags of Momus's own process. */
+const STRING_OPTIONS = [
   ...['--eval', '--input-type', '--experimental-default-type', '--redirect-warnings'],
   ...['--title', '--unhandled-rejections', '--trace-require-module'],
 ];
 
 let defaults: Values | undefined;
 
-/** `internalBinding('options')`: the defaults of `node` with the program's own flags, without those of Momus's process. */
+/** `internalBinding('options')`: Node's defaults plus the program's own flags, without the flags of Momus's process. */
 export function options({ program }: Owner, real: Binding): Binding {
   defaults ??= defaultsOf(real);
   const values: Values = { __proto__: null, ...defaults, ...program.flags?.values };
-  // `beforeMain` runs these modules, as code of the program. In threads the library does that.
+  // In the main thread, `beforeMain` loads these modules as program code. In worker threads, the library does.
   if (program.thread === undefined) values['--require'] = [];
   return changed(real, { getCLIOptionsValues: () => values, getOptionsAsFlags: () => [] });
 }
@@ -39,6 +39,6 @@ function defaultsOf(real: Binding): Values {
   // Momus compiles TypeScript itself, on all versions.
   for (const name of ['--strip-types', '--experimental-strip-types'])
     if (name in values) values[name] = false;
-  for (const name of TEXTS) if (name in values) values[name] = '';
+  for (const name of STRING_OPTIONS) if (name in values) values[name] = '';
   return values;
 }

@@ -7,13 +7,13 @@ import { loadNativeCode } from './native-code.ts';
 
 const { SIGABRT, SIGSEGV } = constants.signals;
 
-/** Memory of every machine, and the memory that each process seems to use (bytes). */
+/** The memory figures that every machine and process reports, in bytes. */
 export const MEMORY = { total: 8e9, free: 4e9, used: 50e6 } as const;
 
-/** Start of the monotonic clock of each process (ns), so that differences with it aren't negative. */
+/** Initial value of each process's monotonic clock, in ns. It is large so that subtracting from it stays positive. */
 const HRTIME_BASE = 1e12;
 
-/** `internalBinding('process_methods')`: clocks, exit, signals, the working folder, and memory use that is always the same. */
+/** `internalBinding('process_methods')`: clocks, exit, signals, the working directory, and constant resource usage. */
 export function processMethods(owner: Owner, real: Binding): Binding {
   const { clock } = owner;
   const hrtimeBuffer = new Uint32Array(new ArrayBuffer(16), 0, 3);
@@ -21,7 +21,7 @@ export function processMethods(owner: Owner, real: Binding): Binding {
   const elapsed = () => HRTIME_BASE + clock.monotonic();
   const endBy = (signal: number) => {
     owner.kernel.signal(owner.pid, signal);
-    // A handler changes nothing.
+    // The process exits even if it handles the signal.
     owner.exit(128 + signal);
   };
   const fill = (value: number) => (array: Float64Array) => void array.fill(value);

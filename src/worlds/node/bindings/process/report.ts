@@ -2,12 +2,12 @@ import type { Binding } from '../../realm/internals.ts';
 import type { Owner } from '../owner.ts';
 import { ONLY_TRIED, unusable } from '../refused.ts';
 
-/** Version of the C library in reports, the same on every machine: packages look for it to choose their native addon. */
-const C_LIBRARY = '2.36';
+/** The glibc version in reports, fixed for determinism. Packages read it to choose a native addon. */
+const GLIBC_VERSION = '2.36';
 
 /**
- * `internalBinding('report')`: reports have little more than the C library, and none is written. Their settings are there, since Node's library reads
- * them, and changes one for `node:domain`.
+ * `internalBinding('report')`: a report contains little more than the glibc version, and cannot be written to a file.
+ * The settings are stubs, because Node's library reads them and changes one for `node:domain`.
  */
 export function report(owner: Owner, real: Binding): Binding {
   const settings = Object.keys(real).filter((name) => /^(set|should|get)(?!Report$)/.test(name));
@@ -18,7 +18,7 @@ export function report(owner: Owner, real: Binding): Binding {
       const header = {
         event: 'JavaScript API',
         nodejsVersion,
-        glibcVersionRuntime: C_LIBRARY,
+        glibcVersionRuntime: GLIBC_VERSION,
         arch,
         platform,
       };

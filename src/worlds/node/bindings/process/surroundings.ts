@@ -32,7 +32,7 @@ export function os(owner: Owner, real: Binding): Binding {
   });
 }
 
-/** `internalBinding('performance')`: time since the process began. */
+/** `internalBinding('performance')`: virtual time since the process started. */
 export function performance({ clock }: Owner, real: Binding): Binding {
   const { constants } = real;
   const milestones = new Float64Array(real.milestones.length);
@@ -48,7 +48,7 @@ export function performance({ clock }: Owner, real: Binding): Binding {
   });
 }
 
-/** `internalBinding('signal_wrap')`: handlers of signals. */
+/** `internalBinding('signal_wrap')`: signal handlers. */
 export function signals(owner: Owner, real: Binding): Binding {
   class Signal implements Handle {
     readonly keepsAlive = false;

@@ -5,27 +5,30 @@ import { adopt } from '../adopt.ts';
 import type { Owner } from '../owner.ts';
 import { plainCopyOf } from './plain-proxies.ts';
 
-/** Key of the objects that stand for the parts of a message in its copy. */
+/** The key of a placeholder object. In cloned data, `{ [MARK]: i }` represents `parts[i]` of the message. */
 const MARK = '\0part';
 
-/** Whether a port that should have been in the list of a message is a `TypeError`. Before Node 22 it was. */
+/** Before Node 22, a port missing from the transfer list throws a `TypeError` instead of a `DataCloneError`. */
 const THROWS_TYPE_ERROR = Number.parseInt(process.versions.node, 10) < 22;
 
-/** Ports of one thread, as messages carry them. */
+/** The operations on a thread's ports that messages need. */
 export interface Ports {
-  /** End of a port that can be sent; undefined for other objects. */
+  /** Returns the channel end behind a port, or undefined for other objects. */
   endOf(object: object): PortEnd | undefined;
-  /** Called once a port has gone to another thread. */
+  /** Called after a port was transferred. */
   sent(port: object): void;
   make(end: PortEnd): object;
 }
 
-/** Copies messages out of a thread and into one. Native code copies plain data; what it would make in the host's realm is taken apart here. */
+/**
+ * Serializes and deserializes the messages of a thread. Native code clones plain data. Ports and library objects, which
+ * it would recreate in the host's realm, are extracted and sent as separate parts.
+ */
 export class MessageCopies {
   private readonly owner: Owner;
   private readonly real: Binding;
   private readonly ports: Ports;
-  /** Makes an object of Node's library from the name of its class. */
+  /** Creates an object of Node's library, given its class name. */
   private create: ((maker: string) => Untyped) | undefined;
 
   constructor(owner: Owner, real: Binding, ports: Ports) {
@@ -38,29 +41,32 @@ export class MessageCopies {
     this.create = create;
   }
 
-  /** `transfer`: objects that the thread gives away. Throws a `DataCloneError` for data that can't be copied. */
+  /** Serializes a value. `transfer` is the transfer list. Throws a `DataCloneError` for data that cannot be cloned. */
   write(value: unknown, transfer: readonly unknown[] = []): Message {
     const parts: MessagePart[] = [];
     const taken = new Map<unknown, object>();
-    const gone: (() => void)[] = [];
+    const afterSend: (() => void)[] = [];
     const marked = (object: Untyped): object | undefined => {
-      const part = this.partFor(object, transfer, gone);
+      const part = this.partFor(object, transfer, afterSend);
       if (part === undefined) return undefined;
       const mark = { [MARK]: parts.push(part) - 1 };
       taken.set(object, mark);
       return mark;
     };
-    // Ports that are only in the list arrive in `event.ports`.
-    for (const object of transfer) if (isObject(object) && !isMemory(object)) marked(object);
+    // Ports that appear only in the transfer list arrive in `event.ports`.
+    for (const object of transfer) if (isObject(object) && !isArrayBuffer(object)) marked(object);
     const data = this.copied(
       mapped(value, (object) => plainCopyOf(object) ?? taken.get(object) ?? marked(object)),
-      transfer.filter(isMemory),
+      transfer.filter(isArrayBuffer),
     );
-    for (const act of gone) act();
+    for (const act of afterSend) act();
     return { data, parts };
   }
 
-  /** Makes the message's data in this thread. Its ports are added to `ports`. `isShared`: other threads get it, too. */
+  /**
+   * Deserializes a message in this thread, and appends its ports to `ports`. `isShared` means that other threads
+   * receive it too, so it must be cloned again.
+   */
   read({ data, parts }: Message, ports: object[], isShared = false): unknown {
     const own = adopt(this.owner.realm, isShared ? this.copied(data) : data);
     if (parts.length === 0) return own;
@@ -76,7 +82,7 @@ export class MessageCopies {
     }
   }
 
-  /** Turns a `DOMException` of the host's realm, as native code throws it, into one of the process's. */
+  /** Converts a `DOMException` of the host's realm, as native code throws it, to the process's own class. */
   private ownException(error: Untyped): unknown {
     const DOMException = this.owner.realm.perContext?.DOMException;
     if (DOMException === undefined || error?.constructor?.name !== 'DOMException') return error;
@@ -86,19 +92,19 @@ export class MessageCopies {
   private partFor(
     object: Untyped,
     transfer: readonly unknown[],
-    gone: (() => void)[],
+    afterSend: (() => void)[],
   ): MessagePart | undefined {
     const symbols = internals().binding('symbols');
-    const isGiven = transfer.includes(object);
+    const isTransferred = transfer.includes(object);
     const end = this.ports.endOf(object);
     if (end !== undefined) {
-      if (!isGiven) throw this.notListed();
-      gone.push(() => this.ports.sent(object));
+      if (!isTransferred) throw this.notListed();
+      afterSend.push(() => this.ports.sent(object));
       return { kind: 'port', end };
     }
     const give = object[symbols.messaging_transfer_symbol];
     const clone = object[symbols.messaging_clone_symbol];
-    if (isGiven && typeof give === 'function') {
+    if (isTransferred && typeof give === 'function') {
       const more = object[symbols.messaging_transfer_list_symbol]?.() ?? [];
       return this.objectPart(give.call(object), more);
     }
@@ -112,7 +118,7 @@ export class MessageCopies {
     transfer: readonly unknown[],
   ): MessagePart | undefined {
     if (data === undefined) return undefined;
-    // Its native object comes under this name, by itself.
+    // The object's native part, `handle`, is passed by reference.
     const { handle, ...rest } = data;
     const state = this.write(rest, transfer);
     if (handle === undefined) return { kind: 'object', maker, state };
@@ -153,19 +159,19 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
-function isMemory(value: unknown): boolean {
+function isArrayBuffer(value: unknown): boolean {
   return types.isArrayBuffer(value);
 }
 
-/** Whether native code copies an object with its parts. */
+/** Whether an object is a plain object or an array, which native code clones property by property. */
 function isPlain(object: object): boolean {
   const tag = Object.prototype.toString.call(object);
   return tag === '[object Object]' || tag === '[object Array]';
 }
 
 /**
- * Replaces objects in a value by others, where `replace` gives one. Returns the value itself if there are none. `in place`: changes the value,
- * whose objects belong to nothing else.
+ * Deeply replaces each object in `value` for which `replace` returns a substitute. Returns `value` itself if nothing
+ * was replaced. `in place` mutates `value`, which must not be shared.
  */
 function mapped(
   value: unknown,
@@ -174,35 +180,36 @@ function mapped(
 ): unknown {
   const seen = new Map<object, unknown>();
   let changes = false;
-  const visit = (one: unknown): unknown => {
-    if (!isObject(one)) return one;
-    if (seen.has(one)) return seen.get(one);
-    const other = replace(one);
+  const visit = (current: unknown): unknown => {
+    if (!isObject(current)) return current;
+    if (seen.has(current)) return seen.get(current);
+    const other = replace(current);
     if (other !== undefined) {
       changes = true;
-      seen.set(one, other);
+      seen.set(current, other);
       return other;
     }
-    if (types.isMap(one)) {
-      const entries = [...one];
-      const copy = how === 'copy' ? new Map() : one;
-      seen.set(one, copy);
-      if (how !== 'copy') one.clear();
+    if (types.isMap(current)) {
+      const entries = [...current];
+      const copy = how === 'copy' ? new Map() : current;
+      seen.set(current, copy);
+      if (how !== 'copy') current.clear();
       for (const [key, item] of entries) copy.set(visit(key), visit(item));
       return copy;
     }
-    if (types.isSet(one)) {
-      const items = [...one];
-      const copy = how === 'copy' ? new Set() : one;
-      seen.set(one, copy);
-      if (how !== 'copy') one.clear();
+    if (types.isSet(current)) {
+      const items = [...current];
+      const copy = how === 'copy' ? new Set() : current;
+      seen.set(current, copy);
+      if (how !== 'copy') current.clear();
       for (const item of items) copy.add(visit(item));
       return copy;
     }
-    if (types.isProxy(one) || !isPlain(one)) return one;
-    const copy: Untyped = how === 'copy' ? (Array.isArray(one) ? new Array(one.length) : {}) : one;
-    seen.set(one, copy);
-    for (const key of Object.keys(one)) copy[key] = visit((one as Untyped)[key]);
+    if (types.isProxy(current) || !isPlain(current)) return current;
+    const copy: Untyped =
+      how === 'copy' ? (Array.isArray(current) ? new Array(current.length) : {}) : current;
+    seen.set(current, copy);
+    for (const key of Object.keys(current)) copy[key] = visit((current as Untyped)[key]);
     return copy;
   };
   const all = visit(value);

@@ -4,19 +4,22 @@ import { changed } from '../lent.ts';
 import type { Handle, Owner } from '../owner.ts';
 import { MessageCopies } from './message-copies.ts';
 
-/** Time from a call until its message, or the end of the channel, arrives. */
+/** Delivery delay of a message or of a channel's closing, in ns. */
 const DELAY = 1_000;
 
-/** Makes the ports of each thread that has the binding. */
-const makers = new WeakMap<Owner, (end: PortEnd) => Untyped>();
+/** The port factory of each thread that has loaded the binding. */
+const portFactories = new WeakMap<Owner, (end: PortEnd) => Untyped>();
 
-/** Makes the `MessagePort` of a thread for one end of a channel. */
+/** Creates a thread's `MessagePort` for one end of a channel. */
 export function portFor(owner: Owner, end: PortEnd): Untyped {
-  if (!makers.has(owner)) owner.realm.internalBinding!('messaging');
-  return makers.get(owner)!(end);
+  if (!portFactories.has(owner)) owner.realm.internalBinding!('messaging');
+  return portFactories.get(owner)!(end);
 }
 
-/** `internalBinding('messaging')`: message ports between the threads of a process. The library changes the class of ports, so the host's can't be used. */
+/**
+ * `internalBinding('messaging')`: message ports between the threads of a process. The library modifies the port class,
+ * so the host's class cannot be used.
+ */
 export function messaging(owner: Owner, real: Binding): Binding {
   const { realm, kernel } = owner;
   const { oninit, handle_onclose: onclose, no_message_symbol: noMessage } = internals().binding('symbols');
@@ -34,7 +37,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
       this.end = end;
       end.holder = this;
       owner.async.captured(this);
-      // The real one has no fields in JavaScript.
+      // Hide the fields, since the real class has none in JavaScript.
       for (const name of Object.keys(this)) Object.defineProperty(this, name, { enumerable: false });
       owner.handles.add(this);
       (this as Untyped)[oninit]?.();
@@ -45,7 +48,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
       return port instanceof MessagePort ? port.end : undefined;
     }
 
-    /** Whether it is still the thread's own. */
+    /** Whether the port is open and has not been transferred. */
     private get isOpen(): boolean {
       return !this.end.isClosed && this.end.holder === this;
     }
@@ -68,7 +71,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
       if (this.isStarted) this.later(() => this.isStarted && this.receive());
     }
 
-    /** Passes on the next message. */
+    /** Delivers the next message. */
     private receive(): void {
       const message = this.take();
       if (message === undefined) return;
@@ -90,7 +93,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
       return message;
     }
 
-    /** Closes it once the program has got all messages. */
+    /** Closes the port once the program has received all messages. */
     onOtherClosed(): void {
       this.later(() => {
         if (this.end.queue.length === 0) this.close();
@@ -118,7 +121,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
       owner.later(DELAY, () => owner.async.as(this, () => (this as Untyped)[onclose]?.()));
     }
 
-    /** Gives its end away. */
+    /** Detaches the port after it was transferred. */
     leave(): void {
       owner.handles.delete(this);
       this.end.holder = null;
@@ -128,7 +131,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
       if (this.isOpen) this.end.close();
     }
 
-    /** Passes on all messages that wait. */
+    /** Delivers all queued messages. */
     drain(): void {
       while (this.isOpen && this.end.queue.length > 0) this.receive();
     }
@@ -151,7 +154,7 @@ export function messaging(owner: Owner, real: Binding): Binding {
     sent: (port) => (port as MessagePort).leave(),
     make: (end) => new MessagePort(end),
   });
-  makers.set(owner, (end) => new MessagePort(end));
+  portFactories.set(owner, (end) => new MessagePort(end));
 
   class MessageChannel {
     readonly port1: MessagePort;
@@ -168,11 +171,11 @@ export function messaging(owner: Owner, real: Binding): Binding {
   return changed(real, {
     structuredClone: (value: unknown, options?: Untyped) =>
       copies.read(copies.write(value, [...(options?.transfer ?? [])]), []),
-    // The name depends on the version.
+    // The function's name depends on the Node version.
     setDeserializerCreateFunction: setCreator,
     setDeserializerCreateObjectFunction: setCreator,
     DOMException: realm.perContext?.DOMException ?? real.DOMException,
-    // Native in newer versions, where it would crash in a simulated realm.
+    // Newer versions implement this natively, which would crash in a simulated realm.
     exposeLazyDOMExceptionProperty(global: object) {
       const value = realm.perContext.DOMException;
       Object.defineProperty(global, 'DOMException', { value, writable: true, configurable: true });

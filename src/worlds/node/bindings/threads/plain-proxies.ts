@@ -6,7 +6,7 @@ export function copiedAsPlain<T extends object>(proxy: T): T {
   return proxy;
 }
 
-/** A plain copy of such a proxy; undefined for other objects. */
+/** Returns a plain copy of a proxy registered with `copiedAsPlain`, or undefined for other objects. */
 export function plainCopyOf(object: object): object | undefined {
   return PROXIES.has(object) ? { ...object } : undefined;
 }

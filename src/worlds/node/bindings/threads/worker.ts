@@ -10,22 +10,25 @@ import { Referenced } from '../referenced.ts';
 import { refusal } from '../refused.ts';
 import { portFor } from './messaging.ts';
 
-/** Time from the call to the first line of the thread. */
-const START: Latency = { base: 10_000_000, tail: 10_000_000 };
+/** Time from `new Worker` until the thread runs its first line. */
+const START_LATENCY: Latency = { base: 10_000_000, tail: 10_000_000 };
 
-/** Time from the end of a thread to the event `exit`. */
-const END = 10_000;
+/** Delay from a thread's exit to the `exit` event. */
+const EXIT_DELAY_NS = 10_000;
 
-/** Threads of pools wait for messages, and don't block between two tasks: piscina and tinypool read this. */
-const POOLS = { PISCINA_DISABLE_ATOMICS: '1' };
+/** Makes piscina and tinypool wait for messages between tasks instead of blocking in `Atomics.wait`. */
+const POOL_ENV = { PISCINA_DISABLE_ATOMICS: '1' };
 
 /** Exit code of a thread that was ended by `terminate()`. */
 const TERMINATED = 1;
 
-/** Limits of a thread where its program sets none: MB of young and old objects, of code and of its stack. Only their values are simulated. */
+/**
+ * Default resource limits in MB: young generation, old generation, code range and stack. They are reported but not
+ * enforced.
+ */
 const LIMITS = [48, 2048, 0, 4];
 
-/** Reads the flags of `node` that a program gives to a thread. */
+/** Parses the `execArgv` flags of a worker. */
 function flagsOf(owner: Owner, typed: readonly string[]): NodeFlags {
   const command = readNodeCommand([...typed, 'thread']);
   if (typeof command === 'string')
@@ -33,7 +36,7 @@ function flagsOf(owner: Owner, typed: readonly string[]): NodeFlags {
   return command.flags;
 }
 
-/** `internalBinding('worker')`: each thread is a realm of its own, in the same simulated process. */
+/** `internalBinding('worker')`: each thread is a separate realm in the same simulated process. */
 export function worker(owner: Owner, real: Binding): Binding {
   const { group, kernel, program } = owner;
   const own = program.thread;
@@ -46,7 +49,9 @@ export function worker(owner: Owner, real: Binding): Binding {
     private thread: Thread | null = null;
     private readonly port: PortEnd;
     private readonly file: string;
-    /** Environment of its own; null: a copy of this thread's; undefined: the same. */
+    /**
+     * The `env` option: an explicit environment, null for a copy of the parent's, or undefined to share the parent's.
+     */
     private readonly env: Readonly<Record<string, string>> | null | undefined;
     private readonly threadName: string;
     private readonly flags: NodeFlags | undefined;
@@ -60,9 +65,9 @@ export function worker(owner: Owner, real: Binding): Binding {
       ...more: readonly unknown[]
     ) {
       super();
-      const [here, there] = PortEnd.pair();
-      this.messagePort = portFor(owner, here);
-      this.port = there;
+      const [parentEnd, childEnd] = PortEnd.pair();
+      this.messagePort = portFor(owner, parentEnd);
+      this.port = childEnd;
       this.file = url == null ? '[worker eval]' : String(url);
       this.env = env;
       this.flags = flags == null ? program.flags : flagsOf(owner, flags.map(String));
@@ -78,7 +83,7 @@ export function worker(owner: Owner, real: Binding): Binding {
     startThread(): void {
       this.state = 'runs';
       owner.handles.add(this);
-      kernel.at(kernel.now + drawLatency(START, owner.random), () => {
+      kernel.at(kernel.now + drawLatency(START_LATENCY, owner.random), () => {
         if (this.state === 'runs' && owner.alive) this.begin();
       });
     }
@@ -88,12 +93,12 @@ export function worker(owner: Owner, real: Binding): Binding {
       const { env } = owner.realm.process;
       const sharedEnv = this.env === undefined ? env : undefined;
       this.thread = owner.startThread(
-        { ...{ id, name, group, port, limits }, sharedEnv },
+        { id, name, group, port, limits, sharedEnv },
         {
           ...program,
           file: file.startsWith('file:') ? fileURLToPath(file) : file,
           args: [],
-          env: { ...POOLS, ...(this.env ?? env) },
+          env: { ...POOL_ENV, ...(this.env ?? env) },
           flags: this.flags,
           text: undefined,
         },
@@ -104,7 +109,7 @@ export function worker(owner: Owner, real: Binding): Binding {
     private ended(code: number): void {
       if (this.state === 'over') return;
       this.state = 'over';
-      owner.later(END, () => {
+      owner.later(EXIT_DELAY_NS, () => {
         owner.handles.delete(this);
         this.onexit?.(code, null, null);
       });
