@@ -5,7 +5,7 @@ import { EXECUTE, requirePermission } from './permissions.ts';
 /** Result of a path lookup. */
 export interface Place {
   readonly directory: Inode;
-  /** Last part of the path: `.` and `..` as they stand, `/` for the root. */
+  /** The last path component, which may be `.` or `..`; `/` for the root. */
   readonly name: string;
   readonly inode: Inode | null;
   /** Whether the path ends in a slash, which requires a directory. */
@@ -13,22 +13,23 @@ export interface Place {
 }
 
 /**
- * Treatment of a symbolic link at the end of a path: `keep` follows it only before a slash, where a directory must be; `name`
- * never does, since the call is about the name itself.
+ * How to treat a symbolic link in the last path component. `follow` always follows it. `keep` follows it only before a
+ * trailing slash. `name` never does, for calls that operate on the directory entry itself.
  */
 export type LastLink = 'follow' | 'keep' | 'name';
 
 const MAX_LINKS = 40;
-const LONGEST_PATH = 4095;
-const LONGEST_NAME = 255;
+const MAX_PATH_BYTES = 4095;
+const MAX_NAME_BYTES = 255;
 
 /**
- * Resolves an absolute path as Linux does (path_resolution(7)). Throws a `FileError` if the directory of its last part can't
- * be reached. `creates`: the call makes a file if there is none, so neither the path nor a link may end in a slash.
+ * Resolves an absolute path as Linux does (path_resolution(7)). Throws a `FileError` if the parent directory cannot be
+ * reached. `creates` means that the call creates a missing file, so neither the path nor a link target may end in a
+ * slash.
  */
 export function lookup(root: Inode, path: string, lastLink: LastLink, { creates = false } = {}): Place {
   if (path === '') throw new FileError('ENOENT');
-  if (longerThan(path, LONGEST_PATH)) throw new FileError('ENAMETOOLONG');
+  if (longerThan(path, MAX_PATH_BYTES)) throw new FileError('ENAMETOOLONG');
   let parts = partsOf(path);
   let slash = path.endsWith('/');
   let links = 0;
@@ -61,8 +62,9 @@ export function lookup(root: Inode, path: string, lastLink: LastLink, { creates 
 }
 
 /**
- * Fast lookup for simple paths, without links or errors: the inode, or null if there is none. Undefined means that the path
- * needs `lookup`. Module loaders look for many files that don't exist, and `lookup` would spend most time on exceptions.
+ * A fast path for `lookup` that does not throw. Returns the inode, null if it does not exist, or undefined if the path
+ * needs a full `lookup` (symbolic links, dots, possible errors). Module loaders probe many missing files, and
+ * exceptions would dominate their cost.
  */
 export function glance(root: Inode, path: string): Inode | null | undefined {
   let inode = root;
@@ -74,14 +76,14 @@ export function glance(root: Inode, path: string): Inode | null | undefined {
     if (name === '.' || name === '..' || !isDirectory(inode) || (inode.mode & 0o111) !== 0o111)
       return undefined;
     const next = namesIn(inode).get(name);
-    if (next === undefined) return name.length < LONGEST_NAME / 3 ? null : undefined;
+    if (next === undefined) return name.length < MAX_NAME_BYTES / 3 ? null : undefined;
     if (next.target !== null) return undefined;
     inode = next;
   }
   return inode;
 }
 
-/** Inode at a path; throws ENOENT if there is none. */
+/** Returns the inode at a path. Throws ENOENT if there is none. */
 export function find(root: Inode, path: string, lastLink: LastLink = 'follow'): Inode {
   const { inode } = lookup(root, path, lastLink);
   if (inode === null) throw new FileError('ENOENT');
@@ -91,7 +93,7 @@ export function find(root: Inode, path: string, lastLink: LastLink = 'follow'): 
 function step(directory: Inode, name: string): Inode | null {
   if (name === '.') return directory;
   if (name === '..') return directory.parent ?? directory;
-  if (longerThan(name, LONGEST_NAME)) throw new FileError('ENAMETOOLONG');
+  if (longerThan(name, MAX_NAME_BYTES)) throw new FileError('ENAMETOOLONG');
   return namesIn(directory).get(name) ?? null;
 }
 
@@ -99,7 +101,9 @@ function partsOf(path: string): string[] {
   return path.split('/').filter((part) => part !== '');
 }
 
-/** Whether a text has more than so many bytes of UTF-8. Each UTF-16 unit has three at most. */
+/**
+ * Whether a string exceeds `bytes` in UTF-8. A UTF-16 unit takes at most three bytes, which allows a quick first check.
+ */
 function longerThan(text: string, bytes: number): boolean {
   return text.length * 3 > bytes && Buffer.byteLength(text) > bytes;
 }

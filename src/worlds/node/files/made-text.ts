@@ -1,7 +1,7 @@
 import type { FileContent } from './inode.ts';
 import { Pages } from './pages.ts';
 
-/** A text that the machine makes up anew for each reader, until a program writes to the file. */
+/** The content of a synthetic file, regenerated on every access until a program writes to the file. */
 export class MadeText implements FileContent {
   private readonly make: () => string;
   private written: Pages | null = null;
@@ -15,28 +15,28 @@ export class MadeText implements FileContent {
   }
 
   get size(): number {
-    return this.shown.size;
+    return this.current.size;
   }
 
   read(out: Uint8Array, at: number): number {
-    return this.shown.read(out, at);
+    return this.current.read(out, at);
   }
 
   copy(at: number, length: number): Uint8Array {
-    return this.shown.copy(at, length);
+    return this.current.copy(at, length);
   }
 
   write(bytes: Uint8Array, at: number): void {
-    this.written ??= this.shown;
+    this.written ??= this.current;
     this.written.write(bytes, at);
   }
 
   resize(size: number): () => void {
-    this.written ??= this.shown;
+    this.written ??= this.current;
     return this.written.resize(size);
   }
 
-  private get shown(): Pages {
+  private get current(): Pages {
     if (this.written !== null) return this.written;
     const bytes = Buffer.from(this.make());
     return new Pages(() => bytes, bytes.length);

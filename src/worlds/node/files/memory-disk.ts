@@ -20,14 +20,14 @@ import type { OuterFiles } from './outer-files.ts';
 
 export interface MemoryDiskOptions {
   readonly random: RandomStream;
-  /** True time, ns. */
+  /** Returns the simulator time. */
   now(): Nanos;
   readonly kind?: FileSystemKind;
   /** `Semantics.forgivingDisk`. */
   readonly isForgiving?: boolean;
   /** `Semantics.coarseDisk`. */
   readonly isCoarse?: boolean;
-  /** Random numbers for syncs. */
+  /** Source of randomness for syncs. */
   readonly chance?: Chance;
   /** Called with changes, syncs and losses, for the trace of the run. */
   readonly onEvent?: ((event: FileTraceEvent) => void) | undefined;
@@ -38,11 +38,11 @@ export interface FileSync extends DiskSync, SyncScope {
   readonly inode: Inode;
 }
 
-/** The disk under the file system of simulated Node.js programs: its syncs and its faults. */
+/** The disk under the file system of simulated Node.js programs. It implements syncs and disk faults. */
 export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements MachineDisk {
   readonly kind: FileSystemKind;
   readonly observers: DiskObservers = new Set();
-  /** Directories of the real disk that programs see here. */
+  /** The real directories that are mounted on this disk. */
   readonly folders: HostFolder[] = [];
   /** The number of failed syncs of each file. */
   readonly syncErrors = new WeakMap<Inode, number>();
@@ -88,13 +88,13 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return this.pending.count;
   }
 
-  /** Closes a file that was truncated and written again. Some file systems then start to write its data. */
+  /** Handles the close of a file that was truncated and rewritten, upon which some file systems start write-back. */
   closeRewritten(inode: Inode): void {
     if (this.outer !== null) this.outer.closing(inode);
     else this.unsynced.startWriteBack(inode, 'rewrite', this.options.now());
   }
 
-  /** Begins a sync; the caller calls `finishSync` at its time. */
+  /** Starts a sync. The caller must call `finishSync` at the sync's completion time. */
   beginSync(inode: Inode, { dataOnly = false } = {}): FileSync {
     const upTo = this.outer?.beginSync(inode) ?? this.unsynced.latest;
     const sync = { inode, dataOnly, upTo, ...this.pending.begin(this.policy, this.options.now()) };
@@ -102,7 +102,9 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return sync;
   }
 
-  /** Makes the changes that a sync covers durable, or drops them if it failed. Returns false if the power went before. */
+  /**
+   * Makes the changes that a sync covers durable, or drops them if it failed. Returns false if a power loss came first.
+   */
   finishSync(sync: FileSync): boolean {
     if (this.pending.isLost(sync)) return false;
     const { inode, fails } = sync;
@@ -133,12 +135,12 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     (this.outer ?? this.unsynced).syncAll();
   }
 
-  /** Whether a power loss would take none of a file's bytes. */
+  /** Whether all of a file's data is durable. */
   isSynced(inode: Inode): boolean {
     return !this.unsynced.hasData(inode);
   }
 
-  /** The offset of the first unreadable byte among these, or null. */
+  /** Returns the offset of the first unreadable byte in a range, or null. */
   firstUnreadable(inode: Inode, at: number, length: number): number | null {
     if (this.outer !== null) return this.outer.firstUnreadable(inode, at, length);
     if (!this.hasBadBlocks) return null;
@@ -153,7 +155,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return this.unsynced.crashStates(this.options.now());
   }
 
-  /** The outcome names the file system, since each loses different things. */
+  /** Simulates a power loss. The outcome names the file system, since each loses different changes. */
   losePower(fate: UnsyncedFate, state?: number): PowerLoss & { readonly fileSystem: FileSystemKind } {
     this.pending.losePower();
     const { onEvent, random, now } = this.options;
@@ -180,7 +182,7 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return { file: drawn.in.file, at: drawn.at };
   }
 
-  /** Spares the files that are unchanged since they were mounted, such as the programs themselves. */
+  /** Corrupts a file. Mounted files that were never changed, such as the programs themselves, are spared. */
   corrupt(how: Corruption | 'bit-flip', pattern: string): Damage | null {
     const files = this.files()
       .filter(({ file }) => file.startsWith(`${this.dataDirectory}/`))
@@ -191,18 +193,18 @@ export abstract class MemoryDisk<Options extends MemoryDiskOptions> implements M
     return this.unsynced.corrupt(how, files, this.options.random);
   }
 
-  /** A path as reports show it: relative to the project, if it is in one. */
+  /** Formats a path for reports: relative to the project, if it is inside one. */
   shown(path: string): string {
     const project = this.folders.find((folder) => path.startsWith(`${folder.path}/`));
     return project === undefined ? path : path.slice(project.path.length + 1);
   }
 
-  /** The shown path of a file, or of a name in a directory. */
+  /** Returns the report path of a file, or of the entry `name` in a directory. */
   protected nameOf(inode: Inode, name?: string): string {
     return this.shown(name === undefined ? pathOf(inode) : `${pathOf(inode)}/${name}`.replace('//', '/'));
   }
 
-  /** Regular files with their paths, in the order of the paths, without unchanged files of the real disk. */
+  /** Lists the regular files sorted by path, except unchanged files of the real disk. */
   private files(): { readonly file: string; readonly inode: Inode }[] {
     const found: { file: string; inode: Inode }[] = [];
     if (this.outer !== null) return found;

@@ -71,14 +71,14 @@ export function readlink(files: FileSystem, path: string): string {
   return target;
 }
 
-/** Entries of a directory, in the order in which they were made. */
+/** Lists a directory in order of creation. */
 export function readdir(files: FileSystem, path: string): readonly (readonly [name: string, inode: Inode])[] {
   const directory = find(files.root, path);
   if (!isDirectory(directory)) throw new FileError('ENOTDIR');
   return [...namesIn(directory)];
 }
 
-/** Place of a new name; throws EEXIST if it is taken. */
+/** Resolves the path of an entry to be created. Throws EEXIST if it exists. */
 function newName(files: FileSystem, path: string): Place {
   const place = lookup(files.root, path, 'name');
   if (place.inode !== null) throw new FileError('EEXIST');
@@ -93,7 +93,7 @@ function isSpecial(name: string): boolean {
   return name === '/' || name === '.' || name === '..';
 }
 
-/** Whether `directory` is `other`, or in it at any depth. */
+/** Whether `directory` is `other` or one of its descendants. */
 function isWithin(directory: Inode, other: Inode): boolean {
   for (let at: Inode | null = directory; at !== null; at = at.parent) if (at === other) return true;
   return false;

@@ -8,7 +8,10 @@ import { READ, requirePermission, WRITE } from './permissions.ts';
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } =
   constants;
 
-/** Opens a file as open(2) does. `flags` are the real machine's; `mode` is for a new file, with the umask applied. */
+/**
+ * Opens a file as open(2) does. `flags` uses the real machine's constants. `mode` applies to a new file, and must
+ * already have the umask applied.
+ */
 export function open(files: FileSystem, path: string, flags: number, mode: number): OpenFile {
   const creates = (flags & O_CREAT) !== 0;
   const exclusive = creates && (flags & O_EXCL) !== 0;
@@ -40,17 +43,17 @@ function openExisting(files: FileSystem, found: Inode, flags: number): OpenFile 
   return file;
 }
 
-/** An open file description, which several file descriptors may share. It outlives the names of its file. */
+/** An open file description, which several file descriptors may share. It stays usable after its file is unlinked. */
 export class OpenFile {
   readonly inode: Inode;
   readonly flags: number;
   position = 0;
-  /** Whether the file was emptied, to be written anew. */
+  /** Whether the file was truncated to zero in order to be rewritten. */
   rewrites = false;
   readonly files: FileSystem;
-  /** Number of descriptors, perhaps of several processes. */
+  /** Number of descriptors that refer to it, in any process. */
   private descriptors = 1;
-  /** The failed syncs of the file that it has reported, or that preceded it. */
+  /** Number of the file's sync errors that were already reported here or happened before the open. */
   private seenErrors: number;
 
   constructor(files: FileSystem, inode: Inode, flags: number) {
@@ -73,7 +76,10 @@ export class OpenFile {
     return (this.flags & (O_SYNC | O_DSYNC)) !== 0;
   }
 
-  /** Fills `out` from `at` on, or from its position, which then moves. Returns the number of bytes read, 0 at the end. */
+  /**
+   * Reads into `out` at offset `at`, or at the file position, which then advances. Returns the number of bytes read, or
+   * 0 at EOF.
+   */
   read(out: Uint8Array, at: number | null): number {
     if ((this.flags & O_WRONLY) !== 0) throw new FileError('EBADF');
     if (this.inode.device !== null) return this.inode.device.read(out);
@@ -86,7 +92,10 @@ export class OpenFile {
     return count;
   }
 
-  /** Writes at `at`, or at its position, which then moves; at the end of the file if it was opened for appending. A full disk may take only a part. */
+  /**
+   * Writes at offset `at`, or at the file position, which then advances. With O_APPEND, always writes at the end.
+   * Returns the number of bytes written, which can be short on a full disk.
+   */
   write(bytes: Uint8Array, at: number | null): number {
     this.requireWritable('EBADF');
     if (this.inode.device !== null) {
@@ -113,7 +122,7 @@ export class OpenFile {
     this.rewrites ||= size === 0;
   }
 
-  /** Adds a descriptor. */
+  /** Counts another descriptor, as dup(2) does. */
   share(): this {
     this.descriptors++;
     return this;

@@ -2,9 +2,12 @@ import type { SpaceCall } from '../../../core/faults/durability.ts';
 import type { SyncScope } from '../../../core/faults/unsynced-changes.ts';
 import type { Attributes, Inode, Naming } from './inode.ts';
 
-/** Files of a machine that others change, too, and that keep a journal of their own. The file system of simulated programs only shows them. */
+/**
+ * The files of a machine that also runs traced programs. They have their own journal, and the simulated programs' file
+ * system is only a view of them.
+ */
 export interface OuterFiles {
-  /** Changes names together. Throws a `FileError`. */
+  /** Changes directory entries atomically. Throws a `FileError` on failure. */
   rename(namings: readonly Naming[]): void;
   setAttributes(inode: Inode, change: Partial<Attributes>): void;
   /** Whether a full disk fails this call. */
@@ -14,10 +17,10 @@ export interface OuterFiles {
   /** Returns the number of the latest change that the sync covers. */
   beginSync(inode: Inode): number;
   finishSync(inode: Inode, scope: SyncScope, failed: boolean): void;
-  /** A program closes a file that it has truncated. */
+  /** Called when a program closes a file that it has truncated. */
   closing(inode: Inode): void;
   firstUnreadable(inode: Inode, at: number, length: number): number | null;
   syncAll(): void;
-  /** The inode of a file that a program is about to write. */
+  /** Returns the inode to use when a program opens a file for writing. */
   writable(inode: Inode): Inode;
 }

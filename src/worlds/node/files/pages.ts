@@ -1,35 +1,35 @@
 import type { FileContent } from './inode.ts';
 
-/** A power of two: large enough that a big file has few pages, small enough that a change in its midst costs little. */
+/** Page size in bytes: large enough that a big file has few pages, and small enough that a small change is cheap. */
 const PAGE = 65_536;
 
-/** Shared empty copy: most writes overwrite nothing, and making an array costs more than the write. */
-const NOTHING = new Uint8Array(0);
+/** A shared empty array. Most writes overwrite nothing, and allocating an array would cost more than the write. */
+const EMPTY = new Uint8Array(0);
 
 /**
- * Bytes of a file in pages, so that the cost of a write depends on its length and not on the file's. Where there is no page,
- * the file shows the bytes `below` it, which are those of a real file, and zeros beyond them.
+ * A file's contents, stored in pages so that the cost of a write does not depend on the file's size. Pages are
+ * copy-on-write: a missing page reads from `below`, the contents of a real file, and as zeros beyond that.
  */
 export class Pages implements FileContent {
   size: number;
   private belowSize: number;
   private readonly below: (() => Uint8Array) | null;
-  /** A page may be shorter than `PAGE`; the rest of it is zeros. */
+  /** A page may be shorter than `PAGE`, in which case the rest reads as zeros. */
   private readonly pages = new Map<number, Uint8Array>();
 
-  /** `below` is called at first use; its bytes are never changed. */
+  /** `below` is called lazily, and its bytes are never modified. */
   constructor(below: (() => Uint8Array) | null = null, belowSize = 0) {
     this.below = below;
     this.belowSize = belowSize;
     this.size = belowSize;
   }
 
-  /** Whether the file was written here, and isn't just the real one. */
+  /** Whether the file was written here, as opposed to an unmodified real file. */
   get isOwn(): boolean {
     return this.below === null || this.pages.size > 0;
   }
 
-  /** Fills `out` from `at` on. Returns the number of bytes read, which is smaller at the end of the file. */
+  /** Reads into `out` from offset `at`. Returns the number of bytes read, which is short at the end of the file. */
   read(out: Uint8Array, at: number): number {
     const count = Math.max(0, Math.min(out.length, this.size - at));
     for (let done = 0; done < count; ) {
@@ -42,10 +42,10 @@ export class Pages implements FileContent {
     return count;
   }
 
-  /** A copy of `length` bytes from `at` on, as far as the file goes. */
+  /** Copies up to `length` bytes from offset `at`. */
   copy(at: number, length: number): Uint8Array {
     const count = Math.min(length, this.size - at);
-    if (count <= 0) return NOTHING;
+    if (count <= 0) return EMPTY;
     const bytes = new Uint8Array(count);
     this.read(bytes, at);
     return bytes;
@@ -62,7 +62,7 @@ export class Pages implements FileContent {
     if (bytes.length > 0) this.size = Math.max(this.size, at + bytes.length);
   }
 
-  /** Cuts or extends the file. Returns a function that restores the size and the bytes of before. */
+  /** Truncates or extends the file. Returns a function that restores the previous size and bytes. */
   resize(size: number): () => void {
     const { size: sizeBefore, belowSize: belowBefore } = this;
     const whole = Math.ceil(size / PAGE);
@@ -94,7 +94,7 @@ export class Pages implements FileContent {
     out.fill(0, source?.length ?? 0);
   }
 
-  /** The page with room for `length` bytes at least. */
+  /** Returns a page, allocated or grown to at least `length` bytes. */
   private writable(index: number, length: number): Uint8Array {
     const old = this.pages.get(index);
     if (old !== undefined && old.length >= length) return old;

@@ -2,30 +2,30 @@ import { existsSync, lstatSync, readdirSync, readlinkSync, realpathSync } from '
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { HostFolder, realPathOf } from './host-folder.ts';
 
-/** Folders that runs of this thread have used, so that each is read once. */
+/** The directories that runs in this thread have used, cached so that each is read once. */
 const known = new Map<string, HostFolder>();
 
-/** Targets of the links in each `node_modules`, by its path. */
+/** Cache of the symlink targets in each `node_modules`, keyed by its path. */
 const links = new Map<string, readonly string[]>();
 
 /**
- * Folders of the real disk that programs see: the projects of these files, and the packages that they can import from folders
- * above or by links, as in a workspace. A folder comes before those that lie in it.
+ * Returns the real directories that programs can see: the projects of these files, and the packages that they can
+ * import from ancestor directories or through symlinks, as in a workspace. Outer directories come first.
  */
 export function hostFoldersOf(...files: readonly string[]): HostFolder[] {
   const folders = new Set<string>();
-  // Node looks for packages around the place to which links lead.
+  // Node resolves packages from a file's real path.
   for (const file of files)
     for (const place of new Set([file, realPathOf(file)])) addReachable(place, folders);
   return [...folders].sort((a, b) => a.length - b.length).map(hostFolder);
 }
 
-/** Whether a project has changed since this thread read it, so that new runs would have old code. */
+/** Whether a project has changed since this thread read it, so that new runs would use stale code. */
 export function projectsHaveChanged(): boolean {
   return [...known.values()].some((folder) => !folder.catchUp());
 }
 
-/** Adds the folders of a file, then those of the packages that are linked from there. */
+/** Adds a file's directories, then, recursively, the directories of symlinked packages. */
 function addReachable(file: string, folders: Set<string>): void {
   const own = foldersOf(file).filter((folder) => !folders.has(folder));
   for (const folder of own) folders.add(folder);
@@ -39,19 +39,19 @@ function addReachable(file: string, folders: Set<string>): void {
   }
 }
 
-/** Targets of the links in a `node_modules` and its scopes, and of the folder itself if it is a link. */
+/** Returns the symlink targets in a `node_modules` and its scopes, and its own target if it is a symlink. */
 function linkedFrom(modules: string): string[] {
   if (!existsSync(modules)) return [];
   const inside = readdirSync(modules, { withFileTypes: true }).flatMap((entry) => {
     const path = join(modules, entry.name);
     if (entry.name.startsWith('@')) return linkedFrom(path);
-    return entry.isSymbolicLink() && existsSync(path) ? waysTo(path) : [];
+    return entry.isSymbolicLink() && existsSync(path) ? targetsOf(path) : [];
   });
-  return realpathSync(modules) === modules ? inside : [...waysTo(modules), ...inside];
+  return realpathSync(modules) === modules ? inside : [...targetsOf(modules), ...inside];
 }
 
-/** Final target of a link, and the path that the link names: there may be links on that path, too. */
-function waysTo(path: string): string[] {
+/** Returns a symlink's final target and its immediate target, whose path may contain further symlinks. */
+function targetsOf(path: string): string[] {
   const place = realpathSync(path);
   return lstatSync(path).isSymbolicLink()
     ? [place, resolve(realpathSync(dirname(path)), readlinkSync(path))]
@@ -67,7 +67,7 @@ function foldersOf(file: string): string[] {
   return [project, ...outside.filter((folder) => existsSync(folder))];
 }
 
-/** Folders above a file, from its own up to the root. */
+/** Lists a file's ancestor directories, from its parent up to the root. */
 export function foldersAbove(file: string): string[] {
   const folders: string[] = [];
   for (let folder = dirname(file); ; folder = dirname(folder)) {

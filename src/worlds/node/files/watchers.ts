@@ -1,29 +1,29 @@
 import { type Inode, isDirectory } from './inode.ts';
 
-/** Event of a watcher: a name was added or removed, or bytes or attributes changed. */
+/** A watch event: `rename` if an entry was added or removed, `change` if contents or attributes changed. */
 export type FileEvent = 'rename' | 'change';
 
-/** `name`: the entry of the watched directory that changed; null for the watched file itself. */
+/** `name` is the changed entry of a watched directory, or null for the watched file itself. */
 export type FileListener = (event: FileEvent, name: string | null) => void;
 
-/** Listeners for changes of files and directories, as by inotify(7). */
+/** Listeners for changes to files and directories, modelled on inotify(7). */
 export class Watchers {
   private readonly listeners = new Map<Inode, Set<FileListener>>();
-  /** Called when a program begins to watch something. */
+  /** Called when a program adds a watch. */
   onWatch = (): void => {};
 
   get areAny(): boolean {
     return this.listeners.size > 0;
   }
 
-  /** Returns the function that ends the watch. */
+  /** Adds a watch, and returns a function that removes it. */
   watch(inode: Inode, listener: FileListener): () => void {
     this.onWatch();
-    const there = this.listeners.get(inode) ?? new Set();
-    this.listeners.set(inode, there.add(listener));
+    const watching = this.listeners.get(inode) ?? new Set();
+    this.listeners.set(inode, watching.add(listener));
     return () => {
-      there.delete(listener);
-      if (there.size === 0 && this.listeners.get(inode) === there) this.listeners.delete(inode);
+      watching.delete(listener);
+      if (watching.size === 0 && this.listeners.get(inode) === watching) this.listeners.delete(inode);
     };
   }
 
@@ -44,7 +44,10 @@ export class Watchers {
     if (this.listeners.size > 0) this.emit(inode, 'rename', null);
   }
 
-  /** Notifies watchers of a file that it has lost a name. With the last name the watch ends, which is an event of its own. */
+  /**
+   * Notifies watchers of a file that it was unlinked. Removing the last link also ends the watch, which is a further
+   * event.
+   */
   notifyRemoved(inode: Inode): void {
     if (this.listeners.size === 0) return;
     if (!isDirectory(inode)) this.emit(inode, 'change', null);

@@ -2,7 +2,7 @@ import type { ProgramToRun } from '../process/program.ts';
 import { effectOf } from '../process/signals.ts';
 import type { Child, ChildListener } from './kernel.ts';
 
-/** The part of a process that its machine uses. */
+/** The process operations that a machine uses. */
 interface Process {
   receive(signal: number): void;
   pause(): void;
@@ -11,19 +11,22 @@ interface Process {
   kill(): void;
 }
 
-/** A process that another process of the machine has started. */
+/** A process started by another process on the same machine. */
 export interface ChildProcess extends Child {
   readonly program: ProgramToRun;
   readonly listener: ChildListener;
-  /** Program of the test from which it descends. */
+  /** PID of the top-level program from which it descends. */
   readonly root: number;
-  /** Null until it has begun. */
+  /** Null until it has started. */
   process: Process | null;
-  /** Whether a signal has stopped it before that. */
+  /** Whether a signal stopped it before it started. */
   isStopped: boolean;
 }
 
-/** Processes that other processes of a machine have started. They die with the program of the test from which they descend, and are not started again. */
+/**
+ * The child processes on a machine. They are killed with the top-level program from which they descend, and are not
+ * restarted.
+ */
 export class Children {
   private readonly all = new Map<number, ChildProcess>();
 
@@ -43,7 +46,7 @@ export class Children {
     return this.all.has(pid);
   }
 
-  /** Passes on a signal, perhaps to a child that has not begun yet. */
+  /** Delivers a signal, even to a child that has not started yet. */
   signal(child: ChildProcess, signal: number): void {
     if (child.process !== null) {
       child.process.receive(signal);
@@ -54,14 +57,14 @@ export class Children {
     else if (effect !== 'none') child.isStopped = effect === 'stops';
   }
 
-  /** Removes a child that has ended by itself, or by a signal. */
+  /** Removes a child that exited or was killed by a signal, and notifies its listener. */
   exit(child: ChildProcess, end: Parameters<ChildListener['onExit']>[0]): void {
     if (!this.all.delete(child.pid)) return;
     closeFiles(child);
     child.listener.onExit(end);
   }
 
-  /** Kills the descendants of a program; default: all. Nothing is called back. */
+  /** Kills the descendants of `root`, or all children. Listeners are not notified. */
   kill(root?: number): void {
     for (const child of this) {
       if (root !== undefined && child.root !== root) continue;
@@ -72,7 +75,7 @@ export class Children {
   }
 }
 
-/** Closes the files and pipes of a child that was killed before it began. Otherwise it has closed them itself. */
+/** Closes the inherited files and pipes of a child that never started. A started process closes them itself. */
 function closeFiles({ process, program }: ChildProcess): void {
   if (process === null) for (const one of program.inherited?.values() ?? []) one.close();
 }

@@ -2,18 +2,18 @@ import type { FileSystemKind } from '../../../core/faults/durability.ts';
 import type { Latency } from '../../../core/faults/latency.ts';
 import type { RandomStream } from '../../../core/world/random.ts';
 
-/** Time of an asynchronous call for files: the way to a thread and back, and the work on the page cache. */
+/** Base latency of an asynchronous file call: the round trip to a pool thread, and the work in the page cache. */
 const FILE_CALL: Latency = { base: 20_000, tail: 30_000 };
 
 /**
- * Doublings between a quick disk and a busy or distant one, whose calls take 15 ms. Each machine draws its own speed, so that in
- * some runs programs interleave as they do on slow disks.
+ * Number of speed levels, each doubling the tail latency, from a fast disk up to a busy or remote one (15 ms). Each
+ * machine draws its own, so that some runs interleave programs as slow disks do.
  */
-const SLOWER = 10;
+const SPEED_LEVELS = 10;
 
 /**
- * File systems of real servers: the defaults of Debian and Ubuntu, and of Red Hat and Amazon Linux. Each machine draws one,
- * since they lose different things with the power.
+ * The default file systems of Debian and Ubuntu (ext4) and of Red Hat and Amazon Linux (xfs). Each machine draws one,
+ * since they lose different changes in a power loss.
  */
 export const FILE_SYSTEMS = ['ext4', 'xfs'] as const;
 
@@ -22,7 +22,7 @@ export function drawFileSystem(random: RandomStream): FileSystemKind {
   return random.fork('file-system').pick(FILE_SYSTEMS);
 }
 
-/** Draws the latency of a machine's asynchronous calls for files. */
+/** Draws the latency of a machine's asynchronous file calls. */
 export function drawFileCalls(random: RandomStream): Latency {
-  return { ...FILE_CALL, tail: FILE_CALL.tail * 2 ** random.fork('file-calls').int(SLOWER) };
+  return { ...FILE_CALL, tail: FILE_CALL.tail * 2 ** random.fork('file-calls').int(SPEED_LEVELS) };
 }

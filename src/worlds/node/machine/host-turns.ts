@@ -5,19 +5,23 @@ export interface HostTurns {
   needsMainLoop: boolean;
 }
 
-/** About one event in so many gets a turn regardless, in which the worker process sends its messages and heartbeats. */
+/**
+ * The real event loop runs about once per this many events in any case, so that the worker process can send its
+ * messages and heartbeats.
+ */
 const EVENTS_PER_TURN = 251;
 
 const withNativeStreams = new WeakSet<HostTurns>();
 
-/** Notes that a run uses TLS or HTTP/2, whose native code leaves work to the real event loop. */
+/** Records that a run uses TLS or HTTP/2, whose native code schedules work on the real event loop. */
 export function noteNativeStream(sim: HostTurns): void {
   withNativeStreams.add(sim);
 }
 
 /**
- * Lets the real event loop turn before the next event, if native code can have work there. `fetch` loads HTTP/2 without using it, and a
- * turn is expensive. Both cases schedule the following events in the same way.
+ * Lets the real event loop run before the next event, if native code may have work there. Otherwise returns only to the
+ * simulator's main loop, which is cheaper and matters because `fetch` loads HTTP/2 without using it. Both cases
+ * schedule later events identically.
  */
 export function turnHost(sim: HostTurns): void {
   if (withNativeStreams.has(sim) || sim.events % EVENTS_PER_TURN === 0) sim.needsHost = true;

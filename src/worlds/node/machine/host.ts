@@ -28,29 +28,32 @@ import { socketFiles } from './socket-files.ts';
 import { systemFiles } from './system-files.ts';
 
 /** Time from the start of a process to the first line of its program. */
-const START: Latency = { base: 20_000_000, tail: 20_000_000 };
+const START_LATENCY: Latency = { base: 20_000_000, tail: 20_000_000 };
 
-/** Default date at which a run begins, ms since 1970. */
+/** Default start date of a run, in ms since the epoch. */
 export const BEGINNING = Date.UTC(2026, 0, 5, 9);
 
-/** Longest time that a fault waits for the system calls after which it is to strike. */
-const LAST_CALLS: Nanos = 20_000_000;
+/** Maximum time that a fault waits for its count of system calls. */
+const MAX_FAULT_DELAY: Nanos = 20_000_000;
 
-/** Bounds the system calls after which a fault of the test's own code strikes: fewer than 2 ** 5, with small numbers the likeliest. */
+/**
+ * A fault injected by test code strikes after a random number of system calls below 2 ** (DOUBLINGS - 1). Small numbers
+ * are the most likely.
+ */
 const DOUBLINGS = 6;
 
 /** The part of a simulation that a machine uses. */
 export interface HostSurroundings extends Steps, HostTurns {
   readonly now: Nanos;
-  /** True time 0 by wall clocks. */
+  /** The wall clock reading at simulator time 0. */
   readonly epoch: Nanos;
   at(time: Nanos, act: () => void): Alarm;
   readonly upcoming: Nanos;
   readonly semantics: Semantics;
-  /** The file system of all machines; absent: each draws its own. */
+  /** The file system of all machines. By default, each machine draws its own. */
   readonly fileSystem?: FileSystemKind | undefined;
   readonly machines?: { beforeCall(): void };
-  /** Trace of the run, if it has one. */
+  /** Records the run's trace, if there is one. */
   readonly tracer: Pick<Tracer, 'record'> | null;
 }
 
@@ -58,12 +61,12 @@ export interface HostOptions {
   readonly name: string;
   readonly network: NetworkStack;
   readonly random: RandomStream;
-  /** Date at which the run begins, ms since 1970. */
+  /** Start date of the run, in ms since the epoch. */
   readonly date: number;
-  /** Folders of the real disk that programs see. */
+  /** The real directories that programs can see. */
   readonly folders: readonly HostFolder[];
   readonly listener: HostListener;
-  /** Starts the machine's programs after a fault ended them; default: each is started as it was. */
+  /** Restarts the machine's programs after a fault killed them. By default, each restarts with its original command. */
   readonly restart?: (() => void) | undefined;
 }
 
@@ -72,37 +75,40 @@ export interface HostListener {
   /** Observes the programs together with all their child processes and threads. */
   readonly observer?: ProcessObserver<Process> | undefined;
   onStart(host: Host, running: Running): void;
-  /** Called once its main file has run to its end. */
+  /** Called when a program's main file has finished executing. */
   onLoaded(host: Host, running: Running): void;
-  /** Called when it begins to listen at a port or path. */
+  /** Called when a program starts listening on a port or path. */
   onListening(host: Host, running: Running): void;
-  /** Called when it runs, and others still can't count on it. */
+  /** Called when a program is running but has not become ready. */
   onUnready?(host: Host, running: Running, why: string): void;
   onOutput(host: Host, running: Running, stream: OutputStream, text: string): void;
   /** Called when a program in any language has written a line for its test. */
   onLine?(host: Host, running: Running, line: string): void;
-  /** Called when the simulator has refused it something without which it does not run as it is. */
+  /** Called when a program needs a feature that the simulator does not support. */
   onRefused?(host: Host, running: Running): void;
-  /** Called when it ends by itself. */
+  /** Called when a program exits on its own. */
   onEnd(host: Host, running: Running, end: ProcessEnd): void;
-  /** Called when a fault has ended it. */
+  /** Called when a fault has killed a program. */
   onKilled(host: Host, running: Running): void;
 }
 
-/** One run of a program on a machine, from its start to its end. */
+/** One execution of a program on a machine, from start to exit. */
 export interface Running {
   /** Set by the listener when a fault made it exit. It is then restarted like a program that was killed. */
   isInterrupted?: boolean;
   readonly program: ProgramToRun;
   readonly pid: number;
-  /** Null until it has begun, and once it has ended. */
+  /** Null before the program starts and after it exits. */
   process: Process | null;
 }
 
-/** The writer of lines on a machine without programs, where only functions of the test act. */
+/** The nominal writer of lines on a machine that runs only test functions and no programs. */
 const NO_PROGRAM: Running = { program: { file: 'test', args: [], env: {}, cwd: '/' }, pid: 0, process: null };
 
-/** A simulated machine, and the kernel of the unmodified Node programs that run on it. Its network, files and clock outlive them. */
+/**
+ * A simulated machine, which acts as the kernel of the unmodified Node.js programs on it. Its network, files and clock
+ * outlive the programs.
+ */
 export class Host implements Machine, Kernel {
   readonly id: string;
   readonly network: NetworkStack;
@@ -112,7 +118,7 @@ export class Host implements Machine, Kernel {
   readonly date: number;
   clock: ClockState;
   gone = false;
-  /** Whether it believes itself leader. */
+  /** Returns whether the machine believes that it is the leader. */
   leads: () => boolean = () => false;
   private readonly sim: HostSurroundings;
   private readonly listener: HostListener;
@@ -120,10 +126,10 @@ export class Host implements Machine, Kernel {
   readonly running = new Set<Running>();
   private latest = NO_PROGRAM;
   private readonly children = new Children();
-  /** Programs that faults have ended, to be started again. */
+  /** Programs that faults have killed, to be restarted. */
   private readonly interrupted: ProgramToRun[] = [];
   paused = false;
-  /** Whether other events may happen within system calls of its processes. */
+  /** Whether other events may run during its processes' system calls. */
   waits = true;
   /** Whether anything was ever started here. */
   isUsed = false;
@@ -131,9 +137,9 @@ export class Host implements Machine, Kernel {
   neighbours: Neighbours | null = null;
   installedIn?: readonly string[];
   private readonly strikes: RandomStream;
-  /** Called when the machine is killed, for code that runs on its behalf in processes of other machines. */
+  /** Kill callbacks of the code that runs on this machine's behalf in other machines' processes. */
   private readonly guests = new Set<() => void>();
-  /** Fault that strikes after so many more system calls for files, so that it can hit a program between two of its writes. */
+  /** A pending fault that strikes after `calls` more file system calls, so that it can land between two writes. */
   private awaited: { calls: number; readonly strike: () => void } | null = null;
 
   constructor(sim: HostSurroundings, options: HostOptions) {
@@ -147,7 +153,8 @@ export class Host implements Machine, Kernel {
     this.date = options.date - sim.epoch / 1e6;
     this.files = new FileSystem({
       kind: sim.fileSystem ?? drawFileSystem(this.random),
-      ...{ isForgiving: sim.semantics.forgivingDisk, isCoarse: sim.semantics.coarseDisk },
+      isForgiving: sim.semantics.forgivingDisk,
+      isCoarse: sim.semantics.coarseDisk,
       random: this.random.fork('disk'),
       now: () => sim.now,
       wallClock: () => this.date + wallAt(this.clock, sim.now) / 1e6,
@@ -171,7 +178,10 @@ export class Host implements Machine, Kernel {
     return [...this.running, ...this.children];
   }
 
-  /** The program whose code runs now. A write by a child process or the thread pool counts for the latest program. */
+  /**
+   * The program whose code is running. A write by a child process or the thread pool is attributed to the latest
+   * program.
+   */
   private get writer(): Running {
     return [...this.running].find(({ process }) => process !== null && isRunning(process)) ?? this.latest;
   }
@@ -212,7 +222,7 @@ export class Host implements Machine, Kernel {
     return stepWithin(this.sim);
   }
 
-  /** The number of the next process. */
+  /** Allocates a PID. */
   newPid(): number {
     return ++this.lastPid;
   }
@@ -222,11 +232,11 @@ export class Host implements Machine, Kernel {
     return this.signalOwn(to, signal) || hasNeighbour;
   }
 
-  /** Sends a signal to simulated processes alone. */
+  /** Sends a signal to simulated processes only, not to traced ones. */
   signalOwn(to: number, signal: number): boolean {
     const wanted = this.processes.filter(({ pid, program }) => pid === to || -(program.group ?? pid) === to);
     if (signal === 0) return wanted.length > 0;
-    // The sender may not return from its own signal.
+    // Signal the sender last, because it may not return from its own signal.
     const isSender = ({ process }: Running | ChildProcess) => process !== null && isRunning(process);
     for (const one of wanted.sort((a, b) => Number(isSender(a)) - Number(isSender(b))))
       if ('listener' in one) this.children.signal(one, signal);
@@ -240,7 +250,7 @@ export class Host implements Machine, Kernel {
 
   spawn(program: ProgramToRun, listener: ChildListener): Child {
     const child = this.children.add(this.newPid(), program, listener);
-    this.at(this.now + drawLatency(START, this.random), () => {
+    this.at(this.now + drawLatency(START_LATENCY, this.random), () => {
       if (!this.children.has(child)) return;
       const process = new Process(
         this,
@@ -260,13 +270,13 @@ export class Host implements Machine, Kernel {
     return child;
   }
 
-  /** Starts a program, whose first line runs a little later. */
+  /** Starts a program. Its first line runs after a startup delay. */
   run(program: ProgramToRun): Running {
     this.isUsed = true;
     const running: Running = { program, pid: this.newPid(), process: null };
     this.running.add(running);
     this.latest = running;
-    this.at(this.now + drawLatency(START, this.random), () => {
+    this.at(this.now + drawLatency(START_LATENCY, this.random), () => {
       if (this.running.has(running)) this.begin(running);
     });
     return running;
@@ -298,7 +308,7 @@ export class Host implements Machine, Kernel {
     process.start();
   }
 
-  /** Ends one program at once, without a restart. */
+  /** Kills one program immediately, without restarting it. */
   end(running: Running): boolean {
     if (!this.running.delete(running)) return false;
     running.process?.kill();
@@ -308,7 +318,10 @@ export class Host implements Machine, Kernel {
     return true;
   }
 
-  /** Lets a process of another machine run code for this one, until the returned function is called. A fatal fault calls `killed`. */
+  /**
+   * Registers code that another machine's process runs on this machine's behalf. `killed` is called if a fault kills
+   * this machine. Returns a function that unregisters it.
+   */
   receive(killed: () => void): () => void {
     this.isUsed = true;
     this.guests.add(killed);
@@ -323,11 +336,11 @@ export class Host implements Machine, Kernel {
 
   strikeAfter(calls: number, inject: () => void): boolean {
     if (this.running.size === 0) return false;
-    this.at(this.now + LAST_CALLS, this.awaitFault(calls, inject));
+    this.at(this.now + MAX_FAULT_DELAY, this.awaitFault(calls, inject));
     return true;
   }
 
-  /** Injects a fault while `pass` performs the other events that are due now: it may strike within one of them. */
+  /** Injects a fault while `pass` runs the other events that are due now, so that it may strike inside one of them. */
   strikeAmid(pass: () => void, inject: () => void): void {
     const { strikes } = this;
     const strike = this.awaitFault(strikes.int(2 ** strikes.int(DOUBLINGS)), inject);
@@ -335,7 +348,9 @@ export class Host implements Machine, Kernel {
     strike();
   }
 
-  /** Injects a fault after so many system calls. The returned function injects it at once, unless it has struck. */
+  /**
+   * Schedules a fault after `calls` system calls. The returned function injects it immediately if it is still pending.
+   */
   private awaitFault(calls: number, inject: () => void): () => void {
     this.awaited?.strike();
     const strike = () => {

@@ -9,57 +9,63 @@ import type { FileSystem } from '../files/file-system.ts';
 import type { ProgramToRun } from '../process/program.ts';
 import type { HostTurns } from './host-turns.ts';
 
-/** Operating system of a simulated machine, as its processes use it. */
+/** The operating system of a simulated machine, as seen by its processes. */
 export interface Kernel {
   readonly name: string;
   readonly network: NetworkStack;
-  /** Folders of the real disk in which traced programs beside the simulated ones find commands; absent: there can't be any. */
+  /**
+   * The real directories in which the machine's traced programs find commands. Absent if it cannot run traced programs.
+   */
   readonly installedIn?: readonly string[];
   readonly files: FileSystem;
-  /** Time from an asynchronous call for files to its callback, without syncs. */
+  /** Latency from an asynchronous file call to its callback, excluding syncs. */
   readonly fileCalls: Latency;
-  /** True time. */
+  /** The simulator time. */
   readonly now: Nanos;
   readonly clock: ClockState;
   readonly semantics: Semantics;
-  /** Date at which the wall clock is at 0, ms since 1970. */
+  /** The date that corresponds to 0 on the machine's wall clock, in ms since the epoch. */
   readonly date: number;
   readonly random: RandomStream;
-  /** Counts a system call for files. A fault that waits for it (`afterCalls`) may then kill the calling process. */
+  /** Counts a file system call. A pending fault (`afterCalls`) may then kill the calling process. */
   called(): void;
   /**
-   * Time of the next event of the simulation, on any machine. A synchronous call (`readFileSync`) takes time in which other machines go on: its process performs
-   * their events by `step` before the call returns. Infinite while that is not allowed.
+   * The time of the simulation's next event on any machine, or infinity if nested events are not allowed. Other
+   * machines keep running during a synchronous call such as `readFileSync`: the calling process runs their events with
+   * `step` before it returns.
    */
   readonly upcoming: Nanos;
-  /** Performs the next event of the simulation. */
+  /** Runs the simulation's next event. */
   step(): void;
-  /** Whether the run is over, though its processes may not have ended. */
+  /** Whether the run is over. Its processes may still be alive. */
   readonly isOver: boolean;
-  /** Performs the next event while a process is blocked. False if none may follow, since the run is over. */
+  /** Runs the next event while a process is blocked. Returns false if the run is over. */
   stepWithin(): boolean;
-  /** Calls `act` at that time. */
+  /** Schedules `act` at `time`. */
   at(time: Nanos, act: () => void): Alarm;
-  /** Sends a signal to one of its processes, or to a group of them by its negative id; 0 only asks whether there is one. False if there is none. */
+  /**
+   * Sends a signal as kill(2) does: a negative `pid` is a process group, and signal 0 only checks for existence.
+   * Returns false if there is no such process.
+   */
   signal(pid: number, signal: number): boolean;
-  /** Starts a program on behalf of one of its processes. */
+  /** Starts a child process. */
   spawn(program: ProgramToRun, listener: ChildListener): Child;
   readonly turns: HostTurns;
 }
 
-/** A process that another one has started. */
+/** A child process. */
 export interface Child {
   readonly pid: number;
 }
 
-/** Callbacks for the process that has started another one. */
+/** The parent's callbacks for a child process. */
 export interface ChildListener {
   onOutput(stream: 'stdout' | 'stderr', text: string): void;
-  /** Called when it begins to listen at a port or path. */
+  /** Called when the child starts listening on a port or path. */
   onListening(): void;
-  /** Called when the simulator has refused it something without which it does not run as it is. */
+  /** Called when the child needs a feature that the simulator does not support. */
   onRefused(): void;
-  /** Called at its end. `signal`: the signal that ended it. */
+  /** Called when the child exits. `signal` is the terminating signal, if any. */
   onExit(end: {
     readonly code: number;
     readonly signal?: number | undefined;

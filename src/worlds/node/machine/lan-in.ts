@@ -2,7 +2,7 @@ import type { Simulation } from '../../sim/simulation.ts';
 import { Lan } from '../../sim/sockets/lan.ts';
 import type { PacketListener } from '../../sim/sockets/surroundings.ts';
 
-/** Makes the network for machines that join a simulation, with its faults and its trace of packets. */
+/** Creates the LAN for a simulation's machines, connected to its network faults and packet trace. */
 export function lanIn(sim: Simulation): Lan {
   const lan = new Lan(sim);
   lan.listener = packetLog(sim);
@@ -10,7 +10,7 @@ export function lanIn(sim: Simulation): Lan {
   return lan;
 }
 
-/** Records packets in the trace of a run; null if it has none. */
+/** Returns a listener that records packets in the run's trace, or null if the run is not traced. */
 function packetLog({ tracer }: Simulation): PacketListener | null {
   if (tracer === null) return null;
   let packets = 0;

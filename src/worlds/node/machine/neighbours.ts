@@ -1,9 +1,12 @@
 /**
- * Processes of another kind on a simulated machine: traced programs beside simulated ones. Both kinds have numbers from one row, get each other's signals, and their system calls
- * count together.
+ * The traced programs that share a machine with simulated ones. Both kinds share one PID space, can signal each other,
+ * and add to the same count of system calls.
  */
 export interface Neighbours {
-  /** Sends a signal to a process, or to a group of them by its negative number; 0 only asks whether there is one. False if there is none. */
+  /**
+   * Sends a signal as kill(2) does: a negative `to` is a process group, and signal 0 only checks for existence. Returns
+   * false if there is no such process.
+   */
   signal(to: number, signal: number): boolean;
   /** Counts a system call, after which a fault may strike. */
   called(): void;

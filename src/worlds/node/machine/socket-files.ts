@@ -7,7 +7,7 @@ import { find, lookup } from '../files/lookup.ts';
 import { unlink } from '../files/names.ts';
 import { requirePermission, WRITE } from '../files/permissions.ts';
 
-/** Keeps the Unix sockets of a machine as files in its file system. */
+/** Stores a machine's Unix sockets as files in its file system. */
 export function socketFiles(files: FileSystem): SocketFiles {
   return {
     create: (path) =>

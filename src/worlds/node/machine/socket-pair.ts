@@ -7,27 +7,27 @@ interface Timer {
   at(time: Nanos, act: () => void): unknown;
 }
 
-/** Bytes under way, and a socket that goes with them (SCM_RIGHTS in unix(7)). */
+/** Bytes in transit, with an optional attached socket (SCM_RIGHTS in unix(7)). */
 interface Chunk {
   bytes: Uint8Array;
   attached: SharedSocket | null;
 }
 
-/** A socket on its way to another process. */
+/** A socket being sent to another process. */
 export interface SharedSocket {
-  /** Name of the binding that has its class, and of the class. */
+  /** The names of the binding and the class that recreate the handle. */
   readonly binding: string;
   readonly type: string;
-  /** Parts of which the other process makes its own handle. */
+  /** The state from which the receiver creates its handle. */
   readonly state: object;
-  /** Closes it, since no process has taken it. */
+  /** Closes the socket if no process receives it. */
   drop(): void;
 }
 
-/** Bytes that a pipe holds (pipe(7)). */
-const ROOM = 65_536;
+/** Capacity of a pipe in bytes (pipe(7)). */
+const CAPACITY = 65_536;
 
-/** Time from one process to another of the same machine. */
+/** Latency between two processes on the same machine. */
 const DELAY: Nanos = 10_000;
 
 /** One end of a pipe, or of a socketpair(2), between processes of a machine. Several processes may have it open. */
@@ -36,17 +36,17 @@ export class SocketPairEnd {
   /** Number of processes that have it open. */
   private holders = 1;
   private other!: SocketPairEnd;
-  /** Socket that came with the bytes read last. */
+  /** The socket that arrived with the last read. */
   attached: SharedSocket | null = null;
-  /** Socket that goes with the next bytes. */
+  /** The socket to attach to the next write. */
   private next: SharedSocket | null = null;
   private readonly timer: Timer;
   private readonly chunks: Chunk[] = [];
-  /** Bytes on their way here, and received ones. */
+  /** Number of incoming bytes, in transit or unread. */
   private size = 0;
-  /** Whether the other end sends nothing more. */
+  /** Whether EOF has arrived from the other end. */
   private ended = false;
-  /** Whether this end sends nothing more. */
+  /** Whether this end has been shut down for writing. */
   private finished = false;
   private isClosed = false;
 
@@ -67,7 +67,7 @@ export class SocketPairEnd {
     return this.chunks.length > 0 || this.ended;
   }
 
-  /** Lets one more process have it open. */
+  /** Counts another process that has this end open. */
   share(): this {
     this.holders++;
     return this;
@@ -81,23 +81,23 @@ export class SocketPairEnd {
     first.attached = null;
     first.bytes = first.bytes.subarray(bytes.length);
     if (first.bytes.length === 0) this.chunks.shift();
-    const wasFull = this.size >= ROOM;
+    const wasFull = this.size >= CAPACITY;
     this.size -= bytes.length;
-    if (wasFull && this.size < ROOM) this.later(() => this.other.onReady('writable'));
+    if (wasFull && this.size < CAPACITY) this.later(() => this.other.onReady('writable'));
     return bytes;
   }
 
-  /** Sends a socket to the other process, with the next bytes. */
+  /** Attaches a socket to the next write. */
   attach(socket: SharedSocket): void {
     this.next = socket;
   }
 
-  /** Returns how many of the bytes it took. */
+  /** Writes as many bytes as fit, and returns the count. */
   write(bytes: Uint8Array): number | NetworkError {
-    return this.take(bytes, Math.min(bytes.length, ROOM - this.other.size));
+    return this.take(bytes, Math.min(bytes.length, CAPACITY - this.other.size));
   }
 
-  /** Takes all bytes, as a blocking write does. */
+  /** Writes all bytes, as a blocking write does. */
   writeAll(bytes: Uint8Array): number | NetworkError {
     return this.take(bytes, bytes.length);
   }
@@ -131,12 +131,12 @@ export class SocketPairEnd {
     return null;
   }
 
-  /** Closes it for one process, and altogether if no other has it open. */
+  /** Closes this end for one process. It really closes when no process has it open. */
   close(): void {
     if (this.isClosed || --this.holders > 0) return;
     this.shutdown();
     this.isClosed = true;
-    // What the other end still has to write fails.
+    // Wake the other end, so that its pending writes fail.
     this.later(() => this.other.onReady('writable'));
     for (const { attached } of this.chunks.splice(0)) attached?.drop();
   }

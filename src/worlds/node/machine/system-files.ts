@@ -4,16 +4,16 @@ import type { NetworkStack } from '../../sim/sockets/network-stack.ts';
 import { USER_NAME } from '../bindings/process/credentials.ts';
 import { USER } from '../files/permissions.ts';
 
-/** Settings with which programs ask the name server of their machine. */
+/** The contents of /etc/resolv.conf, which points at the machine's name server. */
 export const RESOLVER_SETTINGS = `nameserver ${NAME_SERVER}\noptions ndots:0\n`;
 
-/** Names of further users and groups, besides root and the one as which programs run. */
+/** Additional user and group names, besides root and the user that programs run as. */
 interface OtherNames {
   readonly users?: readonly string[];
   readonly groups?: readonly string[];
 }
 
-/** The files in which programs look up users and groups. All but root are the one user that there is. */
+/** Returns the contents of /etc/passwd and /etc/group. Every name but root maps to the same unprivileged user. */
 export function accountFiles(
   name: string,
   home: string,
@@ -27,7 +27,7 @@ export function accountFiles(
   };
 }
 
-/** Files of the operating system that programs read on a machine which has only simulated ones: functions that make their texts, by their paths. */
+/** Returns generators of the system files for a machine that runs only simulated programs, keyed by path. */
 export function systemFiles({ name, names }: NetworkStack): Readonly<Record<string, () => string>> {
   const accounts = accountFiles(USER_NAME, '/home');
   return {

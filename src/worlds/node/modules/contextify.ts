@@ -15,8 +15,8 @@ const containsModuleSyntax = memoize((text, ...more) =>
 );
 
 /**
- * `internalBinding('contextify')`: compiles CommonJS modules and scripts of `node:vm`. Calls without a context get the realm's,
- * since native code would take the host's.
+ * `internalBinding('contextify')`: compiles CommonJS modules and `node:vm` scripts. The default context is the realm's,
+ * since native code would use the host's.
  */
 export function contextify(owner: Owner, real: Binding): Binding {
   const { realm } = owner;
@@ -34,7 +34,8 @@ export function contextify(owner: Owner, real: Binding): Binding {
 
     runInContext(context: unknown, timeout: number, ...rest: unknown[]): unknown {
       if (context !== null) return super.runInContext(context, timeout, ...rest);
-      // An expression, nearly always a function. Native code would call the program's microtasks right after it.
+      // A parenthesized expression, nearly always a function, uses `eval`. Native code would run the program's
+      // microtasks right after it.
       if (timeout === -1 && /^\s*\(/.test(this.code))
         return evaluate(`${this.code}\n//# sourceURL=${this.filename}`);
       return super.runInContext(realm.context, timeout, ...rest);
@@ -69,7 +70,7 @@ export function contextify(owner: Owner, real: Binding): Binding {
     },
     containsModuleSyntax: (content: string, filename: string, ...rest: never[]) =>
       containsModuleSyntax(javascriptIn(owner, filename, content), filename as never, ...rest),
-    // New contexts have the clocks and random numbers of the process.
+    // New contexts share the process's clocks and random numbers.
     makeContext(
       sandbox: unknown,
       name: string,

@@ -3,21 +3,21 @@ import type { FileSystem } from '../files/file-system.ts';
 import type { HostFolder } from '../files/host-folder.ts';
 import type { Inode } from '../files/inode.ts';
 
-/** Results of the module searches of a program. */
+/** The results of a program's module resolution. */
 interface KnownPaths {
   /** Entries of `Module._pathCache`. */
   readonly found: Readonly<Record<string, string>>;
   readonly count: number;
-  /** Folders that were searched, also without success. */
+  /** All paths that were searched, including unsuccessfully. */
   readonly searched: readonly string[];
 }
 
-/** Results by project and main file, valid until the project changes. */
+/** Results keyed by project and main file, valid until the project changes. */
 const known = new WeakMap<HostFolder, Map<string, KnownPaths>>();
 
 /**
- * Cache of module searches, for all processes of this thread with the same main file: searching takes as long as running the
- * modules. It is not used on machines where programs have changed the searched folders.
+ * Shares module resolution results among this thread's processes with the same main file, because resolving takes as
+ * long as running the modules. It is bypassed on machines where programs have changed the searched directories.
  */
 export class PathMemory {
   private readonly files: FileSystem;
@@ -25,7 +25,7 @@ export class PathMemory {
   private readonly main: string;
   private readonly project: HostFolder | undefined;
 
-  /** `cache`: the program's `Module._pathCache`. */
+  /** `cache` is the program's `Module._pathCache`. */
   constructor(files: FileSystem, cache: Record<string, string>, main: string) {
     this.files = files;
     this.cache = cache;
@@ -33,13 +33,13 @@ export class PathMemory {
     this.project = files.folders.find(({ path }) => main.startsWith(`${path}/`));
   }
 
-  /** Gives the program the results of earlier processes, unless the searched folders have changed. */
+  /** Seeds the program's cache from earlier processes, unless the searched directories have changed. */
   recall(): void {
     const paths = this.known;
     if (paths !== undefined && this.isUnchanged(paths.searched)) Object.assign(this.cache, paths.found);
   }
 
-  /** Takes the results of this process, once its main file has run. */
+  /** Saves this process's results. Call it after the main file has run. */
   learn(): void {
     const { project, cache } = this;
     const count = Object.keys(cache).length;
@@ -62,7 +62,7 @@ export class PathMemory {
     return paths.every((path) => {
       let inode: Inode | undefined = root;
       for (const name of path.slice(1).split('/')) {
-        // This folder has not been read yet.
+        // A directory that was never read cannot have changed.
         if (typeof inode.names === 'function' || inode.names === null) return true;
         if (inode.names.get('package.json')?.data?.isOwn) return false;
         if (renamedIn.has(inode) && this.isProject(inode)) return false;
@@ -73,13 +73,15 @@ export class PathMemory {
     });
   }
 
-  /** Whether a folder is in a project. Those above belong to the machine, where programs may write anything. */
+  /** Whether a directory is inside a project. Changes to the directories above a project are ignored. */
   private isProject(inode: Inode): boolean {
     return this.files.mounts.has(inode) || (inode.parent !== null && this.isProject(inode.parent));
   }
 }
 
-/** Paths that were searched for a key of `Module._pathCache`, which consists of the request and the folders. */
+/**
+ * Returns the paths searched for a `Module._pathCache` key, which is the request and the directories, joined by NUL.
+ */
 function searchedFor(key: string): string[] {
   const [request = '', ...folders] = key.split('\0');
   return folders.flatMap((folder) => [

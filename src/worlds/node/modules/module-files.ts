@@ -10,16 +10,16 @@ import { type Binding, internals, type Untyped } from '../realm/internals.ts';
 import { memoize } from '../realm/memoize.ts';
 import { javascriptExtension, meantFile } from './typescript-imports.ts';
 
-/** Endings that Node's loaders try for the `main` of a package, in this order, and then files without it. */
+/** The suffixes that Node's loaders try for a package's `main`, in order, and the index files that they try next. */
 const MAINS = ['', '.js', '.json', '.node', '/index.js', '/index.json', '/index.node'] as const;
 const INDEXES = ['index.js', 'index.json', 'index.node'] as const;
 
-/** `\0asm` */
+/** The magic number of WebAssembly files. */
 const WASM = '\0asm';
 
 /**
- * Files of the machine's disk as module loaders search them. A search takes no virtual time and draws no random numbers, since the
- * number of searches depends on what other processes of the thread have found.
+ * The machine's files as module loaders search them. Searches use no virtual time and no random numbers, since their
+ * number depends on what other processes in this thread have cached.
  */
 export class ModuleFiles {
   private readonly disk: FileSystem;
@@ -32,7 +32,7 @@ export class ModuleFiles {
     return this.find(path)?.data != null;
   }
 
-  /** Text of a file; undefined if there is none. */
+  /** Returns a file's text, or undefined if it does not exist. */
   read(path: string): string | undefined {
     const { data } = this.find(path) ?? {};
     if (data == null) return undefined;
@@ -43,7 +43,7 @@ export class ModuleFiles {
   /** Resolves symbolic links. */
   realPath(path: string): string {
     const { root } = this.disk;
-    // There is no link on the path, or no such file.
+    // The path has no symbolic links, or does not exist.
     if (glance(root, path) !== undefined || this.find(path) === null) return path;
     const { directory, name } = lookup(root, path, 'follow');
     return join(pathOf(directory), name);
@@ -62,15 +62,15 @@ export class ModuleFiles {
   }
 }
 
-/** Names that a CommonJS module exports, as older versions of Node find them in its text; cached for the thread. */
+/** Finds a CommonJS module's exported names with the lexer of older Node versions. Cached per thread. */
 const exportedNames = memoize((text: string) =>
   internals().require('internal/deps/cjs-module-lexer/lexer').parse(text),
 );
 
-/** Adds to `internalBinding('fs')` the functions that only module loaders use. */
+/** Extends `internalBinding('fs')` with the functions that only module loaders use. */
 export function withModuleLookups(owner: Owner, fs: Binding): Binding {
   const constants = internals().binding('constants');
-  // Newer versions have them in another place.
+  // Newer versions moved these constants to `internal`.
   const formats = { ...constants.fs, ...constants.internal };
   const files = new ModuleFiles(owner.kernel.files);
   return Object.assign(fs, {
@@ -82,7 +82,7 @@ export function withModuleLookups(owner: Owner, fs: Binding): Binding {
     javascriptExtension: (url: unknown, extension: string) =>
       javascriptExtension(files, String(url), extension),
     exportedNames,
-    /** The `fs` of the loaders, made from the program's, which may have replaced functions. */
+    /** Derives the loaders' `fs` from the program's, whose functions may be patched. Its reads take no virtual time. */
     forLoaders: (real: Untyped) =>
       Object.assign(Object.create(real), {
         readFileSync: (...args: unknown[]) => filesOf(owner).inNoTime(() => real.readFileSync(...args)),

@@ -10,8 +10,9 @@ import { javascriptIn } from './source-maps.ts';
 import { isTypeScript } from './typescript.ts';
 
 /**
- * Marks modules of programs. For Node's own mark, newer versions fill in `import.meta` themselves, from the host's loader. The mark
- * is part of the key of V8's compilation cache, so with one mark all realms share the compiled code of a module.
+ * The host-defined option that identifies programs' modules. With Node's own symbol, newer versions would fill in
+ * `import.meta` from the host's loader. The symbol is part of the key of V8's compilation cache, so using a single one
+ * lets all realms share a module's compiled code.
  */
 const MARK = Symbol('module');
 
@@ -37,7 +38,7 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
       return evaluate(owner, real, this);
     }
   }
-  // The library removes the prototype of the class, so the methods are copied.
+  // Copy the methods, because the library cuts the class's prototype chain.
   const {
     constructor: _,
     evaluate: __,
@@ -69,7 +70,7 @@ export function moduleWrap(owner: Owner, real: Binding): Binding {
     setInitializeImportMetaObjectCallback(callback: Untyped) {
       initializeMeta = callback;
     },
-    /** Only in newer versions. */
+    /** Called only by newer versions. */
     setImportMetaResolveInitializer(callback: Untyped) {
       resolverFor = callback;
     },
@@ -106,8 +107,8 @@ interface Settling {
 }
 
 /**
- * Evaluation of a module with a top-level await. An outer module imports it and runs its own line once the inner one is done. If
- * the inner one fails, V8 only marks the outer one as failed, so `settle` checks that after each event.
+ * The evaluation of a module with top-level await. A wrapper module imports it and then calls `done`. If the module
+ * fails, V8 only marks the wrapper as errored, so `settle` checks for that after each event.
  */
 class AsyncEvaluation implements Evaluation {
   private readonly real: Binding;

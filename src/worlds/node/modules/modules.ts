@@ -6,7 +6,7 @@ import { loadOwnModule } from './own-module.ts';
 
 /** Functions of a realm's loader that V8 calls. Their arguments differ between versions of Node. */
 export interface ModuleHooks {
-  /** Carries out `import()`. Returns a promise of the realm. */
+  /** Implements `import()`. Returns a promise of the realm. */
   importDynamically(referrer: unknown, ...request: unknown[]): unknown;
   /** Fills in `import.meta`. */
   initializeMeta(module: unknown, meta: Untyped, wrap: Untyped): void;
@@ -14,19 +14,19 @@ export interface ModuleHooks {
 
 /** Evaluation of a module with a top-level await. */
 export interface Evaluation {
-  /** Settles its promise if the evaluation is over; false if it is still under way. */
+  /** Settles the evaluation's promise if it has finished. Returns false if it is still pending. */
   settle(): boolean;
   /** Whether a rejection that V8 reports as unhandled is this evaluation's failure. */
   owns(reason: unknown): boolean;
 }
 
-/** Modules of one process: files of the user's project and its packages, which Node's own loaders find and run. */
+/** The modules of one process: the user's project and its packages, resolved and run by Node's own loaders. */
 export class Modules {
   private readonly realm: () => Realm;
   private readonly disk: FileSystem;
   /** Set once the realm's library has started. */
   hooks: ModuleHooks | null = null;
-  private underWay: Evaluation[] = [];
+  private pending: Evaluation[] = [];
 
   constructor(realm: () => Realm, disk: FileSystem) {
     this.realm = realm;
@@ -36,7 +36,7 @@ export class Modules {
   /** Whether a top-level await of the main file is still pending. */
   isUnfinished = false;
 
-  /** Runs the main file as `node FILE` does. `onLoaded` is called once it has run to its end. */
+  /** Runs the main file as `node FILE` does. `onLoaded` is called when it has finished executing. */
   runMain(file: string, onLoaded: () => void): void {
     const { requireBuiltin } = this.realm();
     const { Module } = requireBuiltin('internal/modules/cjs/loader');
@@ -49,10 +49,11 @@ export class Modules {
     this.follow(() => Module.runMain(file), learn);
   }
 
-  /** Begins the main program, and calls `onLoaded` once it has run to its end, perhaps after a top-level await. */
+  /** Calls `begin` to start the main program, and `onLoaded` when it has finished, including any top-level await. */
   follow(begin: () => void, onLoaded: () => void): void {
     const { requireBuiltin, global, evaluate } = this.realm();
-    // A promise of the host would settle in the host's microtasks. Evaluated before the program begins, whose microtasks would run with it.
+    // The callback must belong to the realm, or it would run in the host's microtasks. Evaluate it before the program
+    // starts, because evaluating also runs pending microtasks.
     const whenDone = evaluate('((done, call) => void done.then(() => call()))');
     begin();
     const loaded = () => {
@@ -71,7 +72,7 @@ export class Modules {
     else loaded();
   }
 
-  /** Adds a module with this name to those that Node has built in. Its exports are made at first use. */
+  /** Registers an additional built-in module. Its exports are created on first use. */
   provide(name: string, make: () => Untyped): void {
     const { requireBuiltin } = this.realm();
     const { BuiltinModule } = requireBuiltin('internal/bootstrap/realm');
@@ -84,33 +85,33 @@ export class Modules {
     BuiltinModule.allowRequireByUsers(name);
   }
 
-  /** Loads a module of Momus's own inside the process. Returns its exports. */
+  /** Loads one of Momus's own modules inside the process, and returns its exports. */
   load(file: string): Untyped {
     return loadOwnModule(this.realm(), file);
   }
 
-  /** Calls `settle` of an evaluation after each event until it is over. */
+  /** Calls the evaluation's `settle` after each event until it has finished. */
   watch(evaluation: Evaluation): void {
-    this.underWay.push(evaluation);
+    this.pending.push(evaluation);
   }
 
   /** Whether a rejection comes from the evaluation of a module, and not from a promise of the program. */
   ownsRejection(reason: unknown): boolean {
-    return this.underWay.some((evaluation) => evaluation.owns(reason));
+    return this.pending.some((evaluation) => evaluation.owns(reason));
   }
 
-  /** Settles evaluations that are over; false if there are none. */
+  /** Settles finished evaluations, and returns whether there were any. */
   settle(): boolean {
-    if (this.underWay.length === 0) return false;
-    const before = this.underWay;
-    this.underWay = [];
+    if (this.pending.length === 0) return false;
+    const before = this.pending;
+    this.pending = [];
     const open = before.filter((evaluation) => !evaluation.settle());
-    this.underWay.push(...open);
+    this.pending.push(...open);
     return open.length < before.length;
   }
 
   close(): void {
     this.hooks = null;
-    this.underWay = [];
+    this.pending = [];
   }
 }

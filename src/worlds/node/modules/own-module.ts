@@ -5,17 +5,17 @@ import { memoize } from '../realm/memoize.ts';
 import type { Realm } from '../realm/realm.ts';
 import { linksByName } from './link.ts';
 
-/** Modules of Momus's own that each realm has loaded, by their URLs. */
+/** The Momus modules that each realm has loaded, keyed by URL. */
 const loaded = new WeakMap<Realm, Map<string, Untyped>>();
 
-/** With the same mark in each realm, V8 finds the compiled module in its cache. */
+/** Using the same symbol in every realm lets V8 reuse the compiled module. */
 const MARK = Symbol('own module');
 
 const textOf = memoize((url) => readFileSync(new URL(url), 'utf8'));
 
 /**
- * Loads a module of Momus's own inside a realm, once, from the real disk. It may import modules of Node, and others of Momus by
- * relative paths. Returns its exports.
+ * Loads one of Momus's own modules from the real disk into a realm, once, and returns its exports. The module may
+ * import Node's built-ins and, by relative path, other Momus modules.
  */
 export function loadOwnModule(realm: Realm, file: string): Untyped {
   const wrap = linked(realm, pathToFileURL(file));

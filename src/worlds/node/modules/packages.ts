@@ -6,13 +6,16 @@ import { foldersAbove } from '../files/project-folders.ts';
 import type { Binding } from '../realm/internals.ts';
 import { ModuleFiles } from './module-files.ts';
 
-/** A package.json in the form of Node's C++: name, main, type, imports, exports, path, whether it is private. Objects are JSON text. */
+/**
+ * A package.json as Node's C++ returns it: name, main, type, imports, exports, path and private. Objects are encoded as
+ * JSON.
+ */
 type Manifest = readonly unknown[];
 
 /** Index of "disabled" in `compileCacheStatus`. */
 const DISABLED = 3;
 
-/** `internalBinding('modules')`, of newer versions: package.json files, from the machine's own disk. */
+/** `internalBinding('modules')` of newer versions: reads package.json files from the machine's disk. */
 export function modules(owner: Owner, real: Binding): Binding {
   const packages = new Packages(owner);
   const typeOf = (manifest: Manifest | undefined) => manifest?.[2] as string | undefined;
@@ -44,7 +47,7 @@ function pathOf(url: string): string {
   return url.startsWith('file:') ? fileURLToPath(url) : url;
 }
 
-/** Parsed files of this thread, by their paths. */
+/** This thread's cache of parsed manifests, keyed by path. */
 const parsed = new Map<string, { readonly text: string; readonly manifest: Manifest }>();
 
 class Packages {
@@ -57,16 +60,19 @@ class Packages {
     this.files = new ModuleFiles(owner.kernel.files);
   }
 
-  /** Reads a package.json; undefined if there is none. `wanted` is added to the message about invalid JSON. */
-  read(path: string, wanted = ''): Manifest | undefined {
+  /**
+   * Reads a package.json, or returns undefined if it does not exist. `context` is appended to the error about invalid
+   * JSON.
+   */
+  read(path: string, context = ''): Manifest | undefined {
     if (this.manifests.has(path)) return this.manifests.get(path);
     const text = this.files.read(path);
-    const manifest = text === undefined ? undefined : this.parsed(path, text, wanted);
+    const manifest = text === undefined ? undefined : this.parsed(path, text, context);
     this.manifests.set(path, manifest);
     return manifest;
   }
 
-  /** package.json of the nearest folder above a file, within the package that the file belongs to. */
+  /** Returns the nearest package.json above a file, stopping at `node_modules`. */
   above(file: string): Manifest | undefined {
     for (const folder of foldersAbove(file)) {
       if (folder.endsWith('/node_modules')) return undefined;
@@ -76,14 +82,17 @@ class Packages {
     return undefined;
   }
 
-  /** Path at which the search for a package.json ended without success. */
+  /** Returns the path at which an unsuccessful `above` stops. */
   highest(file: string): string {
     const folders = foldersAbove(file);
     const end = folders.find((folder) => folder.endsWith('/node_modules')) ?? folders.at(-1)!;
     return join(end, 'package.json');
   }
 
-  /** package.json of the whole project or installed package, and not of its inner folders. Within packages the first that isn't private counts. */
+  /**
+   * Returns the outermost package.json of a project. Inside `node_modules`, returns the nearest one that is not
+   * private.
+   */
   root(file: string): Manifest | undefined {
     let found: Manifest | undefined;
     for (const folder of foldersAbove(file)) {
@@ -95,14 +104,14 @@ class Packages {
     return found;
   }
 
-  private parsed(path: string, text: string, wanted: string): Manifest {
+  private parsed(path: string, text: string, context: string): Manifest {
     const known = parsed.get(path);
     if (known?.text === text) return known.manifest;
     let json: Record<string, unknown>;
     try {
       json = JSON.parse(text.replace(/^\uFEFF/, ''));
     } catch {
-      const error = new this.owner.realm.global.Error(`Invalid package config ${path}${wanted}.`);
+      const error = new this.owner.realm.global.Error(`Invalid package config ${path}${context}.`);
       throw Object.assign(error, { code: 'ERR_INVALID_PACKAGE_CONFIG' });
     }
     const { name, main, type, imports, exports } = json ?? {};

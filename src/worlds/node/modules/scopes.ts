@@ -1,28 +1,31 @@
 import type { Untyped } from '../realm/internals.ts';
 
-/** Name of the global under which a realm keeps what evaluates text within each of its modules. */
+/** The symbol key of the realm's global map from module files to their `Scope`. */
 const KEY = 'momus.scopes';
 
-/** Evaluates an expression among the variables of a module, also those that it doesn't export. */
+/** Evaluates an expression in a module's scope, which includes the variables that it does not export. */
 export type Scope = (text: string) => Untyped;
 
 let areKept = false;
 
-/** Whether programs that begin from now on let others look into their modules (`scopesOf`). They do the same with and without it. */
+/**
+ * Sets whether programs started from now on expose their module scopes (see `scopesOf`). This does not affect their
+ * behaviour.
+ */
 export function keepScopes(areWanted: boolean): void {
   areKept = areWanted;
 }
 
 /**
- * Adds to the text of a module of the user's, behind its last line, what lets others look into it. Packages stay as they are. A parameter with a name would hide the
- * variable of the module that has the same.
+ * Appends a line to a user's module that registers its `Scope`. Packages are left unchanged. The function uses
+ * `arguments`, because a named parameter could shadow one of the module's variables.
  */
 export function withScope(file: string, text: string): string {
   if (!areKept || file.includes('/node_modules/')) return text;
   return `${text}\n;(globalThis[Symbol.for('${KEY}')] ??= new Map()).set(${JSON.stringify(file)}, function () { return eval(arguments[0]); });`;
 }
 
-/** The modules of a realm that have run to their end, by their files: each after those that it imports. */
+/** Returns the scopes of a realm's fully evaluated modules, keyed by file, with dependencies first. */
 export function scopesOf(global: Untyped): ReadonlyMap<string, Scope> {
   return global[Symbol.for(KEY)] ?? new Map();
 }

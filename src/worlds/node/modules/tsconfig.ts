@@ -7,22 +7,22 @@ export interface CompilerOptions {
   readonly [name: string]: unknown;
   /** Absolute path. */
   readonly baseUrl?: string;
-  /** Names of modules, perhaps with a `*`, and the places to search for them. */
+  /** Maps module name patterns, which may contain a `*`, to the paths to try. */
   readonly paths?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Options by the folders of the files to which they apply. */
-const known = new Map<string, CompilerOptions>();
+/** Cache of options, keyed by directory. */
+const cache = new Map<string, CompilerOptions>();
 
-/** The compiler options of the nearest `tsconfig.json` above a file, with those that it extends. */
+/** Returns the compiler options of the nearest `tsconfig.json` above a file, including inherited options. */
 export function compilerOptionsOf(file: string): CompilerOptions {
   const folder = dirname(file);
-  let options = known.get(folder);
+  let options = cache.get(folder);
   if (options === undefined) {
     const config = join(folder, 'tsconfig.json');
     if (existsSync(config)) options = read(config);
     else options = folder === dirname(folder) ? {} : compilerOptionsOf(folder);
-    known.set(folder, options);
+    cache.set(folder, options);
   }
   return options;
 }
@@ -33,12 +33,12 @@ function read(config: string): CompilerOptions {
   try {
     json = JSON.parse(withoutComments(readFileSync(config, 'utf8')));
   } catch {
-    // Compilers report invalid files; a program runs without them.
+    // Reporting an invalid file is the compiler's job. The program runs with default options.
     return {};
   }
   const bases = [json.extends ?? []].flat().map((base) => baseOf(folder, base));
   const own = json.compilerOptions ?? {};
-  // Paths are relative to the folder of the file that has them.
+  // Paths are relative to the directory of the file that declares them.
   const places =
     own.paths === undefined && own.baseUrl === undefined
       ? {}

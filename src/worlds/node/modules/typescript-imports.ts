@@ -3,19 +3,20 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compilerOptionsOf } from './tsconfig.ts';
 import { isTypeScript } from './typescript.ts';
 
-/** Files among which imports are resolved. */
+/** The file system in which imports are resolved. */
 interface Files {
   isFile(path: string): boolean;
-  /** Text of a file; undefined if there is none. */
+  /** Returns a file's text, or undefined if it does not exist. */
   read(path: string): string | undefined;
 }
 
-/** Endings that are tried for an import without an extension, in this order. */
-const ENDS = ['.ts', '.tsx', '.js', '.json', '/index.ts', '/index.tsx', '/index.js'] as const;
+/** The suffixes tried for an import without an extension, in order. */
+const SUFFIXES = ['.ts', '.tsx', '.js', '.json', '/index.ts', '/index.tsx', '/index.js'] as const;
 
 /**
- * Resolves imports of TypeScript files that Node would not find: `./a.js` for `a.ts`, `./a` without an extension, or a name from
- * the `paths` of tsconfig.json. `importer`: path or URL of the importing file. Undefined: Node resolves the import itself.
+ * Resolves the imports of a TypeScript file that Node would not find: `./a.js` for `a.ts`, `./a` without an extension,
+ * and aliases from `paths` in tsconfig.json. `importer` is a path or URL. Returns undefined if Node should resolve the
+ * import itself.
  */
 export function meantFile(files: Files, specifier: string, importer: string | undefined): string | undefined {
   if (importer === undefined || !isTypeScript(importer)) return undefined;
@@ -23,7 +24,7 @@ export function meantFile(files: Files, specifier: string, importer: string | un
   const from = isUrl ? fileURLToPath(importer) : importer;
   const found = /^\.{0,2}\//.test(specifier)
     ? fileAt(files, resolve(dirname(from), specifier))
-    : mapped(files, specifier, from);
+    : resolveAlias(files, specifier, from);
   return found && isUrl ? pathToFileURL(found).href : found;
 }
 
@@ -31,8 +32,8 @@ export function meantFile(files: Files, specifier: string, importer: string | un
 const MODULE_SYNTAX = /^\s*(import\b(?!\s*\()|export\b)/m;
 
 /**
- * JavaScript extension by which Node's loaders should treat a file that ends in `extension`. A `.ts` file with the syntax of an ES
- * module is one, even if package.json says "commonjs", as `npm init` writes it: compilers go by the file, too.
+ * Returns the JavaScript extension under which Node's loaders should treat a file. As with compilers, a `.ts` file with
+ * ES module syntax is an ES module even if package.json says "commonjs", as `npm init` writes.
  */
 export function javascriptExtension(files: Files, url: string, extension: string): string {
   if (!/^\.[cm]?tsx?$/.test(extension)) return extension;
@@ -44,11 +45,11 @@ export function javascriptExtension(files: Files, url: string, extension: string
 function fileAt(files: Files, path: string): string | undefined {
   if (files.isFile(path)) return undefined;
   const written = path.replace(/\.([cm]?)js(x?)$/, '.$1ts$2');
-  const all = written === path ? ENDS.map((end) => path + end) : [written, `${written}x`];
+  const all = written === path ? SUFFIXES.map((end) => path + end) : [written, `${written}x`];
   return all.find((file) => files.isFile(file));
 }
 
-function mapped(files: Files, specifier: string, from: string): string | undefined {
+function resolveAlias(files: Files, specifier: string, from: string): string | undefined {
   const { paths = {}, baseUrl } = compilerOptionsOf(from);
   if (baseUrl === undefined) return undefined;
   for (const [pattern, targets] of Object.entries(paths)) {
