@@ -9,12 +9,12 @@ interface WithStripping {
   stripTypeScriptTypes?(text: string, options?: object): string;
 }
 
-/** The part of esbuild that is used. */
+/** The subset of esbuild's API that is used here. */
 interface Esbuild {
   transformSync(text: string, options: object): { readonly code: string };
 }
 
-/** Exception of esbuild. */
+/** An error thrown by esbuild. */
 interface EsbuildFailure {
   readonly errors?: readonly {
     readonly text: string;
@@ -22,9 +22,9 @@ interface EsbuildFailure {
   }[];
 }
 
-/** Syntax error in a TypeScript file. */
+/** A syntax error in a TypeScript file. */
 export class TypeScriptMistake extends Error {
-  /** File and line number, and the line with a mark below the error. */
+  /** The file and line number, followed by the source line with a caret under the error. */
   readonly place: string;
 
   constructor(message: string, place: string) {
@@ -33,19 +33,19 @@ export class TypeScriptMistake extends Error {
   }
 }
 
-/** Packages through which esbuild is found, since they depend on it; the empty name stands for the project itself. */
-const BRING = ['', 'tsx', 'vite', 'vitest'] as const;
+/** Packages that depend on esbuild, through which it can be resolved. The empty name means the project itself. */
+const ESBUILD_PROVIDERS = ['', 'tsx', 'vite', 'vitest'] as const;
 
 export function isTypeScript(file: string): boolean {
   return /\.[cm]?tsx?$/.test(file);
 }
 
-/** Compiled files of this thread, by their names and texts. */
+/** This thread's cache of compiled files, keyed by path and content hash. */
 const known = new Map<string, string>();
 
 /**
- * Converts the text of a program's file to JavaScript. If it is enough to remove types, all lines and columns stay; else a
- * compiler adds a source map at the end. Throws a `UsageError` if a compiler is needed and not installed.
+ * Converts a program's file to JavaScript. Stripping types, where that suffices, preserves lines and columns. Otherwise
+ * a compiler is used, which appends a source map. Throws a `UsageError` if a compiler is needed but not installed.
  */
 export function javascriptOf(file: string, text: string): string {
   if (!isTypeScript(file)) return text;
@@ -55,7 +55,10 @@ export function javascriptOf(file: string, text: string): string {
   return code;
 }
 
-/** Removes types by Node itself; undefined if it can't: older versions, JSX, decorators, enums and the like. */
+/**
+ * Strips types with Node's built-in support. Returns undefined if that is not possible: older versions, JSX,
+ * decorators, enums.
+ */
 function withoutTypes(file: string, text: string): string | undefined {
   const { stripTypeScriptTypes } = module as WithStripping;
   if (stripTypeScriptTypes === undefined || file.endsWith('x') || /^\s*@\w/m.test(text)) return undefined;
@@ -97,7 +100,7 @@ function compiled(file: string, text: string): string {
   }
 }
 
-/** Compiles by Node itself, which in versions 22 and 24 supports enums and parameter properties, too. */
+/** Compiles with Node's transform mode, which in versions 22 and 24 also supports enums and parameter properties. */
 function transformedByNode(file: string, text: string): string | undefined {
   const { stripTypeScriptTypes } = module as WithStripping;
   if (file.endsWith('x') || /^\s*@\w/m.test(text)) return undefined;
@@ -110,12 +113,12 @@ function transformedByNode(file: string, text: string): string | undefined {
 
 function esbuildNear(file: string): Esbuild | undefined {
   const near = createRequire(file);
-  for (const name of BRING) {
+  for (const name of ESBUILD_PROVIDERS) {
     try {
       const from = name === '' ? near : createRequire(near.resolve(`${name}/package.json`));
       return from('esbuild') as Esbuild;
     } catch {
-      // The next package may have it.
+      // Try the next package.
     }
   }
   return undefined;

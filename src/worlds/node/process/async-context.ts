@@ -10,18 +10,21 @@ interface Marked {
   [ASYNC_ID]?: number;
 }
 
-/** Async context of handles and requests: callbacks see the `AsyncLocalStorage` of the place that made them, as by Node's `AsyncWrap`. */
+/**
+ * Propagates async context through handles and requests, like Node's `AsyncWrap`: a callback sees the
+ * `AsyncLocalStorage` state from when its resource was created.
+ */
 export class AsyncContext implements OwnerAsync {
   private readonly enter: <T>(act: () => T) => T | undefined;
   private hooks: Untyped;
-  /** Module of newer versions, which keep one frame for all storages and need no hooks. */
+  /** The `AsyncContextFrame` module of newer versions, which keep all storages in one frame and need no hooks. */
   private frames: Untyped;
 
   constructor(enter: <T>(act: () => T) => T | undefined) {
     this.enter = enter;
   }
 
-  /** Connects it to Node's library, once that has started. */
+  /** Connects to Node's library. Call it after the library has booted. */
   begin({ requireBuiltin }: Realm): void {
     this.hooks = requireBuiltin('internal/async_hooks');
     try {
@@ -37,7 +40,7 @@ export class AsyncContext implements OwnerAsync {
     this.frames = undefined;
   }
 
-  /** Calls `act` outside the present async context. */
+  /** Calls `act` outside the current async context. */
   apart(act: () => void): void {
     const { frames } = this;
     const before = frames?.exchange(undefined);
@@ -78,7 +81,7 @@ export class AsyncContext implements OwnerAsync {
   }
 }
 
-/** Kind of a resource as hooks see it, such as `FSREQCALLBACK` or `TCPWRAP`. */
+/** Returns a resource's type as hooks see it, such as `FSREQCALLBACK` or `TCPWRAP`. */
 function kindOf(resource: object): string {
   const kind = resource.constructor.name.toUpperCase();
   return `${kind}WRAP` in internals().binding('async_wrap').Providers ? `${kind}WRAP` : kind;

@@ -4,19 +4,23 @@ import { FREE_LOOKS } from '../../sim/free-looks.ts';
 import type { OwnerClock } from '../bindings/owner.ts';
 import type { Kernel } from '../machine/kernel.ts';
 
-/** Time that a look at a clock takes, once it costs anything; two looks at a fine clock always differ by it. */
-const LOOK: Nanos = 1_000;
+/**
+ * Virtual cost of a clock read once the free reads are used up. Two high-resolution reads also differ by at least this.
+ */
+const READ_COST: Nanos = 1_000;
 
-/** Clocks of a process: those of its machine, which may be wrong, and the time that the process has been working. */
+/**
+ * A process's clocks: its machine's possibly skewed clocks, advanced by the time that the process has spent working.
+ */
 export class ProcessClock implements OwnerClock {
   private readonly kernel: Kernel;
   private readonly isRunning: () => boolean;
   private readonly startedAt: Nanos;
-  /** True time up to which the process has worked, which may be later than the present event. */
+  /** The simulator time up to which the process has worked. It may be later than the current event. */
   private reached: Nanos;
-  /** Where the fine clock stands, which moves with each look. */
+  /** The last high-resolution reading, which advances with every read. */
   private fine: Nanos = 0;
-  private looks = 0;
+  private reads = 0;
 
   constructor(kernel: Kernel, isRunning: () => boolean) {
     this.kernel = kernel;
@@ -26,15 +30,17 @@ export class ProcessClock implements OwnerClock {
   }
 
   monotonic(): Nanos {
-    const reached = this.look();
+    const reached = this.read();
     this.fine =
-      this.isRunning() && !this.kernel.semantics.timedLogging ? Math.max(this.fine + LOOK, reached) : reached;
+      this.isRunning() && !this.kernel.semantics.timedLogging
+        ? Math.max(this.fine + READ_COST, reached)
+        : reached;
     return monotonicAt(this.kernel.clock, this.fine) - this.startedAt;
   }
 
-  /** Wall clock, ms since 1970. `of`: the machine on whose behalf the code runs. */
+  /** Returns the wall clock in ms since the epoch. `of` is the machine on whose behalf the code runs. */
   wall(of: Pick<Kernel, 'clock' | 'date'> = this.kernel): number {
-    return of.date + wallAt(of.clock, this.look()) / 1e6;
+    return of.date + wallAt(of.clock, this.read()) / 1e6;
   }
 
   loopTime(): number {
@@ -45,23 +51,23 @@ export class ProcessClock implements OwnerClock {
     this.reached = Math.max(this.reached, this.kernel.now) + duration;
   }
 
-  /** True time at which the process is done with its present event. */
+  /** The simulator time at which the process finishes its current event. */
   get busyUntil(): Nanos {
     return this.reached;
   }
 
   isFreeLook(): boolean {
-    return !this.kernel.semantics.timedLogging && ++this.looks <= FREE_LOOKS;
+    return !this.kernel.semantics.timedLogging && ++this.reads <= FREE_LOOKS;
   }
 
-  /** To be called after each event of the process. */
+  /** Call after each event of the process. */
   endEvent(): void {
-    this.looks = 0;
+    this.reads = 0;
   }
 
-  private look(): Nanos {
+  private read(): Nanos {
     const { now } = this.kernel;
-    if (this.isRunning() && !this.isFreeLook()) this.reached += LOOK;
+    if (this.isRunning() && !this.isFreeLook()) this.reached += READ_COST;
     this.reached = Math.max(this.reached, now);
     return this.reached;
   }

@@ -3,63 +3,61 @@ import type { ModuleHooks } from '../modules/modules.ts';
 import { internals, type Untyped } from '../realm/internals.ts';
 
 /**
- * A simulated process, or anything else with a realm of its own, as V8 must know it while its code runs. V8 has one callback
- * in each thread for rejections, one for `import()` and so on; here they lead to the one whose code runs now.
+ * The owner of a realm, usually a simulated process. V8 has a single callback per thread for rejections, `import()` and
+ * stack traces; this module routes each to the runner whose code is executing.
  */
 export interface Runner {
   /** Name of the machine whose code it runs. */
   readonly host: string;
-  /** Called when a promise of its realm was rejected, or got a handler too late. */
+  /** Called when a promise of its realm is rejected without a handler, or gets one later. */
   onRejection(type: number, promise: unknown, reason: unknown): void;
-  /** Carries out `import()` and `import.meta` of its code. */
+  /** Implements `import()` and `import.meta` for its code. */
   readonly moduleHooks: ModuleHooks;
-  /** Makes the text of an error's stack. */
+  /** Formats an error's stack. */
   describeStack(global: unknown, error: unknown, trace: readonly NodeJS.CallSite[]): unknown;
-  /** Handles an exception that its code has thrown into native code, which can't pass it on. */
+  /** Handles an exception that its code threw into native code, which cannot propagate it. */
   fail(error: unknown, isRejection?: boolean): void;
-  /** Functions that V8 calls when promises are made and settled, if any. */
+  /** Hooks that V8 calls when promises are created and settled, if any. */
   readonly promiseHooks: readonly Untyped[] | null;
 }
 
-/** The one whose code runs now. Events don't overlap, so there is one at most. */
+/** The runner whose code is executing, if any. */
 let current: Runner | null = null;
 
-/** Number of processes whose code stands still, in a system call or blocked, while others run. */
+/** Number of processes suspended in a system call or a blocking call while others run. */
 let suspended = 0;
 
-/** Whether the newest of them is within a system call. */
+/** Whether the innermost suspended process is in a system call. */
 let isInCall = false;
 
 /** Guard state (`Watch`) of the code outside processes, restored while a process waits in a system call. */
-let surroundings = THREAD.watch;
+let outerWatch = THREAD.watch;
 
 export function isRunning(runner: object): boolean {
   return current === runner;
 }
 
-/** Whether code of any process runs, and not only its machine works for it. */
+/** Whether any process's own code is executing, as opposed to kernel work on its behalf. */
 export function isAnyRunning(): boolean {
   return current !== null;
 }
 
-/** Called each time before code of a process runs; null: nothing is. */
+/** A hook that is called each time before process code runs. */
 let beforeCode: (() => void) | null = null;
 
-/** Has `act` called each time before code of a process runs, until it is set anew. For debuggers, which stop there. */
+/** Sets or clears the hook that is called each time before process code runs. Debuggers use it to stop there. */
 export function setBeforeCode(act: (() => void) | null): void {
   beforeCode = act;
 }
 
 const NO_HOOKS = [undefined, undefined, undefined, undefined] as const;
 
-/**
- * Calls `act` as code of `runner`: V8's callbacks lead there until it returns, and then to the host's own again.
- */
+/** Runs `act` as code of `runner`. V8's callbacks are routed to the runner until `act` returns, and then restored. */
 export function runAs<T>(runner: Runner, act: () => T): T {
   const before = current;
   current = runner;
   if (before === null) {
-    surroundings = THREAD.watch;
+    outerWatch = THREAD.watch;
     takeOver();
   }
   setHooks(runner);
@@ -73,16 +71,16 @@ export function runAs<T>(runner: Runner, act: () => T): T {
   }
 }
 
-/** Whether events may happen within a system call. False while that is so already: calls made then take no time. */
+/** Whether other events may run during a system call. False inside another system call; nested calls take no time. */
 export function mayWait(): boolean {
   return !isInCall;
 }
 
-/** Calls `act`, which performs other events, within a system call of the process that runs now, or while that is blocked. */
+/** Suspends the current process, in a system call or a blocking call, and calls `act`, which runs other events. */
 export function meanwhile(why: 'call' | 'blocked', act: () => void): void {
   const before = current;
   const wasInCall = isInCall;
-  const around = surroundings;
+  const around = outerWatch;
   isInCall = why === 'call';
   suspended++;
   current = null;
@@ -94,7 +92,7 @@ export function meanwhile(why: 'call' | 'blocked', act: () => void): void {
   } finally {
     suspended--;
     isInCall = wasInCall;
-    surroundings = around;
+    outerWatch = around;
     current = before;
     if (before !== null) takeOver();
     setHooks(before);
@@ -104,21 +102,21 @@ export function meanwhile(why: 'call' | 'blocked', act: () => void): void {
 
 const afterCalls: (() => void)[] = [];
 
-/** Calls `act` once the present system call is over. */
+/** Calls `act` when the current system call has returned. */
 export function afterCall(act: () => void): void {
   afterCalls.push(act);
 }
 
-/** The real Node process, with the function that its native code calls with uncaught exceptions. */
+/** The real Node.js process, with the function to which its native code passes uncaught exceptions. */
 const REAL = process as unknown as { _fatalException: (error: unknown, isRejection: boolean) => boolean };
-const failReally = REAL._fatalException;
+const realFatalException = REAL._fatalException;
 
 function fail(error: unknown): boolean {
   current!.fail(error);
   return true;
 }
 
-/** Points V8's callbacks of this thread to the process whose code runs. */
+/** Routes this thread's V8 callbacks to the current runner. */
 function takeOver(): void {
   REAL._fatalException = fail;
   THREAD.host = () => current?.host ?? null;
@@ -130,9 +128,9 @@ function takeOver(): void {
   binding('errors').setPrepareStackTraceCallback(describeStack);
 }
 
-/** Points V8's callbacks to the library of the real Node process again. */
+/** Routes V8's callbacks back to the real Node.js process. */
 function giveBack(): void {
-  REAL._fatalException = failReally;
+  REAL._fatalException = realFatalException;
   const { binding, require } = internals();
   binding('errors').setPrepareStackTraceCallback(require('internal/errors').prepareStackTraceCallback);
   require('internal/process/promises').listenForRejections();
@@ -141,17 +139,17 @@ function giveBack(): void {
     forceDefaultLoader,
     shouldSpawnLoaderHookWorker,
   } = require('internal/modules/esm/utils');
-  // The host's setting, by the name that it has in this version.
+  // Pass the host's setting, whose name depends on the Node version.
   initializeESM((forceDefaultLoader ?? shouldSpawnLoaderHookWorker)());
-  if (suspended === 0) for (const act of afterwards.splice(0)) act();
+  if (suspended === 0) for (const act of whenIdle.splice(0)) act();
 }
 
-const afterwards: (() => void)[] = [];
+const whenIdle: (() => void)[] = [];
 
-/** Calls `act` once no process runs: native objects can't be closed from within their own callbacks. */
+/** Calls `act` once no process is running. Native objects cannot be closed from within their own callbacks. */
 export function whenNoneRuns(act: () => void): void {
   if (current === null && suspended === 0) act();
-  else afterwards.push(act);
+  else whenIdle.push(act);
 }
 
 function importDynamically(referrer: unknown, ...request: unknown[]): unknown {

@@ -7,8 +7,9 @@ import type { Process } from './process.ts';
 const MISSING = /^\S+ is not defined$/;
 
 /**
- * Evaluates an expression in the Node program that runs simulated on a host: among the variables of its main file, or of the first file of the user's that has them. It may await
- * something, which takes virtual time. A text says why it can't.
+ * Evaluates an expression in the simulated Node.js program on a host. It uses the scope of the main file, or of the
+ * first user module that defines its variables. The expression may use `await`, which takes virtual time. Returns an
+ * error message if the host runs no such program.
  */
 export function evaluateOn(host: Host, expression: string, done: (result: Evaluated) => void): string | null {
   const process = [...host.running].find((running) => running.process?.alive)?.process;
@@ -19,12 +20,12 @@ export function evaluateOn(host: Host, expression: string, done: (result: Evalua
 
 function evaluate({ realm }: Process, expression: string, done: (result: Evaluated) => void): void {
   const { inspect } = realm.requireBuiltin('internal/util/inspect');
-  // A callback of ours would be called in our microtasks, and not in those of the program.
+  // The callbacks must belong to the realm, or they would run in the host's microtasks instead of the program's.
   const settle = realm.evaluate(
     '((answer, done, failed) => void answer.then((value) => done(value), (error) => failed(error)))',
   );
   const text = (value: Untyped) => (typeof value === 'string' ? value : inspect(value, { depth: 4 }));
-  // The main file comes last, after all that it imports.
+  // Reverse the order, because the main file finishes last, after its imports.
   const scopes = [...scopesOf(realm.global).values()].reverse();
   const tryIn = ([scope = realm.evaluate, ...others]: readonly Scope[]) =>
     settle(
@@ -39,7 +40,7 @@ function evaluate({ realm }: Process, expression: string, done: (result: Evaluat
   tryIn(scopes);
 }
 
-/** Begins to evaluate an expression, or else statements. Gives a promise of the realm. */
+/** Starts evaluating `text` as an expression, or else as statements. Returns a promise of the realm. */
 function begin(scope: Scope, text: string): Untyped {
   try {
     return scope(`(async () => (${text}\n))()`);

@@ -4,10 +4,10 @@ import type { Alarm } from '../../sim/event-queue.ts';
 import type { Owner, OwnerLoop } from '../bindings/owner.ts';
 import type { Untyped } from '../realm/internals.ts';
 
-/** Time until the next round of the loop, which runs immediates. */
+/** Time until the next loop iteration, which runs immediates. */
 const ROUND: Nanos = 1_000;
 
-/** Event loop of a process: timers, immediates and ticks, as libuv and Node's C++ call them. */
+/** A process's event loop. It runs timers, immediates and ticks as libuv and Node's C++ do. */
 export class EventLoop implements OwnerLoop {
   readonly immediateInfo = new Uint32Array(3);
   readonly tickInfo = new Uint8Array(2);
@@ -18,9 +18,9 @@ export class EventLoop implements OwnerLoop {
   private tick: Untyped;
   private onPromiseRejected: Untyped;
   private timer: Alarm | null = null;
-  /** Time at which it goes off, ms since the process began. */
+  /** The timer's deadline, in ms since the process started. */
   private timerAt = 0;
-  /** False until the library says so, as in libuv. */
+  /** False until the library refs the timer, as in libuv. */
   private timersKeepAlive = false;
   private immediatesAreQueued = false;
   private readonly later: (() => void)[] = [];
@@ -55,7 +55,7 @@ export class EventLoop implements OwnerLoop {
     return (this.timer !== null && this.timersKeepAlive) || this.immediateInfo[1]! > 0;
   }
 
-  /** Whether any timer or immediate is due later. */
+  /** Whether any timer or immediate is pending. */
   get isWaiting(): boolean {
     return this.timer !== null || this.immediatesAreQueued;
   }
@@ -65,7 +65,7 @@ export class EventLoop implements OwnerLoop {
     this.arm();
   }
 
-  /** Sets the timer anew after the machine's clock has changed its rate. */
+  /** Re-arms the timer after the rate of the machine's clock has changed. */
   retime(): void {
     if (this.timer !== null) this.arm();
   }
@@ -76,7 +76,7 @@ export class EventLoop implements OwnerLoop {
     const wait = Math.max(0, this.timerAt - this.owner.clock.loopTime()) * 1e6;
     const timer = kernel.at(kernel.now + trueDuration(kernel.clock, wait), () =>
       this.owner.enter(() => {
-        // While the process was busy another may have taken its place.
+        // The timer may have been replaced while the process was busy.
         if (this.timer !== timer) return;
         this.timer = null;
         this.runTimers();
@@ -87,8 +87,10 @@ export class EventLoop implements OwnerLoop {
 
   private runTimers(): void {
     const { owner } = this;
-    const next = this.insist(() => this.processTimers.call(owner.realm.process, owner.clock.loopTime()));
-    // Negative where no timer keeps the process alive.
+    const next = this.retryAfterErrors(() =>
+      this.processTimers.call(owner.realm.process, owner.clock.loopTime()),
+    );
+    // `next` is the next deadline, negated if no timer keeps the process alive, or 0 if there are no timers.
     if (next !== 0 && owner.alive) {
       this.timersKeepAlive = next > 0;
       this.schedule(Math.abs(next) - owner.clock.loopTime());
@@ -96,8 +98,8 @@ export class EventLoop implements OwnerLoop {
   }
 
   /**
-   * Runs all waiting ticks and microtasks, as Node does after each callback. `hostTasks` settles promises on behalf of V8; true if it
-   * did, so that there may be new microtasks.
+   * Runs all pending ticks and microtasks, as Node does after each callback. `hostTasks` settles promises on V8's
+   * behalf, and returns true if it settled any, which may have queued more microtasks.
    */
   settle(hostTasks: () => boolean): void {
     const { owner, tickInfo } = this;
@@ -132,20 +134,20 @@ export class EventLoop implements OwnerLoop {
     owner.kernel.at(owner.kernel.now + ROUND, () => {
       this.immediatesAreQueued = false;
       owner.enter(() => {
-        // Each round begins with the timers that are due: the process may have been busy or paused.
+        // Each iteration starts with the timers that are due, since the process may have been busy or paused.
         if (this.timer !== null && this.timerAt <= owner.clock.loopTime()) {
           this.cancel();
           this.runTimers();
           return;
         }
-        do this.insist(() => this.processImmediate.call(owner.realm.process));
+        do this.retryAfterErrors(() => this.processImmediate.call(owner.realm.process));
         while (owner.alive && this.immediateInfo[2] !== 0);
       });
     });
   }
 
-  /** Repeats a call after each uncaught error, as Node does, since one bad timer must not stop the others. */
-  private insist(call: () => number): number {
+  /** Retries a call after each uncaught error, as Node does, so that one failing timer does not stop the others. */
+  private retryAfterErrors(call: () => number): number {
     while (this.owner.alive) {
       try {
         return call();

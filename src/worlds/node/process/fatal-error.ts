@@ -5,24 +5,24 @@ import { internals } from '../realm/internals.ts';
 import type { Realm } from '../realm/realm.ts';
 import { EVAL } from './node-command.ts';
 
-/** Way in which an error ended a process if nothing threw it directly, as Node's documentation calls it. */
+/** How an error that was not thrown directly became fatal, in the terms of Node's documentation. */
 export type Unhandled = 'unhandled rejection' | `unhandled 'error' event${string}`;
 
-/** An error that ends a process: the text that Node prints, and how it came about. */
+/** An error that ends a process: the text that Node prints, and how it became fatal. */
 export interface FatalError {
   readonly text: string;
   readonly how?: Unhandled | undefined;
 }
 
-/** Line of Node's library that throws the error of an `error` event without a listener. */
+/** The line of Node's library that throws an `error` event that has no listener. */
 const THROWS_EVENT = "throw er; // Unhandled 'error' event";
-/** Place in a program that has no file, at the end of a line of a stack. */
+/** Matches the position at the end of a stack line of a `node -e` program. */
 const IN_TEXT = /\[eval\]:(\d+):(\d+)\)?$/;
 const EMITTED = /^Emitted 'error' event( on .* instance)? at:$/m;
 
 /**
- * Describes an uncaught error as Node prints it, by the functions of its library: the source line, the message, the stack,
- * the place where it was emitted, causes and other fields. As in Node, the error's own stack has all that afterwards.
+ * Formats an uncaught error as Node prints it, using its library: the source line, message, stack, where it was
+ * emitted, causes and other fields. As in Node, this also modifies the error's own stack.
  */
 export function describeFatal(owner: Owner, error: unknown, isRejection: boolean): FatalError {
   const realm = owner.realm as Realm;
@@ -33,7 +33,7 @@ export function describeFatal(owner: Owner, error: unknown, isRejection: boolean
   const stack = quietly(() => String(beforeInspector(error))) ?? '';
   const emitted = EMITTED.exec(stack);
   const text = quietly(() => String(afterInspector(error))) ?? stack;
-  let place = placeBeside(error);
+  let place = arrowMessage(error);
   if (place === undefined) place = emitted === null ? sourceLine(owner, error, stack) : lineOfLibrary();
   return {
     text: place == null ? text : `${place}\n${text}`,
@@ -41,7 +41,7 @@ export function describeFatal(owner: Owner, error: unknown, isRejection: boolean
   };
 }
 
-/** Calls `act`, which reads fields of the program's objects. Their getters may throw; the answer is undefined then. */
+/** Calls `act`, which reads fields of the program's objects. Returns undefined if a getter throws. */
 function quietly<T>(act: () => T): T | undefined {
   try {
     return act();
@@ -57,8 +57,11 @@ function textOf({ requireBuiltin }: Realm, value: unknown): string {
   );
 }
 
-/** Place that C++ keeps beside an error, such as that of a syntax error; undefined if there is none, null if the stack begins with it. */
-function placeBeside(error: unknown): string | null | undefined {
+/**
+ * Returns the source excerpt that C++ attaches to an error such as a syntax error (the "arrow message"). Undefined if
+ * there is none; null if the stack already starts with it.
+ */
+function arrowMessage(error: unknown): string | null | undefined {
   const { arrow_message_private_symbol: PLACE, decorated_private_symbol: IS_IN_STACK } =
     internals().binding('util').privateSymbols;
   const { [PLACE]: place, [IS_IN_STACK]: isInStack } = error as Record<symbol, unknown>;
@@ -72,7 +75,7 @@ function lineOfLibrary(): string | undefined {
   return i < 0 ? undefined : marked(`node:events:${i + 1}`, lines[i]!, lines[i]!.indexOf(THROWS_EVENT));
 }
 
-/** Line of the program in which the error was made; undefined if it came from Node's library. */
+/** Returns the program's source line that created the error, or undefined if it came from Node's library. */
 function sourceLine({ kernel, program }: Owner, error: unknown, stack: string): string | undefined {
   const message = quietly(() => String((error as Error).message)) ?? '';
   const [first = ''] = /^ +at .*/m.exec(stack.slice(message.length)) ?? [];
@@ -87,12 +90,12 @@ function sourceLine({ kernel, program }: Owner, error: unknown, stack: string): 
   return marked(`${file}:${line}`, text, text.slice(0, frame.column - 1).replace(/throw\s+$/, '').length);
 }
 
-/** A line of source with a mark below one of its characters. */
+/** Formats a source line with a caret under the character at index `at`. */
 function marked(place: string, line: string, at: number): string {
   return `${place}\n${line}\n${line.slice(0, at).replace(/[^\t]/g, ' ')}^\n`;
 }
 
-/** Whether a program has a handler that gets uncaught exceptions in place of the default, which ends the process. */
+/** Whether the program handles uncaught exceptions itself, instead of letting them end the process. */
 export function handlesUncaught({ process }: Realm): boolean {
   return process.listenerCount('uncaughtException') > 0 || process.hasUncaughtExceptionCaptureCallback();
 }

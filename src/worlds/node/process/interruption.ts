@@ -4,22 +4,26 @@ import { outside } from '../../../core/determinism/thread-state.ts';
 import { internals, type Untyped } from '../realm/internals.ts';
 import { Ended } from './ended.ts';
 
-/** Number of calls that code of a process may make after its end. If it still catches what they throw, it is interrupted. */
+/**
+ * After a process has ended, its calls throw. If it catches more than this many and keeps running, it is interrupted.
+ */
 const MAX_CALLS = 100;
 
-/** Calls a function, under the name of the module at which the stacks of programs end. */
+/** Calls the current event. The script is named after the module at which programs' stack traces are cut off. */
 const SCRIPT = new Script(`globalThis[Symbol.for('momus.event')]()`, {
   filename: fileURLToPath(new URL('./current-process.script', import.meta.url)),
 });
 const EVENT = Symbol.for('momus.event');
 
-/** Whether code of a process that has ended is being interrupted, and nobody has pressed Ctrl-C. */
-let interrupts = false;
+/** Whether the pending SIGINT was sent by `leave`, as opposed to the user's Ctrl-C. */
+let isOwnInterrupt = false;
 
-/** Whether Node's thread that waits for SIGINT is kept. */
+/** Whether Node's SIGINT watchdog thread is being kept alive. */
 let isListening = false;
 
-/** Keeps that thread, or lets it go. Node would start and end it with each event, which takes some 0.2 ms. */
+/**
+ * Keeps or releases the watchdog thread. Node would otherwise start and stop it for each event, at about 0.2 ms each.
+ */
 function listen(wanted: boolean): void {
   if (isListening === wanted) return;
   isListening = wanted;
@@ -27,11 +31,14 @@ function listen(wanted: boolean): void {
   wanted ? startSigintWatchdog() : stopSigintWatchdog();
 }
 
-/** Leaves code of one process after its end, even if it catches everything and goes on in a loop. */
+/**
+ * Unwinds the code of a process that has ended, even if it catches every exception in a loop. The last resort is SIGINT
+ * with `breakOnSigint`, which cannot be caught.
+ */
 export class Interruption {
   private calls = 0;
 
-  /** Runs an event of the process, so that it can be interrupted. */
+  /** Runs an event of the process in an interruptible script. */
   run(event: () => void): void {
     listen(true);
     (globalThis as Untyped)[EVENT] = event;
@@ -39,18 +46,18 @@ export class Interruption {
       SCRIPT.runInThisContext({ breakOnSigint: true });
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw error;
-      if (!interrupts) {
+      if (!isOwnInterrupt) {
         listen(false);
         outside(() => process.kill(process.pid, 'SIGINT'));
       }
-      interrupts = false;
+      isOwnInterrupt = false;
     }
   }
 
-  /** To be called for each call that the process makes after its end. */
+  /** Handles a call by the process after it has ended: throws, or interrupts the process's code. */
   leave(): never {
     if (++this.calls <= MAX_CALLS) throw new Ended();
-    interrupts = true;
+    isOwnInterrupt = true;
     outside(() => process.kill(process.pid, 'SIGINT'));
     for (;;);
   }

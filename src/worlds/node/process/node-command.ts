@@ -1,11 +1,11 @@
 import { internals } from '../realm/internals.ts';
 import type { Realm } from '../realm/realm.ts';
 
-/** Flags of `node`, which stand before the name of its file. */
+/** The flags of `node`, which precede the file name. */
 export interface NodeFlags {
-  /** As typed: `process.execArgv`. */
+  /** The flags as given, for `process.execArgv`. */
   readonly typed: readonly string[];
-  /** Their values, by the names under which Node's library reads them. */
+  /** The parsed values, keyed by the names that Node's library uses. */
   readonly values: Readonly<Record<string, unknown>>;
   /** Files with environment variables. */
   readonly envFiles: readonly EnvFile[];
@@ -16,7 +16,7 @@ interface EnvFile {
   readonly mayBeMissing: boolean;
 }
 
-/** A command line of `node`: flags, a file or the text of a program, and the program's own arguments. */
+/** A `node` command line: flags, a file or inline source, and the program's arguments. */
 export interface NodeCommand {
   readonly flags: NodeFlags;
   readonly file: string;
@@ -24,10 +24,10 @@ export interface NodeCommand {
   readonly text?: ProgramText;
 }
 
-/** A program in the text of a command. */
+/** Inline source code, as passed to `node -e`. */
 export interface ProgramText {
   readonly code: string;
-  /** Whether its value is printed, as by `node -p`. */
+  /** Whether the result is printed, as by `node -p`. */
   readonly prints: boolean;
 }
 
@@ -36,7 +36,7 @@ export const EVAL = '[eval]';
 
 export const NO_FLAGS: NodeFlags = { typed: [], values: {}, envFiles: [] };
 
-/** Flags that Node's library carries out by itself, on simulated machines, too. */
+/** Flags that Node's library implements, and that therefore work on simulated machines. */
 const HONOURED: ReadonlySet<string> = new Set([
   ...['--require', '--import', '--conditions', '--preserve-symlinks', '--preserve-symlinks-main'],
   ...['--enable-source-maps', '--stack-trace-limit', '--unhandled-rejections', '--frozen-intrinsics'],
@@ -48,11 +48,11 @@ const HONOURED: ReadonlySet<string> = new Set([
   ...['--env-file', '--env-file-if-exists', '--input-type', '--expose-gc'],
 ]);
 
-/** Flags that are accepted and ignored: they are about memory and speed, or ask for TypeScript, which runs anyway. */
+/** Flags that are accepted and ignored. They tune memory and speed, or enable TypeScript, which always works. */
 const WITHOUT_EFFECT =
   /^--(max-(old-space|semi-space|heap)-size|optimize-for-size|v8-pool-size|(experimental-)?(strip|transform)-types|extra-info-on-fatal-exception|node-snapshot)/;
 
-/** Packages that run TypeScript, as `--import` and the like name them. */
+/** TypeScript loaders, as named in `--import` and similar flags. */
 const RUNS_TYPESCRIPT =
   /^(tsx|ts-node|esbuild-register|@swc-node\/register|@swc\/register|tsconfig-paths)(\/[\w/.-]*)?$/;
 
@@ -65,7 +65,7 @@ export function readNodeCommand(typed: readonly string[]): NodeCommand | string 
   let i = 0;
   for (; i < typed.length && /^-./.test(typed[i]!) && typed[i] !== '--'; i++) {
     const [given = '', ...rest] = typed[i]!.split('=');
-    const { name, type, isOn } = flagCalled(given);
+    const { name, type, isOn } = resolveFlag(given);
     if (name === '--version') {
       text = { code: 'process.version', prints: true };
       continue;
@@ -106,8 +106,8 @@ interface Flag {
   readonly isOn: boolean;
 }
 
-/** Resolves a short name, an alias or `--no-...` to the flag that it stands for. */
-function flagCalled(given: string): Flag {
+/** Resolves a short name, an alias or `--no-...` to its canonical flag. */
+function resolveFlag(given: string): Flag {
   const { options, aliases } = internals().binding('options').getCLIOptionsInfo();
   const plain = given.startsWith('--') ? given.replaceAll('_', '-') : given;
   const name: string = aliases.get(plain)?.[0] ?? plain;
@@ -117,22 +117,22 @@ function flagCalled(given: string): Flag {
   return { name: positive, type: options.get(positive)?.type, isOn: false };
 }
 
-/** Text of the global function `gc`. */
-const COLLECT = "if (options?.execution === 'async') return Promise.resolve();";
+/** The body of the global function `gc`. */
+const GC_BODY = "if (options?.execution === 'async') return Promise.resolve();";
 
-/** Carries out the flags that come before the program's own file. To be called as code of the process. */
+/** Applies the flags that take effect before the main file. Call it as code of the process. */
 export function beforeMain(
   { global, process, requireBuiltin }: Realm,
   { values, envFiles }: NodeFlags,
   isThread: boolean,
 ): void {
   const { '--stack-trace-limit': limit, '--require': first, '--expose-gc': hasCollector } = values;
-  // Programs can't see what V8 has collected.
-  if (hasCollector) global.gc = global.Function('options', COLLECT);
+  // `gc` does nothing, since programs cannot observe garbage collection.
+  if (hasCollector) global.gc = global.Function('options', GC_BODY);
   if (limit !== undefined) global.Error.stackTraceLimit = Number(limit);
-  // A thread has the variables of its process, and Node's library loads its modules.
+  // A thread inherits its process's environment, and Node's library preloads its modules.
   if (isThread) return;
-  // A variable that is there stays, and later files come before earlier ones.
+  // Existing variables are not overwritten, so load in reverse order to let later files win.
   for (const { path, mayBeMissing } of envFiles.toReversed())
     try {
       process.loadEnvFile(path);

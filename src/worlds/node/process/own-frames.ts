@@ -2,17 +2,17 @@ import { fileURLToPath } from 'node:url';
 import { USUAL_DEPTH, WHOLE_STACK } from '../realm/globals.ts';
 import { memoize } from '../realm/memoize.ts';
 
-/** Folder of Momus's own modules. */
+/** The directory of Momus's own modules. */
 const MOMUS = fileURLToPath(new URL('../../..', import.meta.url));
-/** The module among them that calls programs. `scripts/build-packs.mjs` leaves it and the next one the names of their files. */
+/** The module that calls into programs. `scripts/build-packs.mjs` preserves the file names of `CALLER` and `REALM`. */
 const CALLER = /[\\/]current-process\.\w+/;
-/** Module whose function `drain` runs microtasks. */
+/** The module whose function `drain` runs microtasks. */
 const REALM = /[\\/]realm\.\w+/;
 
 /**
- * Removes the simulator's frames from a stack, so that a program sees what it would see on a real machine. Below the point
- * where the simulator called the program, only async frames stay, and only if a microtask of the program's realm was running:
- * those are its own functions that await the present one.
+ * Removes the simulator's frames from a stack, so that a program sees what it would on a real machine. Below the point
+ * where the simulator called the program, only async frames are kept, and only during a microtask of the program's
+ * realm. They are the program's own functions that await the current one.
  */
 export function withoutSimulator(trace: readonly NodeJS.CallSite[], limit: unknown): NodeJS.CallSite[] {
   const kept: NodeJS.CallSite[] = [];
@@ -26,13 +26,13 @@ export function withoutSimulator(trace: readonly NodeJS.CallSite[], limit: unkno
     if (isBelow) {
       if (inMicrotask && (frame as AsyncCallSite).isAsync()) kept.push(frame);
     } else if (!isOwn) kept.push(frame);
-    // Microtasks are called by a script that does nothing else.
+    // Also drop the `node:vm` frame of the empty script that drains microtasks.
     else if (fileOf(kept.at(-1)) === 'node:vm') kept.pop();
   }
   return limit === WHOLE_STACK ? kept.slice(0, USUAL_DEPTH) : kept;
 }
 
-/** Cuts a stack where the simulator called the newest program: below are other processes, which stand still while that one runs. */
+/** Cuts a stack where the simulator called the innermost program. The frames below belong to suspended processes. */
 export function withoutOthers(stack: string): string {
   const lines = stack.split('\n');
   const end = lines.findIndex(
@@ -42,7 +42,7 @@ export function withoutOthers(stack: string): string {
   return own.filter((line) => !line.includes(MOMUS)).join('\n');
 }
 
-/** Not in the types of Node 20. */
+/** `isAsync` is missing from the types of Node 20. */
 interface AsyncCallSite extends NodeJS.CallSite {
   isAsync(): boolean;
 }

@@ -1,7 +1,7 @@
 import type { Handle } from '../bindings/owner.ts';
 import type { Process } from './process.ts';
 
-/** The kinds of work that a process waits for, such as `a timer`. `except`: a handle that only keeps it alive. */
+/** Lists the kinds of work that a process is waiting for, such as `a timer`. Ignores the handle `except`. */
 export function pendingWorkOf({ alive, loop, handles, isPending }: Process, except: Handle): string[] {
   if (!alive) return [];
   const kinds = new Set<string | null>();

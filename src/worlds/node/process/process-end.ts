@@ -3,34 +3,34 @@ import type { Unhandled } from './fatal-error.ts';
 
 /** Callbacks for the owner of a process, such as its machine. */
 export interface ProcessListener {
-  /** Called with text that it prints. */
+  /** Called with the process's output. */
   onOutput(stream: OutputStream, text: string): void;
-  /** Called once its main file has run to its end. */
+  /** Called when the main file has finished executing. */
   onLoaded(): void;
-  /** Called when it begins to listen at a port or path. */
+  /** Called when the process starts listening on a port or path. */
   onListening(): void;
-  /** Called when the simulator has refused it something without which it does not run as it is. */
+  /** Called when the process needs a feature that the simulator does not support. */
   onRefused?(): void;
-  /** Called when it ends by itself. */
+  /** Called when the process exits, unless `kill` ended it. */
   onExit(end: ProcessEnd): void;
 }
 
-/** End of a process that ended by itself. */
+/** Describes how a process exited. */
 export interface ProcessEnd {
   readonly code: number;
-  /** Signal that ended it. */
+  /** The terminating signal. */
   readonly signal?: number;
-  /** Uncaught exception that ended it; an object of its own realm. */
+  /** The uncaught exception that ended it, an object of the process's realm. */
   readonly error?: unknown;
-  /** How the exception came about; absent for an ordinary `throw`. */
+  /** How the error became fatal; absent for an ordinary `throw`. */
   readonly how?: Unhandled | undefined;
-  /** Machine on whose behalf its code ran then. */
+  /** The machine on whose behalf its code was running. */
   readonly on?: string;
-  /** Reason found in its output, where no exception was seen. */
+  /** The cause as found in its output, if no exception was seen. */
   readonly printed?: { readonly error: string; readonly log: readonly string[] };
-  /** The unsupported API of which it died. */
+  /** The unsupported API that caused the exit. */
   readonly unsupported?: string;
-  /** Why this is no mistake of the program. */
+  /** Why the exit is not the program's fault. */
   readonly expected?: string;
 }
 
@@ -42,6 +42,6 @@ export interface ProcessObserver<P> {
   onStack?(process: P, error: unknown, stack: unknown): void;
   /** Called with an error that no `catch` handled. `isFatal` is false if an `uncaughtException` handler gets it. */
   onUncaught(process: P, error: unknown, isFatal: boolean): void;
-  /** Called when it has ended, for whatever reason. */
+  /** Called when the process has ended, for any reason. */
   onGone?(process: P): void;
 }

@@ -1,10 +1,10 @@
 import { LINE_VARIABLES } from '../../../core/world/program-lines.ts';
 import type { ProgramToRun } from './program.ts';
 
-/** Fields of the global `process` that Node's C++ fills in. */
+/** Returns the fields of the global `process` that Node's C++ fills in. */
 export function processFields(program: ProgramToRun, pid: number): object {
   const { file, args, env, flags, text, thread } = program;
-  // A thread gets its file, and a text has none.
+  // A thread receives its file through its port, and `node -e` has no file.
   const main = thread === undefined && text === undefined ? [file] : [];
   const isFirst = program.parent === undefined && thread === undefined;
   return {
@@ -26,15 +26,15 @@ export function processFields(program: ProgramToRun, pid: number): object {
 }
 
 /**
- * The processor that programs see: the same everywhere, so that runs are. But on arm64 Linux packages have to find their native addons by it: only a program that is refused one runs as a real
- * process instead.
+ * The architecture that programs see. It is x64 everywhere, for determinism, except on arm64 Linux. There, packages
+ * must find their native addons, because only an attempt to load one makes the program run as a real process instead.
  */
 export const ARCH = process.platform === 'linux' && process.arch === 'arm64' ? 'arm64' : 'x64';
 
-/** Path of `node` on simulated machines. */
+/** The path of `node` on simulated machines. */
 export const NODE = '/usr/bin/node';
 
-/** Folders of the commands of simulated machines. */
+/** The default PATH of simulated machines. */
 export const PATH = '/usr/local/bin:/usr/bin:/bin';
 
 const ENVIRONMENT = {

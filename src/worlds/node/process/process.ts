@@ -29,16 +29,16 @@ import { runProgram } from './run-program.ts';
 import { effectOf } from './signals.ts';
 import { Waits } from './waits.ts';
 
-/** Working time of an event from which on later events must wait until the process is done. */
-const BUSY: Nanos = 1_000_000;
+/** If an event works for longer than this, later events wait until the process is done. */
+const BUSY_THRESHOLD: Nanos = 1_000_000;
 
-/** Exit code of a process whose handler of uncaught exceptions has thrown one. */
+/** Exit code of a process whose `uncaughtException` handler itself threw. */
 const HANDLER_FAILED = 7;
 
 /**
- * One simulated process of Node, or one of its threads. It has a realm (a V8 context) with Node's own JavaScript library, whose C++ bindings are
- * replaced by ones that lead to the simulated machine. Each event of the simulation enters it through `enter`, which runs the
- * callback and then all ticks and microtasks that follow from it.
+ * A simulated Node.js process, or one of its threads. It has a realm (a V8 context) with Node's own JavaScript library,
+ * whose C++ bindings are replaced by simulated ones. Every event of the simulation goes through `enter`, which runs a
+ * callback and then all resulting ticks and microtasks.
  */
 export class Process implements Owner, Runner {
   readonly kernel: Kernel;
@@ -54,10 +54,10 @@ export class Process implements Owner, Runner {
   readonly group: ThreadGroup;
   promiseHooks: readonly Untyped[] | null = null;
   alive = true;
-  /** Gives the machine on whose behalf the code runs now, if that is another one than its own. */
+  /** Returns the machine on whose behalf the code is running, if that is not the process's own. */
   elsewhere: (() => Kernel | undefined) | null = null;
   cutOff: Owner['cutOff'];
-  /** The function of Node's library that makes the text of a stack. */
+  /** The function of Node's library that formats stacks. */
   private stackDescriber: Untyped;
   private readonly listener: ProcessListener;
   private readonly bindings: Binding[] = [];
@@ -65,11 +65,11 @@ export class Process implements Owner, Runner {
   hasBegun = false;
   private readonly interruption = new Interruption();
   private readonly waits: Waits;
-  /** Requests under way, which keep it alive. */
+  /** Number of pending requests, which keep the process alive. */
   private pending = 0;
   /** Whether a fault or a signal has paused it. */
   isStopped = false;
-  /** Whether it still works on the last event. */
+  /** Whether it is still working on the previous event. */
   private busy = false;
   private backlog: (() => void)[] = [];
   readonly refusals: Refusals;
@@ -150,16 +150,16 @@ export class Process implements Owner, Runner {
 
   enter<T>(act: () => T): T | undefined {
     if (!this.alive) return undefined;
-    // Native code calls back within a call of the process.
+    // Native code can call back while the process is already running.
     if (isRunning(this)) return act();
-    if (this.isStopped || this.busy || this.waits.mustWait(() => this.goOn())) {
+    if (this.isStopped || this.busy || this.waits.mustWait(() => this.runBacklog())) {
       this.backlog.push(() => this.enter(act));
       return undefined;
     }
-    let answer: T | undefined;
+    let result: T | undefined;
     const work = () => {
       try {
-        answer = act();
+        result = act();
       } catch (error) {
         this.fail(error);
       }
@@ -171,9 +171,10 @@ export class Process implements Owner, Runner {
     this.waits.settle();
     this.clock.endEvent();
     if (this.defersToHost) turnHost(this.kernel.turns);
-    if (this.alive && this.clock.busyUntil > this.kernel.now + BUSY) this.workUntil(this.clock.busyUntil);
-    else if (this.backlog.length > 0) this.goOn();
-    return answer;
+    if (this.alive && this.clock.busyUntil > this.kernel.now + BUSY_THRESHOLD)
+      this.workUntil(this.clock.busyUntil);
+    else if (this.backlog.length > 0) this.runBacklog();
+    return result;
   }
 
   later(delay: Nanos, act: () => void): void {
@@ -223,11 +224,11 @@ export class Process implements Owner, Runner {
     if (!this.alive) return;
     const { text, how } = describeFatal(this, uncaught, isRejection);
     this.print('stderr', `${text}\n`);
-    // A listener of `exit` may have set another one.
+    // An `exit` listener may have changed the exit code.
     this.end({ code: code ?? (Number(this.realm.process.exitCode) || 1), error: uncaught, how, on });
   }
 
-  /** Ends the process since it needs what the simulator can't do, though only later events have shown that. Its program can't catch it. */
+  /** Ends the process with an uncatchable error, for an unsupported feature that only later events revealed. */
   private refuse(what: string): void {
     const error = outside(() => refusal(this, what));
     error.stack = withoutOthers(String(error.stack));
@@ -240,18 +241,18 @@ export class Process implements Owner, Runner {
     return this.interruption.leave();
   }
 
-  /** Takes a signal from a process of this machine, perhaps itself. */
+  /** Receives a signal from a process on this machine, possibly itself. */
   receive(signal: number): void {
     const { handlers, effect } = effectOf(signal, this.handles);
     if (effect === 'continues') this.resume();
     for (const handler of handlers) this.later(0, () => handler.onsignal?.(signal));
-    const isItself = isRunning(this);
+    const isSelf = isRunning(this);
     if (effect === 'stops') {
       this.pause();
-      if (isItself) this.block('a stop signal', () => true);
+      if (isSelf) this.block('a stop signal', () => true);
     } else if (effect === 'ends') {
       this.end({ code: 128 + signal, signal });
-      if (isItself) throw new Ended();
+      if (isSelf) throw new Ended();
     }
   }
 
@@ -268,7 +269,7 @@ export class Process implements Owner, Runner {
   }
 
   describeStack(global: unknown, error: unknown, trace: readonly NodeJS.CallSite[]): unknown {
-    // Remaining code of a process that has ended may read a stack, too.
+    // Code that is still unwinding after the process has ended can also read a stack.
     const { stackTraceLimit } = this.alive ? this.realm.global.Error : Error;
     const seen = withoutSimulator(trace, stackTraceLimit);
     const stack = this.stackDescriber?.(global, error, seen) ?? `${error}\n    at ${seen.join('\n    at ')}`;
@@ -285,7 +286,7 @@ export class Process implements Owner, Runner {
     if (isRunning(this)) setHooks(this);
   }
 
-  /** Whether requests are under way, or events wait for it to go on. */
+  /** Whether requests are pending, or the process cannot currently handle events. */
   get isPending(): boolean {
     return this.pending > 0 || this.isStopped || this.busy || this.waits.isInCall;
   }
@@ -297,22 +298,22 @@ export class Process implements Owner, Runner {
 
   resume(): void {
     this.isStopped = false;
-    this.goOn();
+    this.runBacklog();
     this.forThreads((thread) => thread.resume());
   }
 
-  /** Sets its timers anew after the machine's clock has changed its rate. */
+  /** Re-arms its timers after the rate of the machine's clock has changed. */
   retime(): void {
     this.loop.retime();
     this.forThreads((thread) => thread.retime());
   }
 
-  /** Calls `act` for all other threads, if this is the first. */
+  /** Calls `act` for each worker thread, if this is the main thread. */
   private forThreads(act: (thread: Thread) => void): void {
     if (this.program.thread === undefined) for (const thread of [...this.group.threads]) act(thread);
   }
 
-  /** Ends it at once, as SIGKILL does. Its machine closes its sockets and files. */
+  /** Ends the process immediately, as SIGKILL does, and closes its sockets and files. */
   kill(): void {
     if (!this.alive) return;
     this.alive = false;
@@ -322,7 +323,7 @@ export class Process implements Owner, Runner {
     for (const handle of this.handles) handle.abandon();
     this.handles.clear();
     this.backlog = [];
-    // Code of it that still runs in microtasks (`catch`, `finally`) can no longer reach the machine.
+    // Disable the bindings, so that remaining code (`catch`, `finally`) cannot reach the machine.
     const ended = () => this.interruption.leave();
     for (const binding of this.bindings)
       for (const name of Object.keys(binding))
@@ -334,7 +335,7 @@ export class Process implements Owner, Runner {
     this.observer?.onGone?.(this);
   }
 
-  /** Closes what its code opened on behalf of another machine, whose programs a fault has killed. */
+  /** Closes the handles that it opened on behalf of another machine, after a fault killed that machine. */
   lose(machine: Kernel): void {
     for (const handle of [...this.handles]) handle.lose?.(machine);
   }
@@ -345,7 +346,7 @@ export class Process implements Owner, Runner {
     try {
       this.listener.onExit(end);
     } catch (error) {
-      // Thrown here it would pass for an error of the program.
+      // Rethrow in a later event. Here it would be mistaken for an error of the program.
       this.kernel.at(this.kernel.now, () => {
         throw error;
       });
@@ -355,19 +356,19 @@ export class Process implements Owner, Runner {
   /** Ends the process once nothing keeps its event loop alive, after `beforeExit`. */
   private endIfIdle(): void {
     if (this.isBusy()) return;
-    this.insideItself(() => this.realm.process.emit('beforeExit', this.realm.process.exitCode ?? 0));
+    this.catchingErrors(() => this.realm.process.emit('beforeExit', this.realm.process.exitCode ?? 0));
     this.loop.settle(() => this.modules.settle());
     if (this.isBusy()) return;
     const { isUnfinished } = this.modules;
     if (isUnfinished)
       this.print('stderr', `Warning: Detected unsettled top-level await in ${this.program.file}\n`);
-    this.insideItself(() => emitExit(this.realm.process, isUnfinished));
-    // Microtasks of its listeners still run, ticks and timers do not.
+    this.catchingErrors(() => emitExit(this.realm.process, isUnfinished));
+    // Microtasks of `exit` listeners still run; ticks and timers do not.
     this.loop.settle(() => this.modules.settle());
     if (this.alive) this.end({ code: Number(this.realm.process.exitCode ?? 0) });
   }
 
-  private insideItself(act: () => void): void {
+  private catchingErrors(act: () => void): void {
     try {
       act();
     } catch (error) {
@@ -385,11 +386,11 @@ export class Process implements Owner, Runner {
     this.busy = true;
     this.kernel.at(time, () => {
       this.busy = false;
-      this.goOn();
+      this.runBacklog();
     });
   }
 
-  private goOn(): void {
+  private runBacklog(): void {
     if (this.isStopped || this.busy) return;
     const { backlog, kernel } = this;
     this.backlog = [];

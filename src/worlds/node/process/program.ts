@@ -4,27 +4,27 @@ import type { SocketPairEnd } from '../machine/socket-pair.ts';
 import type { ThreadToRun } from '../threads/thread-group.ts';
 import type { NodeFlags, ProgramText } from './node-command.ts';
 
-/** Command line and surroundings of a process to be started. */
+/** The command line and environment of a process to start. */
 export interface ProgramToRun {
   /** Absolute path of its main file. */
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
-  /** Flags of `node` itself; default: none. */
+  /** The flags of `node` itself. Default: none. */
   readonly flags?: NodeFlags | undefined;
-  /** Text that it runs in place of a file, as by `node -e`. */
+  /** Inline source to run instead of a file, as with `node -e`. */
   readonly text?: ProgramText | undefined;
-  /** Process that started it; default: 1. */
+  /** The parent's PID. Default: 1. */
   readonly parent?: number | undefined;
-  /** Process group that it belongs to; default: one of its own. */
+  /** The process group. Default: a new group. */
   readonly group?: number | undefined;
-  /** Files and pipes that it has open from the beginning, by their descriptors; default: the outputs of its machine. */
+  /** Inherited files and pipes, keyed by descriptor. By default, the standard streams go to the machine's output. */
   readonly inherited?: ReadonlyMap<number, OpenFile | SocketPairEnd> | undefined;
-  /** Where a traced program gets its standard input; default: there is none. */
+  /** The source of a traced program's standard input. Default: none. */
   readonly input?: AskForInput | undefined;
-  /** Somebody waits for its end, so no fault lets it begin anew. */
+  /** Whether the test awaits the program's exit. A command is not restarted after a fault. */
   readonly isCommand?: boolean | undefined;
-  /** Set for a further thread of a process. */
+  /** Set for a worker thread. */
   readonly thread?: ThreadToRun | undefined;
 }

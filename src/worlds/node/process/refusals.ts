@@ -4,21 +4,21 @@ import { unexpectedExit } from '../../servers/unexpected-exit.ts';
 import { diagnosisLine, FinalOutput, UnsupportedUses } from '../../servers/unsupported-features.ts';
 import type { ProcessEnd, ProcessListener } from './process-end.ts';
 
-/** Errors that may come of a missing addon: they name it, or find something undefined. */
-const FOR_LACK = /\bTypeError|in a simulation|\.node\b|\bnative|\bbinding|\baddon/i;
+/** Matches errors that a missing addon could cause: they mention it, or are type errors on an undefined value. */
+const MISSING_ADDON_ERROR = /\bTypeError|in a simulation|\.node\b|\bnative|\bbinding|\baddon/i;
 
 function isReportedIn(output: string): boolean {
   return output.includes("can't be used in a simulation");
 }
 
-/** Finds out whether a process misses what the simulator has refused it. Many only try whether something is there. */
+/** Decides whether a process needs an unsupported feature that it used. Many programs only probe for features. */
 export class Refusals {
-  /** Receives what happens to the process, and passes it on. */
+  /** Wraps the process's listener to observe its events. */
   readonly listener: ProcessListener;
-  /** Whether the program has loaded: until then it may still find something else, or end. */
+  /** Whether the program has finished loading. Until then, it may still find a fallback, or exit. */
   private hasBegun = false;
-  /** Asked about what was refused in the present event. */
-  private fresh: (() => boolean)[] = [];
+  /** The `isMissed` callbacks of the features used in the current event. */
+  private pendingChecks: (() => boolean)[] = [];
   private hasTried = false;
   private readonly uses = new UnsupportedUses();
   private readonly output = new FinalOutput();
@@ -42,13 +42,16 @@ export class Refusals {
         listener.onListening();
       },
       onExit: (end) => {
-        if (this.hasTried && this.mayLackIt(end)) listener.onRefused?.();
+        if (this.hasTried && this.mayLackFeature(end)) listener.onRefused?.();
         listener.onExit(this.diagnosed(end));
       },
     };
   }
 
-  /** `what`: the feature, or null if a child process used it. `isMissed`: asked once the event is over, where programs may do without. */
+  /**
+   * Records the use of an unsupported feature. `what` names it, or is null if a child process used it. For optional
+   * features, `isMissed` is called after the current event to decide whether the program needed it.
+   */
   add(what: string | null, isMissed?: () => boolean): void {
     if (what !== null)
       this.uses.add({ what, isEssential: isMissed === undefined, isReportedIn }, { time: this.now() });
@@ -57,23 +60,26 @@ export class Refusals {
       return;
     }
     this.hasTried = true;
-    if (this.hasBegun) this.fresh.push(isMissed);
+    if (this.hasBegun) this.pendingChecks.push(isMissed);
   }
 
-  /** A parent that exits right after such a child has died of the same. */
+  /** Records a feature that a child died of. A parent that exits right afterwards is assumed to have the same cause. */
   addOfChild(what: string): void {
     this.uses.add({ what, isEssential: true, isReportedIn: () => false }, { time: this.now() });
   }
 
-  /** Call it when an event is over. */
+  /** Call after each event. */
   settle(): void {
-    if (this.fresh.length === 0) return;
-    const asked = this.fresh;
-    this.fresh = [];
+    if (this.pendingChecks.length === 0) return;
+    const asked = this.pendingChecks;
+    this.pendingChecks = [];
     if (asked.some((isMissed) => isMissed())) this.listener.onRefused?.();
   }
 
-  /** Adds the diagnosis if a program caught the error of an unsupported feature and then gave up. An uncaught error speaks for itself. */
+  /**
+   * Adds a diagnosis if the program caught the error of an unsupported feature and then exited. An uncaught error needs
+   * none.
+   */
   private diagnosed(end: ProcessEnd): ProcessEnd {
     const { code, signal, error } = end;
     if (code === 0 || signal !== undefined || this.uses.isEmpty) return end;
@@ -87,11 +93,11 @@ export class Refusals {
   }
 
   /**
-   * Whether a program may have ended for lack of what it tried. A crash for another reason is what tests look for: if its run were given up for
-   * that, the next attempt might not show it.
+   * Whether a feature that the program probed for may have caused its exit. Other crashes are what tests look for, so
+   * they must not abandon the run: a retry might not reproduce them.
    */
-  private mayLackIt({ code, signal, error }: ProcessEnd): boolean {
+  private mayLackFeature({ code, signal, error }: ProcessEnd): boolean {
     if (code === 0 || signal !== undefined) return false;
-    return !this.hasBegun || error === undefined || FOR_LACK.test(thrownBy(error).error);
+    return !this.hasBegun || error === undefined || MISSING_ADDON_ERROR.test(thrownBy(error).error);
   }
 }

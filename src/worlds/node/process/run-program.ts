@@ -3,7 +3,10 @@ import type { Realm } from '../realm/realm.ts';
 import { beforeMain, NO_FLAGS, type ProgramText } from './node-command.ts';
 import type { ProgramToRun } from './program.ts';
 
-/** Runs a program from its beginning; `onLoaded` is called once it has run to its end. A thread gets its file by its port. To be called as code of the process. */
+/**
+ * Runs a program, and calls `onLoaded` when its main code has finished. A thread instead receives its file through its
+ * port. Call it as code of the process.
+ */
 export function runProgram(
   realm: Realm,
   modules: Modules,
@@ -16,7 +19,7 @@ export function runProgram(
   else modules.follow(() => runText(realm, text), onLoaded);
 }
 
-/** Runs a program in the text of a command, as `node -e` and `node -p` do. */
+/** Runs inline source, as `node -e` and `node -p` do. */
 function runText({ global, requireBuiltin }: Realm, { code, prints }: ProgramText): void {
   const { getOptionValue } = requireBuiltin('internal/options');
   const { evalScript, evalModuleEntryPoint, evalModule } = requireBuiltin('internal/process/execution');

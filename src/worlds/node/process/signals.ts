@@ -7,10 +7,10 @@ const { SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU } = constants.signals;
 /** Signals that stop a process until SIGCONT. */
 const STOPS: ReadonlySet<number> = new Set([SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU]);
 
-/** Signals that do not end a process of Node, even if it has no handler for them. */
+/** Signals that do not end a Node.js process even without a handler. */
 const HARMLESS: ReadonlySet<number> = new Set([SIGCHLD, SIGCONT, SIGPIPE, SIGURG, SIGUSR1, SIGWINCH]);
 
-/** Handlers that get a signal, and what it does to the process by itself. */
+/** Returns the handlers that receive a signal, and the signal's direct effect on the process. */
 export function effectOf(
   signal: number,
   handles: Iterable<Handle>,

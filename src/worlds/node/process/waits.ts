@@ -103,7 +103,7 @@ export class Waits {
     return true;
   }
 
-  /** To be called after each event of the process. */
+  /** Call after each event of the process. */
   settle(): void {
     if (this.state === 'starting')
       this.state = this.process.program.thread === undefined ? 'nonblocking' : 'blocking';

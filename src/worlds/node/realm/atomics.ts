@@ -1,18 +1,21 @@
 import type { Untyped } from './internals.ts';
 
-/** Waits at places in shared memory, in virtual time. */
+/** Futex-like operations on shared memory, in virtual time. */
 export interface AtomicsSources {
-  /** Blocks until it is woken (true), or for so many ms (false). */
+  /** Blocks until notified (returns true) or for `ms` (returns false). */
   wait(memory: Untyped, byte: number, ms: number): boolean;
-  /** Calls `done` with the same answer. */
+  /** Like `wait`, but asynchronous: passes the result to `done`. */
   waitLater(memory: Untyped, byte: number, ms: number, done: (woken: boolean) => void): void;
-  /** Wakes at most so many that wait. Returns how many. */
+  /** Wakes up to `count` waiters, and returns the number woken. */
   notify(memory: Untyped, byte: number, count: number): number;
-  /** Lets other threads go on for a moment. */
+  /** Yields briefly to other threads. */
   pause(): void;
 }
 
-/** Replaces the functions of `Atomics` that wait. The text of this function is evaluated **inside** a realm, so it can't use this module. */
+/**
+ * Replaces the waiting functions of `Atomics`. This function's source text is evaluated **inside** a realm, so it
+ * cannot refer to this module.
+ */
 export function virtualiseAtomics({ wait, waitLater, notify, pause }: AtomicsSources): void {
   const { wait: realWait, notify: realNotify, waitAsync } = Atomics as Untyped;
   const LOOKS = 1_000;
@@ -30,7 +33,7 @@ export function virtualiseAtomics({ wait, waitLater, notify, pause }: AtomicsSou
 
   define('wait', 4, (array: Untyped, index: unknown, value: unknown, timeout?: unknown) => {
     const ms = msOf(timeout);
-    // Without a time the real one checks its arguments, compares the values and returns at once.
+    // With a timeout of 0, the real function only validates its arguments and compares the value.
     const result = realWait(array, index, value, 0);
     if (result === 'not-equal' || ms === 0) return result;
     return wait(array.buffer, byteOf(array, index), ms) ? 'ok' : 'timed-out';
@@ -51,7 +54,7 @@ export function virtualiseAtomics({ wait, waitLater, notify, pause }: AtomicsSou
     const most = count === undefined ? Number.POSITIVE_INFINITY : Math.max(0, Math.trunc(Number(count) || 0));
     return notify(array.buffer, byteOf(array, index), most);
   });
-  // A thread that looks at a value again and again waits for another thread to change it.
+  // A thread that keeps polling a value is spinning on another thread, so yield periodically.
   let looks = 0;
   for (const name of ['load', 'exchange', 'compareExchange'] as const) {
     const real = Atomics[name] as Untyped;

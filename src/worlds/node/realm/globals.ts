@@ -1,14 +1,14 @@
 import type { Untyped } from './internals.ts';
 
-/** `Error.stackTraceLimit` until a program changes it. It is high, since the simulator's frames below the program's count, too. */
+/** The initial `Error.stackTraceLimit`. It is high because the simulator's frames count towards it. */
 export const WHOLE_STACK = 200;
 
-/** Frames of a stack that a program sees until it changes the limit. */
+/** Number of stack frames that a program sees unless it changes the limit. */
 export const USUAL_DEPTH = 10;
 
 /** Sources of time and random numbers for the globals of a realm. */
 export interface GlobalSources {
-  /** Wall time, ms since 1970; a whole number. */
+  /** Returns the wall clock in whole ms since the epoch. */
   now(): number;
   /** Uniform in [0, 1). */
   random(): number;
@@ -17,8 +17,9 @@ export interface GlobalSources {
 }
 
 /**
- * Replaces clocks, random numbers and weak references in a realm by deterministic ones, before anything else runs there, so that
- * Node's library uses them, too. The text of this function is evaluated **inside** the realm, so it can't use this module.
+ * Replaces a realm's clocks, random numbers and weak references with deterministic ones. It runs first, so that Node's
+ * library also uses them. This function's source text is evaluated **inside** the realm, so it cannot refer to this
+ * module.
  */
 export function virtualiseGlobals({ now, random, isNativeError, stackTraceLimit }: GlobalSources): void {
   const define = (owner: object, name: string, value: unknown) =>

@@ -5,25 +5,28 @@ import { memoize } from './memoize.ts';
 // biome-ignore lint/suspicious/noExplicitAny: Node's internals have no types
 export type Untyped = any;
 
-/** One part of Node's C++ as its JavaScript library sees it: `internalBinding('fs')`, say. */
+/** A module of Node's C++ as its JavaScript library sees it, such as `internalBinding('fs')`. */
 export type Binding = Record<PropertyKey, Untyped>;
 
 /** Node's internals: its C++ bindings and the modules of its JavaScript library. */
 export interface Internals {
   binding(name: string): Binding;
-  /** A module of Node's library in the host's own realm: `internal/modules/esm/resolve`, say. */
+  /** Loads a module of Node's library in the host's realm, such as `internal/modules/esm/resolve`. */
   require(id: string): Untyped;
-  /** Source text of each module of the library, by its name. */
+  /** The source text of each library module, keyed by ID. */
   readonly sources: Readonly<Record<string, string>>;
   readonly ids: readonly string[];
-  /** Fields of `internalBinding('builtins')`, read once: the native ones are made anew at each access. */
+  /** A snapshot of `internalBinding('builtins')`, whose native getters recreate their values on each access. */
   readonly builtins: Binding;
 }
 
-/** Supported major versions of Node, each with its oldest supported minor version: earlier ones link ES modules differently. A test holds this equal to `engines` in package.json. */
+/**
+ * The oldest supported minor version of each supported major version of Node. Earlier ones link ES modules differently.
+ * A test keeps this in sync with `engines` in package.json.
+ */
 const OLDEST_MINOR: Readonly<Record<number, number>> = { 20: 19, 22: 13, 24: 0, 26: 0 };
 
-/** Flags of `node` without which a thread has no access to Node's internals. */
+/** The `node` flags that a thread needs to access Node's internals. */
 export const INTERNALS_FLAGS = ['--expose-internals', '--no-warnings'] as const;
 
 /** Whether this thread was started with `INTERNALS_FLAGS`. */
@@ -33,7 +36,7 @@ export function seesInternals(): boolean {
 
 let known: Internals | undefined;
 
-/** Node's internals. Only in a thread with `INTERNALS_FLAGS`; throws a `UsageError` on an unsupported version of Node. */
+/** Returns Node's internals. Requires `INTERNALS_FLAGS`. Throws a `UsageError` on an unsupported version of Node. */
 export function internals(): Internals {
   known ??= open();
   return known;
@@ -46,7 +49,7 @@ function open(): Internals {
     readonly internalBinding: (name: string) => Binding;
   };
   if (internalBinding('config').hasInspector)
-    leaveAsyncHooks(internalBinding('inspector'), require('internal/inspector_async_hook'));
+    disableAsyncHooks(internalBinding('inspector'), require('internal/inspector_async_hook'));
   const builtins = { ...internalBinding('builtins') };
   const { natives, builtinIds } = builtins;
   // In newer versions only the deprecated `process.binding` gives the sources.
@@ -55,10 +58,11 @@ function open(): Internals {
 }
 
 /**
- * Keeps Node's `async_hooks` off when a debugger asks for asynchronous stacks, as editors do at once. The hooks would see the promises of all
- * realms, lose count where one simulated process interrupts another, and end this process. V8 by itself keeps the stacks of `await` and `then`.
+ * Keeps Node's `async_hooks` disabled when a debugger requests async stacks, as editors do on attaching. The hooks
+ * would see the promises of all realms, lose count when one simulated process interrupts another, and crash this
+ * process. V8 tracks the stacks of `await` and `then` without them.
  */
-function leaveAsyncHooks(inspector: Binding, { disable }: { readonly disable: () => void }): void {
+function disableAsyncHooks(inspector: Binding, { disable }: { readonly disable: () => void }): void {
   const ignore = () => {};
   inspector.registerAsyncHook(ignore, ignore);
   disable();

@@ -5,7 +5,7 @@ import type { Source } from './scripts.ts';
 /** Replacements in the source text of a module of Node's library. */
 type Changes = readonly (readonly [from: string, to: string])[];
 
-/** Makes TLS use `JSStreamSocket` always, which works on any stream. Otherwise it wants a native one. */
+/** Makes TLS always use `JSStreamSocket`, which works on any stream. Otherwise it would expect a native stream. */
 const TLS: Changes = [
   [
     'socket instanceof net.Socket && socket._handle',
@@ -15,8 +15,8 @@ const TLS: Changes = [
 ];
 
 /**
- * Refuses writes to a stream whose writing end is shut down, and drops those whose other end has closed, as a kernel does: TLS and HTTP/2
- * send a last message there, too.
+ * Like a kernel, rejects writes after a shutdown and drops writes after the peer has closed. TLS and HTTP/2 send a
+ * final message in both situations.
  */
 const LAST_WRITE: Changes = [
   ['doWrite(req, bufs) {', '$& if (this[kCurrentShutdownRequest] !== null) return uv.UV_EPIPE;'],
@@ -31,7 +31,7 @@ const LAST_WRITE: Changes = [
   ],
 ];
 
-/** Lets an HTTP/2 session wait until its socket is connected, as it waits for a native one. */
+/** Makes an HTTP/2 session wait until its socket is connected, as it does for a native socket. */
 const SESSION: Changes = [
   [
     'socket = new JSStreamSocket(socket);',
@@ -47,8 +47,9 @@ const SESSION: Changes = [
 ];
 
 /**
- * Lets the module loaders take TypeScript for JavaScript; it is compiled when the engine gets it. `meantFile` and the like are
- * added to `internalBinding('fs')` by `modules/module-files.ts`.
+ * Code that resolves TypeScript imports. `LOADERS` makes the module loaders treat TypeScript as JavaScript, which is
+ * compiled when it reaches the engine. `modules/module-files.ts` adds `meantFile` and the other helpers to
+ * `internalBinding('fs')`.
  */
 const MEANT = "specifier = internalBinding('fs').meantFile";
 const LOADERS: Readonly<Record<string, Changes>> = {
@@ -82,10 +83,10 @@ const LOADERS: Readonly<Record<string, Changes>> = {
 };
 
 /**
- * Speeds up loaders: work that some versions repeat for each process is done once in a thread. Node 20 alone reads modules
- * asynchronously; here it reads them synchronously, one turn of the event loop later.
+ * Optional patches that speed up the loaders, by doing once per thread what some versions repeat per process. Node 20
+ * alone reads modules asynchronously; here it reads them synchronously, one event loop iteration later.
  */
-const QUICKER: Readonly<Record<string, Changes>> = {
+const SPEEDUPS: Readonly<Record<string, Changes>> = {
   'internal/modules/esm/translators': [
     ["require('internal/deps/cjs-module-lexer/lexer').parse", "internalBinding('fs').exportedNames"],
   ],
@@ -98,7 +99,10 @@ const QUICKER: Readonly<Record<string, Changes>> = {
   ],
 };
 
-/** Module loaders read files in no time, since the number of files depends on where the project lies and what is installed. */
+/**
+ * Module loaders read files in no virtual time, since the number of reads depends on the project's location and its
+ * installed packages.
+ */
 const READS_MODULES = /^internal\/(modules|source_map)\//;
 const REQUIRES_FS = /\brequire\('fs'\)/;
 const LOADERS_FILES = "internalBinding('fs').forLoaders(require('fs'))";
@@ -111,19 +115,25 @@ const CHANGES: Readonly<Record<string, Changes>> = {
   ...LOADERS,
 };
 
-/** Longest module that may lack the text to be replaced: in newer versions one of TLS's two modules only exports the other. */
-const SHORT = 3_000;
+/**
+ * A module up to this length may lack the text to replace. In newer versions, one of the two TLS modules only
+ * re-exports the other.
+ */
+const MAX_STUB_LENGTH = 3_000;
 
-/** Source of a module of Node's library, with the parameters that Node's C++ gives it. Made once in each thread, since every process needs a hundred. */
+/**
+ * Returns the patched source of a library module, with the parameters that Node's C++ passes to it. Cached per thread,
+ * since every process loads about a hundred modules.
+ */
 export const libraryScript = memoize((id): Source => {
   let text = internals().sources[id];
   if (text === undefined) throw new Error(`Node ${process.version} has no module ${id}`);
   for (const [from, to] of CHANGES[id] ?? []) {
     if (text.includes(from)) text = text.replace(from, to);
-    else if (text.length > SHORT)
+    else if (text.length > MAX_STUB_LENGTH)
       throw new Error(`node:${id} of Node ${process.version} has changed: ${from}`);
   }
-  for (const [from, to] of QUICKER[id] ?? []) text = text.replace(from, to);
+  for (const [from, to] of SPEEDUPS[id] ?? []) text = text.replace(from, to);
   if (READS_MODULES.test(id)) text = text.replace(REQUIRES_FS, LOADERS_FILES);
   return { text, parameters: parametersOf(id), filename: `node:${id}` };
 });

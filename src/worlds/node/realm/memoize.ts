@@ -1,9 +1,9 @@
-/** Caches the results of a function of a text, for the whole thread. Calls that throw are repeated. */
+/** Caches a function's results by its first argument, for the life of the thread. Exceptions are not cached. */
 export function memoize<T>(f: (text: string, ...more: never[]) => T): (text: string, ...more: never[]) => T {
-  const known = new Map<string, T>();
+  const cache = new Map<string, T>();
   return (text, ...more) => {
-    let answer = known.get(text);
-    if (answer === undefined) known.set(text, (answer = f(text, ...more)));
-    return answer;
+    let result = cache.get(text);
+    if (result === undefined) cache.set(text, (result = f(text, ...more)));
+    return result;
   };
 }

@@ -12,50 +12,56 @@ export interface Realm {
   readonly context: vm.Context;
   readonly global: Untyped;
   readonly scripts: Scripts;
-  /** The `process` of the program. */
+  /** The program's `process` object. */
   readonly process: Untyped;
   readonly primordials: Untyped;
-  /** Objects that Node makes once for each context: `DOMException`, `emitMessage` ... */
+  /** Objects that Node creates once per context, such as `DOMException` and `emitMessage`. */
   readonly perContext: Untyped;
-  /** A module of Node's library in this realm. */
+  /** Loads a module of Node's library in this realm. */
   requireBuiltin(id: string): Untyped;
-  /** Binding that the library uses for one part of Node's C++. */
+  /** Returns the binding that this realm's library uses in place of Node's C++. */
   internalBinding(name: string): Binding;
   /** Runs the microtasks in the realm's own queue. */
   drain(): void;
   /** Evaluates a script inside the realm. */
   evaluate(text: string): Untyped;
-  /** Puts the realm's clocks and random numbers into a context that the program made, and runs its microtasks with the realm's. */
+  /**
+   * Installs the realm's clocks and random numbers in a context that the program created, and drains that context's
+   * microtasks with the realm's.
+   */
   adopt(context: vm.Context): void;
 }
 
-/** A realm whose library is still starting, as bindings see it. */
+/** A realm whose library is still booting, as bindings see it. */
 export type YoungRealm = Omit<Realm, keyof Library> & Partial<Library>;
 
 export interface RealmOptions {
-  /** Its name in debuggers. */
+  /** The name shown in debuggers. */
   readonly name: string;
-  /** Main file of the program that will run there. */
+  /** The main file of the program that will run in the realm. */
   readonly program: string;
-  /** Whether it is for a further thread of a process. */
+  /** Whether the realm is for a worker thread. */
   readonly isThread: boolean;
   readonly atomics: AtomicsSources;
   readonly clocks: Pick<GlobalSources, 'now' | 'random'>;
-  /** Files to which its WebAssembly writes. */
+  /** File hooks for its WebAssembly. */
   readonly files: WebAssemblyFiles;
-  /** Makes `internalBinding(name)`. */
+  /** Creates `internalBinding(name)`. */
   binding(name: string, realm: YoungRealm): Binding;
-  /** Fields of `process` that Node's C++ fills in: argv, env, versions ... */
+  /** The fields of `process` that Node's C++ fills in, such as argv, env and versions. */
   readonly process: object;
 }
 
-/** Script without effect, after which V8 runs the microtasks of its context (`afterEvaluate`). */
-const NOTHING = new vm.Script('0');
+/** An empty script. Running it makes V8 drain the context's microtasks (`afterEvaluate`). */
+const EMPTY_SCRIPT = new vm.Script('0');
 
-/** Makes an ordinary global object, without interceptors, in versions that can: loops that use globals run some 200 times as fast. */
+/**
+ * Where supported, requests an ordinary global object without interceptors. Loops that use globals then run about 200
+ * times as fast.
+ */
 const PLAIN_GLOBAL: unknown = (vm.constants as Untyped)?.DONT_CONTEXTIFY;
 
-/** Modules with which the main thread of a process starts the library, in order, after `internal/bootstrap/realm`. */
+/** The modules that boot the library in a main thread, in order, after `internal/bootstrap/realm`. */
 const BOOTSTRAP = [
   'internal/bootstrap/node',
   'internal/bootstrap/web/exposed-wildcard',
@@ -64,7 +70,7 @@ const BOOTSTRAP = [
   'internal/bootstrap/switches/does_own_process_state',
 ] as const;
 
-/** Modules with which other threads start it. */
+/** The modules that boot the library in a worker thread. */
 const THREAD_BOOTSTRAP = [
   ...BOOTSTRAP.slice(0, 3),
   'internal/bootstrap/switches/is_not_main_thread',
@@ -72,9 +78,9 @@ const THREAD_BOOTSTRAP = [
   'internal/main/worker_thread',
 ] as const;
 
-/** Starts Node's own library in a new context, on the given bindings. */
+/** Boots Node's own library in a new context, with the given bindings. */
 export function bootRealm(options: RealmOptions): Realm {
-  // A queue of its own can be emptied at any moment, and the microtasks of a process that has ended never run.
+  // A separate microtask queue can be drained at any moment, and never runs again after the process has ended.
   const settings = { microtaskMode: 'afterEvaluate', name: options.name } as const;
   const context = vm.createContext((PLAIN_GLOBAL ?? {}) as vm.Context, settings);
   const scripts = new Scripts(context, options.program);
@@ -85,8 +91,8 @@ export function bootRealm(options: RealmOptions): Realm {
     global: PLAIN_GLOBAL === undefined ? evaluate('globalThis') : context,
     scripts,
     drain() {
-      NOTHING.runInContext(context);
-      if (adopted.drain()) NOTHING.runInContext(context);
+      EMPTY_SCRIPT.runInContext(context);
+      if (adopted.drain()) EMPTY_SCRIPT.runInContext(context);
     },
     evaluate,
     adopt: (other) => adopted.add(other),
@@ -97,15 +103,18 @@ export function bootRealm(options: RealmOptions): Realm {
   return Object.assign(realm, startLibrary(realm, scripts, options));
 }
 
-/** Evaluates the text of a function inside a realm. Compilers that keep names insert calls of `__name`. */
+/**
+ * Evaluates a function's source text inside a realm. `__name` is stubbed because compilers that preserve names insert
+ * calls to it.
+ */
 function inRealm<F>(evaluate: (text: string) => Untyped, f: F): F {
   return evaluate(`(() => { const __name = (f) => f; return ${f}; })()`);
 }
 
-/** Contexts that a program has made by `node:vm`, each with a queue of microtasks of its own. */
+/** The contexts that a program has created with `node:vm`, each with its own microtask queue. */
 class AdoptedContexts {
   private readonly options: RealmOptions;
-  /** New ones, which may have microtasks even if the program has dropped them. */
+  /** New contexts, held strongly because they may have microtasks even if the program has dropped them. */
   private fresh: vm.Context[] = [];
   private readonly others = new Set<WeakRef<vm.Context>>();
 
@@ -122,16 +131,16 @@ class AdoptedContexts {
     this.fresh.push(context);
   }
 
-  /** Runs their microtasks; false if there are no such contexts. */
+  /** Drains their microtasks. Returns false if there are no contexts. */
   drain(): boolean {
     if (this.fresh.length === 0 && this.others.size === 0) return false;
     for (const other of this.others) {
       const context = other.deref();
       if (context === undefined) this.others.delete(other);
-      else NOTHING.runInContext(context);
+      else EMPTY_SCRIPT.runInContext(context);
     }
     for (const context of this.fresh) {
-      NOTHING.runInContext(context);
+      EMPTY_SCRIPT.runInContext(context);
       this.others.add(new WeakRef(context));
     }
     this.fresh = [];
@@ -185,7 +194,7 @@ function startLibrary(realm: YoungRealm, scripts: Scripts, options: RealmOptions
   return { process: program, primordials, perContext, requireBuiltin, internalBinding };
 }
 
-/** Modules that run once in each context. The primordials come first, since the others use them. */
+/** Lists the modules that run once per context. The primordials come first, since the others use them. */
 function perContextIds(ids: readonly string[]): string[] {
   const all = ids.filter((id) => id.startsWith('internal/per_context/'));
   return all.sort((a, b) => Number(b.endsWith('primordials')) - Number(a.endsWith('primordials')));

@@ -1,60 +1,60 @@
 import type { Context } from 'node:vm';
 import { internals, type Untyped } from './internals.ts';
 
-/** Text of a function body, with the function's parameters. */
+/** The source of a function body, with its parameter list. */
 export interface Source {
   readonly text: string;
   readonly parameters: string;
-  /** Name in stack traces. */
+  /** The file name in stack traces. */
   readonly filename: string;
 }
 
-/** A function in a realm. */
+/** A function compiled in a realm. */
 export interface Compiled {
   readonly function: Untyped;
-  /** Place of the source map that the text names. */
+  /** The source map URL that the source declares. */
   readonly sourceMapURL: string | undefined;
   readonly sourceURL?: string | undefined;
 }
 
-/** Code that a realm of this thread has compiled; others bind the same script. */
+/** Code that one realm of this thread has compiled, and that other realms can bind. */
 interface SharedScript {
   readonly source: Source;
-  /** Made when a second realm needs it. */
+  /** Created when a second realm needs it. */
   script: Untyped;
 }
 
-/** Scripts of this thread, by their files; the newest text of each. */
+/** This thread's latest script for each file. */
 const shared = new Map<string, SharedScript>();
 
-/** Files that each program has used, so that its next process gets them at once. */
+/** The files that each program has used, which its next process binds up front. */
 const needed = new Map<string, Set<string>>();
 
-/** Scripts of the modules of Node's library in this thread. */
+/** This thread's scripts for the modules of Node's library. */
 const library = new Map<Source, Untyped>();
 
 /**
- * Compiled code of one realm. Binding a shared script to a context runs that context's microtasks at once, which must not happen
- * within the program. So the files that earlier processes of the program used are bound before it starts, and new ones are
- * compiled for this context alone, which runs no microtasks.
+ * The compiled code of one realm. Binding a shared script to a context immediately runs that context's microtasks,
+ * which must not happen while the program is running. Files that earlier processes of the program used are therefore
+ * bound before it starts. New files are compiled for this context only, which runs no microtasks.
  */
 export class Scripts {
   private readonly context: Context;
   private readonly bound = new Map<string, { readonly of: SharedScript; readonly compiled: Compiled }>();
-  private readonly asked: Set<string>;
+  private readonly usedFiles: Set<string>;
 
-  /** `program`: the main file that will run in the realm. */
+  /** `program` is the main file that will run in the realm. */
   constructor(context: Context, program: string) {
     this.context = context;
-    this.asked = needed.get(program) ?? new Set();
-    needed.set(program, this.asked);
-    for (const name of this.asked) {
+    this.usedFiles = needed.get(program) ?? new Set();
+    needed.set(program, this.usedFiles);
+    for (const name of this.usedFiles) {
       const of = shared.get(name)!;
       this.bound.set(name, { of, compiled: this.bind(of) });
     }
   }
 
-  /** Compiles a function, or returns it if it is bound already. */
+  /** Compiles a function, or returns the one that is already bound. */
   compile(source: Source): Compiled {
     const { text, filename } = source;
     const known = this.bound.get(filename);
@@ -64,7 +64,7 @@ export class Scripts {
     const compiled = this.compileHere(source);
     shared.set(filename, of);
     this.bound.set(filename, { of, compiled });
-    this.asked.add(filename);
+    this.usedFiles.add(filename);
     return compiled;
   }
 
@@ -77,8 +77,9 @@ export class Scripts {
   }
 
   /**
-   * The function of a module of Node's library. Its script throws it, since Node runs no microtasks after a script that has thrown. So all realms
-   * share its code from the first one on. Files of programs are not loaded so: debuggers would stop there.
+   * Returns the function of a library module. The script throws the function, because Node runs no microtasks after a
+   * script that throws. This lets all realms share the code from the start. Program files are not loaded this way,
+   * because debuggers would stop at the exception.
    */
   ofLibrary(source: Source): Untyped {
     let script = library.get(source);
@@ -99,12 +100,12 @@ export class Scripts {
   }
 }
 
-/** A script of one statement: `keyword`, then the function. */
+/** Compiles a script that consists of `keyword` followed by the function. */
 function scriptOf({ text, parameters, filename }: Source, keyword = ''): Untyped {
   const head = `${keyword}(function (${parameters}) {`;
   const { binding } = internals();
   const { vm_dynamic_import_default_internal: ordinary } = binding('symbols');
-  // Columns are counted without the head. A shebang is valid at the beginning of a file only.
+  // The negative column offset hides the wrapper. A shebang is valid only at the start of a file, so comment it out.
   const body = text.replace(/^#!/, '//');
   return new (binding('contextify').ContextifyScript)(
     ...[`${head}${body}\n})`, filename, 0, -head.length, undefined, false, undefined, ordinary],
