@@ -1,12 +1,12 @@
 import { sharedVolumes } from './host/storage.ts';
 import type { ComposeProject, ComposeService } from './project.ts';
 
-/** Databases and the like, by the names of their images: what users ask is another service. */
+/** Matches the images of databases and similar backing services, which are never a project's entry point. */
 const STORES =
   /(postgres|postgis|timescale|mysql|mariadb|mongo|redis|valkey|memcached|rabbitmq|kafka|zookeeper|elasticsearch|minio)/;
 
-/** Usual ports of servers that show no pages: for shells, mail, names, directories, databases and messages. */
-const WITHOUT_PAGES: ReadonlySet<number> = new Set([
+/** Well-known ports that serve no web pages: shells, mail, DNS, LDAP, databases and message brokers. */
+const NON_WEB_PORTS: ReadonlySet<number> = new Set([
   ...[21, 22, 25, 53, 110, 143, 389, 465, 587, 636, 993, 995],
   ...[1433, 1521, 1883, 3306, 4222, 5432, 5672, 6379, 8883, 9042, 9092, 11211, 27017],
   // Debuggers: Delve, JDWP, debugpy, Node.js.
@@ -34,7 +34,10 @@ const READ_MYSQL = [
   'MYSQL_PWD=$password "$dump" --user="$user" --skip-lock-tables --no-tablespaces "$what" >/dev/null',
 ];
 
-/** A shell script that reads every row of a database and fails on damage; null for other services, and for a database without known credentials. */
+/**
+ * Returns a shell script that reads every row of a database and fails on corruption. Null for other services, and for a
+ * database without known credentials.
+ */
 export function readAllScript({ image, build, environment }: ComposeService): readonly string[] | null {
   // `postgres-exporter` and `mysql-router` are not databases.
   const name =
@@ -54,7 +57,7 @@ export function readAllScript({ image, build, environment }: ComposeService): re
   return isRootUnknown && !['USER', 'PASSWORD', 'DATABASE'].every(has) ? null : READ_MYSQL;
 }
 
-/** A test that runs the Antithesis test templates of the services in `file`. */
+/** Generates a test that runs the Antithesis test templates of the services in `file`. */
 export function templateTest(file: string): string {
   return `import { test } from 'momus/test';
 
@@ -72,7 +75,9 @@ function literal(text: string): string {
   return `'${text.replace(/['\\]/g, '\\$&')}'`;
 }
 
-/** A first test of the services in `file`, which runs as it is: each gets the faults that every service meets one day, and must come back. */
+/**
+ * Generates a ready-to-run starter test for the services in `file`. Each service gets common faults and must recover.
+ */
 export function firstTest(project: ComposeProject, file: string): string {
   const { services } = project;
   const path = literal(file);
@@ -129,16 +134,19 @@ ${checks.length === 0 ? '' : `  // Reads every row: it fails where a power loss 
 `;
 }
 
-/** The service that users ask, as `web:3000`: one with a port that is published, and no database; null: there is none. */
-function entrance(services: readonly ComposeService[]): string | null {
+/**
+ * Returns the project's entry point, such as `web:3000`: a service that publishes a web port and is not a database.
+ * Null if there is none.
+ */
+function entryPoint(services: readonly ComposeService[]): string | null {
   const isStore = ({ image, build }: ComposeService) => build === null && STORES.test(image ?? '');
   const pageOf = ({ ports }: ComposeService) =>
-    ports.find(({ target, protocol }) => protocol === 'tcp' && !WITHOUT_PAGES.has(target));
+    ports.find(({ target, protocol }) => protocol === 'tcp' && !NON_WEB_PORTS.has(target));
   const service = services.findLast((one) => pageOf(one) !== undefined && !isStore(one));
   return service === undefined ? null : `${service.host}:${pageOf(service)!.target}`;
 }
 
-/** `api: port 8080, ready once wget -qO- http://localhost:8080/health succeeds`. */
+/** Describes a service, as in `api: port 8080, ready once wget -qO- http://localhost:8080/health succeeds`. */
 function described({ name, ports, healthcheck }: ComposeService): string {
   const port = [...new Set(ports.map(({ target }) => target))].join(', ');
   const test = healthcheck === 'none' ? null : (healthcheck?.test ?? null);

@@ -18,7 +18,7 @@ export async function hasTemplates({ services }: ComposeProject): Promise<boolea
   const engine = await findEngine();
   const finder = new ImageFinder(new ImageCache(), typeof engine === 'string' ? null : engine);
   for (const service of services) {
-    // The run reports an image that cannot be read.
+    // Ignore an unreadable image here; the run reports it.
     const image =
       service.image === null ? undefined : await finder.findLocally(service.image).catch(() => undefined);
     if (image !== undefined && isIn(image.root)(service)) return true;

@@ -7,8 +7,9 @@ export const OTHER_PORTS_WITHIN: Nanos = 10 * SECOND;
 export const FIRST_PORT_WITHIN: Nanos = 60 * SECOND;
 
 /**
- * Decides by its ports whether a service without a health check is ready. A published port need not listen: a debugger's port is usually closed. So
- * the first start waits for a limited time, and later starts wait for the ports that were open then.
+ * Decides from its ports whether a service without a health check is ready. A published port need not be open: a
+ * debugger's port is usually closed. The first start therefore waits for a limited time, and later starts wait for the
+ * ports that were open then.
  */
 export class AwaitedPorts {
   private ports: readonly number[];
@@ -18,7 +19,9 @@ export class AwaitedPorts {
     this.ports = ports;
   }
 
-  /** A port that the service has yet to open; undefined if it is ready. `waited`: the time since its start. */
+  /**
+   * Returns a port that the service has yet to open, or undefined if it is ready. `waited` is the time since its start.
+   */
   missing(isOpen: (port: number) => boolean, waited: Nanos): number | undefined {
     const open = this.ports.filter(isOpen);
     const isLate = !this.wasReady && waited >= (open.length > 0 ? OTHER_PORTS_WITHIN : FIRST_PORT_WITHIN);

@@ -6,27 +6,27 @@ import type { ComposeService, Healthcheck, Mount } from '../project.ts';
 import { resolveWithin, textIn } from './image-files.ts';
 import { signalNamed } from './signals.ts';
 
-/** A service as it is started: its settings in the compose file, over those of its image. */
+/** The effective configuration of a service: its Compose settings merged over its image's. */
 export interface Container {
   readonly service: ComposeService;
   readonly root: string;
-  /** List of the owners of the image's files (`ServiceImage`). */
+  /** Path of the file that lists the owners of the image's files (see `ServiceImage`). */
   readonly owners: string | null;
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** As the service or its image names it; empty: root. */
+  /** The user as the service or image names it; empty for root. */
   readonly user: string;
   readonly account: Account;
   readonly workingDir: string;
-  /** Outer folders before inner ones. Targets are real paths in the image. */
+  /** Sorted with outer directories first. Targets are resolved paths in the image. */
   readonly mounts: readonly Mount[];
-  /** Folders in which the image keeps its data, by what it says itself. Real paths in the image. */
+  /** The data directories that the image declares with `VOLUME`, as resolved paths. */
   readonly dataFolders: readonly string[];
-  /** Null: it has no health check. */
+  /** Null if there is no health check. */
   readonly health: Health | null;
   /** The signal that asks it to stop. */
   readonly stopSignal: number;
-  /** Ports that the image says it listens on. */
+  /** The TCP ports that the image declares with `EXPOSE`. */
   readonly exposed: readonly number[];
 }
 
@@ -55,11 +55,11 @@ export function containerOf(
     throw new UsageError(`${service.place}: ${why}`);
   };
   const entrypoint = service.entrypoint ?? config.Entrypoint ?? [];
-  // Another entrypoint has no use for the arguments of the old one.
+  // As in Docker, overriding the entrypoint discards the image's command.
   const command = service.command ?? (service.entrypoint === null ? (config.Cmd ?? []) : []);
   if (entrypoint.length + command.length === 0)
     refuse(`neither ${service.name} nor its image says what to run; add a command`);
-  // An empty text, as from a variable that is not set, leaves both as they are in the image.
+  // An empty string, as from an unset variable, falls back to the image's value.
   const user = service.user || config.User || '';
   const workingDir = service.workingDir || config.WorkingDir || '/';
   if (!workingDir.startsWith('/')) refuse(`working_dir: ${workingDir} must begin with /`);

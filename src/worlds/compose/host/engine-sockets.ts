@@ -1,30 +1,30 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, relative } from 'node:path';
 
-/** Folder with one for each user who is here. */
-const USERS = '/run/user';
+/** The parent of the per-user runtime directories. */
+const USER_RUNTIME_ROOT = '/run/user';
 
-/** Where container engines listen. */
-const PLACES = [
+/** The usual socket paths of container engines. */
+const SOCKET_PATHS = [
   ...['docker.sock', 'podman/podman.sock', 'containerd/containerd.sock', 'crio/crio.sock'].map(
     (name) => `/run/${name}`,
   ),
-  ...(existsSync(USERS) ? readdirSync(USERS) : []).flatMap((user) =>
-    ['docker.sock', 'podman/podman.sock'].map((name) => `${USERS}/${user}/${name}`),
+  ...(existsSync(USER_RUNTIME_ROOT) ? readdirSync(USER_RUNTIME_ROOT) : []).flatMap((user) =>
+    ['docker.sock', 'podman/podman.sock'].map((name) => `${USER_RUNTIME_ROOT}/${user}/${name}`),
   ),
 ];
 
-/** Whether a path, which may be a link, leads to the socket of an engine. */
+/** Whether a path, or its symlink target, is named like a container engine's socket. */
 export function isEngineSocket(path: string): boolean {
   const real = existsSync(path) ? realpathSync(path) : path;
   return [path, real].some((one) => /^(docker|podman|containerd|crio)\.sock$/.test(basename(one)));
 }
 
-/** Sockets of engines in a folder or below it, as paths from there: who may use one has all rights over this machine. */
+/** Lists the engine sockets under a directory, as relative paths. Access to one gives full control of this machine. */
 export function engineSocketsIn(folder: string): string[] {
   const [, own] = /^unix:\/\/(.+)$/.exec(process.env.DOCKER_HOST ?? '') ?? [];
   const real = realpathSync(folder);
-  const found = [...PLACES, ...(own === undefined ? [] : [own])]
+  const found = [...SOCKET_PATHS, ...(own === undefined ? [] : [own])]
     .filter((path) => existsSync(path))
     .map((path) => relative(real, realpathSync(path)));
   return [...new Set(found)].filter((path) => path !== '' && !path.startsWith('..'));

@@ -1,12 +1,12 @@
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
-/** Links that are followed until they count as a circle. */
+/** Maximum number of symlinks followed, as in Linux. */
 const MAX_LINKS = 40;
 
 /**
- * A path as a process would find it whose root this folder is: absolute links stay within. `refuse` is called for one that can't be trusted: it climbs above
- * the root, or passes more links than Linux follows.
+ * Resolves a path as if `root` were the root directory, so absolute symlinks stay inside it. Calls `refuse` for a
+ * suspicious path: one that climbs above the root or has too many symlinks.
  */
 export function resolveWithin(root: string, path: string, refuse: () => void = () => {}): string {
   const steps = path.split('/').filter(Boolean);
@@ -37,7 +37,7 @@ function linkAt(path: string): string | undefined {
   }
 }
 
-/** The text of a file of an image; nothing where there is none. */
+/** Reads a file of an image. Returns '' if it does not exist. */
 export function textIn(root: string, path: string): string {
   try {
     return readFileSync(join(root, resolveWithin(root, path)), 'utf8');

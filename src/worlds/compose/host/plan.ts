@@ -3,18 +3,18 @@ import type { CachedImage } from '../images/cache.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
 import { type Container, containerOf } from './container.ts';
 
-/** A service as it is to run on its host, whatever world has that. */
+/** The plan for running a service on its host, independent of the world. */
 export interface PlannedService {
   readonly container: Container;
-  /** Whether others wait until it has done its work. */
+  /** Whether another service waits for it to complete. */
   readonly isJob: boolean;
-  /** Whether another service waits until it is healthy. */
+  /** Whether another service waits for it to be healthy. */
   readonly isAwaited: boolean;
-  /** Names that it knows, as lines of /etc/hosts. */
+  /** The entries of its /etc/hosts. */
   readonly known: readonly HostsEntry[];
-  /** Hosts that it can't reach, since they share no network with it. */
+  /** Hosts that it cannot reach, because they share no network with it. */
   readonly apart: readonly string[];
-  /** Ports of others that its host has as its own, since it is the machine itself. */
+  /** With host networking, the ports published by other services, which appear as local ports of this host. */
   readonly published: readonly PublishedPort[];
 }
 
@@ -25,12 +25,14 @@ export interface PublishedPort {
 }
 
 export interface HostsEntry {
-  /** The host's name, or an address outside of the project. */
+  /** A host of the project, or an address outside it. */
   readonly to: { readonly host: string } | { readonly address: string };
   readonly names: readonly string[];
 }
 
-/** Plans each service of a project, by its name. Throws a `UsageError` for what its image can't do. */
+/**
+ * Plans each service of a project, keyed by name. Throws a `UsageError` if a service's settings do not fit its image.
+ */
 export function planServices(
   project: ComposeProject,
   images: ReadonlyMap<string, CachedImage>,
@@ -52,7 +54,7 @@ export function planServices(
           dependsOn.some((one) => one.service === service.name && one.until === 'healthy'),
         ),
         known: knownTo(project, host),
-        apart: hosts.filter((other) => !reach(host, other)).map(({ name }) => name),
+        apart: hosts.filter((other) => !canReach(host, other)).map(({ name }) => name),
         published: host.isOnMachine ? publishedPorts(services) : [],
       };
       return [service.name, planned];
@@ -60,7 +62,7 @@ export function planServices(
   );
 }
 
-/** The content of /etc/hosts. `addressOf`: that of a host, by its name. */
+/** Renders /etc/hosts. `addressOf` returns the address of a host. */
 export function hostsFile(known: PlannedService['known'], addressOf: (host: string) => string): string {
   const lines = known.map(
     ({ to, names }) => `${'host' in to ? addressOf(to.host) : to.address} ${names.join(' ')}`,
@@ -68,7 +70,7 @@ export function hostsFile(known: PlannedService['known'], addressOf: (host: stri
   return `${['127.0.0.1 localhost', '::1 localhost ip6-localhost ip6-loopback', ...lines].join('\n')}\n`;
 }
 
-/** Ports that the services publish, which are ports of the machine. */
+/** Lists the TCP ports that the services publish on the machine. */
 function publishedPorts(services: readonly ComposeService[]): PublishedPort[] {
   return services
     .filter(({ isOnMachine }) => !isOnMachine)
@@ -79,21 +81,24 @@ function publishedPorts(services: readonly ComposeService[]): PublishedPort[] {
     );
 }
 
-/** Whether two services can reach each other. The machine and its containers do, though they don't know each other's names. */
-function reach(one: ComposeService, other: ComposeService): boolean {
+/**
+ * Whether two services can reach each other. A service with host networking can reach all containers, though not by
+ * name.
+ */
+function canReach(one: ComposeService, other: ComposeService): boolean {
   const isMachine = one.isOnMachine || other.isOnMachine;
   const hasNetwork = (service: ComposeService) => Object.keys(service.networks).length > 0;
-  return meet(one, other) || (isMachine && hasNetwork(one) && hasNetwork(other));
+  return shareNetwork(one, other) || (isMachine && hasNetwork(one) && hasNetwork(other));
 }
 
 /** Whether two services share a network. */
-function meet(one: ComposeService, other: ComposeService): boolean {
+function shareNetwork(one: ComposeService, other: ComposeService): boolean {
   return one === other || Object.keys(one.networks).some((network) => Object.hasOwn(other.networks, network));
 }
 
-/** Services that it can reach by their names, as compose resolves them. */
+/** Returns the names that a service can resolve, following Compose's rules. */
 function knownTo({ name: project, services }: ComposeProject, self: ComposeService): HostsEntry[] {
-  const near = services.filter((other) => meet(self, other));
+  const near = services.filter((other) => shareNetwork(self, other));
   const known = near.map(({ name, host, hostname, aliases, networks }): HostsEntry => {
     const common = Object.keys(self.networks).flatMap((network) => networks[network] ?? []);
     const names = [...(name === self.name ? [hostname, name] : [name]), ...aliases, ...common];
@@ -104,7 +109,7 @@ function knownTo({ name: project, services }: ComposeProject, self: ComposeServi
     if (service !== undefined) return [{ to: { host: service.host }, names: [name] }];
     if (to === 'host-gateway') {
       const machine = services.find(({ isOnMachine }) => isOnMachine);
-      // Without such a service the machine itself is no host of the run.
+      // Without a service that uses host networking, the machine is not a host of the run.
       return machine === undefined ? [] : [{ to: { host: machine.host }, names: [name] }];
     }
     if (/^[\d.]+$|:/.test(to)) return [{ to: { address: to }, names: [name] }];

@@ -1,4 +1,4 @@
-/** The signals of Linux in the order of their numbers, from 1 (signal(7)). */
+/** Linux's signal names in numerical order, starting at 1 (signal(7)). */
 const NAMES: readonly string[] =
   'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS'.split(
     ' ',
@@ -6,7 +6,7 @@ const NAMES: readonly string[] =
 
 const [SIGRTMIN, SIGRTMAX] = [34, 64];
 
-/** The number of a signal that is written as `SIGINT`, `int`, `2` or `SIGRTMIN+3`; null if there is no such signal. */
+/** Parses a signal written as `SIGINT`, `int`, `2` or `SIGRTMIN+3`. Returns its number, or null if it is invalid. */
 export function signalNamed(text: string): number | null {
   const name = text.toUpperCase().replace(/^SIG/, '');
   const [, end, offset = 0] = /^RT(MIN|MAX)([-+]\d+)?$/.exec(name) ?? [];

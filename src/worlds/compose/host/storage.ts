@@ -2,10 +2,16 @@ import { lstatSync, readdirSync } from 'node:fs';
 import type { ComposeProject, ComposeService } from '../project.ts';
 import { resolveWithin } from './image-files.ts';
 
-/** Begins the name of a volume that stands for a directory which several services mount. No declared volume has such a name. */
+/**
+ * The name prefix of a synthetic volume for a directory that several services mount. Declared volumes cannot start with
+ * it.
+ */
 export const SHARED_DIRECTORY = '+';
 
-/** Volumes of several services, with these services. They can't lie on the disk of one host: its power loss would take them from the others. */
+/**
+ * Maps each volume used by several services to those services. It cannot be stored on one host's disk, whose power loss
+ * would affect the other hosts.
+ */
 export function sharedVolumes(services: readonly ComposeService[]): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>();
   for (const { name, mounts } of services)
@@ -15,7 +21,7 @@ export function sharedVolumes(services: readonly ComposeService[]): ReadonlyMap<
   return new Map([...users].filter(([, all]) => all.length > 1));
 }
 
-/** Notes for the user on volumes that no fault of a disk hits. */
+/** Returns notes for the user about shared volumes, which get no disk faults. */
 export function sharedNotes({ services }: ComposeProject): string[] {
   return [...sharedVolumes(services)].map(
     ([volume, users]) => `no disk fault hits the ${described(volume)}, which ${users.join(' and ')} share`,
@@ -28,7 +34,7 @@ function described(volume: string): string {
     : `volume ${volume}`;
 }
 
-/** Notes for the user on folders of theirs that services may write to, where no fault of a disk hits the copies. */
+/** Returns notes for the user about writable bind mounts, which are copied and get no disk faults. */
 export function copyNotes({ services }: ComposeProject): string[] {
   return services.flatMap(({ name, mounts }) =>
     mounts
@@ -40,7 +46,10 @@ export function copyNotes({ services }: ComposeProject): string[] {
   );
 }
 
-/** The kind of file at a path of the user's; `empty`: a folder with nothing in it, or nothing at all, where compose makes one. */
+/**
+ * Classifies a path on the user's disk. `empty` is an empty directory, or a missing path, where Compose would create
+ * one.
+ */
 export function kindOf(path: string): 'file' | 'folder' | 'empty' {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return 'empty';

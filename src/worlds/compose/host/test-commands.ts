@@ -5,7 +5,10 @@ import { kindOfCommand, TEMPLATES, type TestCommand } from '../../../core/world/
 import type { Mount } from '../project.ts';
 import { resolveWithin } from './image-files.ts';
 
-/** The Antithesis test commands that a service has in its image or in its bind mounts. `root`: the unpacked image; null if it is not available. */
+/**
+ * Lists the Antithesis test commands in a service's image and bind mounts. `root` is the unpacked image, or null if it
+ * is not available.
+ */
 export function testCommandsOf(host: string, root: string | null, mounts: readonly Mount[]): TestCommand[] {
   const innermostFirst = [...mounts].sort((a, b) => b.target.length - a.target.length);
   const binds = mounts.filter((mount) => mount.type === 'bind');

@@ -21,52 +21,52 @@ import { isRootAlone } from '../../local/users.ts';
 import { type ImageConfig, type PackedImage, unpackImage } from './layers/unpack.ts';
 import { keptName, parseReference } from './reference.ts';
 
-/** Images and layers that no run has used for so long are thrown away, ms. */
-const KEPT_FOR = 30 * 24 * 3600 * 1000;
+/** Images and layers that no run has used for this long are deleted. */
+const MAX_AGE_MS = 30 * 24 * 3600 * 1000;
 
-/** Pause between two looks at a lock, ms. */
-const LOOKS_EVERY = 200;
+/** Interval for retrying the cache's lock. */
+const LOCK_RETRY_MS = 200;
 
-/** An image that is ready to be the root of a host. */
+/** An unpacked image, ready to be a host's root directory. */
 export interface CachedImage {
   readonly root: string;
   readonly config: ImageConfig;
 }
 
-/** The image of a service: its files with their owners, and its names. */
+/** The image of a service, with its file owners and names. */
 export interface ServiceImage extends CachedImage {
   /**
-   * List of the owners of its files, JSON Lines of `["/path", uid, gid]` or `["/path", uid, gid, mode]`; what is missing belongs to 0:0. null: the
-   * real disk has the owners.
+   * Path of a file that lists file owners as JSON Lines of `["/path", uid, gid]` or `["/path", uid, gid, mode]`.
+   * Unlisted files belong to 0:0. Null if the files on the real disk have the correct owners.
    */
   readonly owners: string | null;
-  /** The name by which the compose file calls it. */
+  /** The image name in the Compose file. */
   readonly name: string;
-  /** The image as Docker refers to it: `postgres@sha256:...`, or `sha256:...`, its id, where no registry has it. */
+  /** An immutable reference: `postgres@sha256:...`, or the ID `sha256:...` if no registry has the image. */
   readonly reference: string;
 }
 
-/** Gives the images of services as the spec of a run names them. */
+/** Maps image names to references, as a run's spec records them. */
 export function usedImages(images: Iterable<ServiceImage>): UsedImages {
   return Object.fromEntries([...images].map(({ name, reference }) => [name, reference]));
 }
 
-/** An image that is to be unpacked, by its digest without `sha256:`. */
+/** An image to unpack. `id` is its digest without `sha256:`. */
 export interface NewImage {
   readonly id: string;
-  /** All names that stand for it from now on; the first is that of the answer. */
+  /** The names that will refer to it. The first becomes the result's `name`. */
   readonly names: readonly string[];
-  /** Gets its parts; the folder is for what is needed only until they are unpacked. */
+  /** Fetches its configuration and layers. `scratch` is a directory for temporary files. */
   bring(scratch: string): Promise<PackedImage>;
 }
 
 /**
- * Unpacked images in one folder, by their ids, with the names that stand for them in `names`, and the layers that registries have sent in `blobs`. It can be
- * copied to another machine.
+ * A directory of unpacked images, one subdirectory per ID. `names` maps image names to IDs, and `blobs` holds
+ * downloaded layers. The directory can be copied to another machine.
  */
 export class ImageCache {
   readonly folder: string;
-  /** Whether this user can give files to others; else their owners go to a list. */
+  /** Whether this user can change file owners. If not, owners are recorded in a list. */
   private readonly ownsAll: boolean;
 
   constructor(folder = cacheFolder(), isAll = ownsAll()) {
@@ -74,39 +74,39 @@ export class ImageCache {
     this.ownsAll = isAll;
   }
 
-  /** The image for which a name stood last; undefined: none, or it is gone. */
+  /** Returns the image that a name last referred to, or undefined if it is not cached. */
   find(name: string): ServiceImage | undefined {
     const [, digest] = /^sha256:([0-9a-f]{64})$/.exec(name) ?? [];
     const id = digest ?? textIn(this.nameFile(name)) ?? new Map(this.names()).get(name);
     return id === undefined ? undefined : this.imageAt(id, name);
   }
 
-  /** All images, the last used first, with the names that stand for them and the date of their last use. */
+  /** Lists all images with their names and last use, most recent first. */
   list(): readonly { readonly id: string; readonly names: readonly string[]; readonly used: string }[] {
     const names = this.names().filter(([name]) => !name.startsWith('sha256:'));
     return this.ids()
       .map((id) => ({
         id,
-        names: names.filter(([, its]) => its === id).map(([name]) => name),
+        names: names.filter(([, imageId]) => imageId === id).map(([name]) => name),
         used: statSync(join(this.folder, id)).mtime.toISOString(),
       }))
       .sort((a, b) => (a.used < b.used ? 1 : -1));
   }
 
-  /** Unpacks an image, unless that was done before. */
+  /** Unpacks an image, unless it is already cached. */
   async add(image: NewImage): Promise<ServiceImage> {
     if (existsSync(join(this.folder, image.id))) return this.named(image);
     const [added] = await this.addAll(async () => [image]);
     return added!;
   }
 
-  /** Unpacks the images that `find` finds; it gets a folder for what is needed only until then. */
+  /** Unpacks the images that `find` returns. `find` receives a directory for temporary files. */
   async addAll(find: (scratch: string) => Promise<readonly NewImage[]>): Promise<readonly ServiceImage[]> {
-    return this.alone(async (scratch) => {
+    return this.withLock(async (scratch) => {
       const images = await find(scratch);
       for (const { id, bring } of images) {
         const folder = join(this.folder, id);
-        // Another process may have done it meanwhile.
+        // Another process may have unpacked it in the meantime.
         if (!existsSync(folder)) await this.unpack(await bring(scratch), join(scratch, 'image'), folder);
       }
       return images.map((image) => this.named(image));
@@ -118,7 +118,7 @@ export class ImageCache {
     return this.imageAt(id, names[0] ?? `sha256:${id}`)!;
   }
 
-  /** File of a layer, whether it is there or not. */
+  /** Returns the cache path of a layer, which need not exist. */
   blob(digest: string): string {
     const folder = join(this.folder, 'blobs');
     mkdirSync(folder, { recursive: true });
@@ -142,21 +142,26 @@ export class ImageCache {
     touch(folder);
     const owners = join(folder, 'owners.jsonl');
     return {
-      ...{ name, root: join(folder, 'root'), config: JSON.parse(text) as ImageConfig },
+      name,
+      root: join(folder, 'root'),
+      config: JSON.parse(text) as ImageConfig,
       owners: existsSync(owners) ? owners : null,
       reference: this.referenceOf(name, id),
     };
   }
 
-  /** The digest under which a registry has an image, which is one of its names; else its id. */
+  /** Returns an image's registry digest, if one of its names has it, or else its ID. */
   private referenceOf(name: string, id: string): string {
     if (name.includes('@') || name.startsWith('sha256:')) return name;
     const { short } = parseReference(name);
-    const [known] = this.names().find(([one, its]) => one.startsWith(`${short}@`) && its === id) ?? [];
+    const [known] =
+      this.names().find(([one, imageId]) => one.startsWith(`${short}@`) && imageId === id) ?? [];
     return known ?? `sha256:${id}`;
   }
 
-  /** All names with the ids for which they stand; the first releases kept them as compose files have them. */
+  /**
+   * Lists all names with their IDs. Early releases stored names as written in Compose files, without normalizing them.
+   */
   private names(): (readonly [name: string, id: string])[] {
     const folder = join(this.folder, 'names');
     if (!existsSync(folder)) return [];
@@ -177,19 +182,19 @@ export class ImageCache {
   }
 
   /**
-   * Runs something while no other process brings images, with a new folder that is gone afterwards. The kernel frees the lock of a process that was
-   * killed, so what lies there then is nobody's.
+   * Runs `run` under the cache's lock, with a fresh scratch directory that is removed afterwards. The kernel releases
+   * the lock of a killed process, so any leftover scratch files can safely be deleted.
    */
-  private async alone<T>(run: (scratch: string) => Promise<T>): Promise<T> {
+  private async withLock<T>(run: (scratch: string) => Promise<T>): Promise<T> {
     mkdirSync(join(this.folder, 'names'), { recursive: true });
-    // Images have programs that run as root, whatever user starts them (setuid).
+    // Keep other users out, because images contain setuid programs.
     if (this.ownsAll) chmodSync(this.folder, 0o700);
     const libc = await loadLibc();
     const file = join(this.folder, 'lock');
     let lock = lockFile(file, 'wx', libc);
     while (lock === null) {
       lock = lockFile(file, 'r', libc) ?? lockFile(file, 'wx', libc);
-      if (lock === null) await setTimeout(LOOKS_EVERY);
+      if (lock === null) await setTimeout(LOCK_RETRY_MS);
     }
     const scratch = join(this.folder, 'unfinished');
     try {
@@ -204,12 +209,12 @@ export class ImageCache {
   }
 
   private discardOld(scratch: string): void {
-    const isOld = (path: string) => Date.now() - statSync(path).mtimeMs > KEPT_FOR;
+    const isOld = (path: string) => Date.now() - statSync(path).mtimeMs > MAX_AGE_MS;
     const images = this.ids().map((id) => join(this.folder, id));
     const blobs = join(this.folder, 'blobs');
     const layers = existsSync(blobs) ? readdirSync(blobs).map((name) => join(blobs, name)) : [];
     for (const path of [...images, ...layers].filter(isOld)) {
-      // In its own place half an image would count as all of it after a kill.
+      // Move it away first. After a kill, a half-deleted image would be mistaken for a complete one.
       renameSync(path, scratch);
       removeTree(scratch);
     }
@@ -219,23 +224,23 @@ export class ImageCache {
   }
 }
 
-/** Notes that something was used. */
+/** Marks a cache entry as used. */
 export function touch(path: string): void {
   const now = new Date();
   try {
     utimesSync(path, now, now);
   } catch {
-    // Nothing can be thrown away there, either: the folder may be mounted to be read only.
+    // The cache may be mounted read-only, in which case nothing is evicted either.
   }
 }
 
-/** Root has one folder for the whole machine, others one at home. */
+/** Returns the cache directory: machine-wide for root, and under the home directory for other users. */
 export function cacheFolder(): string {
   if (ownsAll()) return '/var/cache/momus/images';
   return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'momus/images');
 }
 
-/** Whether this process can give files to others. */
+/** Whether this process can change file owners. */
 function ownsAll(): boolean {
   return process.getuid?.() === 0 && process.platform === 'linux' && !isRootAlone();
 }

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 
-/** Digest of bytes as registries and archives write it: `sha256:...` */
+/** Returns the digest of bytes in the format of registries and archives: `sha256:...`. */
 export function digestOf(bytes: Buffer): string {
   return `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
 }
 
-/** Digest of all that a stream contains. */
+/** Returns the digest of a stream's contents. */
 export async function digestOfStream(parts: AsyncIterable<Buffer>): Promise<string> {
   const hash = createHash('sha256');
   for await (const part of parts) hash.update(part);

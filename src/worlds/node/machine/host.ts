@@ -36,10 +36,7 @@ export const BEGINNING = Date.UTC(2026, 0, 5, 9);
 /** Maximum time that a fault waits for its count of system calls. */
 const MAX_FAULT_DELAY: Nanos = 20_000_000;
 
-/**
- * A fault injected by test code strikes after a random number of system calls below 2 ** (DOUBLINGS - 1). Small numbers
- * are the most likely.
- */
+/** A fault from test code strikes after fewer than 2 ** (DOUBLINGS - 1) system calls; small counts are likeliest. */
 const DOUBLINGS = 6;
 
 /** The part of a simulation that a machine uses. */
@@ -105,10 +102,7 @@ export interface Running {
 /** The nominal writer of lines on a machine that runs only test functions and no programs. */
 const NO_PROGRAM: Running = { program: { file: 'test', args: [], env: {}, cwd: '/' }, pid: 0, process: null };
 
-/**
- * A simulated machine, which acts as the kernel of the unmodified Node.js programs on it. Its network, files and clock
- * outlive the programs.
- */
+/** A simulated machine: the kernel of the Node.js programs on it. Its network, files and clock outlive them. */
 export class Host implements Machine, Kernel {
   readonly id: string;
   readonly network: NetworkStack;
@@ -178,10 +172,7 @@ export class Host implements Machine, Kernel {
     return [...this.running, ...this.children];
   }
 
-  /**
-   * The program whose code is running. A write by a child process or the thread pool is attributed to the latest
-   * program.
-   */
+  /** The program whose code is running. Writes by children or the thread pool count for the latest program. */
   private get writer(): Running {
     return [...this.running].find(({ process }) => process !== null && isRunning(process)) ?? this.latest;
   }
@@ -222,7 +213,6 @@ export class Host implements Machine, Kernel {
     return stepWithin(this.sim);
   }
 
-  /** Allocates a PID. */
   newPid(): number {
     return ++this.lastPid;
   }
@@ -318,10 +308,7 @@ export class Host implements Machine, Kernel {
     return true;
   }
 
-  /**
-   * Registers code that another machine's process runs on this machine's behalf. `killed` is called if a fault kills
-   * this machine. Returns a function that unregisters it.
-   */
+  /** Registers code that runs elsewhere on this machine's behalf. A kill calls `killed`. Returns a disposer. */
   receive(killed: () => void): () => void {
     this.isUsed = true;
     this.guests.add(killed);
@@ -348,9 +335,7 @@ export class Host implements Machine, Kernel {
     strike();
   }
 
-  /**
-   * Schedules a fault after `calls` system calls. The returned function injects it immediately if it is still pending.
-   */
+  /** Schedules a fault after `calls` system calls. The returned function injects it now, if still pending. */
   private awaitFault(calls: number, inject: () => void): () => void {
     this.awaited?.strike();
     const strike = () => {

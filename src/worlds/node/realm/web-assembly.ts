@@ -1,48 +1,54 @@
 import { createHash } from 'node:crypto';
 import type { Untyped } from './internals.ts';
 
-/** Size from which compiled modules are shared; smaller ones are compiled each time. The HTTP parser of `fetch` has 48 kB. */
-const LEAST_BYTES = 30_000;
+/** Minimum size of a module whose compiled code is shared between realms. The HTTP parser of `fetch` is 48 kB. */
+const MIN_SHARED_BYTES = 30_000;
 
 const { WebAssembly } = globalThis as Untyped;
 
-/** Compiled modules of this thread, by a hash of their bytes. */
+/** This thread's compiled modules, keyed by a hash of their bytes. */
 const compiled = new Map<string, Untyped>();
 
-/** Compiles a module once for all realms of this thread; undefined for a small one. */
+/** Compiles a module once for all realms of this thread. Returns undefined for a module too small to share. */
 export function compiledModule(bytes: ArrayBufferView | ArrayBuffer): unknown {
   const all = ArrayBuffer.isView(bytes)
     ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     : new Uint8Array(bytes);
-  if (all.length < LEAST_BYTES) return undefined;
+  if (all.length < MIN_SHARED_BYTES) return undefined;
   const key = createHash('sha256').update(all).digest('hex');
   if (!compiled.has(key)) compiled.set(key, new WebAssembly.Module(all));
   return structuredClone(compiled.get(key));
 }
 
-/** The host's side of WebAssembly in a realm. */
+/** The host functions that a realm's WebAssembly support needs. */
 export interface WebAssemblySources {
   compiledModule(bytes: unknown): Untyped;
   readonly files: WebAssemblyFiles;
 }
 
-/** Files to which the WebAssembly of a program writes. */
+/** Hooks for the files that a program's WebAssembly writes. */
 export interface WebAssemblyFiles {
-  /** Calls `open`. Returns its answer, and the descriptor that it opened through Node's library; null if none, as for a file in memory. */
+  /**
+   * Calls `open`. Returns its result and the descriptor that it opened through Node's library, or null for an in-memory
+   * file.
+   */
   opening(open: () => number): readonly [answer: number, descriptor: number | null];
-  /** Syncs a descriptor; null: the names of all files; undefined: everything. False if the disk fails. */
+  /**
+   * Syncs a descriptor; or with null, all directory entries; or with undefined, everything. Returns false on an I/O
+   * error.
+   */
   sync(descriptor: number | null | undefined): boolean;
 }
 
 /**
- * Compiles WebAssembly synchronously instead of on threads of the host, and carries out its syncs, which Emscripten's runtime
- * drops. The text of this function is evaluated **inside** a realm, so it can't use this module.
+ * Makes WebAssembly compile synchronously instead of on the host's threads, and performs the syncs that Emscripten's
+ * runtime drops. This function's source text is evaluated **inside** a realm, so it cannot refer to this module.
  */
 export function virtualiseWebAssembly({ compiledModule, files }: WebAssemblySources): void {
   const { WebAssembly } = globalThis as Untyped;
   if (WebAssembly === undefined) return;
   const EIO = 29;
-  /** `opened`: descriptors of Node's library, by those of the module. */
+  /** Wraps the file imports. `opened` maps the module's descriptors to Node's. */
   const syncing = (imports: object, opened: Map<number, number | null>) => {
     const syncOr = (error: number) => (call: Untyped) => (descriptor: number) => {
       const failed = call(descriptor);

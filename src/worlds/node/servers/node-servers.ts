@@ -9,23 +9,23 @@ import type { EndedCommand, EndedServer } from './control-process/protocol.ts';
 
 /** The server processes of one node, simulated or traced. */
 export interface NodeServers {
-  /** Whether all servers that were started still run. */
+  /** Whether all started servers are still running. */
   readonly alive: boolean;
   readonly paused: boolean;
-  /** Crash-stop: nothing is started on it again. */
+  /** Whether the node has crashed permanently (crash-stop). */
   readonly gone: boolean;
   /** Writes a file and syncs it. */
   write(path: string, content: string): void;
   start(processes: readonly ServerProcess[]): void;
-  /** Runs a command to its end, beside the servers. */
+  /** Runs a command to completion, alongside the servers. */
   perform(command: readonly string[], options: CommandOptions, done: (ended: EndedCommand) => void): void;
-  /** Sends SIGTERM to the servers, whose exits are then not reported. Absent where there are no signals. */
+  /** Sends SIGTERM to the servers, whose exits are then not reported. Absent if signals are not supported. */
   terminate?(): void;
-  /** Whether a server that got SIGTERM still runs. */
+  /** Whether a server is still running after SIGTERM. */
   readonly isStopping?: boolean;
-  /** Ends all processes at once. False if the servers didn't run. */
+  /** Kills all processes immediately. Returns false if the servers were not running. */
   kill(): boolean;
-  /** Output of a server since its last start. */
+  /** Returns a server's output since its last start. */
   printed(name: string): string;
   /** Releases its resources when the run is over. */
   close(): void;
@@ -36,12 +36,12 @@ export interface NodeServersOptions {
   readonly site: NodeSite;
   readonly network: NetworkStack;
   readonly random: RandomStream;
-  /** Date at which the run begins, ms since 1970. */
+  /** Start date of the run, in ms since the epoch. */
   readonly date: number;
-  /** Folder of the real disk for the logs of its servers; null: they are not kept. */
+  /** The real directory for the servers' logs, or null to discard them. */
   readonly logs: string | null;
   readonly listener: NodeListener;
-  /** Starts its servers again after a fault. */
+  /** Restarts the servers after a fault. */
   readonly restart: () => void;
 }
 
@@ -49,8 +49,8 @@ export interface NodeServersOptions {
 export interface NodeListener {
   onStart(node: NodeId): void;
   onOutput(node: NodeId, stream: OutputStream, text: string): void;
-  /** A server has ended by itself. */
+  /** Called when a server exits on its own. */
   onExit(node: NodeId, end: EndedServer): void;
-  /** A fault has ended a program. */
+  /** Called when a fault has killed a program. */
   onKilled(node: NodeId): void;
 }

@@ -2,21 +2,21 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { outside } from '../../../core/determinism/thread-state.ts';
 
-/** Characters of a server's output that are kept in memory. */
+/** Maximum number of characters of a server's output kept in memory. */
 const MAX_OUTPUT = 1_000_000;
 
-/** Output of a node's servers: its end in memory, and all of it in a folder of the real disk. */
+/** The output of a node's servers. The tail is kept in memory, and all of it in files on the real disk. */
 export class ServerLog {
   private readonly folder: string | null;
   private readonly printed = new Map<string, string>();
 
-  /** `folder`: null to write no files. */
+  /** If `folder` is null, no files are written. */
   constructor(folder: string | null) {
     this.folder = folder;
     if (folder !== null) outside(() => mkdirSync(folder, { recursive: true }));
   }
 
-  /** To be called when a server starts: its earlier output is forgotten. */
+  /** Clears a server's in-memory output. Call it when the server starts. */
   begin(name: string): void {
     this.printed.set(name, '');
   }
@@ -27,7 +27,7 @@ export class ServerLog {
     if (folder !== null) outside(() => appendFileSync(join(folder, `${name}.log`), text));
   }
 
-  /** Output of a server since its last start. */
+  /** Returns a server's output since its last start. */
   of(name: string): string {
     return this.printed.get(name) ?? '';
   }

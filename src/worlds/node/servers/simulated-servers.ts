@@ -14,7 +14,7 @@ import type { NodeListener, NodeServers, NodeServersOptions } from './node-serve
 import { reportCrashedChildren } from './report-crashed-children.ts';
 import { ServerLog } from './server-log.ts';
 
-/** A command under way. */
+/** A running command. */
 interface Command {
   readonly stdout: string[];
   readonly stderr: string[];
@@ -31,12 +31,12 @@ export class SimulatedServers implements NodeServers {
   private readonly servers = new Map<Running, string>();
   private readonly commands = new Map<Running, Command>();
   private hasStarted = false;
-  /** Number of servers that were started and should run. */
+  /** Number of servers that should be running. */
   private expected = 0;
-  /** Number of commands so far. */
-  private asked = 0;
+  /** Number of commands started so far. */
+  private commandCount = 0;
 
-  /** `folders`: folders of the real disk that its programs see. */
+  /** `folders` are the real directories that its programs can see. */
   constructor(options: NodeServersOptions, folders: readonly HostFolder[]) {
     const { sim, site, network, random, date, logs, listener, restart } = options;
     this.site = site;
@@ -99,14 +99,18 @@ export class SimulatedServers implements NodeServers {
       done({ code: 1, stdout: '', stderr: 'the simulator gives a command no input' });
       return;
     }
-    this.commands.set(this.run(`command ${++this.asked}`, command, env), { stdout: [], stderr: [], done });
+    this.commands.set(this.run(`command ${++this.commandCount}`, command, env), {
+      stdout: [],
+      stderr: [],
+      done,
+    });
   }
 
   kill(): boolean {
-    const was = this.alive;
+    const wasAlive = this.alive;
     this.expected = 0;
     for (const running of [...this.host.running]) this.host.end(running);
-    return was;
+    return wasAlive;
   }
 
   printed(name: string): string {
@@ -125,7 +129,7 @@ export class SimulatedServers implements NodeServers {
     if (script === null)
       throw new Error(`${command[0]} is no Node program, and the simulator runs only those`);
     const { home } = this.site;
-    // A program in the text of a command (`node -e`) gets a file, whose name stacks show.
+    // Inline source (`node -e`) is written to a file, whose name appears in stacks.
     const file = resolve(folder, script.text === undefined ? script.file : `[${name}]`);
     if (script.text !== undefined) placeFile(this.host.files, file, script.text);
     return this.host.run({ file, args: script.args, cwd: folder, env: { HOME: home, TMPDIR: home, ...env } });

@@ -1,18 +1,20 @@
-/** A message between threads: a copy in the host's realm, and the objects for which it has marks. */
+/** A message between threads: a clone in the host's realm, and the parts that its placeholders refer to. */
 export interface Message {
   readonly data: unknown;
   readonly parts: readonly MessagePart[];
 }
 
-/** An object that has to be made anew in the thread that receives it. */
+/** An object that the receiving thread must recreate. */
 export type MessagePart =
   | { readonly kind: 'port'; readonly end: PortEnd }
-  /** An object of Node's library, such as a `Blob`; `maker` names the module and class that make it from `state`. */
+  /**
+   * An object of Node's library, such as a `Blob`. `maker` names the module and class that recreate it from `state`.
+   */
   | { readonly kind: 'object'; readonly maker: string; readonly state: Message }
   /** A native object, which threads can share. */
   | { readonly kind: 'native'; readonly object: object };
 
-/** The `MessagePort` that stands for an end in one of the threads. */
+/** The `MessagePort` that currently holds a channel end. */
 export interface PortHolder {
   /** Called for each new message. */
   onPosted(): void;
@@ -20,12 +22,12 @@ export interface PortHolder {
   onOtherClosed(): void;
 }
 
-/** One end of a channel between threads. It can go from one thread to another, with all messages that wait. */
+/** One end of a channel between threads. It can be transferred to another thread, with its queued messages. */
 export class PortEnd {
   readonly queue: Message[] = [];
   holder: PortHolder | null = null;
   isClosed = false;
-  /** Whether it belongs to a `BroadcastChannel`, which goes on when one of its ends is closed. */
+  /** Whether it belongs to a `BroadcastChannel`, which stays open when one of its ends closes. */
   readonly isOfGroup: boolean;
   private readonly others: Set<PortEnd>;
 
@@ -45,7 +47,7 @@ export class PortEnd {
     return !this.isOfGroup && this.others.size === 0;
   }
 
-  /** Adds an end to a `BroadcastChannel` with these ends. */
+  /** Creates an end and adds it to the ends of a `BroadcastChannel`. */
   static joining(group: Set<PortEnd>): PortEnd {
     for (const other of group) if (other.isClosed) group.delete(other);
     const end = new PortEnd(group, true);

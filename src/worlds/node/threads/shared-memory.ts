@@ -2,43 +2,46 @@ import { trueDuration } from '../../../core/faults/clock.ts';
 import type { Owner } from '../bindings/owner.ts';
 import type { AtomicsSources } from '../realm/atomics.ts';
 
-/** A thread that waits at a place in shared memory. */
+/** A thread that waits on an address in shared memory. */
 interface Waiter {
   readonly memory: SharedArrayBuffer;
   readonly byte: number;
   wake(): void;
 }
 
-/** Threads that wait, in the order in which they came. All simulated threads run in one thread of the host. */
+/** The waiting threads, in arrival order. One set suffices, since all simulated threads run in one real thread. */
 const waiters = new Set<Waiter>();
 
-/** Virtual time that a thread gives others when it spins. */
-const SPIN = 10_000;
+/** Virtual time for which a spinning thread yields. */
+const SPIN_YIELD_NS = 10_000;
 
-/** Time from a notification until a promise of `Atomics.waitAsync` settles. */
-const WAKE = 1_000;
+/** Delay from a notification until an `Atomics.waitAsync` promise settles. */
+const WAKE_DELAY_NS = 1_000;
 
-/** Whether two objects stand for the same memory, which each realm has as an object of its own. No other thread can see the byte change. */
+/**
+ * Whether two buffers share their memory; each realm has its own object for it. The test writes a byte through one
+ * buffer and reads it through the other. It restores the byte before any other thread can run.
+ */
 function isSame(a: SharedArrayBuffer, b: SharedArrayBuffer): boolean {
   if (a === b) return true;
   if (a.byteLength !== b.byteLength || a.byteLength === 0) return false;
-  const here = new Uint8Array(a);
-  const there = new Uint8Array(b);
-  const before = here[0]!;
+  const viewOfA = new Uint8Array(a);
+  const viewOfB = new Uint8Array(b);
+  const before = viewOfA[0]!;
   try {
     return [before ^ 1, before ^ 2].every((value) => {
-      here[0] = value;
-      return there[0] === value;
+      viewOfA[0] = value;
+      return viewOfB[0] === value;
     });
   } finally {
-    here[0] = before;
+    viewOfA[0] = before;
   }
 }
 
-/** `Atomics` of one thread, in the virtual time of its machine. */
+/** Implements `Atomics` for one thread, in its machine's virtual time. */
 export function atomicsOf(owner: Owner): AtomicsSources {
   const { kernel } = owner;
-  /** Calls `act` after so many ms by the machine's clock, counted from where the thread is now. */
+  /** Calls `act` after `ms` on the machine's clock, counted from the thread's current time. */
   const after = (ms: number, act: () => void) => {
     if (ms === Number.POSITIVE_INFINITY) return;
     const from = Math.max(kernel.now, owner.clock.busyUntil);
@@ -65,10 +68,13 @@ export function atomicsOf(owner: Owner): AtomicsSources {
     waitLater(memory, byte, ms, done) {
       const settle = (woken: boolean) => {
         owner.handles.delete(waiter);
-        if (waiters.delete(waiter)) kernel.at(kernel.now + WAKE, () => owner.enter(() => done(woken)));
+        if (waiters.delete(waiter))
+          kernel.at(kernel.now + WAKE_DELAY_NS, () => owner.enter(() => done(woken)));
       };
       const waiter = {
-        ...{ memory, byte, keepsAlive: false },
+        memory,
+        byte,
+        keepsAlive: false,
         wake: () => settle(true),
         abandon: () => void waiters.delete(waiter),
       };
@@ -89,7 +95,7 @@ export function atomicsOf(owner: Owner): AtomicsSources {
     pause() {
       if (owner.group.lastThread === 0) return;
       let isOver = false;
-      kernel.at(Math.max(kernel.now, owner.clock.busyUntil) + SPIN, () => {
+      kernel.at(Math.max(kernel.now, owner.clock.busyUntil) + SPIN_YIELD_NS, () => {
         isOver = true;
       });
       owner.block('a loop over shared memory', () => isOver);

@@ -1,26 +1,26 @@
 import type { PortEnd } from './port-end.ts';
 
-/** A thread of a process besides its first. */
+/** A worker thread of a process. */
 export interface Thread {
   kill(): void;
   pause(): void;
   resume(): void;
-  /** Sets its timers anew after the machine's clock has changed its rate. */
+  /** Re-arms its timers after the rate of the machine's clock has changed. */
   retime(): void;
 }
 
 /** State that the threads of a process share. */
 export class ThreadGroup {
-  /** Working folder. */
+  /** The working directory. */
   cwd: string;
-  /** Number of the newest thread; the first thread has 0. */
+  /** ID of the newest thread. The main thread is 0. */
   lastThread = 0;
-  /** Threads that run, without the first. */
+  /** The running worker threads. */
   readonly threads = new Set<Thread>();
-  /** Ends of each `BroadcastChannel`, by its name. */
+  /** The ends of each `BroadcastChannel`, keyed by name. */
   readonly channels = new Map<string, Set<PortEnd>>();
 
-  /** Ends the process, whose program needs what the simulator can't do. */
+  /** Ends the process because it needs the unsupported feature `what`. */
   readonly refuse: (what: string) => void;
 
   constructor(cwd: string, refuse: (what: string) => void) {
@@ -34,10 +34,10 @@ export interface ThreadToRun {
   readonly id: number;
   readonly name: string;
   readonly group: ThreadGroup;
-  /** End of the channel to the thread that starts it, which sends it its program. */
+  /** The thread's end of the channel to its parent, over which it receives its program. */
   readonly port: PortEnd;
   /** `resourceLimits`, in Node's order. */
   readonly limits: Float64Array;
-  /** `process.env` of that thread, if both use the same. */
+  /** The parent's `process.env`, if it is shared. */
   readonly sharedEnv: object | undefined;
 }

@@ -4,7 +4,7 @@ import { ARCHITECTURE, chooseManifest, type Descriptor, readManifest } from '../
 import { type Blob, openBlob, readBlob } from './blob.ts';
 import { type ArchivedFiles, openFiles } from './files.ts';
 
-/** An image in an archive, with the names that it has there. */
+/** An image in an archive, with the names that the archive gives it. */
 export interface ArchivedImage extends PackedImage {
   readonly names: readonly string[];
 }
@@ -16,18 +16,19 @@ interface SavedImage {
   readonly Layers: readonly string[];
 }
 
-/** Names that tools give to the images of an OCI layout. */
-const NAMES = ['io.containerd.image.name', 'org.opencontainers.image.ref.name'] as const;
+/** The annotations in which tools store the image names of an OCI layout. */
+const NAME_ANNOTATIONS = ['io.containerd.image.name', 'org.opencontainers.image.ref.name'] as const;
 
 /**
- * Reads the images of an archive: of `docker save` or `podman save`, or in the layout of OCI, as a folder or a tar archive, which may be compressed.
- * A tar archive without either is taken for the files of a system, as `docker export` writes them. `scratch`: path for a file that holds it decompressed. Throws an `Error` for anything else.
+ * Reads the images in a directory or a tar archive, which may be compressed. It accepts the formats of `docker save`
+ * and `podman save`, and the OCI layout. Any other tar archive is treated as a root file system, as `docker export`
+ * writes it. `scratch` is a path for the decompressed archive. Throws for anything else.
  */
 export async function readArchive(path: string, scratch: string): Promise<readonly ArchivedImage[]> {
   const files = await openFiles(path, scratch);
   const manifest = files.find('manifest.json');
   const saved: unknown = manifest && JSON.parse(readBlob(manifest).toString());
-  // Web pages have a file of this name, too, and may lie in the root of a system.
+  // Check the shape, because a root file system may contain a web app's manifest.json.
   if (areSaved(saved))
     return saved.map(({ Config, RepoTags, Layers }) => ({
       names: RepoTags ?? [],
@@ -42,7 +43,7 @@ export async function readArchive(path: string, scratch: string): Promise<readon
     );
   const list = readManifest(readBlob(index));
   if (!('manifests' in list)) throw new Error('its index.json names no images');
-  // Those for several platforms stand under one name; a build may stand there once for each.
+  // Group by name: a multi-platform image may be listed once per platform.
   const names = new Set(list.manifests.map((one) => JSON.stringify(namesOf(one))));
   return [...names].map((name) => {
     const manifests = list.manifests.filter((one) => JSON.stringify(namesOf(one)) === name);
@@ -54,7 +55,7 @@ function areSaved(value: unknown): value is readonly SavedImage[] {
   return Array.isArray(value) && value.every((one) => one?.Config !== undefined && Array.isArray(one.Layers));
 }
 
-/** An image without settings, of the files of a system. */
+/** Wraps a root file system as an image with an empty configuration. */
 async function imageOf(layer: Blob): Promise<ArchivedImage> {
   const rootfs = { type: 'layers', diff_ids: [await digestOfStream(openBlob(layer))] };
   const config = { architecture: ARCHITECTURE, os: 'linux', config: {}, rootfs };
@@ -62,8 +63,8 @@ async function imageOf(layer: Blob): Promise<ArchivedImage> {
 }
 
 function namesOf({ annotations = {} }: Descriptor): string[] {
-  const [name] = NAMES.flatMap((key) => annotations[key] ?? []);
-  // Many write the tag alone.
+  const [name] = NAME_ANNOTATIONS.flatMap((key) => annotations[key] ?? []);
+  // Many tools store only the tag, which is not a usable name.
   return name !== undefined && /[/:]/.test(name) ? [name] : [];
 }
 

@@ -5,23 +5,23 @@ import zlib from 'node:zlib';
 import { UsageError } from '../../../../core/errors/usage-error.ts';
 import { isZstdMagic, zstdFrames } from './zstd-frames.ts';
 
-/** Part of a file on disk: a layer by itself, or within an archive. */
+/** A byte range of a file, such as a standalone layer or a layer inside an archive. */
 export interface Blob {
   readonly file: string;
   readonly at: number;
   readonly size: number;
 }
 
-/** Longest manifest, list or configuration, as registries have it. */
+/** Maximum size of a manifest, index or configuration, matching the limit of registries. */
 export const LARGEST_TEXT = 4 * 2 ** 20;
 
-/** Most that an image may unpack to: a small archive can hold any number of zeros. */
+/** Maximum unpacked size of an image, as a guard against decompression bombs. */
 const MAX_BYTES = 64 * 2 ** 30;
 
-/** Bytes that are read at once. */
+/** Read size in bytes. */
 const CHUNK = 2 ** 18;
 
-/** Reads a blob, decompressed if need be. */
+/** Streams a blob, decompressing it if needed. */
 export function openBlob(blob: Blob): AsyncIterable<Buffer> {
   if (blob.size === 0) return Readable.from([]);
   const compression = compressionOf(blob);
@@ -33,20 +33,20 @@ function streamOf({ file, at, size }: Blob): Readable {
   return createReadStream(file, { start: at, end: at + size - 1, highWaterMark: CHUNK });
 }
 
-/** Creates a filter that lets streams pass until they have more than `most` bytes in all; then they end with an `Error`. */
-export function limitBytes(most = MAX_BYTES): (parts: AsyncIterable<Buffer>) => AsyncGenerator<Buffer> {
+/** Creates a filter that passes streams through, and throws once their combined size exceeds `maxBytes`. */
+export function limitBytes(maxBytes = MAX_BYTES): (parts: AsyncIterable<Buffer>) => AsyncGenerator<Buffer> {
   let bytes = 0;
   return async function* (parts) {
     for await (const part of parts) {
       bytes += part.length;
-      if (bytes > most)
-        throw new Error(`it unpacks to more than ${most / 2 ** 30} GiB, the most that Momus takes`);
+      if (bytes > maxBytes)
+        throw new Error(`it unpacks to more than ${maxBytes / 2 ** 30} GiB, the most that Momus takes`);
       yield part;
     }
   };
 }
 
-/** All bytes of a small blob. */
+/** Reads a small blob into memory. */
 export function readBlob({ file, at, size }: Blob): Buffer {
   if (size > LARGEST_TEXT) throw new Error(`a description of ${size} bytes is too long`);
   const bytes = Buffer.alloc(size);
@@ -59,7 +59,7 @@ export function readBlob({ file, at, size }: Blob): Buffer {
   return bytes;
 }
 
-/** How a blob is compressed, by its first bytes: names and media types are not always right. */
+/** Detects a blob's compression from its first bytes, since names and media types can be wrong. */
 export function compressionOf({ file, at, size }: Blob): 'gzip' | 'zstd' | null {
   if (size < 4) return null;
   const start = readBlob({ file, at, size: 4 });
@@ -67,12 +67,12 @@ export function compressionOf({ file, at, size }: Blob): 'gzip' | 'zstd' | null 
   return isZstdMagic(start.readUInt32LE()) ? 'zstd' : null;
 }
 
-/** An error of either reaches the reader. */
+/** Pipes a stream through a decoder, so that errors of both reach the reader. */
 function through(stream: Readable, decoder: Transform): AsyncIterable<Buffer> {
   return pipeline(stream, decoder, () => {});
 }
 
-/** By Node itself since 22.15, else by the program. */
+/** Decompresses with Node's zstd support (22.15 and later), or else with the `zstd` program. */
 async function* unzstd(blob: Blob): AsyncGenerator<Buffer> {
   const { file, at, size } = blob;
   const { createZstdDecompress } = zlib as { readonly createZstdDecompress?: () => Transform };
@@ -98,7 +98,7 @@ async function* zstdProgram(stream: Readable): AsyncGenerator<Buffer> {
     program.once('close', resolve);
   });
   ended.catch(() => {});
-  // It says itself what is wrong.
+  // Ignore write errors: zstd prints the cause, and its exit status is checked below.
   program.stdin.on('error', () => {});
   stream.pipe(program.stdin);
   try {

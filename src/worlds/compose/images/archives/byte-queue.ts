@@ -1,6 +1,6 @@
-/** Bytes of a stream, taken in pieces of any length. */
+/** Reads a byte stream in pieces of any length. */
 export class ByteQueue {
-  /** Bytes taken so far. */
+  /** Number of bytes consumed so far. */
   taken = 0;
   private readonly source: AsyncIterator<Buffer>;
   private rest: Buffer = Buffer.alloc(0);
@@ -9,7 +9,7 @@ export class ByteQueue {
     this.source = source[Symbol.asyncIterator]();
   }
 
-  /** The next bytes, at most `length`; empty at the end. */
+  /** Reads up to `length` bytes. Returns an empty buffer at the end of the stream. */
   async some(length: number): Promise<Buffer> {
     while (this.rest.length === 0) {
       const { done, value } = await this.source.next();
@@ -22,7 +22,7 @@ export class ByteQueue {
     return part;
   }
 
-  /** Exactly so many bytes; undefined at the end. */
+  /** Reads exactly `length` bytes. Returns undefined at the end of the stream, and throws on a partial read. */
   async exactly(length: number): Promise<Buffer | undefined> {
     const parts: Buffer[] = [];
     for (let missing = length; missing > 0; ) {
@@ -37,7 +37,7 @@ export class ByteQueue {
     return parts.length === 1 ? parts[0] : Buffer.concat(parts);
   }
 
-  /** So many bytes as they come. */
+  /** Yields the next `length` bytes as they arrive. */
   async *pass(length: number): AsyncGenerator<Buffer> {
     for (let missing = length; missing > 0; ) {
       const part = await this.some(missing);
@@ -47,7 +47,7 @@ export class ByteQueue {
     }
   }
 
-  /** Ends the stream, wherever it is. */
+  /** Closes the stream, even if it has unread data. */
   async close(): Promise<void> {
     await this.source.return?.();
   }

@@ -4,15 +4,15 @@ import { pipeline } from 'node:stream/promises';
 import { type Blob, compressionOf, limitBytes, openBlob } from './blob.ts';
 import { readTar } from './tar.ts';
 
-/** Files of an archive, packed or not. */
+/** The files of an image archive, which is a tar file or a directory. */
 export interface ArchivedFiles {
-  /** undefined: there is no such file. */
+  /** Returns undefined if there is no such file. */
   find(name: string): Blob | undefined;
-  /** The tar archive itself, decompressed; null: they lie in a folder. */
+  /** The decompressed tar archive itself, or null for a directory. */
   readonly whole: Blob | null;
 }
 
-/** Opens a folder, or a tar archive, which is decompressed into the file `unpacked` if need be. */
+/** Opens a directory or a tar archive. A compressed archive is first decompressed to the file `unpacked`. */
 export async function openFiles(path: string, unpacked: string): Promise<ArchivedFiles> {
   if (statSync(path).isDirectory()) return { find: (name) => inFolder(path, name), whole: null };
   const whole = { file: path, at: 0, size: statSync(path).size };
@@ -22,13 +22,15 @@ export async function openFiles(path: string, unpacked: string): Promise<Archive
 }
 
 function inFolder(folder: string, name: string): Blob | undefined {
-  // Names come from the archive.
+  // The name comes from the archive, so keep it from escaping the directory.
   const file = join(folder, posix.normalize(`/${name}`));
   const found = statSync(file, { throwIfNoEntry: false });
   return found?.isFile() ? { file, at: 0, size: found.size } : undefined;
 }
 
-/** Finds the files of an archive where they stand. `docker save` links layers that several images share. */
+/**
+ * Indexes the files of a tar archive by offset. Follows links, which `docker save` uses for layers that images share.
+ */
 async function indexOf(file: string): Promise<ArchivedFiles> {
   const files = new Map<string, Blob | string>();
   for await (const { name, type, target, at, size } of readTar(createReadStream(file))) {
@@ -42,7 +44,7 @@ async function indexOf(file: string): Promise<ArchivedFiles> {
     find(name) {
       const found = files.get(posix.normalize(name));
       const target = typeof found === 'string' ? files.get(found) : found;
-      // No tool links to a link.
+      // No tool writes links to links, so one level is enough.
       return typeof target === 'string' ? undefined : target;
     },
   };

@@ -7,36 +7,45 @@ export interface TarEntry {
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
-  /** s since 1970. */
+  /** Modification time in seconds since the epoch. */
   readonly mtime: number;
   readonly size: number;
-  /** Where a link leads. */
+  /** The target, if this is a link. */
   readonly target: string;
-  /** Extended attributes (xattr(7)), by their names. */
+  /** Extended attributes (xattr(7)), keyed by name. */
   readonly attributes: ReadonlyMap<string, Buffer>;
-  /** Where its content begins in the archive. */
+  /** Offset of the content in the archive. */
   readonly at: number;
-  /** Its content, to be read before the next entry is asked for, or not at all. */
+  /** Streams the content. It can be read only before the next entry is requested. */
   content(): AsyncIterable<Buffer>;
 }
 
 const BLOCK = 512;
 
-/** Longest header of names and attributes: the kernel permits paths of 4 KiB and attributes of 64 KiB. */
-const LONGEST_HEADER = 4 * 1024 * 1024;
+/** Maximum size of an extended header. The kernel allows paths of 4 KiB and attributes of 64 KiB. */
+const MAX_HEADER_BYTES = 4 * 1024 * 1024;
 
 const TYPES: Readonly<Record<string, TarEntry['type']>> = {
-  ...{ '\0': 'file', '0': 'file', '7': 'file', '1': 'link', '2': 'symlink' },
-  ...{ '3': 'device', '4': 'device', '5': 'folder', '6': 'fifo' },
+  '\0': 'file',
+  '0': 'file',
+  '7': 'file',
+  '1': 'link',
+  '2': 'symlink',
+  '3': 'device',
+  '4': 'device',
+  '5': 'folder',
+  '6': 'fifo',
 };
 
 /** Records of extended headers, whose values may be binary. */
 type Records = Map<string, Buffer>;
 
 /**
- * Reads a tar archive in the formats of POSIX (ustar, pax) and GNU, to the end of its stream. Momus reads it itself because a layer is more than
- * its files: the packages of npm give up the binary attributes in which Linux keeps capabilities, or take entries that they don't know for files.
- * Throws an `Error` for what is damaged or unknown.
+ * Reads a tar archive in POSIX (ustar, pax) or GNU format, to the end of its stream. Throws on corrupt or unsupported
+ * input.
+ *
+ * Momus has its own reader because the npm packages drop the binary attributes that hold Linux capabilities, or treat
+ * unknown entry types as files.
  */
 export async function* readTar(stream: AsyncIterable<Buffer>): AsyncGenerator<TarEntry> {
   const bytes = new ByteQueue(stream);
@@ -48,33 +57,33 @@ export async function* readTar(stream: AsyncIterable<Buffer>): AsyncGenerator<Ta
 }
 
 async function* entriesIn(bytes: ByteQueue): AsyncGenerator<TarEntry> {
-  const all: Records = new Map();
-  let own: Records = new Map();
+  const globalRecords: Records = new Map();
+  let entryRecords: Records = new Map();
   for (;;) {
     const header = await bytes.exactly(BLOCK);
     if (header === undefined || header.every((byte) => byte === 0)) break;
     checkSum(header);
     const type = String.fromCharCode(header[156]!);
-    const records = new Map([...all, ...own]);
-    // Some archives note the size of its file with a link, which has no content.
+    const records = new Map([...globalRecords, ...entryRecords]);
+    // Some archives record the target's size for a link, which has no content.
     const size = '123456'.includes(type) ? 0 : Number(records.get('size') ?? numberAt(header, 124, 12));
     if (!Number.isSafeInteger(size) || size < 0) throw new Error('an entry has no valid size');
     const padding = (BLOCK - (size % BLOCK)) % BLOCK;
     if ('xgLK'.includes(type)) {
-      if (size > LONGEST_HEADER) throw new Error(`a header of ${size} bytes is too long`);
+      if (size > MAX_HEADER_BYTES) throw new Error(`a header of ${size} bytes is too long`);
       const text = (await bytes.exactly(size)) ?? Buffer.alloc(0);
       await bytes.exactly(padding);
-      if (type === 'g') readRecords(text, all);
-      else if (type === 'x') readRecords(text, own);
-      else own.set(type === 'L' ? 'path' : 'linkpath', text.subarray(0, endOf(text)));
+      if (type === 'g') readRecords(text, globalRecords);
+      else if (type === 'x') readRecords(text, entryRecords);
+      else entryRecords.set(type === 'L' ? 'path' : 'linkpath', text.subarray(0, endOf(text)));
       continue;
     }
-    own = new Map();
+    entryRecords = new Map();
     const at = bytes.taken;
     yield { ...entryOf(header, type, records), size, at, content: () => bytes.pass(size) };
     for await (const _ of bytes.pass(at + size + padding - bytes.taken));
   }
-  // The digest of an archive is over all of it.
+  // Drain the stream, because the archive's digest covers all of it.
   while ((await bytes.some(BLOCK * BLOCK)).length > 0);
 }
 
@@ -88,7 +97,7 @@ function entryOf(header: Buffer, flag: string, records: Records) {
     Number(records.get(key) ?? numberAt(header, at, length));
   return {
     name,
-    // In the oldest format a folder is a file with such a name.
+    // In the oldest format, a directory is a file whose name ends in a slash.
     type: type === 'file' && name.endsWith('/') ? 'folder' : type,
     mode: numberAt(header, 100, 8) & 0o7777,
     uid: numberOf('uid', 108, 8),
@@ -106,7 +115,7 @@ function entryOf(header: Buffer, flag: string, records: Records) {
 
 function shortName(header: Buffer): string {
   const name = textAt(header, 0, 100);
-  // GNU's own format has times where POSIX has the beginning of a long name.
+  // GNU format stores timestamps where POSIX stores the prefix of a long name.
   const prefix = header.toString('latin1', 257, 263) === 'ustar\0' ? textAt(header, 345, 155) : '';
   return prefix === '' ? name : `${prefix}/${name}`;
 }
@@ -124,7 +133,7 @@ function readRecords(text: Buffer, into: Records): void {
   }
 }
 
-/** A number in octal digits, or where it is too large for them in binary. */
+/** Reads a numeric field: octal digits, or base-256 for values that do not fit. */
 function numberAt(header: Buffer, at: number, length: number): number {
   const first = header[at]!;
   if (first < 0x80) return Number.parseInt(textAt(header, at, length).trim() || '0', 8);
@@ -144,7 +153,7 @@ function endOf(text: Buffer): number {
 }
 
 function checkSum(header: Buffer): void {
-  // The field of the sum counts as spaces.
+  // The checksum field itself counts as spaces.
   const sum = header.reduce((total, byte, i) => total + (i >= 148 && i < 156 ? 0x20 : byte), 0);
   if (sum !== numberAt(header, 148, 8)) throw new Error('it is no tar archive, or damaged');
 }

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { DOCKER_HUB, parseReference } from '../reference.ts';
 import { type Engine, runClient } from './engine.ts';
 
-/** Begins the note that containerd keeps with a part of an image that a registry has sent. */
+/** The prefix of the label that containerd puts on content pulled from a registry. */
 const FROM_REGISTRY = 'containerd.io/distribution.source.';
 
-/** containerd by itself, through its own client, which builds nothing and wants whole names. */
+/** Plain containerd, through its client `ctr`, which cannot build images and needs fully qualified names. */
 export function containerd(version: string): Engine {
   const run = (...args: readonly string[]) => runClient('ctr', args);
   return {
@@ -13,25 +13,25 @@ export function containerd(version: string): Engine {
     version,
     async find(name) {
       if (name.startsWith('sha256:')) return undefined;
-      const lines = await run('images', 'list', `name==${JSON.stringify(wholeName(name))}`);
+      const lines = await run('images', 'list', `name==${JSON.stringify(qualifiedName(name))}`);
       const [digest] = /sha256:[0-9a-f]{64}/.exec(lines) ?? [];
       if (digest === undefined) return undefined;
-      const notes = await run('content', 'list', `digest==${digest}`);
-      const digests = notes.includes(FROM_REGISTRY) ? [`${parseReference(name).short}@${digest}`] : [];
+      const labels = await run('content', 'list', `digest==${digest}`);
+      const digests = labels.includes(FROM_REGISTRY) ? [`${parseReference(name).short}@${digest}`] : [];
       return { name, id: digest.slice('sha256:'.length), digests };
     },
-    pull: async (name) => void (await run('images', 'pull', wholeName(name))),
-    save: async ({ name }, file) => void (await run('images', 'export', file, wholeName(name))),
+    pull: async (name) => void (await run('images', 'pull', qualifiedName(name))),
+    save: async ({ name }, file) => void (await run('images', 'export', file, qualifiedName(name))),
     build: null,
   };
 }
 
-/** Whether containerd runs here, or how to reach it was said: its client would wait for it. */
+/** Whether containerd's socket exists. Without it, `ctr` would block. */
 export function hasContainerd(): boolean {
   return existsSync(process.env.CONTAINERD_ADDRESS || '/run/containerd/containerd.sock');
 }
 
-function wholeName(name: string): string {
+function qualifiedName(name: string): string {
   const { registry, repository, tag, digest } = parseReference(name);
   const host = registry === DOCKER_HUB ? 'docker.io' : registry;
   return `${host}/${repository}${tag === null ? '' : `:${tag}`}${digest === null ? '' : `@${digest}`}`;

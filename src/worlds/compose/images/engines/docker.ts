@@ -4,10 +4,13 @@ import { join } from 'node:path';
 import { removeTree } from '../../../../core/runtime/remove.ts';
 import { type Engine, type HeldImage, runClient } from './engine.ts';
 
-/** Leaves out the notes on how an image was built: with the time in them an unchanged image would have another digest each time. */
+/**
+ * Disables build attestations. They contain a timestamp, which would give an unchanged image a new digest on every
+ * build.
+ */
 const SAME_DIGEST = { BUILDX_NO_DEFAULT_ATTESTATIONS: '1' };
 
-/** An engine whose client takes the commands of Docker's. */
+/** An engine whose client is compatible with Docker's command line. */
 export function dockerLike(client: 'docker' | 'podman' | 'nerdctl', version: string): Engine {
   const run = (...args: readonly string[]) => runClient(client, args);
   return {
@@ -29,7 +32,10 @@ export function dockerLike(client: 'docker' | 'podman' | 'nerdctl', version: str
   };
 }
 
-/** Puts a Dockerfile into a file for a while. Podman reads its input by opening /dev/stdin, which fails for the sockets that Node makes as pipes. */
+/**
+ * Writes a Dockerfile to a temporary file for `use`. Podman reads its input by opening /dev/stdin, which fails for the
+ * sockets that Node uses as pipes.
+ */
 async function inFile(text: string, use: (file: string) => Promise<unknown>): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'momus-build-'));
   try {

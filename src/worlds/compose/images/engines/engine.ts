@@ -1,43 +1,43 @@
 import { type ExecaError, execa } from 'execa';
 import { lastLines } from '../../../servers/last-words.ts';
 
-/** A container engine: it builds, pulls and holds images, and runs nothing. Its methods reject with an `EngineError`. */
+/** A container engine, used only to build, pull and store images. Its methods reject with an `EngineError`. */
 export interface Engine {
   readonly client: string;
-  /** Of the engine itself, not of its client. */
+  /** The version of the engine, not of its client. */
   readonly version: string;
-  /** The image that it has under a name; undefined: none. */
+  /** Looks up an image by name. Returns undefined if the engine does not have it. */
   find(name: string): Promise<HeldImage | undefined>;
   pull(name: string): Promise<void>;
-  /** Writes an image that it has into an archive. */
+  /** Exports an image to an archive. */
   save(image: HeldImage, file: string): Promise<void>;
-  /** Builds an image by a Dockerfile; null: it can't. `flags` are those of `docker build`. */
+  /** Builds an image from a Dockerfile, with the flags of `docker build`. Null if the engine cannot build. */
   readonly build: ((name: string, flags: readonly string[], input?: string) => Promise<void>) | null;
 }
 
 export interface HeldImage {
-  /** Its digest without `sha256:`, by which the engine knows it. */
+  /** The engine's image ID, without `sha256:`. */
   readonly id: string;
-  /** Names with digests under which registries have it: `postgres@sha256:...` */
+  /** The image's registry digests, such as `postgres@sha256:...`. */
   readonly digests: readonly string[];
-  /** The name by which the engine was asked for it. */
+  /** The name under which it was looked up. */
   readonly name: string;
 }
 
-/** A request that an engine refused, with the end of its message. */
+/** A failed engine command. The message is the end of its output. */
 export class EngineError extends Error {}
 
 const LAST_LINES = 8;
 
 interface ClientOptions {
   readonly input?: string | undefined;
-  /** ms; default: none. */
+  /** Timeout in ms. Default: none. */
   readonly timeout?: number;
-  /** Variables besides those of this process. */
+  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** Runs a command of a client and gives its output. Rejects with an `EngineError`. */
+/** Runs a client command and returns its output. Rejects with an `EngineError`. */
 export async function runClient(
   client: string,
   args: readonly string[],

@@ -5,7 +5,7 @@ import type { ProcessDeployment } from '../../../../core/world/process-deploymen
 import { randomOf } from '../../../../core/world/random.ts';
 import type { ControlTask } from './protocol.ts';
 
-/** Clients of a run, by the numbers that the simulation gives them. */
+/** The clients of a run, keyed by the numbers that the simulation assigns. */
 export class Clients {
   private readonly deployment: ProcessDeployment;
   private readonly task: ControlTask;

@@ -21,7 +21,7 @@ export async function deployedFor(task: ControlTask): Promise<ProcessDeployment>
   } as never) as ProcessDeployment;
 }
 
-/** Finds a system among the exports of a module, by its name. */
+/** Finds a system by name among a module's exports. */
 function systemIn(exports: Exports, name: string): System | undefined {
   const all = Object.values(exports) as (Partial<System> | null | undefined)[];
   return all.find((one) => one?.name === name && typeof one.deploy === 'function') as System | undefined;

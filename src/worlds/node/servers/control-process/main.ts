@@ -19,12 +19,12 @@ import type { ControlCalls, ControlTask, Done, EndedServer, SimulationCalls } fr
 import { RemoteProcesses } from './remote-processes.ts';
 
 /**
- * Program of the control machine. The functions of a system that start, watch and call its servers run here, in virtual time and
- * with Node's real library.
+ * The program of the control machine. A system's functions that start, monitor and call its servers run here, in
+ * virtual time and with Node's real library.
  */
 
-/** Interval at which nodes are polled for leaders, ms. */
-const ASK_LEADERS_EVERY = 250;
+/** Interval for polling the nodes for leaders. */
+const LEADER_POLL_MS = 250;
 
 const { simulation } = createRequire(import.meta.url)('momus/simulation') as {
   readonly simulation: SimulationCalls;
@@ -34,7 +34,7 @@ const deployment = await deployedFor(task);
 writeFiles(deployment, task.nodes);
 simulation.ready(controlCalls(deployment));
 process.on('uncaughtException', (error) => {
-  // A system that has its own handler decides for itself.
+  // If the system has installed its own handler, leave the error to it.
   if (process.listenerCount('uncaughtException') === 1)
     simulation.report(JSON.stringify({ f: CLIENT_ERROR, value: thrownBy(error) }));
 });
@@ -60,13 +60,13 @@ function controlCalls(deployment: ProcessDeployment): ControlCalls {
       answer(done, async () => {
         await cluster.bootstrap();
         if (task.watchesLeaders && deployment.leads !== undefined)
-          endWatch = every(ASK_LEADERS_EVERY, async () =>
+          endWatch = every(LEADER_POLL_MS, async () =>
             simulation.leads(JSON.stringify(await cluster.leaders())),
           );
       }),
     recover: (done) =>
       answer(done, async () => {
-        // After the last fault nothing aims at leaders.
+        // Leaders no longer matter once the faults have ended.
         endWatch();
         operator?.wantAll();
         if (maintainer.isBusy) await maintainer.finish();

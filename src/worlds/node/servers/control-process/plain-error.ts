@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import type { PlainError } from './protocol.ts';
 
-/** Causes of causes that are kept. */
+/** Maximum length of the `cause` chain that is kept. */
 const MAX_CAUSES = 3;
 
 /** Converts anything thrown to plain data, which can cross into another realm. */

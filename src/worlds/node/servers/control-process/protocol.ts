@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../../core/faults/fault.ts';
 import type { NodeSite } from '../../../../core/world/process-deployment.ts';
 
-/** Task of the control process, as plain data. */
+/** The configuration of the control process, as plain data. */
 export interface ControlTask {
   /** Absolute path of the module that declares the system. */
   readonly module: string;
@@ -12,13 +12,13 @@ export interface ControlTask {
   readonly nodes: readonly NodeSite[];
   /** Whether to poll the nodes for leaders. */
   readonly watchesLeaders: boolean;
-  /** Whether nodes leave the cluster and join it again. */
+  /** Whether nodes leave and rejoin the cluster. */
   readonly changesMembers: boolean;
-  /** Seed of the clients' random numbers. */
+  /** Seed for the clients' random numbers. */
   readonly seed: string;
-  /** Time limit of an operation, ns. */
+  /** Timeout of an operation, in ns. */
   readonly timeout: number;
-  /** As in the semantics of the run. */
+  /** This field and the following are copied from the run's `Semantics`. */
   readonly ignoresStackTraces: boolean;
   readonly legacyClients: boolean;
   readonly legacyOperations: boolean;
@@ -26,7 +26,7 @@ export interface ControlTask {
   readonly unlimitedWork: boolean;
 }
 
-/** An error as plain data, to cross from one realm to another. */
+/** An error as plain data, which can cross realms. */
 export interface PlainError {
   readonly name: string;
   readonly message: string;
@@ -34,38 +34,38 @@ export interface PlainError {
   readonly cause?: PlainError | undefined;
 }
 
-/** Callback of a call: gets the JSON of a `PlainError`, or null and the JSON of the answer. */
+/** The callback of a call. It receives a JSON `PlainError`, or null and the JSON result. */
 export type Done = (error: string | null, answer?: string) => void;
 
 /**
- * Functions of the simulation that the control process calls. Arguments and answers are strings, booleans or functions, since
- * objects and promises belong to the realm that made them.
+ * The simulation's functions that the control process calls. Arguments and results are strings, booleans or functions,
+ * since objects and promises belong to the realm that created them.
  */
 export interface SimulationCalls {
-  /** JSON of a `ControlTask`. */
+  /** A `ControlTask` as JSON. */
   readonly task: string;
-  /** To be called once the system is loaded. */
+  /** Call once the system has loaded. */
   ready(control: ControlCalls): void;
-  /** Writes a file below a node's home and syncs it. */
+  /** Writes and syncs a file under a node's home directory. */
   write(node: NodeId, path: string, content: string): void;
-  /** Starts processes, given as the JSON of a list of `ServerProcess`. */
+  /** Starts processes, given as a JSON list of `ServerProcess`. */
   start(node: NodeId, processes: string): void;
   kill(node: NodeId): boolean;
   /** Sends SIGTERM to the node's servers. */
   terminate(node: NodeId): void;
-  /** Whether a server that got SIGTERM still runs. */
+  /** Whether a server is still running after SIGTERM. */
   isStopping(node: NodeId): boolean;
   isAlive(node: NodeId): boolean;
   isPaused(node: NodeId): boolean;
-  /** Crash-stop: nothing is started on it again. */
+  /** Whether the node has crashed permanently (crash-stop). */
   isGone(node: NodeId): boolean;
-  /** Runs a command to its end. `how`: JSON of `CommandOptions`; `ended`: that of an `EndedCommand`. */
+  /** Runs a command to completion. `how` is a JSON `CommandOptions`, and `ended` a JSON `EndedCommand`. */
   run(node: NodeId, command: string, how: string, done: (ended: string) => void): void;
-  /** Output of a server since its last start. */
+  /** Returns a server's output since its last start. */
   printed(node: NodeId, process: string): string;
-  /** Injected fault that explains why servers of this node end; empty if there is none. */
+  /** Returns the injected fault that explains exits of this node's servers, or '' if there is none. */
   explains(node: NodeId): string;
-  /** Reports the nodes that believe themselves leader, as a JSON list. */
+  /** Reports the nodes that believe they are the leader, as a JSON list. */
   leads(nodes: string): void;
   /** Records an `Observation`, given as JSON. */
   report(observation: string): void;
@@ -77,35 +77,35 @@ export interface EndedCommand {
   readonly stderr: string;
 }
 
-/** End of a server that ended by itself. */
+/** Describes a server that exited on its own. */
 export interface EndedServer {
   readonly process: string;
   readonly code: number;
-  /** Uncaught exception. */
+  /** The uncaught exception, if any. */
   readonly error?: PlainError | undefined;
 }
 
-/** Functions of the control process that the simulation calls. */
+/** The control process's functions that the simulation calls. */
 export interface ControlCalls {
   bootstrap(done: Done): void;
-  /** Starts crashed nodes again, and reports those that don't come back. */
+  /** Restarts crashed nodes, and reports the ones that do not recover. */
   recover(done: Done): void;
   start(node: NodeId): void;
-  /** Makes a node join or leave the cluster. Answers with the outcome for the history. */
+  /** Makes a node join or leave the cluster. The result is the outcome for the history. */
   want(node: NodeId, isMember: boolean, done: Done): void;
-  /** Begins a `MaintenanceFault`, given as JSON. Answers with the outcome for the history. */
+  /** Starts a `MaintenanceFault`, given as JSON. The result is the outcome for the history. */
   maintain(fault: string, done: Done): void;
-  /** Answers with a list of `IntegrityResult`. */
+  /** The result is a list of `IntegrityResult`. */
   checkIntegrity(done: Done): void;
-  /** Answers whether the node has left the cluster, so that it must not be started. */
+  /** The result is whether the node has left the cluster, in which case it must not be started. */
   hasLeft(node: NodeId, done: Done): void;
-  /** Keeps the supervisor from restarting the node's processes, which a fault has ended. */
+  /** Reports that a fault killed the node's processes, so that the supervisor does not restart them. */
   killed(node: NodeId): void;
-  /** Takes the end of a server, given as the JSON of an `EndedServer`. */
+  /** Reports a server's exit, given as a JSON `EndedServer`. */
   exited(node: NodeId, end: string): void;
-  /** Makes a client with this number and opens it. */
+  /** Creates and opens the client with this number. */
   open(client: number, process: number, node: NodeId, done: Done): void;
-  /** Performs an `Invocation`, given as JSON. Answers with a `Completion`. */
+  /** Performs an `Invocation`, given as JSON. The result is a `Completion`. */
   invoke(client: number, operation: string, done: Done): void;
   close(client: number, done: Done): void;
 }

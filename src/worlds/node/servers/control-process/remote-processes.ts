@@ -11,10 +11,10 @@ import type { EndedCommand, SimulationCalls } from './protocol.ts';
 
 const LAST_LINES = 5;
 
-/** Time between two checks of a server that shuts down, ms. */
-const POLL = 20;
+/** Interval for polling a server that is shutting down. */
+const POLL_INTERVAL_MS = 20;
 
-/** Processes of a simulated node, as the control process starts and ends them. */
+/** The control process's proxy for the processes of a simulated node. */
 export class RemoteProcesses implements ServerProcesses {
   private readonly simulation: SimulationCalls;
   private readonly node: NodeId;
@@ -40,7 +40,7 @@ export class RemoteProcesses implements ServerProcesses {
     return this.simulation.kill(this.node);
   }
 
-  /** Ends them at once; `shutDown` is graceful. */
+  /** Kills the processes immediately. See `shutDown` for a graceful stop. */
   async stop(): Promise<void> {
     this.simulation.kill(this.node);
   }
@@ -48,7 +48,8 @@ export class RemoteProcesses implements ServerProcesses {
   async shutDown(within: number): Promise<void> {
     const { simulation, node } = this;
     simulation.terminate(node);
-    for (let waited = 0; waited < within && simulation.isStopping(node); waited += POLL) await sleep(POLL);
+    for (let waited = 0; waited < within && simulation.isStopping(node); waited += POLL_INTERVAL_MS)
+      await sleep(POLL_INTERVAL_MS);
     if (simulation.isStopping(node)) simulation.kill(node);
   }
 
@@ -58,9 +59,9 @@ export class RemoteProcesses implements ServerProcesses {
     );
     const { code, stdout, stderr }: EndedCommand = JSON.parse(text);
     if (code === 0) return stdout;
-    const said = lastLines(stderr, LAST_LINES).map((line) => `\n  ${line}`);
+    const errorLines = lastLines(stderr, LAST_LINES).map((line) => `\n  ${line}`);
     throw new CommandError(
-      `this command ended with code ${code} on ${this.node}: ${command.join(' ')}${said.join('')}`,
+      `this command ended with code ${code} on ${this.node}: ${command.join(' ')}${errorLines.join('')}`,
     );
   }
 
