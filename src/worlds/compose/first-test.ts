@@ -81,7 +81,7 @@ function literal(text: string): string {
 export function firstTest(project: ComposeProject, file: string): string {
   const { services } = project;
   const path = literal(file);
-  const door = entrance(services);
+  const door = entryPoint(services);
   const hosts = services.filter(({ name, host }) => name === host);
   const shared = sharedVolumes(services);
   const keeps = hosts.filter(({ mounts }) =>

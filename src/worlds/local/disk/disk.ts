@@ -69,7 +69,7 @@ export class NodeDisk {
     });
     const disk = new NodeDisk(mountPoint, child);
     try {
-      await within(COMMAND_TIMEOUT_MS, disk.ready(), () => disk.silence('mount'));
+      await within(COMMAND_TIMEOUT_MS, disk.ready(), () => disk.timeoutMessage('mount'));
       return disk;
     } catch (error) {
       await disk.remove().catch(() => {});

@@ -34,11 +34,11 @@ export abstract class StreamHandle extends NativeHandle {
   pendingHandle: Untyped = null;
   private isReading = false;
   /** Whether EOF or an error was delivered to the program. */
-  private hasEnded = false;
+  private isOver = false;
   /** The pending connect request. */
-  private connectRequest: Untyped = null;
+  private calling: Untyped = null;
   /** The pending shutdown request. */
-  private shutdownRequest: Untyped = null;
+  private ending: Untyped = null;
   /** The value of `bytesWritten` at the last read of an outgoing connection; null for any other stream. */
   private writtenAtLastRead: number | null = null;
   /** The program's own read buffer, if it has set one. */
@@ -55,12 +55,12 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   protected get isActive(): boolean {
-    return this.listener !== null || (this.isReading && !this.hasEnded);
+    return this.listener !== null || (this.isReading && !this.isOver);
   }
 
   readStart(): number {
     this.isReading = true;
-    this.scheduleRead();
+    this.readOn();
     return OK;
   }
 
@@ -118,7 +118,7 @@ export abstract class StreamHandle extends NativeHandle {
   shutdown(request: Untyped): number {
     if (this.socket === null) return errnoOf('ENOTCONN');
     this.requests++;
-    this.shutdownRequest = this.process.async.captured(request);
+    this.ending = this.process.async.captured(request);
     this.endOnceWritten();
     return OK;
   }
@@ -130,7 +130,7 @@ export abstract class StreamHandle extends NativeHandle {
     if (request === null) return;
     this.writtenAtLastRead = 0;
     this.requests++;
-    this.connectRequest = this.process.async.captured(request);
+    this.calling = this.process.async.captured(request);
   }
 
   /** Creates the handle for an accepted connection. */
@@ -160,7 +160,7 @@ export abstract class StreamHandle extends NativeHandle {
   /** Fails a connect request in the next iteration of the event loop. */
   protected failLater(request: Untyped, error: NetworkError): void {
     this.requests++;
-    this.connectRequest = this.process.async.captured(request);
+    this.calling = this.process.async.captured(request);
     this.process.later(NEXT_ROUND, () => this.called(errnoOf(error)));
   }
 
@@ -188,14 +188,13 @@ export abstract class StreamHandle extends NativeHandle {
 
   protected override callOff(): void {
     this.writes.cancel();
-    if (this.connectRequest !== null) this.called(errnoOf('ECANCELED'));
-    if (this.shutdownRequest !== null) this.ended(errnoOf('ECANCELED'));
+    if (this.calling !== null) this.called(errnoOf('ECANCELED'));
+    if (this.ending !== null) this.ended(errnoOf('ECANCELED'));
   }
 
   private onReady(what: Readiness): void {
     if (what === 'connected') this.called(OK);
-    else if (what === 'broken' && this.connectRequest !== null)
-      this.called(errnoOf(this.socket!.takeError()!));
+    else if (what === 'broken' && this.calling !== null) this.called(errnoOf(this.socket!.takeError()!));
     else {
       if (what !== 'writable') this.read();
       // Go through `enter`, so that a paused process does not write.
@@ -204,28 +203,27 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   private called(status: number): void {
-    const request = this.connectRequest;
-    this.connectRequest = null;
+    const request = this.calling;
+    this.calling = null;
     if (request !== null) this.complete(request, () => request.oncomplete(status, this, request, true, true));
   }
 
   private readonly read = (): void => {
-    if (this.isReading && !this.hasEnded && !this.isClosed)
-      this.process.async.as(this, () => this.readOnce());
+    if (this.isReading && !this.isOver && !this.isClosed) this.process.async.as(this, () => this.readOnce());
   };
 
   /** Schedules another read if more data is available. */
-  private scheduleRead(): void {
+  private readOn(): void {
     const { kernel } = this.process;
-    if (this.isReading && !this.hasEnded && this.socket?.isReadable) kernel.at(kernel.now, this.read);
+    if (this.isReading && !this.isOver && this.socket?.isReadable) kernel.at(kernel.now, this.read);
   }
 
   private readOnce(): void {
-    if (!this.isReading || this.hasEnded || this.isClosed) return;
+    if (!this.isReading || this.isOver || this.isClosed) return;
     const got = this.socket!.read(this.memory?.length ?? READ_BUFFER_BYTES);
     if (got === 'EAGAIN') return;
     if (typeof got === 'string') {
-      this.hasEnded = true;
+      this.isOver = true;
       this.passOn(errnoOf(got), undefined);
       return;
     }
@@ -238,7 +236,7 @@ export abstract class StreamHandle extends NativeHandle {
       const next = this.passOn(got.length, undefined);
       if (ArrayBuffer.isView(next)) this.memory = next as Uint8Array;
     }
-    this.scheduleRead();
+    this.readOn();
   }
 
   /** Copies bytes into a new `ArrayBuffer` of the program's realm, of exactly their size. */
@@ -304,14 +302,14 @@ export abstract class StreamHandle extends NativeHandle {
   }
 
   private endOnceWritten(): void {
-    if (this.shutdownRequest === null || !this.writes.isEmpty) return;
+    if (this.ending === null || !this.writes.isEmpty) return;
     const error = this.socket!.shutdown();
     this.process.later(NEXT_ROUND, () => this.ended(error === null ? OK : errnoOf(error)));
   }
 
   private ended(status: number): void {
-    const request = this.shutdownRequest;
-    this.shutdownRequest = null;
+    const request = this.ending;
+    this.ending = null;
     if (request !== null) this.complete(request, () => request.oncomplete(status));
   }
 }
