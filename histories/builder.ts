@@ -11,7 +11,7 @@ export class HistoryBuilder {
   private pair = new Int32Array(1024);
   private key = new Int32Array(1024);
   private node = new Int16Array(1024);
-  /** The numbers that the file gives its events; absent while each is the event's position. */
+  /** The events' indices in the source file. Absent as long as each index equals the event's position. */
   private numbers: Int32Array | undefined;
   private readonly values: unknown[] = [];
   private readonly errors = new Map<number, string>();
@@ -20,7 +20,7 @@ export class HistoryBuilder {
   private readonly keys = new Names<Key>(0x7fff_ffff);
   private readonly nodes = new Names<string>(0x8000);
   private readonly processes = new Names<number>(0x7fff_ffff);
-  /** The open invocation of each process, by its place in `processes`; -1 where there is none. */
+  /** The open invocation of each process, indexed by its ID in `processes`, or -1. */
   private readonly open: number[] = [];
 
   get length(): number {
@@ -59,7 +59,7 @@ export class HistoryBuilder {
     return i;
   }
 
-  /** Numbers the events by their positions again. */
+  /** Discards the source indices, so that events are numbered by position. */
   forgetNumbers(): void {
     this.numbers = undefined;
   }
@@ -111,22 +111,23 @@ function extended<A extends { set(from: A): void }>(from: A, to: A): A {
   return to;
 }
 
-/** Numbers names in the order of their first appearance. */
+/** Interns names, numbering them in order of first appearance. */
 class Names<T> {
   readonly names: T[] = [];
   private readonly ids = new Map<T, number>();
-  private readonly most: number;
+  private readonly capacity: number;
 
-  /** `most`: how many different names fit the column that holds their numbers. */
-  constructor(most: number) {
-    this.most = most;
+  /** `capacity` is the number of distinct IDs that fit the column's element type. */
+  constructor(capacity: number) {
+    this.capacity = capacity;
   }
 
   id(name: T): number {
     let id = this.ids.get(name);
     if (id === undefined) {
       id = this.names.length;
-      if (id === this.most) throw new RangeError(`a history can hold ${this.most} different names, not more`);
+      if (id === this.capacity)
+        throw new RangeError(`a history can hold ${this.capacity} different names, not more`);
       this.ids.set(name, id);
       this.names.push(name);
     }

@@ -16,30 +16,31 @@ export interface EarlierCall {
 }
 
 /**
- * Holds the processes of a file to what a process is: it has one open call at a time, and completes only what it called.
- * Otherwise a call would be replaced by the next one, or a completion belong to none, and neither would be judged.
+ * Validates the processes of a history file: each has at most one open call, and completes only the call that it invoked.
+ * Otherwise calls or completions would be left unpaired, and would not be checked. There are four exceptions:
  *
- * The nemesis may note what it likes, and so may clients, as an `info` of a function that nobody calls. A file of nothing
- * but completions is a history too: when its operations began is unknown. The first event of a process may complete a call
- * that was made before the file begins.
+ * - Events of the nemesis are not validated.
+ * - A client may log a note, which is an `info` event of a function that is never invoked.
+ * - A file may consist only of completions. The start times of its operations are then unknown.
+ * - The first event of a process may complete a call that was made before the file begins.
  */
 export class Calls {
   private readonly path: string;
-  /** The open call of each process that was seen; null where it has none. */
+  /** The open call of each process seen so far, or null if it has none. */
   private readonly open = new Map<number, Call | null>();
   private readonly called = new Set<string>();
-  /** The first completion without a call, while there are no calls at all. */
-  private alone: HistoryFileError | undefined;
-  /** By function, the first `info` without a call. */
+  /** The error for the first completion without a call. It is thrown only if the file turns out to have invocations. */
+  private firstUnpaired: HistoryFileError | undefined;
+  /** The error for each function's first `info` without a call. It is thrown only if the function turns out to be invoked. */
   private readonly notes = new Map<string, HistoryFileError>();
   private readonly earlier: EarlierCall[] = [];
 
-  /** `path` is for messages. */
+  /** `path` is used in error messages. */
   constructor(path: string) {
     this.path = path;
   }
 
-  /** Takes the event at this position of the history. Throws a `HistoryFileError` for one that can't be. */
+  /** Validates the event at this position of the history. Throws a `HistoryFileError` if it is invalid. */
   take({ process, type, f }: EventLine, position: number, line: number): void {
     if (process === 'nemesis') return;
     const call = this.open.get(process);
@@ -52,7 +53,7 @@ export class Calls {
             'at a time: complete that one (as info if it got no answer), or let momus check --concurrent-processes give ' +
             'each call a process of its own',
         );
-      if (this.alone !== undefined) throw this.alone;
+      if (this.firstUnpaired !== undefined) throw this.firstUnpaired;
       this.called.add(f);
       this.open.set(process, { f, line });
     } else if (call?.f === f) this.open.set(process, null);
@@ -63,8 +64,8 @@ export class Calls {
   }
 
   /**
-   * Returns the completions of calls that were made before the file begins. Throws a `HistoryFileError` for an `info`
-   * that was no note.
+   * Returns the completions of calls that were made before the file begins. Throws a `HistoryFileError` for an unpaired
+   * `info` that is not a note.
    */
   end(): readonly EarlierCall[] {
     for (const [f, error] of this.notes) if (this.called.has(f)) throw error;
@@ -80,7 +81,7 @@ export class Calls {
       `process ${process} completes ${f}, but ${open}; add the invocation that is missing, or delete the line`,
     );
     if (call !== null || (type !== 'info' && this.called.size > 0)) throw error;
-    if (type !== 'info') this.alone ??= error;
+    if (type !== 'info') this.firstUnpaired ??= error;
     else if (!this.notes.has(f)) this.notes.set(f, error);
   }
 }

@@ -9,23 +9,25 @@ import { type Marks, NEMESIS, type OpEvent, TYPE_CODE } from './op.ts';
 import { jsonOf, plainValue } from './plain-value.ts';
 
 /**
- * Builds a history from the events of a file. Indices that leave gaps are kept as the events' numbers (the file is
- * then a part of a history, or lines are missing: there is a warning). Indices that go back are an error, unless they count
- * something else than events: then they are left out. An event without a time gets its place as time.
+ * Builds a history from the events of a file.
+ *
+ * - Indices with gaps are kept as the events' numbers, with a warning: the file is an excerpt, or lines are missing.
+ * - Indices that do not increase are an error, unless they count something other than events. They are then ignored.
+ * - An event without a time gets its index as its time.
  */
 export class Collector {
   readonly path: string;
   private readonly builder = new HistoryBuilder();
   private readonly warnings: ReadWarning[] = [];
   private lastIndex = -1;
-  private jumped = false;
+  private hasGap = false;
   private untimed = 0;
   private readonly calls: Calls | undefined;
-  /** Set once the indices are no numbers of events. */
+  /** Set once the indices are known to count something other than events. */
   private numbering: OtherNumbering | undefined;
   private byMomus = false;
 
-  /** `path` is for messages; `calls` refuses what no process can do. */
+  /** `path` is used in error messages. `calls` validates the pairing of invocations and completions. */
   constructor(path: string, calls?: Calls) {
     this.path = path;
     this.calls = calls;
@@ -37,7 +39,7 @@ export class Collector {
     if (event.formatVersion !== undefined) this.byMomus = true;
     this.calls?.take(event, this.builder.length, line);
     try {
-      this.builder.append(completed(event, index), index);
+      this.builder.append(toOpEvent(event, index), index);
     } catch (error) {
       throw new HistoryFileError(this.path, line, (error as Error).message, { cause: error });
     }
@@ -63,26 +65,26 @@ export class Collector {
     return { history: withEarlierCalls(history, earlier), warnings: this.warnings, byMomus };
   }
 
-  /** The number by which people know the event: its index, or its place where the indices count something else. */
+  /** Returns the event's number for reports: its index, or its position if the indices count something else. */
   private numberOf(event: EventLine, line: number): number {
-    const place = this.builder.length;
+    const position = this.builder.length;
     if (this.numbering !== undefined) {
       if (event.index !== undefined && !this.numbering.take(numbered(event, event.index)))
         throw this.outOfOrder(event.index, line);
-      return place;
+      return position;
     }
     const index = event.index ?? this.lastIndex + 1;
     if (index <= this.lastIndex) {
-      this.leaveNumbersOut(event, index, line);
-      return place;
+      this.switchNumbering(event, index, line);
+      return position;
     }
-    if (index !== this.lastIndex + 1) this.jump(index, line);
+    if (index !== this.lastIndex + 1) this.warnOfGap(index, line);
     this.lastIndex = index;
     return index;
   }
 
-  /** Finds out what the indices count, now that one went back. */
-  private leaveNumbersOut(event: EventLine, index: number, line: number): void {
+  /** Called when an index fails to increase. Switches to another numbering scheme if one fits all events so far, or else throws. */
+  private switchNumbering(event: EventLine, index: number, line: number): void {
     const numbering = new OtherNumbering();
     const before = this.builder.build();
     const isOther =
@@ -103,10 +105,10 @@ export class Collector {
     );
   }
 
-  private jump(index: number, line: number): void {
+  private warnOfGap(index: number, line: number): void {
     // Some tools count from 1.
-    if (this.jumped || (index === 1 && this.lastIndex < 0)) return;
-    this.jumped = true;
+    if (this.hasGap || (index === 1 && this.lastIndex < 0)) return;
+    this.hasGap = true;
     const where = this.lastIndex < 0 ? `begin at ${index}` : `jump from ${this.lastIndex} to ${index}`;
     this.warn(`indices ${where}: this is a part of a history, or lines are missing`, line);
   }
@@ -116,7 +118,7 @@ function numbered({ process, type }: EventLine, index: number) {
   return { process: process === 'nemesis' ? NEMESIS : process, type: TYPE_CODE[type], index };
 }
 
-function completed(event: EventLine, index: number): OpEvent {
+function toOpEvent(event: EventLine, index: number): OpEvent {
   return {
     time: event.time ?? index,
     process: event.process,
@@ -139,7 +141,7 @@ function marksOf({ 'final?': isFinal, final = isFinal, position, link }: EventLi
   };
 }
 
-/** Other tools' errors may be any data. */
+/** Converts an error to text. Other tools may record any data as an error. */
 function errorText(error: unknown): string | undefined {
   if (error === undefined || error === null) return undefined;
   return typeof error === 'string' ? error : jsonOf(error);

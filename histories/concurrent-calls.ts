@@ -5,51 +5,51 @@ import { INFO, INVOKE, NEMESIS } from './op.ts';
 import { jsonOf } from './plain-value.ts';
 
 /**
- * The history with one process for each call, numbered in the order of the calls, where the recorded processes are clients that make
- * several calls at once. A completion ends the call of its client that has its function, key and argument. Where several calls fit, as two
- * reads do, all of them get the time of the first invocation, so that no order is claimed that may not have been. Throws a
- * `HistoryFileError` that names file `path` and the event whose call is ambiguous.
+ * Gives each call its own process, for histories whose processes are clients that make several calls at once. A completion is
+ * paired with the client's open call that has the same function, key and argument. If several calls match, as two reads do,
+ * all of them are moved back to the first invocation, so that no false order is implied. Throws a `HistoryFileError` for
+ * file `path` if a completion has no matching call or is ambiguous.
  */
 export function withCallsApart(history: History, path: string): History {
   const { process, type, f } = history;
   const called = new Set(f.filter((_, i) => type[i] === INVOKE && process[i] !== NEMESIS));
-  /** Open calls of each client, the oldest first. */
+  /** The open calls of each client, oldest first. */
   const open = new Map<number, number[]>();
   const start = Int32Array.from(type, (_, i) => i);
-  const own = new Int32Array(history.length).fill(NEMESIS);
+  const newProcess = new Int32Array(history.length).fill(NEMESIS);
   let calls = 0;
   for (let i = 0; i < history.length; i++) {
     const client = process[i]!;
     if (client === NEMESIS) continue;
-    const mine = open.get(client) ?? [];
+    const openCalls = open.get(client) ?? [];
     if (type[i] === INFO && !called.has(f[i]!)) {
-      // A note, which ends nothing.
-      own[i] = calls++;
+      // A note, which completes no call.
+      newProcess[i] = calls++;
       continue;
     }
     if (type[i] === INVOKE) {
-      own[i] = calls++;
-      open.set(client, [...mine, i]);
+      newProcess[i] = calls++;
+      open.set(client, [...openCalls, i]);
       continue;
     }
-    const [call, ...others] = callsEndedBy(history, mine, i, path);
-    own[i] = own[call!]!;
+    const [call, ...others] = callsEndedBy(history, openCalls, i, path);
+    newProcess[i] = newProcess[call!]!;
     for (const other of others) start[other] = Math.min(start[other]!, start[call!]!);
     open.set(
       client,
-      mine.filter((at) => at !== call),
+      openCalls.filter((at) => at !== call),
     );
   }
   const builder = new HistoryBuilder();
   const order = Int32Array.from(start, (_, i) => i).sort((a, b) => start[a]! - start[b]! || a - b);
   for (const i of order) {
     const { index, ...op } = history.op(i);
-    builder.append({ ...op, process: own[i] === NEMESIS ? 'nemesis' : own[i]! }, index);
+    builder.append({ ...op, process: newProcess[i] === NEMESIS ? 'nemesis' : newProcess[i]! }, index);
   }
   return builder.build();
 }
 
-/** The open calls that completion `i` may end; they differ only in when they began. */
+/** Returns the open calls that completion `i` may belong to. They differ only in their start times. */
 function callsEndedBy(history: History, open: readonly number[], i: number, path: string): number[] {
   const [key, value] = [history.key(i), history.value(i)];
   const alike = open.filter(
@@ -69,7 +69,7 @@ function callsEndedBy(history: History, open: readonly number[], i: number, path
   );
 }
 
-/** Whether a value may be what came back for an argument: whatever stands where the argument has nothing. */
+/** Whether a value can be the result for an argument. A null in the argument is a placeholder that matches anything. */
 function answers(value: unknown, argument: unknown): boolean {
   if (argument === null || argument === undefined || value === null) return true;
   if (!Array.isArray(argument)) return jsonOf(value) === jsonOf(argument);

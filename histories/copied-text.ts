@@ -1,15 +1,15 @@
 import type { ReadWarning } from './decoder.ts';
 import { formatByContent } from './format.ts';
 
-/** Lines that may stand before a history: a title, a comment, the fence of a code block. */
-const MAX_BEFORE = 20;
+/** Maximum number of lines before the history, such as a title, a comment or a code fence. */
+const MAX_TITLE_LINES = 20;
 
 /** The fence of a code block in Markdown. */
 const FENCE = /^[ \t]*```.*$/gm;
 
 /**
- * The text of a history without what people and editors put around it: a title or comments above it, the fences of a code block, the line
- * ends of old Macs. Blank lines stand for what is left out, so that lines keep their numbers.
+ * Cleans up a history that was copied by hand. It removes a title or comments above it and Markdown code fences, and converts
+ * CR line endings. Removed lines become blank, so line numbers do not change.
  */
 export class CopiedText {
   readonly warnings: ReadWarning[] = [];
@@ -17,30 +17,30 @@ export class CopiedText {
   private isFenced = false;
   private hasOldLineEnds = false;
 
-  /** Takes the next piece of the file. `mayHaveTitle`: whether its beginning is not known to be that of a history. */
-  take(piece: string, mayHaveTitle: boolean): string {
-    if (!this.begun && piece.trim() !== '') {
+  /** Cleans the next chunk of the file. `mayHaveTitle` is false if the file is known to begin with the history. */
+  take(chunk: string, mayHaveTitle: boolean): string {
+    if (!this.begun && chunk.trim() !== '') {
       this.begun = true;
-      this.hasOldLineEnds = piece.includes('\r') && !piece.includes('\n');
-      if (mayHaveTitle) return this.withoutTitle(this.cleaned(piece));
+      this.hasOldLineEnds = chunk.includes('\r') && !chunk.includes('\n');
+      if (mayHaveTitle) return this.withoutTitle(this.cleaned(chunk));
     }
-    return this.cleaned(piece);
+    return this.cleaned(chunk);
   }
 
-  private cleaned(piece: string): string {
-    const text = this.hasOldLineEnds ? piece.replaceAll('\r', '\n') : piece;
+  private cleaned(chunk: string): string {
+    const text = this.hasOldLineEnds ? chunk.replaceAll('\r', '\n') : chunk;
     return this.isFenced ? text.replace(FENCE, '') : text;
   }
 
   private withoutTitle(text: string): string {
-    const lines = text.split('\n', MAX_BEFORE + 1);
+    const lines = text.split('\n', MAX_TITLE_LINES + 1);
     let at = 0;
     for (const [before, line] of lines.entries()) {
       const rest = text.slice(at);
       at += line.length + 1;
       if (line.trim() === '') continue;
       if (formatByContent(rest) === undefined) {
-        // A damaged event is for the decoder to name.
+        // This looks like a malformed event, which the decoder should report.
         if (/[{}[\]()]|:(invoke|ok)\b/.test(line)) return text;
         continue;
       }

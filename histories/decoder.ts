@@ -14,10 +14,10 @@ export interface Decoded {
   readonly byMomus?: boolean | undefined;
 }
 
-/** Turns the text of a history file, piece by piece, into a history. Each format has one. */
+/** A streaming parser for one history file format. */
 export interface Decoder {
-  /** Throws a `HistoryFileError` at what can't be read. */
+  /** Parses the next chunk. Throws a `HistoryFileError` for invalid input. */
   push(text: string): void;
-  /** The text is over; `isCut`: it is known to end too early. */
+  /** Ends the input. `isCut` is true if the file is known to be truncated. */
   end(isCut?: boolean): Decoded;
 }

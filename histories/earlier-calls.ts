@@ -4,9 +4,9 @@ import type { History } from './history.ts';
 import { INVOKE } from './op.ts';
 
 /**
- * The history with the calls that were made before it begins, at its first moment: all that is known of them is that they came
- * before everything else. Without them a read of what one of them wrote would look like a read of what nobody wrote. Calls
- * without an argument wrote nothing, and what they read may be older than the history: they stay left out.
+ * Adds invocations, at the very start, for the calls that were made before the history begins. Without them, a read of a value
+ * that such a call wrote would look like a read of a value that was never written. Calls without an argument are skipped:
+ * they wrote nothing, and their result may be older than the history.
  */
 export function withEarlierCalls(history: History, earlier: readonly EarlierCall[]): History {
   const builder = new HistoryBuilder();
@@ -19,7 +19,7 @@ export function withEarlierCalls(history: History, earlier: readonly EarlierCall
   return builder.build();
 }
 
-/** Whether the function of a completion takes an argument, as its other calls have it; where there are none, it may. */
+/** Whether a completion's function takes an argument, judging by its first invocation. If there is none, assumes that it does. */
 function hasArgument(history: History, end: number): boolean {
   const other = history.f.findIndex((f, i) => f === history.f[end] && history.type[i] === INVOKE);
   return other < 0 || history.value(other) !== null;

@@ -8,9 +8,8 @@ import { NemesisPairs } from './nemesis-pairs.ts';
 import { EdnReader, EdnSyntaxError, INCOMPLETE } from './reader.ts';
 
 /**
- * Jepsen's EDN histories: maps or `#jepsen.history.Op` records, one after another or in one vector or list. Reads an
- * operation at a time, so only the text of one that is not whole yet is kept. A last operation that is torn is left
- * out with a warning.
+ * Parses Jepsen's EDN histories: maps or `#jepsen.history.Op` records, either in sequence or in one vector or list. It reads one
+ * operation at a time, and buffers only the incomplete operation. A truncated last operation is dropped with a warning.
  */
 export class EdnDecoder implements Decoder {
   private readonly collector: Collector;
@@ -19,14 +18,14 @@ export class EdnDecoder implements Decoder {
   private readonly names = new Map<string, string>();
   /** The bracket that is open around the operations, if any. */
   private open: '[' | '(' | '' = '';
-  /** Text not yet read, and how much of it there must be before another try to read it pays. */
+  /** Buffered chunks. An incomplete operation is retried only once the buffer has doubled (`needed`), to avoid quadratic time. */
   private readonly pieces: string[] = [];
   private unread = 0;
   private needed = 0;
-  /** Of the first character not yet read. */
+  /** The line number of the first unread character. */
   private line = 1;
 
-  /** `path` is for messages; `calls` refuses what no process can do. */
+  /** `path` is used in error messages. `calls` validates the pairing of invocations and completions. */
   constructor(path: string, calls?: Calls) {
     this.collector = new Collector(path, calls);
   }
@@ -48,26 +47,26 @@ export class EdnDecoder implements Decoder {
     return this.collector.finish();
   }
 
-  /** Reads as many operations as are whole and keeps the rest of the text. */
+  /** Parses all complete operations, and buffers the remaining text. */
   private read(): void {
     const text = this.pieces.length === 1 ? this.pieces[0]! : this.pieces.join('');
     const reader = new EdnReader(text, this.names);
-    let whole = 0;
+    let consumed = 0;
     try {
-      for (let more = true; more; whole = reader.position) {
+      for (let more = true; more; consumed = reader.position) {
         if (!reader.discard()) {
           const code = reader.next();
-          this.line += lineBreaks(text, whole, reader.position);
-          whole = reader.position;
+          this.line += lineBreaks(text, consumed, reader.position);
+          consumed = reader.position;
           more = code >= 0;
           if (more) this.element(String.fromCharCode(code), reader);
         }
-        this.line += lineBreaks(text, whole, reader.position);
+        this.line += lineBreaks(text, consumed, reader.position);
       }
     } catch (error) {
-      if (error !== INCOMPLETE) throw this.located(error, text, whole);
+      if (error !== INCOMPLETE) throw this.located(error, text, consumed);
     }
-    const rest = text.slice(whole);
+    const rest = text.slice(consumed);
     this.pieces.length = 0;
     if (rest !== '') this.pieces.push(rest);
     this.unread = rest.length;
@@ -94,10 +93,10 @@ export class EdnDecoder implements Decoder {
     }
   }
 
-  /** `error` with its place in the file, `line` being that of character `whole` of `text`. */
-  private located(error: unknown, text: string, whole: number): unknown {
+  /** Adds the file and line to a syntax error. `this.line` is the line of offset `consumed` in `text`. */
+  private located(error: unknown, text: string, consumed: number): unknown {
     if (!(error instanceof EdnSyntaxError)) return error;
-    const line = this.line + lineBreaks(text, whole, error.position);
+    const line = this.line + lineBreaks(text, consumed, error.position);
     return new HistoryFileError(
       this.collector.path,
       line,
@@ -116,7 +115,7 @@ export class EdnDecoder implements Decoder {
   }
 }
 
-/** Blanks, commas and comments. */
+/** Matches text that has only whitespace, commas and comments. */
 const COMMENTS = /^(?:[\s,]|;.*)*$/;
 
 function lineBreaks(text: string, from: number, to: number): number {

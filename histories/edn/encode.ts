@@ -2,9 +2,8 @@ import type { History } from '../history.ts';
 import { NEMESIS, OP_TYPES } from '../op.ts';
 
 /**
- * Event `i` as a map in the manner of Jepsen's `history.edn`: functions, errors, the functions of a transaction's
- * micro-operations and the keys of maps as keywords, `:info` for both events of a nemesis operation. The key stands
- * beside the value, as `:key`. Reading it gives the same event back.
+ * Encodes event `i` as in Jepsen's `history.edn`. Functions, errors, micro-operation functions and map keys become keywords,
+ * and both events of a nemesis operation are `:info`. The key is a separate `:key` field. Decoding gives the same event back.
  */
 export function encodeEdn(history: History, i: number): string {
   const process = history.process[i]!;
@@ -30,7 +29,7 @@ export function encodeEdn(history: History, i: number): string {
   return `{${fields.join(', ')}}`;
 }
 
-/** Whether Jepsen, and our reader, would take the two `:info` of this event and its partner for a pair. */
+/** Whether this event and its partner would be paired again if both were written as `:info`, by Jepsen and by our decoder. */
 function isNemesisPair(history: History, i: number): boolean {
   const other = history.pair[i]!;
   return history.process[i] === NEMESIS && other >= 0 && history.f[i] === history.f[other];
@@ -42,7 +41,7 @@ function encodeName(name: string): string {
   return KEYWORD.test(name) ? `:${name}` : JSON.stringify(name);
 }
 
-/** `[["append", 10, 1], ["r", 10, null]]` as `[[:append 10 1] [:r 10 nil]]`. */
+/** Encodes `[["append", 10, 1], ["r", 10, null]]` as `[[:append 10 1] [:r 10 nil]]`. */
 function encodeTransaction(value: unknown): string {
   if (!Array.isArray(value)) return encodeValue(value);
   const micros = value.map((micro: unknown) => {
@@ -63,7 +62,9 @@ function encodeValue(value: unknown): string {
     case 'object': {
       if (value === null) return 'nil';
       if (Array.isArray(value)) return `[${value.map(encodeValue).join(' ')}]`;
-      const entries = Object.entries(value).map(([name, held]) => `${encodeName(name)} ${encodeValue(held)}`);
+      const entries = Object.entries(value).map(
+        ([name, field]) => `${encodeName(name)} ${encodeValue(field)}`,
+      );
       return `{${entries.join(', ')}}`;
     }
     default:
@@ -71,7 +72,7 @@ function encodeValue(value: unknown): string {
   }
 }
 
-/** An integer that a JS number holds only rounded is written as the float that it is. */
+/** Integers outside the safe range are written as floats, since they may have been rounded. */
 function encodeNumber(value: number): string {
   if (!Number.isFinite(value)) return 'nil';
   return Number.isInteger(value) && !Number.isSafeInteger(value) ? value.toExponential() : String(value);

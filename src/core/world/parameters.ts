@@ -48,7 +48,7 @@ type TypedParameter =
 /** Parameter declarations by name. */
 export type Parameters = Readonly<Record<string, Parameter>>;
 
-const MOST = 1_000_000;
+const DEFAULT_MAX = 1_000_000;
 
 type ValueOf<P extends Parameter> = P extends { type: 'choices' }
   ? readonly string[]
@@ -61,12 +61,12 @@ type ValueOf<P extends Parameter> = P extends { type: 'choices' }
 /** The typed values of the parameters that `P` declares. */
 export type ParameterValues<P extends Parameters> = { readonly [K in keyof P]: ValueOf<P[K]> };
 
-/** The values of parameters whose declaration isn't known to the types. */
+/** Parameter values whose declarations are not known statically. */
 export type AnyParameterValues = Readonly<Record<string, number | string | boolean | readonly string[]>>;
 
 /**
- * Fills in defaults and reads what the user gave: strings from flags (`interval=5s`, `kinds=halves+ring`) or plain YAML
- * values. Throws a `UsageError` that begins with `where` for an unknown name or an impossible value.
+ * Parses the given parameters and fills in defaults. Values are strings from flags (`interval=5s`, `kinds=halves+ring`) or plain
+ * YAML values. Throws a `UsageError` that begins with `where` for an unknown name or an invalid value.
  */
 export function readParameters<P extends Parameters>(
   declared: P,
@@ -94,9 +94,9 @@ function readValue(parameter: Parameter, raw: unknown, where: string): unknown {
       if (typeof raw === 'number' && Number.isSafeInteger(raw) && raw >= 0) return raw;
       return parseDuration(String(raw), where);
     case 'integer':
-      return readNumber(raw, where, 'a whole number', Number.isInteger, parameter.min, mostOf(parameter));
+      return readNumber(raw, where, 'a whole number', Number.isInteger, parameter.min, maxOf(parameter));
     case 'number':
-      return readNumber(raw, where, 'a number', Number.isFinite, parameter.min, mostOf(parameter));
+      return readNumber(raw, where, 'a number', Number.isFinite, parameter.min, maxOf(parameter));
     case 'probability':
       return readNumber(raw, where, 'a probability', Number.isFinite, 0, 1);
     case 'boolean':
@@ -114,8 +114,8 @@ function readValue(parameter: Parameter, raw: unknown, where: string): unknown {
   }
 }
 
-function mostOf({ max, default: usual }: { readonly max?: number; readonly default: number }): number {
-  return max ?? Math.max(MOST, usual);
+function maxOf({ max, default: defaultValue }: { readonly max?: number; readonly default: number }): number {
+  return max ?? Math.max(DEFAULT_MAX, defaultValue);
 }
 
 function readNumber(

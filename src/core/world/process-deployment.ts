@@ -19,18 +19,18 @@ export interface ProcessDeployment {
   readonly npm?: readonly NpmPackage[];
   /** The supported numbers of nodes. */
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
-  /** Settings that fit this system better than the defaults of every test. */
+  /** Overrides the global defaults for this system. */
   readonly defaults?: {
     readonly concurrency?: number;
     readonly rate?: number;
     readonly timeLimit?: Nanos;
-    /** Long enough for a healed cluster to be whole again before the final reads. */
+    /** Long enough for a healed cluster to recover before the final reads. */
     readonly settle?: Nanos;
     readonly timeout?: Nanos;
   };
   /** The Unix user that runs the servers. Default: root. */
   readonly user?: string;
-  /** How long a node may take from its start until it is ready, and a cluster to its first readiness. */
+  /** Timeout for a started node, or a new cluster, to become ready. */
   readonly startsWithin: Nanos;
   /**
    * Whether data written before the cluster was ready is exempt from power failures. Otherwise a setup that
@@ -40,8 +40,8 @@ export interface ProcessDeployment {
   /** Files written once before the first start: paths below the node's home, with their content. */
   files?(node: NodeSite, nodes: readonly NodeSite[]): Readonly<Record<string, string>>;
   /**
-   * Processes of a node, started in this order; faults hit them as one. `nodes`: the
-   * members of the cluster at this time, with this node.
+   * The processes of a node, in start order. Faults hit all of them together. `nodes` holds the cluster's
+   * current members, including this node.
    */
   processes(node: NodeSite, nodes: readonly NodeSite[], start: StartOptions): readonly ServerProcess[];
   /** Brings up an empty cluster. Default: start all nodes at once and wait until they are ready. */
@@ -58,7 +58,7 @@ export interface ProcessDeployment {
   readonly integrity?: Readonly<Record<string, IntegrityCheck>>;
   /** Whether the node can serve clients. Polled repeatedly; a rejection counts as false. */
   ready(node: NodeSite, cluster: Pick<Cluster, 'run'>): Promise<boolean>;
-  /** Whether the node believes itself leader or primary; absent where there is none. A rejection means no. */
+  /** Whether the node considers itself leader or primary. Omit it if the system has no leader. A rejection counts as false. */
   leads?(node: NodeSite): Promise<boolean>;
   /**
    * Reads the server's wall clock, to verify that clock faults reach it. Omit it if the server cannot report
@@ -67,7 +67,7 @@ export interface ProcessDeployment {
   readonly wallClock?: {
     /** Returns the time in ns since 1970. Use `cluster.run` if that takes a command on the node. */
     ask(node: NodeSite, cluster: Pick<Cluster, 'run'>): Promise<Nanos>;
-    /** How exact the answer is, ns. */
+    /** The resolution of that time, in ns. */
     readonly granularity: Nanos;
   };
   /** Exits that are expected by design. Any other exit counts as a crash. */
@@ -77,7 +77,7 @@ export interface ProcessDeployment {
    * reason.
    */
   lastEnd?(node: NodeSite): Observation | null;
-  /** Calls `listener` with each event that the node's program traces; absent where nothing can be traced. */
+  /** Calls `listener` with each event that the node's program traces. Omit it if the program traces nothing. */
   onTrace?(listener: (node: NodeId, event: unknown) => void): void;
   /**
    * Makes the node Byzantine with this policy, also across restarts; null makes it honest again. Only for
@@ -93,7 +93,7 @@ export interface ProcessDeployment {
   images?(): Readonly<Record<string, string>> | undefined;
   /** Creates an unopened client, which runs in the controller's process. */
   newClient(context: ServerClientContext): Client;
-  /** Log files besides the output of the processes, which is kept anyway: absolute paths. */
+  /** Absolute paths of additional log files. The output of the processes is always kept. */
   logs?(node: NodeSite): readonly string[];
 }
 
@@ -139,29 +139,29 @@ export interface StartOptions {
   readonly upgradedTo?: string;
 }
 
-/** Operator of a cluster, who decides which nodes are its members. */
+/** Changes the membership of a cluster. */
 export interface MemberOperator {
-  /** Starts to add a node to the cluster, or to remove it. Returns at once; the result stands in the history. */
+  /** Starts to add a node to the cluster, or to remove it. Returns at once; the result is recorded in the history. */
   want(node: NodeId, isMember: boolean): unknown;
   /** Starts to add every node. */
   wantAll(): void;
 }
 
 /**
- * How an operator changes who is a member. Each step answers `true` once it is done, or why the cluster refuses it, so that nothing has
- * changed. A rejection means that nobody knows; the step is then taken again, by way of another member, so it must see what has become of it.
+ * The steps of a membership change. Each resolves to `true` when it is done, or to the reason why the cluster rejected it without
+ * any effect. If it rejects, the outcome is unknown and it is retried through another member, so it must be idempotent.
  */
 export interface MemberChanges {
-  /** Takes a node out of the cluster; after that its processes are ended. */
+  /** Removes a node from the cluster. Its processes are stopped afterwards. */
   leave(node: NodeSite, step: MemberStep): Promise<true | string>;
-  /** Deletes what the node, which does not run, still has of its data, and makes it a member; after that its processes are started. */
+  /** Deletes the remaining data of a stopped node and adds it to the cluster. Its processes are started afterwards. */
   join(node: NodeSite, step: MemberStep): Promise<true | string>;
 }
 
 export interface MemberStep {
-  /** The member to ask. */
+  /** The member to send the request to. */
   readonly via: NodeSite;
-  /** Ends what takes too long. */
+  /** Aborts when the step takes too long. */
   readonly signal: AbortSignal;
   /** Runs commands on nodes. */
   readonly cluster: Pick<Cluster, 'run'>;
@@ -207,28 +207,28 @@ export interface ServerBinary {
   readonly package: string;
   /** The source of a package that Debian lacks. `momus doctor` says how to install it, but does not install it. */
   readonly source?: 'conda-forge';
-  /** The command that prints its version; absent where there is none, so that the version of its package is shown. */
+  /** The command that prints the program's version. Without it, the version of its package is shown. */
   readonly version?: readonly [program: string, ...args: string[]];
 }
 
-/** A package of npm, and the version that it was tried with. */
+/** An npm package, and the version that it was tested with. */
 export interface NpmPackage {
   readonly name: string;
   readonly version: string;
-  /** The oldest version that works; absent where all do. */
+  /** The oldest version that works. Default: any version. */
   readonly oldest?: string;
 }
 
 /** Controls the nodes of a cluster, for a deployment's `bootstrap` and `recover` steps. */
 export interface Cluster {
   readonly nodes: readonly NodeSite[];
-  /** Whether the node's processes run. */
+  /** Whether the node's processes are running. */
   running(node: NodeId): boolean;
-  /** How often faults have killed the node or cut its power. Absent where there are no faults. */
+  /** How often faults have killed the node or cut its power. Absent in worlds without faults. */
   killsOf?(node: NodeId): number;
-  /** Starts the node's processes, if they don't run. */
+  /** Starts the node's processes, unless they are running. */
   start(node: NodeId, options?: StartOptions): Promise<void>;
-  /** Waits until the node is ready; rejects once `startsWithin` is over. */
+  /** Waits until the node is ready. Rejects after `startsWithin`. */
   ready(node: NodeId): Promise<void>;
   /** Stops the node's processes, gracefully if they handle SIGTERM. */
   stop(node: NodeId): Promise<void>;

@@ -1,2 +1,2 @@
-/** Asks the user who types the standard input of a program for more of it. `take` gets that, or null at its end. */
+/** Requests more standard input for a program from the user. `take` receives the bytes, or null at the end of the input. */
 export type AskForInput = (take: (more: Uint8Array | null) => void) => void;

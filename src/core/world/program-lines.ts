@@ -2,22 +2,22 @@ import { propertyOf } from '../errors/property-of.ts';
 import type { NodeId } from '../faults/fault.ts';
 import type { Observation } from './world.ts';
 
-/** Names the file to which programs in any language write lines for their test (docs/databases-and-other-languages.md). */
+/** The environment variable that names the file to which programs write lines for their test (docs/databases-and-other-languages.md). */
 export const LINES_TO = 'MOMUS_OUTPUT';
 
-/** Names the file for the lines of Antithesis' SDKs, which are read as those are. */
+/** The equivalent variable of the Antithesis SDKs. */
 export const ANTITHESIS_LINES_TO = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
 
 /** If this library exists, Antithesis's SDKs report to it instead. */
 export const ANTITHESIS_LIBRARY = '/usr/lib/libvoidstar.so';
 
-/** The event by which a world in real time reports that a host has that library. */
+/** The event by which a real-time world reports that a host has that library. */
 export const SDK_STUB = 'program/sdk-stub';
 
-/** The path of the file for lines on simulated machines. */
+/** The path of the line file on simulated machines. */
 export const LINES_FILE = '/dev/momus';
 
-/** Variables by which programs on simulated machines find it. */
+/** The environment variables that point programs on simulated machines to that file. */
 export const LINE_VARIABLES = { [LINES_TO]: LINES_FILE, [ANTITHESIS_LINES_TO]: LINES_FILE } as const;
 
 /** The only field of a line that `momus/test` writes. */
@@ -39,7 +39,7 @@ export function portableError(error: unknown, causes = 3): unknown {
   };
 }
 
-/** Observations by which the world of a spec test passes on a line of a program, and its output. They go to the ledger, not to the history. */
+/** The observations that carry a program's lines and output in a spec test. They go to the ledger, not to the history. */
 export const PROGRAM_LINE = 'program/line';
 export const PROGRAM_OUTPUT = 'program/output';
 
@@ -48,11 +48,11 @@ export function lineFrom(node: NodeId, line: string): Observation {
   return { f: PROGRAM_LINE, node, value: line };
 }
 
-/** Distinguishes a program of a test, with all its processes, from the others of the run. */
+/** The environment variable that identifies a program of a test, including all its processes, within the run. */
 export const PROGRAM_MARK = 'MOMUS_PROGRAM';
 
-/** Names the file to which a program of a test writes its messages, a line of JSON each. Empty: they go to `MOMUS_OUTPUT`. */
+/** The environment variable that names the file for a program's JSON messages. If it is empty, they go to `MOMUS_OUTPUT`. */
 export const MESSAGES_TO = 'MOMUS_TELLS_TO';
 
-/** The function of an observation whose value describes an uncaught exception of a client. It goes to the ledger, not to the history. */
+/** The `f` of an observation that describes a client's uncaught exception. It goes to the ledger, not to the history. */
 export const CLIENT_ERROR = 'client/uncaught';

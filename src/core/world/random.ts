@@ -5,18 +5,18 @@ import type { Nanos } from './nanos.ts';
 /** A seed as the user gives it: any string or number. */
 export type Seed = string | number;
 
-/** A moment from which on a run has other chance than its seed gives it: a possible future of the run until then. */
+/** A branch point: the run replays its seed until time `at`, and uses different random numbers from then on. */
 export interface Branch {
   readonly at: Nanos;
-  /** Futures from one moment differ by it. */
+  /** Distinguishes branches that start at the same time. */
   readonly seed: Seed;
 }
 
-/** The branches of a run under way. The simulation calls `reach` at the moment of each; then all streams of this run are seeded anew. */
+/** The branch points of a running test. The simulation calls `reach` at each of them, which reseeds all of the run's streams. */
 export class BranchPoints {
-  /** In the order of their times. */
+  /** The branch points, in chronological order. */
   moments!: readonly Branch[];
-  /** Time from which on the run is a future of another, which must not have that run's next faults; undefined: it is none. */
+  /** The time at which this run branches from another run, if it does. It must not inject that run's next faults. */
   future: Nanos | undefined;
   protected reached = 0;
   /** Seeds of the branches that were reached. */
@@ -33,17 +33,17 @@ export class BranchPoints {
     this.moments = [...others, ...(future === undefined ? [] : [future])].sort((a, b) => a.at - b.at);
   }
 
-  /** The path of a stream that is seeded now. */
+  /** Returns the string that seeds a stream now: its path, followed by the seeds of the branches reached so far. */
   pathOf(path: string): string {
     return path + this.seeds;
   }
 
-  /** Calls back at each moment that is still to come. */
+  /** Calls `listener` at each remaining branch point. */
   onReached(listener: () => void): void {
     if (this.reached < this.moments.length) this.listeners.push(listener);
   }
 
-  /** Seeds all streams anew. */
+  /** Advances to the next branch point, and reseeds all streams. */
   reach(): void {
     this.seeds += `#${this.moments[this.reached++]!.seed}`;
     for (const listener of this.listeners) listener();
@@ -68,7 +68,7 @@ export class RandomStream implements Dice {
     this.path = path;
     this.branch = branch;
     this.begin();
-    // Seeded at the moment, and not asked for it at each number, so that streams are as fast as without branches.
+    // Reseed in a callback instead of checking at each draw, so that branches do not slow streams down.
     branch?.onReached(() => this.begin());
   }
 
@@ -97,7 +97,7 @@ export class RandomStream implements Dice {
     return t >>> 0;
   }
 
-  /** Uniform in [0, 1), 32 bits of it random. */
+  /** A uniform number in [0, 1), with 32 random bits. */
   float(): number {
     return this.uint32() / 0x1_0000_0000;
   }
@@ -145,18 +145,18 @@ export function randomOf(seed: Seed, future?: Branch, others: readonly Branch[] 
   return new RandomStream(String(seed), hasBranches ? new BranchPoints(future, others) : null);
 }
 
-/** `count` seeds, this one first: 7, 8, 9 ... or week, week-2, week-3 ... */
+/** Returns `count` consecutive seeds, starting with `first`: 7, 8, 9 ... or week, week-2, week-3 ... */
 export function seedsFrom(first: Seed, count: number): Seed[] {
   return Array.from({ length: count }, (_, i) => seedAfter(first, i));
 }
 
-/** Seeds without end, as `seedsFrom` gives them. */
+/** Yields the sequence of `seedsFrom` without end. */
 export function* endlessSeeds(first: Seed): Generator<Seed> {
   for (let i = 0; ; i++) yield seedAfter(first, i);
 }
 
 function seedAfter(first: Seed, i: number): Seed {
-  // Beyond the largest whole number that is exact, neighbours would be one and the same.
+  // Beyond the safe integers, consecutive numbers would be equal.
   if (typeof first === 'number' && Number.isSafeInteger(first + i)) return first + i;
   return i === 0 ? first : `${first}-${i + 1}`;
 }

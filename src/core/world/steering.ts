@@ -1,21 +1,21 @@
 import type { Branch } from './random.ts';
 
 /**
- * How a search steers one run in virtual time: when the faults of its nemeses come, and where its chance changes. Nemeses still decide what each
- * fault is, so the run keeps within their model. Plain data, and part of the spec, so the run replays by itself.
+ * How a guided search steers one run in virtual time: the timing of its faults, and its branch points. The nemeses still choose
+ * each fault, so the run stays within their model. It is plain data and part of the spec, so the run replays without the search.
  */
 export interface Steering {
-  /** Divisor of the time that nemeses wait while no fault is under way. */
+  /** Divides the nemeses' waits while no fault is active. */
   readonly haste: number;
-  /** Factor of the time that they wait while one is. */
+  /** Multiplies their waits while a fault is active. */
   readonly stretch: number;
-  /** Whether strengths that nemeses draw lean to the greatest that they allow. */
+  /** Whether the strengths of faults are biased towards their maximum. */
   readonly strong: boolean;
-  /** Share of the kinds of unusual events that are cues: the next fault comes just after one, and hits its node if it may. */
+  /** The fraction of unusual event kinds that act as cues. The next fault follows a cue at once, and targets its node if possible. */
   readonly cues: number;
-  /** Moments from which on the run has other chance, in their order. Up to the last, it repeats the run that lacks that one. */
+  /** The run's branch points, in chronological order. Until the last of them, the run is identical to its parent. */
   readonly branches: readonly Branch[];
 }
 
-/** Steering that changes nothing: the run is that of its seed, with its coverage noted. */
+/** Steering that only collects coverage, and leaves the run unchanged. */
 export const NO_STEERING: Steering = { haste: 1, stretch: 1, strong: false, cues: 0, branches: [] };

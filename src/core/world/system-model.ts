@@ -20,7 +20,7 @@ export const NETWORK_MODELS = ['reliable', 'fair-loss', 'arbitrary'] as const;
 export const NODE_MODELS = ['crash-stop', 'crash-recovery', 'byzantine'] as const;
 export const TIMING_MODELS = ['synchronous', 'partially-synchronous', 'asynchronous'] as const;
 
-/** Meaning of each word of the triple, in a clause. */
+/** A short definition of each network, node and timing model. */
 export const MODEL_TERMS: Readonly<
   Record<SystemModel['network'] | SystemModel['nodes'] | SystemModel['timing'], string>
 > = {
@@ -37,10 +37,10 @@ export const MODEL_TERMS: Readonly<
     'messages may take any time, and nodes may pause for any time: a slow node looks like a crashed one',
 };
 
-/** The most benign world: nothing permits less. */
+/** The most benign model, which permits the fewest faults. */
 export const BENIGN: SystemModel = { network: 'reliable', nodes: 'crash-stop', timing: 'synchronous' };
 
-/** Which parts of `needed` the model does not allow, as `network arbitrary`; empty when it allows all. */
+/** Returns the parts of `needed` that the model does not allow, such as `network arbitrary`. */
 export function beyond(model: SystemModel, needed: SystemModel): string[] {
   const out: string[] = [];
   if (NETWORK_MODELS.indexOf(needed.network) > NETWORK_MODELS.indexOf(model.network))
@@ -53,12 +53,12 @@ export function beyond(model: SystemModel, needed: SystemModel): string[] {
   return out;
 }
 
-/** How far from true time a wall clock may be. */
+/** The maximum offset of a wall clock from true time. */
 function clockErrorOf({ timing, clockError }: SystemModel): Nanos {
   return clockError ?? (timing === 'asynchronous' ? Number.POSITIVE_INFINITY : 0);
 }
 
-/** The most benign model that permits what each of the two permits. */
+/** Returns the most benign model that permits everything that either model permits. */
 export function wilder(a: SystemModel, b: SystemModel): SystemModel {
   const max = <T>(order: readonly T[], x: T, y: T): T => (order.indexOf(x) >= order.indexOf(y) ? x : y);
   const clockError = Math.max(clockErrorOf(a), clockErrorOf(b));
@@ -70,7 +70,7 @@ export function wilder(a: SystemModel, b: SystemModel): SystemModel {
   };
 }
 
-/** `fair-loss / crash-recovery / asynchronous`. */
+/** Formats a model: `fair-loss / crash-recovery / asynchronous`. */
 export function formatModel(model: SystemModel): string {
   const { network, nodes, timing, clockError } = model;
   const clocks =

@@ -57,13 +57,13 @@ export interface System {
   readonly name: string;
   readonly about: string;
   readonly lecture: Lecture;
-  /** An explanation of how it works and why that is enough, in a few paragraphs for readers who know the lecture. */
+  /** A few paragraphs on how the system works and why it is correct, for readers who know the lecture. */
   readonly how: readonly string[];
   /** The papers that it follows: authors, title, place and year. */
   readonly sources: readonly string[];
   /** The weakest system model within which its guarantees hold. */
   readonly assumes: SystemModel;
-  /** The system model that it assumes with these parameters, where that is not always `assumes`. */
+  /** The system model for these parameters. Default: `assumes`. */
   assumesWith?(parameters: AnyParameterValues): SystemModel;
   readonly guarantees: {
     readonly safety: readonly Guarantee[];
@@ -90,11 +90,11 @@ export interface System {
   readonly checksummedFiles?: string;
   /** Further experiments: flags of `momus test`, with what they show. */
   readonly tries?: readonly (readonly [flags: string, shows: string])[];
-  /** Worlds in which it can be deployed; the first is the default. Absent: the simulator, and the linux world with the same programs as processes. */
+  /** The worlds in which it can be deployed; the first is the default. Default: `sim`, and `linux` with the actors as processes. */
   readonly worlds?: readonly [WorldKind, ...WorldKind[]];
   /**
-   * The module that declares it, as `import.meta.url` says: servers that are Node programs can run in the simulator, where their system is
-   * loaded a second time. Not needed for a system in a file of its own.
+   * The `import.meta.url` of the module that declares the system. The simulator loads that module again to run servers that
+   * are Node.js programs. Not needed for a system in its own file.
    */
   readonly module?: string;
   /** The safety guarantees for these parameters and this workload. Default: `guarantees.safety`. */
@@ -114,7 +114,7 @@ export interface System {
   deploy(options: DeployOptions): Deployment;
 }
 
-/** A deployment as its author writes it. `deploy` in `deploy.ts` adds its kind, by which worlds are chosen. */
+/** A deployment as its author writes it. `deploy` in `deploy.ts` adds its kind, which determines the world's implementation. */
 export type Deployment = SimDeployment | ProcessDeployment | MessageDeployment;
 
 /** The worlds in which a system can be deployed; the first is the default. */
@@ -140,12 +140,12 @@ export interface DeployOptions {
 
 /** A system deployed as actors, together with its client. */
 export interface SimDeployment {
-  /** Numbers of nodes on which it runs; absent: any, with 5 as the default. */
+  /** The supported numbers of nodes. If omitted, any number is supported, and the default is 5. */
   readonly nodes?: { readonly default: number; readonly min: number; readonly max: number };
   /** How many Byzantine nodes a cluster of this size tolerates. Only for Byzantine models. */
   bears?(nodes: number): number;
-  /** Makes the program of a node, at its first start and after each crash. */
-  // biome-ignore lint/suspicious/noExplicitAny: each system has a message type of its own
+  /** Creates the actor of a node, at its first start and after each crash. */
+  // biome-ignore lint/suspicious/noExplicitAny: each system has its own message type
   program(context: NodeContext<any>): NodeProgram<any, any>;
   /** Creates a client. */
   client(context: ClientContext): Client;
@@ -155,7 +155,7 @@ export interface SimDeployment {
 
 /** A simulated client's interface to the world. */
 export interface ClientContext {
-  /** Unique among all clients of the run, also those of earlier processes of the same thread. */
+  /** Unique among all clients of the run, including earlier processes of the same thread. */
   readonly id: NodeId;
   readonly process: number;
   readonly nodes: readonly NodeId[];

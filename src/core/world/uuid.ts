@@ -1,4 +1,4 @@
-/** Makes a UUID of version 4 from 16 random bytes, which it changes (RFC 9562, section 5.4). */
+/** Formats 16 random bytes as a version 4 UUID (RFC 9562, section 5.4). Modifies `bytes`. */
 export function uuidOf(bytes: Buffer): string {
   bytes[6] = (bytes[6]! & 0x0f) | 0x40;
   bytes[8] = (bytes[8]! & 0x3f) | 0x80;

@@ -7,8 +7,8 @@ import type { CrashSites, Step } from './crash-points.ts';
 import type { Nanos } from './nanos.ts';
 
 /**
- * Kinds of worlds, by their names in specs: the simulator (`sim`), real programs in virtual time (`virtual`), on this
- * machine (`linux`), over stdin and stdout (`stdio`), and hosts that run already (`running`).
+ * The kinds of world, by their names in specs: the simulator (`sim`), real programs in virtual time (`virtual`), in real time on
+ * this machine (`linux`), over stdin and stdout (`stdio`), and on existing hosts (`running`).
  */
 export const WORLD_KINDS = ['sim', 'virtual', 'linux', 'stdio', 'running'] as const;
 export type WorldKind = (typeof WORLD_KINDS)[number];
@@ -16,7 +16,7 @@ export type WorldKind = (typeof WORLD_KINDS)[number];
 /** The default world: Momus chooses how to run the test. Resolving a spec replaces it with a `WorldKind`. */
 export const AUTO = 'auto';
 
-/** Whether time is virtual there, so that everything follows from the seed. */
+/** Whether a world uses virtual time, so that the seed determines the whole run. */
 export function isSimulated(world: WorldKind): boolean {
   return world === 'sim' || world === 'virtual';
 }
@@ -38,12 +38,12 @@ export interface Artifacts {
 /** Results of a run, with its trace, which may be empty. */
 export type TracedArtifacts = Artifacts & { readonly trace: readonly TraceEvent[] };
 
-/** An event that no client or nemesis asked for, as the history keeps it: `process/crash`, `clock/offsets`, `controller/lag` ... */
+/** A history event that is not an operation of a client or nemesis, such as `process/crash`, `clock/offsets` or `controller/lag`. */
 export interface Observation {
   readonly f: string;
   readonly node?: NodeId | undefined;
   readonly value: unknown;
-  /** Message of an error, if it reports one. */
+  /** The error message, if the event reports an error. */
   readonly error?: string | undefined;
 }
 
@@ -84,7 +84,7 @@ export interface World {
   after(delay: Nanos, wake: () => void): Cancel;
   /** A new, unopened client for a process. */
   client(process: number): Client;
-  /** The nodes that now believe themselves leader or primary; empty where the system has none or doesn't report them. */
+  /** The nodes that currently consider themselves leader or primary. Empty if the system has none or does not report them. */
   primaries(): readonly NodeId[];
   /** Injects a fault. The result becomes the value of its completion in the history. `onStrike` is called when a fault that waits for an event strikes. */
   inject(fault: Fault, onStrike?: () => void): Promise<unknown>;
@@ -99,7 +99,7 @@ export interface World {
   healAll(): Promise<unknown>;
   start(): Promise<void>;
   stop(): Promise<Artifacts>;
-  /** Calls `listener` with each observation; absent in a world that makes none. */
+  /** Calls `listener` with each observation. Absent in a world without observations. */
   observe?(listener: (observation: Observation) => void): void;
   /** Lets time pass until the promise of `body` has settled. */
   run<T>(body: () => Promise<T>): Promise<T>;
